@@ -1,11 +1,16 @@
-"""Runs an implementation with many seeds, until a run diverges from the spec."""
+"""Runs an implementation with many seeds, until a run fails a check of safety or liveness.
+
+A broken promise does not end a run: the user first needs to know whether the code is safe. All
+runs waive all promises, and only count those that they break. If no other check fails, the first
+seed that broke a promise is repeated with that check, to get a run that can be shown.
+"""
 
 from __future__ import annotations
 
 import sys
 import time
 from collections import Counter
-from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Generator, Iterable, Iterator, Sequence
 from contextlib import closing
 from dataclasses import dataclass, field, replace
 from typing import Final, TypeVar
@@ -14,7 +19,11 @@ from ionian.conformance.counterexamples.reason import reason_of
 from ionian.conformance.counterexamples.shorten import shorten
 from ionian.conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS
 from ionian.conformance.oracles.checker import CHECK_OFF
+from ionian.conformance.oracles.checks import (
+    Kind,
+)
 from ionian.conformance.oracles.invariant_sampling import FAILED, HELD
+from ionian.conformance.oracles.promises import BrokenPromise, promises_of, waivers
 from ionian.conformance.oracles.safety import MONITORED, NOT_SEEN
 from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.own_raft.runs import runs_of
@@ -23,6 +32,7 @@ from ionian.conformance.raft.scenarios import RUNS as RAFT
 from ionian.conformance.scenarios.global_state import GlobalState
 from ionian.conformance.scenarios.limits import fixed_numbers, prepare_limits
 from ionian.conformance.scenarios.outcome import Failure, Outcome
+from ionian.conformance.scenarios.replay import Play
 from ionian.conformance.scenarios.runs import UNDECIDED, Runs
 from ionian.folders import path_of
 from ionian.model_check.shared.process.progress import doing, verdict_is_known
@@ -32,6 +42,7 @@ from ionian.model_check.shared.verdicts.verdict import BaseResult
 from ionian.model_check.shared.words.caveats import Caveat, naming, not_covered
 from ionian.model_check.shared.words.wording import counted, listed
 from ionian.model_check.traces.monitor.rules import PROPERTIES
+from ionian.model_check.traces.reasons import Reason
 from ionian.spec.language.errors import IonianError
 
 T = TypeVar("T")
@@ -63,6 +74,21 @@ PROOF_NOT_RUN = "the spec is proved separately by"
 
 
 @dataclass
+class Breaches:
+    """The runs that have broken one promise."""
+
+    first: BrokenPromise
+    seed: int
+    """The seed of the first one."""
+    runs: int = 0
+
+    def to_json(self) -> dict[str, object]:
+        """The promise, and the runs."""
+        found = {"reason": self.first.reason, "seed": self.seed, "runs": self.runs}
+        return self.first.check.to_json() | found
+
+
+@dataclass
 class Campaign(BaseResult):
     """Runs an implementation until a run fails. It is true only if all runs so far conform."""
 
@@ -83,6 +109,26 @@ class Campaign(BaseResult):
     progress: Callable[[Campaign], None] | None = field(default=None, repr=False)
     workers: int | None = None
     """The number of seeds that run at once, each in its own process. None uses this process."""
+    waive: Collection[str] = ()
+    """The names of promises that the code need not keep. IonianError for any other name."""
+    broken: dict[str, Breaches] = field(default_factory=dict)
+    """The other promises that runs have broken, by name, in the order in which they did."""
+    on_broken: Callable[[BrokenPromise], None] | None = field(default=None, repr=False)
+    """Called when a promise is first broken, while the runs continue."""
+
+    def __post_init__(self) -> None:
+        given = [self.waive] if isinstance(self.waive, str) else self.waive
+        self.waive = waivers(self.system.cluster.protocol, [*given, *self.system.waived])
+
+    @property
+    def tolerant_runs(self) -> Runs:
+        """The runs as they are made: none ends at a broken promise."""
+        return replace(self.system, waived=promises_of(self.system.cluster.protocol))
+
+    @property
+    def has_ended_early(self) -> bool:
+        """Whether a run has failed a check of safety or liveness."""
+        return self.failure is not None and self.failure.check.kind is not Kind.PROMISE
 
     @property
     def runs(self) -> int:
@@ -129,7 +175,7 @@ class Campaign(BaseResult):
     @property
     def verdict(self) -> str:
         """The verdict so far."""
-        if self.failure is not None:
+        if self.failure is not None or self.broken:
             return "diverges"
         return "inconclusive" if self.stopped or self.objection else "conforms"
 
@@ -140,8 +186,8 @@ class Campaign(BaseResult):
 
     @property
     def caveats(self) -> tuple[Caveat, ...]:
-        """The limits of this result. A divergence has none."""
-        if self.failure is not None:
+        """The limits of this result. A failure of safety or liveness has none."""
+        if self.has_ended_early:
             return ()
         stopped = [Caveat("skipped", self.stopped, effect="not_green")] if self.stopped else []
         return (*stopped, *caveats_of(self._grounds()), *self._notes(), *self._gaps())
@@ -165,6 +211,7 @@ class Campaign(BaseResult):
 
     def _gaps(self) -> Iterator[Caveat]:
         system = self.system
+        yield from not_covered("switched_off", *(f"the waived promise {n}" for n in self.waive))
         if sizes := [str(nodes) for nodes in range(1, max(MIX) + 1) if nodes not in self.sizes]:
             yield from not_covered("skipped", f"{', '.join(sizes)} nodes")
         if system.make_node:  # its spec has steps for the habits of many other Rafts
@@ -202,6 +249,34 @@ class Campaign(BaseResult):
         self.events += outcome.events
         self.steps += outcome.steps
         self.covered += outcome.covered
+        for broken in outcome.broken:
+            name = broken.check.name
+            if name in self.waive:
+                continue
+            if name not in self.broken and self.on_broken is not None:
+                self.on_broken(broken)
+            self.broken.setdefault(name, Breaches(broken, seed)).runs += 1
+
+    def note_broken_promise(self) -> None:
+        """After the runs: unless one has failed, the first broken promise is the failure."""
+        if self.failure is not None or not self.broken:
+            return
+        breaches = next(iter(self.broken.values()))
+        check, reason = breaches.first
+        self.seed = breaches.seed
+        error = RefinementViolation(0, note=reason, reason=Reason(reason, check))
+        self.failure = Failure(error, Play(self.system.cluster, self.nodes_of(self.seed), 0, {}), 0)
+
+    def repeat_broken_promise(self) -> None:
+        """The same, with the run up to that point, if its seed breaks the promise again."""
+        self.note_broken_promise()
+        if self.failure is None or self.has_ended_early:
+            return
+        name = self.failure.check.name
+        others = tuple(other for other in self.tolerant_runs.waived if other != name)
+        with doing(f"repeating the run that breaks {name}"):
+            runs = replace(self.system, waived=others)
+            self.failure = self.run_here(self.seed, self.failure, runs).failure
 
     def shorten_failure(self, haste: int = 1) -> None:
         """Replace the run that fails by a shorter one."""
@@ -214,14 +289,16 @@ class Campaign(BaseResult):
             self.failure = replace(shorter, global_state=self.failure.global_state)
 
     def go(self, seeds: Iterable[int]) -> None:
-        """Run the seeds in order, up to the first failure or until interrupted."""
+        """Run the seeds in order, up to a failure of safety or liveness, or until interrupted."""
         start = time.perf_counter()
         try:
             with self.system.surroundings():
                 self._run(seeds, start)
+                self.repeat_broken_promise()
                 self.shorten_failure()
         except KeyboardInterrupt:
             self.stopped = "interrupted"
+            self.note_broken_promise()
         self.seconds = time.perf_counter() - start
         if self.failure is None and not self.stopped:
             self.system.refuse_unjudged(self.covered)
@@ -238,17 +315,17 @@ class Campaign(BaseResult):
         except WorkerDied as died:
             self.stopped = f"the worker of seed {died} died twice"
 
-    def run_here(self, seed: int, seen: Failure | None = None) -> Outcome:
+    def run_here(self, seed: int, seen: Failure | None = None, runs: Runs | None = None) -> Outcome:
         """Run a seed in this process. A worker's failure is kept even if it does not recur."""
         own = (self.system.cluster.package(), "ionian.impl.host", "ionian.impl.paxos")
         state = GlobalState([name for name in [*sys.modules] if name.startswith(own)])
-        outcome = self.system.run(seed, self.nodes_of(seed))
+        outcome = (runs or self.tolerant_runs).run(seed, self.nodes_of(seed))
         failure = outcome.failure or seen
         return replace(outcome, failure=failure and replace(failure, global_state=state.changed()))
 
     def _run(self, seeds: Iterable[int], start: float) -> None:
         def work(seed: int) -> tuple[int, Outcome]:
-            return seed, self.system.run(seed, self.nodes_of(seed)).portable()
+            return seed, self.tolerant_runs.run(seed, self.nodes_of(seed)).portable()
 
         is_local = self.workers is None or len(seeds := [*seeds]) == 1
         local = ((seed, self.run_here(seed)) for seed in seeds)
@@ -277,6 +354,8 @@ class Campaign(BaseResult):
             "kinds_of_steps": self.step_kinds,
             "caveats": [caveat.to_json() for caveat in self.caveats],
             "seconds": round(self.seconds, 3),
+            "waived": [*self.waive],
+            "broken_promises": [breaches.to_json() for breaches in self.broken.values()],
         }
         if self.covered[MONITORED]:
             found["monitor"] = {
@@ -292,6 +371,7 @@ class Campaign(BaseResult):
                 found["objection"] = self.objection
         else:
             error = self.failure.error
+            found["check"] = self.failure.check.to_json()
             found["seed"] = self.seed
             found["length"] = len(self.failure.play.moves)
             found["minimal"] = self.failure.minimal

@@ -22,8 +22,13 @@ from typing import Any, NamedTuple
 
 from ionian.conformance.counterexamples.delta_debugging import shrink
 from ionian.conformance.counterexamples.repeat import WRITES, Repetition, Step, renamed
+from ionian.conformance.oracles.checks import (
+    Kind,
+)
 from ionian.conformance.oracles.driven_cluster import Move
+from ionian.conformance.oracles.failed_check import check_of
 from ionian.conformance.oracles.liveness import Stuck
+from ionian.conformance.oracles.promises import promises_of
 from ionian.conformance.oracles.search import brief_searches
 from ionian.conformance.scenarios.cluster import ScriptedCluster, hurried
 from ionian.conformance.scenarios.limits import limits_restored
@@ -70,25 +75,49 @@ def shorten(failure: Failure, runs: Runs, haste: int = 1) -> Failure:
     Ctrl-C ends the search with the shortest run so far. With `haste`, each event counts this many
     times.
     """
-    kind = type(failure.error)
-    if not failure.play.moves or type(failure.play.replay()[0]) is not kind:
+    kind, check = type(failure.error), failure.check
+    # A shorter run must not trade its failure for a broken promise, or one promise for another.
+    others = tuple(name for name in promises_of(runs.cluster.protocol) if name != check.name)
+    start = replace(failure.play, waived=others).with_time_bounds()
+    start = replace(start, waived=tuple(sorted({*start.waived, *failure.play.waived})))
+    if not start.moves or not _is_like(start.replay()[0], failure):
         return failure  # a scripted check is only valid for its complete run
     # A quick search may end with a false alarm, or with a cluster that is slow, not stuck. Then a
     # second one makes the whole check each time.
     for hurry in (hurried() if kind is Stuck else brief_searches(), nullcontext()):
-        search, finished = _Search(failure.play, kind, runs, haste), False
+        search, finished = _Search(start, failure, runs, haste), False
         with suppress(KeyboardInterrupt, _TooLong), hurry:
             search.go()
             finished = True
-        for play in reversed(search.found):
-            error, moves = play.replay()
-            if type(error) is kind:
-                is_minimal = finished and play is search.found[-1]
-                failure = Failure(error, replace(play, moves=moves), failure.length, is_minimal)
+        for play in reversed(search.found[1:]):
+            if (shorter := _confirmed(replace(play, waived=others), failure)) is not None:
+                failure = replace(shorter, minimal=finished and play is search.found[-1])
                 break
+        else:
+            failure = replace(failure, minimal=finished and not search.found[1:])
         if failure.minimal or not finished:
             break
     return failure
+
+
+def _is_like(error: Exception | None, failure: Failure) -> bool:
+    """Whether an error could be that of a failure. Only a long wait shows if a cluster is stuck."""
+    if error is None or type(error) is not type(failure.error):
+        return False
+    return failure.check.kind is not Kind.PROMISE or check_of(error).name == failure.check.name
+
+
+@limits_restored()
+def _confirmed(play: Play, failure: Failure) -> Failure | None:
+    """The failure of a shorter run with all checks, if it is of the same kind."""
+    cluster = play.cluster()
+    try:
+        cluster.call(play.moves)
+    except Exception as error:
+        if _is_like(error, failure) and check_of(error).kind is failure.check.kind:
+            needed = tuple(sorted(cluster.promises.broken))
+            return Failure(error, replace(play, moves=cluster.moves, waived=needed), failure.length)
+    return None
 
 
 class _Search:
@@ -97,7 +126,8 @@ class _Search:
     `found` holds each failing run that was simpler than all before it.
     """
 
-    def __init__(self, play: Play, kind: type[Exception], runs: Runs, haste: int) -> None:
+    def __init__(self, play: Play, failure: Failure, runs: Runs, haste: int) -> None:
+        self._failure, kind = failure, type(failure.error)
         self._cost = haste * play.make.cost
         self.found, self._kind, self._runs = [play], kind, runs
         # Many Rafts never lead alone. That would hide why a larger cluster is stuck.
@@ -171,7 +201,7 @@ class _Search:
         try:
             go()
         except Exception as error:
-            fails = type(error) is self._kind
+            fails = _is_like(error, self._failure)
         # A new cluster takes time, and so does each command of a batch.
         self._events += self._cost * (10 + cluster.calls + 3 * cluster.requests)
         if fails and _size(play := cluster.play()) < _size(self.found[-1]):
@@ -301,6 +331,7 @@ class _Search:
             cluster = shortest.make(
                 random.randint(self._fewest, shortest.nodes),
                 random.randrange(1000),
+                waive=shortest.waived,
                 **self._some_settings(),
             )
         except Exception:  # incompatible settings

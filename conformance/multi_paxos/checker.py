@@ -29,7 +29,8 @@ from ionian.conformance.multi_paxos.leases import Leases
 from ionian.conformance.multi_paxos.mapping import CheckedNode, SpecMessage, slot, stored, translate
 from ionian.conformance.multi_paxos.timers import ElectionTimer
 from ionian.conformance.oracles.checker import HUGE, Cells, WrongEvent
-from ionian.conformance.oracles.reads import Reads
+from ionian.conformance.oracles.promises import Promises
+from ionian.conformance.oracles.reads import LINEARIZABLE, Reads
 from ionian.conformance.oracles.violation import sent_before_written
 from ionian.conformance.paxos.acceptors import PROMISE, VOTE, PaxosChecker, Step
 from ionian.conformance.paxos.translation import Translation
@@ -77,6 +78,7 @@ class Checker(PaxosChecker):
         self._in_slots: dict[Slot, Value] = {}
         self._times_chosen: Counter[Value] = Counter()
         self._shown: set[str] = set()
+        self.promises = Promises()
         self._timers: dict[int, ElectionTimer] = {}
 
     def check(self, event: events.Event) -> None:
@@ -110,7 +112,7 @@ class Checker(PaxosChecker):
             self._timers.pop(n, None)
             return
         if n not in self._timers:
-            self._timers[n] = ElectionTimer(host.config, host.node, self._shown)
+            self._timers[n] = ElectionTimer(host.config, host.node, self._shown, self.promises)
         self._timers[n].observe(event)
         if type(event) is events.BeginWrite:
             self._timers[n].hands_out(has_votes=bool(self._writing[n]))
@@ -180,10 +182,10 @@ class Checker(PaxosChecker):
             self._check_applied(host, ready.committed)
         for answer in ready.read_states:
             if wrong := self.reads.misdirected(event.host, answer.context, event.host):
-                raise WrongEvent(wrong)
+                raise WrongEvent(wrong, LINEARIZABLE)
             if wrong := self.reads.wrong(event.host, [answer]):
                 if self._leases is None:
-                    raise WrongEvent(wrong)
+                    raise WrongEvent(wrong, LINEARIZABLE)
                 self._leases.check_answer(event.host, answer, wrong)
 
     def _check_applied(self, host: CheckedNode, committed: Commands) -> None:

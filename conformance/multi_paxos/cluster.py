@@ -7,6 +7,9 @@ from random import Random
 from typing import Any, ClassVar
 
 from ionian.conformance.multi_paxos.checker import Checker
+from ionian.conformance.oracles.checks import (
+    promise,
+)
 from ionian.conformance.oracles.liveness_adapter import RunAdapter
 from ionian.conformance.scenarios import cluster
 from ionian.impl.host import events
@@ -19,6 +22,7 @@ _ROOM = 1_000
 
 MAX_TICKS = 100
 """A correct node becomes candidate after a few ticks, and needs at most two elections."""
+_OUTBIDS = promise("outbids", "A candidate chooses a ballot above all that it knows of.")
 
 
 class _Adapter(RunAdapter):
@@ -116,12 +120,11 @@ class MultiPaxosCluster(cluster.ScriptedCluster):
             self.tick(n)
             if self.role(n) == "candidate":
                 self.ask(n, follower)
-        rule = "A candidate chooses a ballot above all that it knows of."
         self.demand(
             False,
             f"n{n} campaigned for {MAX_TICKS} ticks and n{follower} answered each time, "
             f"but n{n} does not lead",
-            rule,
+            _OUTBIDS,
         )
 
     def choose(self, leader: int, follower: int) -> None:

@@ -6,11 +6,15 @@ from random import Random
 from typing import Any
 
 from ionian.conformance.multi_paxos.cluster import MultiPaxosCluster
+from ionian.conformance.oracles.checks import (
+    promise,
+)
 from ionian.conformance.scenarios.runs import with_settings
 
 _LEASE, _ERROR = 12, 2
 _SURELY_OVER = _LEASE + 4 * _ERROR
 """After this many ticks, a lease has ended on every clock."""
+_LEASE_READS = promise("lease-reads", "A leader keeps its lease, and reads by it.")
 _leased = with_settings(
     check_quorum=False,
     election_ticks=3,
@@ -44,7 +48,7 @@ def holder_reads_alone(c: MultiPaxosCluster) -> None:
         c.demand(
             len(c.hosts[1].answered) == reads,
             "n1 leads and hears a quorum, but does not answer a read alone",
-            "A leader keeps its lease, and reads by it.",
+            _LEASE_READS,
         )
         c.pause(1)
         c.tick(1)

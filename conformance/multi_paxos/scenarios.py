@@ -11,6 +11,9 @@ from typing import Any
 
 from ionian.conformance.multi_paxos.cluster import MAX_TICKS, MultiPaxosCluster
 from ionian.conformance.multi_paxos.lease_scenarios import LEASE_SCENARIOS, draw_leases
+from ionian.conformance.oracles.checks import (
+    promise,
+)
 from ionian.conformance.oracles.elections import RESTARTS
 from ionian.conformance.oracles.liveness import World
 from ionian.conformance.scenarios.contract import CONTRACT_RUNS, demand_backpressure
@@ -21,6 +24,9 @@ from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 
 SETTINGS = {"election_ticks": 3, "heartbeat_ticks": 2, "check_quorum": False}
 """Short election timeouts, and any candidate gets promises."""
+_HEARTBEATS = promise(
+    "heartbeats", "A leader sends to every member at least every heartbeat_ticks."
+)
 
 
 def late_vote(c: MultiPaxosCluster) -> None:
@@ -233,8 +239,7 @@ def idle_leader(c: MultiPaxosCluster) -> None:
     for _ in range(3):
         c.calm(2)
         c.pass_time([1], SETTINGS["heartbeat_ticks"])
-        rule = "A leader sends to every member at least every heartbeat_ticks."
-        c.demand(c.links[1, 2] and c.links[1, 3], "n1's heartbeat is late", rule)
+        c.demand(c.links[1, 2] and c.links[1, 3], "n1's heartbeat is late", _HEARTBEATS)
 
 
 SCENARIOS = {

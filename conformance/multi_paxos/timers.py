@@ -15,17 +15,32 @@ In the spec, a node may begin a ballot at any moment. These are the rules that R
 
 from __future__ import annotations
 
-from ionian.conformance.oracles.checker import WrongEvent
+from ionian.conformance.oracles.checks import (
+    promise,
+)
 from ionian.conformance.oracles.elections import TimerBounds
+from ionian.conformance.oracles.promises import Promises
 from ionian.impl.host import events
 from ionian.impl.multi_paxos import Ballot, Config, Node, Role, messages
 from ionian.impl.multi_paxos.contact import ROLL_CALL
 
-MUST_NOT = "Only a ballot that no promise forbids, or a new role, delays an election."
-MUST = "A follower that has voted for its leader waits for an election timeout."
-CHECK_QUORUM = "With check_quorum, a leader steps down if it hears no quorum."
-STAYS = "A leader stays until it learns of a higher ballot, or check_quorum finds no quorum."
-STICKS = "With check_quorum, a node that leads or hears a leader ignores other candidates."
+MUST_NOT = promise(
+    "no-late-election", "Only a ballot that no promise forbids, or a new role, delays an election."
+)
+MUST = promise(
+    "no-early-election", "A follower that has voted for its leader waits for an election timeout."
+)
+CHECK_QUORUM = promise(
+    "check-quorum", "With check_quorum, a leader steps down if it hears no quorum."
+)
+STAYS = promise(
+    "check-quorum",
+    "A leader stays until it learns of a higher ballot, or check_quorum finds no quorum.",
+)
+STICKS = promise(
+    "ignore-candidates",
+    "With check_quorum, a node that leads or hears a leader ignores other candidates.",
+)
 
 _OF_LEADERS = (messages.Accept, messages.Commit, messages.LeaseRequest)
 
@@ -33,11 +48,11 @@ _OF_LEADERS = (messages.Accept, messages.Commit, messages.LeaseRequest)
 class ElectionTimer(TimerBounds):
     """The rules above, for one incarnation of a node."""
 
-    def __init__(self, config: Config, node: Node, shown: set[str]) -> None:
-        super().__init__(config, node, shown)
+    def __init__(self, config: Config, node: Node, shown: set[str], promises: Promises) -> None:
+        super().__init__(config, node, shown, promises)
         self._role, self._promised = node.role, node.max_bal
         self._last_ready = 0
-        self._candidates = _Candidates(config, node)
+        self._candidates = _Candidates(config, node, promises)
 
     def observe(self, event: events.Event) -> None:
         """Follow an event. Raises WrongEvent if the timer breaks a rule."""
@@ -85,20 +100,20 @@ class ElectionTimer(TimerBounds):
         heard = self._heard_within(self._shortest, self._answers)
         if not config.check_quorum or config.is_quorum(heard):
             why = "it has just heard a quorum" if config.check_quorum else "check_quorum is off"
-            raise WrongEvent(f"{self._name} steps down, but {why}", STAYS)
+            self._promises.fail(f"{self._name} steps down, but {why}", STAYS)
 
     def _check_election(self) -> None:
         waited, least = self._now - self._required, self._config.election_ticks
         if waited < least:
             wrong = f"{self._name} starts an election after {waited} of {least} election_ticks"
-            raise WrongEvent(wrong, MUST)
+            self._promises.fail(wrong, MUST)
 
 
 class _Candidates:
     """Which candidates one incarnation of a node must ignore."""
 
-    def __init__(self, config: Config, node: Node) -> None:
-        self._config, self._node = config, node
+    def __init__(self, config: Config, node: Node, promises: Promises) -> None:
+        self._config, self._node, self._promises = config, node, promises
         self._leader: int | None = None
         """The leader that the node has followed since its last election."""
         self._silent_for = 0
@@ -120,7 +135,7 @@ class _Candidates:
             if has_promised and self._must_ignore(m, role):
                 state = "leads" if role is Role.LEADER else f"hears its leader n{self._leader}"
                 wrong = f"n{self._config.id} {state}, but promises to candidate n{m.sender}"
-                raise WrongEvent(wrong, STICKS)
+                self._promises.fail(wrong, STICKS)
             self._asked.add(m.ballot)
         if type(event) is events.Tick:
             self._silent_for += 1

@@ -18,6 +18,10 @@ tests check it.
 `liveness_adapter.py` connects `impl/liveness_oracle` to the hosts and links of `driven_cluster.py`.
 `steady_load/` demands more without faults: an answer to every request, without a retry.
 
+**Kinds of checks** (`checks.py`). Each check has a name, and is one of safety, of liveness or of a
+promise. `promises.py` lets a run continue after a broken promise, and `long_wait.py` tells a slow
+cluster from a stuck one. `failed_check.py` finds the check of an error.
+
 - `reads.py` checks that reads are linearizable, and `elections.py` that timers keep their bounds.
 - `safety.py` is a cross-check for Raft: a safety monitor that reads only the nodes.
 - `invariant_sampling.py` evaluates the invariant of the code's proof in some real states.

@@ -9,6 +9,10 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import Any, TypeAlias
 
+from ionian.conformance.oracles.checks import (
+    EVERY_PROTOCOL,
+    safety,
+)
 from ionian.conformance.oracles.describe import describe_event
 from ionian.conformance.oracles.search import StepSearch
 from ionian.conformance.oracles.violation import (
@@ -29,6 +33,7 @@ HUGE = 1 << 40
 """A scope that no run exceeds.
 A run enumerates no terms, ballots, indices or values, so a large scope costs nothing.
 """
+REFINEMENT = safety("refinement", "Each event matches steps of the spec.", of=EVERY_PROTOCOL)
 CHECK_OFF = "a check is off: "
 """Counted in `Outcome.covered`, followed by the name of that check."""
 

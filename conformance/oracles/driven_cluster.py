@@ -6,6 +6,7 @@ from collections.abc import Callable, Mapping
 from typing import Any, ClassVar, TypeAlias
 
 from ionian.conformance.oracles.elections import Elections
+from ionian.conformance.oracles.promises import Promises
 from ionian.impl.host import Host, LogHost, events
 
 Move: TypeAlias = tuple[Any, ...]
@@ -26,6 +27,7 @@ class DrivenCluster:
 
     def __init__(self, hosts: Mapping[int, Host], checker: Any, patience: int) -> None:
         self.hosts, self.checker, self.patience = hosts, checker, patience
+        self.promises: Promises = getattr(checker, "promises", None) or Promises()
         self.ids = tuple(hosts)
         for host in hosts.values():
             host.observer = self._observe

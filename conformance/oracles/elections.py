@@ -7,7 +7,10 @@ from collections.abc import Callable
 from itertools import pairwise
 from typing import Any
 
-from ionian.conformance.oracles.checker import WrongEvent
+from ionian.conformance.oracles.checks import (
+    Check,
+)
+from ionian.conformance.oracles.promises import Promises
 
 RESTARTS = "restarts of the election timer"
 """The check that needs a node to expose its timer."""
@@ -53,7 +56,8 @@ class TimerBounds:
     A subclass has the rules of a protocol. RESTARTS is added to `shown` if the timer is readable.
     """
 
-    def __init__(self, config: Any, node: Any, shown: set[str]) -> None:
+    def __init__(self, config: Any, node: Any, shown: set[str], promises: Promises) -> None:
+        self._promises = promises
         self._config, self._node, self._shown = config, node, shown
         self._name = f"n{config.id}"
         self._shortest: int = config.election_ticks
@@ -71,23 +75,23 @@ class TimerBounds:
         recent = [peer for peer, time in last.items() if self._now - time < ticks]
         return frozenset([self._config.id, *recent])
 
-    def _check_quorum(self, is_quorum: Callable[[frozenset[int]], bool], rule: str) -> None:
+    def _check_quorum(self, is_quorum: Callable[[frozenset[int]], bool], rule: Check) -> None:
         ticks = 2 * self._shortest + 1
         is_due = self._config.check_quorum and self._now - self._allowed >= ticks
         if is_due and not is_quorum(self._heard_within(ticks, self._messages)):
             wrong = f"{self._name} has heard from no quorum for {ticks} ticks, but still leads"
-            raise WrongEvent(wrong, rule)
+            self._promises.fail(wrong, rule)
 
-    def _check_delay(self, attribute: str, without: str, rule: str) -> int:
+    def _check_delay(self, attribute: str, without: str, rule: Check) -> int:
         """Reject a late election or a needless restart. Returns the timer; 0 if unreadable."""
         waited = self._now - self._allowed
         if waited > 2 * self._shortest:
             wrong = f"{self._name} has waited for {waited} ticks, and starts no election"
-            raise WrongEvent(f"{wrong}; election_ticks is {self._shortest}", rule)
+            self._promises.fail(f"{wrong}; election_ticks is {self._shortest}", rule)
         elapsed = getattr(self._node, attribute, None)
         if type(elapsed) is not int:
             return 0
         self._shown.add(RESTARTS)
         if elapsed < waited:
-            raise WrongEvent(f"{self._name} restarted its election timer, but {without}", rule)
+            self._promises.fail(f"{self._name} restarted its election timer, but {without}", rule)
         return elapsed

@@ -8,15 +8,24 @@ Single-Decree Paxos has no leader. There, each node that is asked learns the cho
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import replace
 from random import Random
+from typing import ClassVar
 
+from ionian.conformance.oracles.checks import (
+    EVERY_PROTOCOL,
+    safety,
+    time_bound,
+)
 from ionian.conformance.oracles.driven_cluster import DrivenCluster
 from ionian.conformance.oracles.liveness_adapter import RunAdapter, leader_of, leadership
+from ionian.conformance.oracles.long_wait import LongWait, fail_promise
 from ionian.conformance.oracles.permanent_faults import World
-from ionian.conformance.oracles.steady_load.clients import KINDS, SteadyLoad
+from ionian.conformance.oracles.steady_load.clients import KINDS, STABLE_LEADER, SteadyLoad
+from ionian.conformance.oracles.steady_load.requests import Transfer
 from ionian.impl.liveness_oracle.guarantee import Outage, draw_outage, within_guarantee
 from ionian.impl.liveness_oracle.membership_changes import Operator
 from ionian.impl.liveness_oracle.oracle import LivenessOracle, Stuck
@@ -36,14 +45,25 @@ __all__ = [
 ]
 
 PATIENCE = 1_000
-"""A cluster is stuck after this many ticks. A correct one needs at most a fifth of them."""
+"""The bound on each operation, in ticks. A correct cluster needs at most a fifth of them."""
 _CHANGES_IN_A_ROW = 3
 _LEADER_CHANGES = 20
 """After a run, at most this many elections and transfers are still under way."""
+_RECOVERY = time_bound(
+    "recovery-time",
+    "Under faults, an operation takes at most 1,000 ticks, or 250 beside steady writes.",
+    of=("raft", "multi-paxos", "paxos"),
+)
+_SAME_COMMANDS = safety(
+    "same-commands", "All nodes apply the same commands, in the same order.", of=EVERY_PROTOCOL
+)
 
 
 class AdaptableCluster(DrivenCluster):
     """A cluster that the liveness oracle can check."""
+
+    has_time_bounds: ClassVar[bool] = True
+    """Whether `patience` is a promise of the code. If not, it is the longest wait."""
 
     def subject(self) -> RunAdapter:
         """The adapter for the oracle."""
@@ -128,13 +148,36 @@ def demand_liveness(cluster: AdaptableCluster, world: World, seed: int = 0) -> N
         raise AssertionError("the oracle has suspended")
 
 
+class _Oracle(LivenessOracle):
+    """It names its checks, and continues after a promise that is waived."""
+
+    def __init__(self, cluster: AdaptableCluster, adapter: RunAdapter) -> None:
+        super().__init__(adapter)
+        self._cluster = cluster
+
+    def on_failed_transfer(self, reason: str) -> None:
+        fail_promise(self._cluster, Transfer.bound, self.stuck(reason))
+
+    def on_deposed(self, reason: str) -> None:
+        fail_promise(self._cluster, STABLE_LEADER, self.stuck(reason))
+
+    def on_waiting(self, waited: int, explain: Callable[[], Stuck]) -> None:
+        patience = self.adapter.promise.patience
+        if not self._cluster.has_time_bounds:
+            super().on_waiting(waited, explain)
+        elif waited == patience:
+            self._long_wait = LongWait(self._cluster, _RECOVERY, explain())
+        elif waited > patience:
+            self._long_wait.tick()
+
+
 class Clients:
     """The clients and the operator of a cluster."""
 
     def __init__(self, cluster: AdaptableCluster, seed: int = 0) -> None:
         self._cluster, self._seed = cluster, seed
         self._adapter = cluster.subject()
-        self._oracle = LivenessOracle(self._adapter)
+        self._oracle = _Oracle(cluster, self._adapter)
         self._random = Random(f"operator of {seed}")
         self._operator = Operator(self._oracle, self._random)
 
@@ -187,7 +230,7 @@ class Clients:
                 return
             before = leads
             await oracle.demand_commands()
-        raise oracle.stuck("no message is lost, but the leader keeps changing")
+        oracle.on_deposed("no message is lost, but the leader keeps changing")
 
     async def _impose(self, outage: Outage) -> None:
         await self._oracle.impose(outage)
@@ -245,7 +288,9 @@ class Clients:
             for number, (a, b) in enumerate(zip(s.applied(first), s.applied(n), strict=False), 1):
                 if a != b:
                     differ = f"n{first} and n{n} have applied different commands"
-                    raise self._oracle.stuck(f"{differ}, from number {number:,} on")
+                    found = self._oracle.stuck(f"{differ}, from number {number:,} on")
+                    found.rule = _SAME_COMMANDS
+                    raise found
 
     async def _use_paxos(self) -> None:
         """Wait for the proposals of the run, and then ask each node."""
@@ -261,9 +306,9 @@ class Clients:
                 await self._wait_at(n, what, "has still not answered it", request.has_ended)
 
     async def _wait_at(self, n: int, what: str, lack: str, is_done: Callable[[int], bool]) -> None:
-        patience = self._adapter.promise.patience
-        for _ in range(patience):
+        late = f"n{n} accepted a {what} {self._adapter.promise.patience:,} ticks ago, but {lack}"
+        for waited in itertools.count():
+            self._oracle.on_waiting(waited, lambda: self._oracle.stuck(late))
             await self._oracle.tick()
             if is_done(n):
                 return
-        raise self._oracle.stuck(f"n{n} accepted a {what} {patience:,} ticks ago, but {lack}")

@@ -15,10 +15,15 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable
 from typing import Any
 
+from ionian.conformance.oracles.checks import (
+    safety,
+)
 from ionian.conformance.oracles.describe import node_names
 from ionian.impl import multi_paxos, raft
 from ionian.impl.host import events
 from ionian.model_check.shared.words.wording import counted
+
+LINEARIZABLE = safety("linearizable-reads", "A read sees all that was committed when it arrived.")
 
 
 class Reads:

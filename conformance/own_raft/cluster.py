@@ -68,6 +68,7 @@ class OwnRaftCluster(cluster.ScriptedCluster):
         "connect": 5,
     }
     cost = 20
+    has_time_bounds = False
     hosts: Mapping[int, Host]
 
     def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:

@@ -104,7 +104,9 @@ class PaxosChecker(RefinementChecker):
             else:
                 self.check(event)
         except WrongEvent as wrong:
-            raise self.describe_violation(event, [], [], str(wrong)) from None
+            found = self.describe_violation(event, [], [], str(wrong))
+            found.reason = Reason(str(wrong), wrong.rule) if wrong.rule else None
+            raise found from None
         except AttributeError as error:
             if path_of(type(error.obj).__module__).partition("/")[0] in OUR_PACKAGES:
                 raise

@@ -9,6 +9,9 @@ from __future__ import annotations
 from random import Random
 from typing import Any
 
+from ionian.conformance.oracles.checks import (
+    promise,
+)
 from ionian.conformance.oracles.liveness import World
 from ionian.conformance.paxos.cluster import PaxosCluster
 from ionian.conformance.scenarios.runs import Runs, with_settings
@@ -17,6 +20,10 @@ from ionian.spec.paxos import Paxos
 
 SETTINGS = {"retry_ticks": 1, "backoff_ticks": 1}
 """Proposers with short timeouts."""
+_RETRIES = promise("retry-ticks", "A proposer repeats after retry_ticks.")
+_OUTBIDS = promise(
+    "outbids", "After a first refusal, a proposer outbids that ballot within backoff_ticks."
+)
 
 
 def ask(c: PaxosCluster, proposer: int, *acceptors: int) -> None:
@@ -85,14 +92,13 @@ def one_retry_is_enough(c: PaxosCluster) -> None:
     c.propose(1)
     ask(c, 1)
     c.pass_time([1], 5 + 1)
-    c.demand(c.links[1, 2], "n1 did not repair a loss", "A proposer repeats after retry_ticks.")
+    c.demand(c.links[1, 2], "n1 did not repair a loss", _RETRIES)
     for _ in range(9):  # an acceptor may leave a reply out
         c.redeliver(1, 2, 0)
         ask(c, 1, 2)
     c.pass_time([1], 3 + 1)
     outbids = any(m.ballot > c.hosts[2].disk.storage.acceptor.max_bal for m in c.links[1, 2])
-    rule = "After a first refusal, a proposer outbids that ballot within backoff_ticks."
-    c.demand(outbids, "n1's second ballot is late or too low", rule)
+    c.demand(outbids, "n1's second ballot is late or too low", _OUTBIDS)
 
 
 SCENARIOS = {

@@ -54,7 +54,9 @@ class Refactor(BaseResult):
             problem = f"{self.revision} has no {system.place} in {self._root}"
             raise IonianError(f"--against: {problem}; name a commit that has it")
         files = read_working_tree(self._root)
-        self._versions = Versions(system, self.revision, files, self._stages.end_trees)
+        self._versions = Versions(
+            campaign.tolerant_runs, self.revision, files, self._stages.end_trees
+        )
         self.pipeline = Pipeline(self._versions, campaign, self._stages, must_be_same=must_be_same)
         self.changes, self.behaviour = self._versions.changes, self.pipeline.behaviour
         self.changed_defaults = self._versions.changed_defaults
@@ -79,6 +81,7 @@ class Refactor(BaseResult):
             self._shorten()
         except KeyboardInterrupt:
             self.campaign.stopped = "interrupted"
+            self.campaign.note_broken_promise()
         if not self.pipeline.has_failed:
             old = self._versions.old_probes if self.is_same else None
             self.reach = reach_of(self.changes, self._versions.new_probes, old, self._proved_lines)
@@ -87,6 +90,7 @@ class Refactor(BaseResult):
     def _shorten(self) -> None:
         """A run that diverges says more than one that differs, so only one is shrunk."""
         runs = self.campaign.system
+        self.campaign.repeat_broken_promise()
         self.campaign.shorten_failure(SHRINK_SPEEDUP)
         if self.behaviour.examples and self.campaign.failure is None:
             if self.pipeline.has_failed:
@@ -134,7 +138,7 @@ class Refactor(BaseResult):
         """`diverges`, `refuted`, `differs`, `inconclusive`, `unchanged` or `conforms`."""
         if self.pipeline.is_skipped:
             return "unchanged"
-        if self.campaign.failure is not None:
+        if self.campaign.has_ended_early:
             return "diverges"
         if self.must_be_same and self.behaviour.differing:
             return "differs"
@@ -142,6 +146,8 @@ class Refactor(BaseResult):
             return "refuted"
         if self.must_be_same and self.changed_defaults:
             return "differs"
+        if self.campaign.broken:
+            return "diverges"
         return "inconclusive" if self.objection else "conforms"
 
     @property
@@ -199,7 +205,7 @@ class Refactor(BaseResult):
         if runs := self.behaviour.obstacles.total():
             what = f"{counted(runs, 'run')} could not be compared"
             yield Caveat("skipped", what, effect="not_green" if self.must_be_same else "note")
-        if self.campaign.failure is not None:
+        if self.campaign.has_ended_early:
             return
         if self.changes.removed and not self.is_same:
             yield from not_covered("skipped", "whether removed lines had run")

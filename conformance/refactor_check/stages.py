@@ -79,7 +79,7 @@ class Pipeline:
     @property
     def _has_failing_run(self) -> bool:
         differs = self._must_be_same and self.behaviour.differing > 0
-        return differs or self._campaign.failure is not None
+        return differs or self._campaign.has_ended_early
 
     def run(self, seeds: Iterable[int], progress: Progress, *, may_skip: bool) -> None:
         """Run all stages. After a KeyboardInterrupt, the results so far remain.
@@ -143,7 +143,10 @@ class Pipeline:
         result = f"{number(kept)} runs avoid the changed code, {number(alike)} replay identically"
         self._stages.end("replay", result if kept or alike else "no cached run can be reused")
         made = counted(self.origins[Origin.FRESH], "fresh run")
-        self._stages.end("runs", f"{made}; {'the last' if campaign.failure else 'none'} diverges")
+        found = f"{'the last' if campaign.failure else 'none'} diverges"
+        if campaign.broken and campaign.failure is None:
+            found = f"all match the spec, but break {counted(len(campaign.broken), 'promise')}"
+        self._stages.end("runs", f"{made}; {found}")
 
     def _count(self, result: RunResult, seed: int) -> None:
         assert result.outcome is not None, "the run has a result"

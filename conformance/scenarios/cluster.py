@@ -12,6 +12,9 @@ from itertools import product
 from random import Random
 from typing import Any, ClassVar, Self, cast
 
+from ionian.conformance.oracles.checks import (
+    Check,
+)
 from ionian.conformance.oracles.driven_cluster import Move
 from ionian.conformance.oracles.liveness import (
     PATIENCE,
@@ -21,6 +24,8 @@ from ionian.conformance.oracles.liveness import (
     demand_liveness,
     draw_world,
 )
+from ionian.conformance.oracles.long_wait import LongWait
+from ionian.conformance.oracles.promises import waivers
 from ionian.conformance.oracles.violation import ContractViolation
 from ionian.conformance.scenarios.limits import set_limit
 from ionian.conformance.scenarios.replay import Play
@@ -41,6 +46,7 @@ class ScriptedCluster(AdaptableCluster):
     Args:
         nodes: the number of nodes.
         seed: seeds the nodes' random choices, such as election timeouts.
+        waive: the names of promises that the nodes may break.
         settings: options of the implementation's Config. `lax` selects the callers of
             `worst_case_caller.py`.
     """
@@ -69,7 +75,9 @@ class ScriptedCluster(AdaptableCluster):
     cost: ClassVar[int] = 1
     """The weight of one event in the budget of the shrinker."""
 
-    def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
+    def __init__(
+        self, nodes: int = 3, seed: int = 0, *, waive: Collection[str] = (), **settings: Any
+    ) -> None:
         self.hurried = self.hurried or _is_hurrying.get()
         config = dict(settings)
         self._is_lax: bool = config.pop("lax", False)
@@ -81,6 +89,9 @@ class ScriptedCluster(AdaptableCluster):
         else:
             super().__init__(hosts, self.checker_class(hosts), PATIENCE)
         self._seed, self._settings = seed, settings
+        self.promises.waived = waivers(self.protocol, waive)
+        self._follows_script = True
+        """False after a failed demand: the later ones assume that it holds."""
 
     def _make_hosts(self, nodes: int, seed: int, settings: Mapping[str, Any]) -> Mapping[int, Host]:
         return create_hosts(self.simulated, self.protocol, nodes, seed, settings)
@@ -97,13 +108,16 @@ class ScriptedCluster(AdaptableCluster):
 
     def play(self) -> Play:
         """The run so far. It can be repeated."""
-        return Play(type(self), len(self.hosts), self._seed, self._settings, list(self.moves))
+        waived = tuple(self.promises.waived)
+        return Play(type(self), len(self.hosts), self._seed, self._settings, [*self.moves], waived)
 
     def with_ids(self, ids: tuple[int, ...], **settings: Any) -> Self:
         """A new cluster of this class. It has no checker, which needs the ids 1, 2 and so on."""
         simulated = type("WithIds", (SimulatedCluster,), {"ids": ids})
         make = type("Unchecked", (type(self),), {"simulated": simulated, "hurried": True})
-        return cast("Self", make(len(ids), **settings))
+        other = cast("Self", make(len(ids), **settings))
+        other.promises = self.promises
+        return other
 
     def limit(self, name: str, value: int) -> None:
         """Change a limit in the code, given by its name or digits, until `limits_restored` ends."""
@@ -283,11 +297,34 @@ class ScriptedCluster(AdaptableCluster):
     # --- Checks
 
     def demand(self, holds: object, otherwise: str, rule: str) -> None:
-        """Raise ContractViolation unless a condition holds. `otherwise` says what is wrong."""
-        if not holds:
-            raise ContractViolation(
-                self.checker.events, "the run ends", reason=Reason(otherwise, rule)
-            )
+        """Raise ContractViolation unless a condition holds, or its rule is a waived promise.
+
+        `otherwise` says what is wrong.
+        """
+        if holds or not self._follows_script:
+            return
+        if not (isinstance(rule, Check) and self.promises.excuses(rule, otherwise)):
+            raise self._unmet(otherwise, rule)
+        self._follows_script = False
+
+    def demand_by_now(
+        self, is_done: Callable[[], object], otherwise: str, bound: Check, tick: Callable[[], None]
+    ) -> None:
+        """Demand that something has happened. If the bound is waived, `tick` lets time pass."""
+        if is_done() or not self._follows_script:
+            return
+        try:
+            wait = LongWait(self, bound, Stuck(otherwise))
+            while not is_done():
+                wait.tick()
+                tick()
+        except Stuck as stuck:
+            more = f"; {stuck.waited:,} more ticks did not help" if stuck.waited else ""
+            raise self._unmet(otherwise + more, stuck.rule) from None
+
+    def _unmet(self, otherwise: str, rule: str) -> ContractViolation:
+        reason = Reason(otherwise, rule)
+        return ContractViolation(self.checker.events, "the run ends", reason=reason)
 
     def recover(self, world: World | None = None) -> bool:
         """End all faults except the permanent ones of `world`, and check liveness.

@@ -12,10 +12,20 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from copy import deepcopy
+from functools import partial
 from itertools import product
 from typing import Any
 
+from ionian.conformance.oracles.checks import (
+    Check,
+    liveness,
+    promise,
+    safety,
+    time_bound,
+)
 from ionian.conformance.oracles.liveness import Stuck, World, leadership
+from ionian.conformance.oracles.long_wait import SERVICE
+from ionian.conformance.oracles.steady_load.requests import Command
 from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.conformance.scenarios.runs import with_settings
 from ionian.impl.host import LogHost
@@ -24,16 +34,25 @@ from ionian.model_check.shared.words.wording import listed
 LONG = 60
 """Ticks: three of the longest election timeouts, with the default settings."""
 
+_ELECTS = time_bound(
+    "election-time", "Election timeouts are random, so split votes end (Raft, section 5.2)."
+)
+_LAST_INDEX = safety("returned-index", "A leader returns the index of the last command.")
+_IN_ORDER = safety("whole-batches", "A node accepts a whole batch, in order.")
+_BATCH_SIZE = promise("max-batch-bytes", "Only a single command may exceed the limit.")
+_HAS_READY = promise("has-ready", "A caller asks for a Ready only if there is work.")
+_READ_ENDS = time_bound("read-time", "A read ends if the leader stays and no message is lost.")
+_ANY_IDS = liveness("any-ids", "Nodes may have any ids that Config accepts.")
+_BACKPRESSURE = promise("backpressure", "A leader accepts commands up to its limit.")
+
 
 def stabilized(c: ScriptedCluster) -> Sequence[int]:
     """Let the cluster elect a leader and become idle. Returns the nodes, the leader first."""
     c.stabilize()
+    c.elect_among(c.ids)
+    late = "all messages arrived, but no node was elected"
+    c.demand_by_now(lambda: leadership(c), late, _ELECTS, lambda: c.pass_time(c.ids, 1))
     leader = c.elect_among(c.ids)
-    c.demand(
-        leadership(c),
-        "all messages arrived, but no node was elected",
-        "Election timeouts are random, so split votes end (Raft, section 5.2).",
-    )
     c.pass_time(c.ids, 4)
     return leader, *c.others(leader)
 
@@ -44,24 +63,24 @@ def batches_keep_their_order(c: ScriptedCluster) -> None:
     leader, follower, _ = stabilized(c)
     host = c.hosts[leader]
     assert isinstance(host, LogHost), "only a replicated log takes batches"
+    tick = partial(c.pass_time, c.ids, 1)
+    if not host.machine.commands:  # an index is only predictable if all earlier ones are applied
+        c.propose(leader, b"first")
+        c.pass_time(c.ids, 4)
+        late = f"n{leader} has not applied its first command"
+        c.demand_by_now(lambda: b"first" in host.machine.commands, late, Command.bound, tick)
     start, known, first = host.applied_index, len(host.machine.commands), c.requests + 1
     found, wanted = [c.propose_batch(leader, 3), c.propose_batch(leader, 3)], [start + 3, start + 6]
-    c.demand(
-        found == wanted,
-        f"n{leader} returned the indices {found} for batches that end at {wanted}",
-        "A leader returns the index of the last command.",
-    )
+    wrong = f"n{leader} returned the indices {found} for batches that end at {wanted}"
+    c.demand(found == wanted, wrong, _LAST_INDEX)
     c.propose_batch(follower, 3)
     c.pass_time(c.ids, 4)
-    applied, sent = (
-        host.machine.commands[known:],
-        [b"command %d" % number for number in range(first, first + 9)],
-    )
-    c.demand(
-        applied == sent,
-        f"clients sent commands {first} to {first + 8}, but n{leader} applied {applied}",
-        "A node accepts a whole batch, in order.",
-    )
+    sent = [b"command %d" % number for number in range(first, first + 9)]
+    applied = host.machine.commands[known:]
+    wrong = f"clients sent commands {first} to {first + 8}, but n{leader} applied {applied}"
+    if applied == sent[: len(applied)]:
+        c.demand_by_now(lambda: host.machine.commands[known:][8:], wrong, Command.bound, tick)
+    c.demand(host.machine.commands[known:] == sent, wrong, _IN_ORDER)
 
 
 @with_settings(max_batch_bytes=20)
@@ -74,7 +93,7 @@ def messages_are_limited(c: ScriptedCluster) -> None:
     c.demand(
         size <= 20,
         f"n{leader} sent {size} bytes of commands in one message; max_batch_bytes is 20",
-        "Only a single command may exceed the limit.",
+        _BATCH_SIZE,
     )
 
 
@@ -92,7 +111,7 @@ def no_work_is_hidden(c: ScriptedCluster) -> None:
                 c.demand(
                     not hidden,
                     f"n{n}'s has_ready() is false, but its Ready has {listed(hidden)}",
-                    "A caller asks for a Ready only if there is work.",
+                    _HAS_READY,
                 )
             c.work(n)
 
@@ -113,10 +132,11 @@ def read_outlives_a_former_leader(c: ScriptedCluster) -> None:
     c.round_trip(reader, former, leader)
     c.crash(former)
     c.pass_time(others, LONG)
-    c.demand(
-        c.hosts[reader].answered,
+    c.demand_by_now(
+        lambda: c.hosts[reader].answered,
         f"n{reader} has not answered a read for {LONG} ticks",
-        "A read ends if the leader stays and no message is lost.",
+        _READ_ENDS,
+        lambda: c.pass_time(others, 1),
     )
 
 
@@ -130,10 +150,15 @@ def any_ids(c: ScriptedCluster) -> None:
     for first in ids:
         other = c.with_ids(ids)
         other.elect_among(ids, first)
-        try:
-            other.recover(World())
-        except Stuck as stuck:
-            c.demand(False, str(stuck), "Nodes may have any ids that Config accepts.")
+        demand_recovery(c, other, World(), _ANY_IDS)
+
+
+def demand_recovery(c: ScriptedCluster, other: ScriptedCluster, world: World, rule: Check) -> None:
+    """A second cluster serves its clients. `rule` is the check that fails if it is stuck."""
+    try:
+        other.recover(world)
+    except Stuck as stuck:
+        c.demand(False, str(stuck), rule if stuck.rule is SERVICE else stuck.rule)
 
 
 def commands_in(message: Any) -> Sequence[bytes]:
@@ -151,7 +176,7 @@ def demand_backpressure(c: ScriptedCluster, setting: str) -> int:
     c.demand(
         accepted == 4,
         f"n{leader} accepted {accepted} uncommitted commands; {setting} has room for 4",
-        "A leader accepts commands up to its limit.",
+        _BACKPRESSURE,
     )
     return leader
 

@@ -20,25 +20,43 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 
+from ionian.conformance.oracles.checks import (
+    Check,
+    time_bound,
+)
 from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.conformance.scenarios.runs import with_settings
 
 TIMEOUT, DEADLINE, _LEASE = 16, 7, 40
 """In ticks."""
+FIRST_ATTEMPT = time_bound("first-attempt", "While no message is lost, the first attempt succeeds.")
 timed = with_settings(election_ticks=TIMEOUT, heartbeat_ticks=1)
 
 
 def within(
-    c: ScriptedCluster, ticks: int, is_done: Callable[[], object], what: str, hops: int = 6
+    c: ScriptedCluster,
+    ticks: int,
+    is_done: Callable[[], object],
+    what: str,
+    hops: int = 6,
+    bound: Check = FIRST_ATTEMPT,
 ) -> None:
     """Demand that something happens in time, while messages travel this many hops in each tick."""
-    for _ in range(ticks):
+
+    def tick() -> None:
+        c.call([("tick", n) for n in c.hosts])
         c.calm(hops)
+
+    c.calm(hops)
+    for _ in range(ticks - 1):
         if is_done():
             return
-        c.call([("tick", n) for n in c.hosts])
+        tick()
     late = f"{what} within {ticks} ticks, although all messages arrived in that time"
-    c.demand(False, late, "While no message is lost, the first attempt succeeds.")
+    if bound.is_time_bound:
+        c.demand_by_now(is_done, late, bound, tick)
+    else:
+        c.demand(is_done(), late, bound)
 
 
 def elect_at_once(c: ScriptedCluster, n: int, losses: int = 0) -> None:

@@ -6,6 +6,11 @@ from collections import Counter
 from collections.abc import Callable, Hashable, Mapping
 from dataclasses import dataclass, field, replace
 
+from ionian.conformance.oracles.checks import (
+    Check,
+)
+from ionian.conformance.oracles.failed_check import check_of
+from ionian.conformance.oracles.promises import BrokenPromise
 from ionian.conformance.scenarios.random_runs.generator import Schedule
 from ionian.conformance.scenarios.replay import Play
 
@@ -30,6 +35,11 @@ class Failure:
     scenario: Callable[..., None] | None = None
     global_state: str = ""
 
+    @property
+    def check(self) -> Check:
+        """The check that has failed."""
+        return check_of(self.error)
+
     def as_code(self) -> str:
         """Python that raises the error again."""
         return self.play.as_code(self.scenario)
@@ -46,6 +56,7 @@ class Outcome:
         runs: The number of runs.
         covered: How often each kind of event, each situation and each kind of step happened.
         states: For a single run: the schedule that leads to each of its abstract states.
+        broken: The waived promises that the runs have broken, once for each run.
     """
 
     events: int
@@ -54,6 +65,7 @@ class Outcome:
     runs: int = 1
     covered: Counter[str] = field(default_factory=Counter)
     states: Mapping[Hashable, Schedule] = field(default_factory=dict, repr=False)
+    broken: tuple[BrokenPromise, ...] = ()
 
     def portable(self) -> Outcome:
         """A copy for another process, which must repeat a failure to get its live objects."""
@@ -71,4 +83,5 @@ class Outcome:
             self.failure or other.failure,
             self.runs + other.runs,
             covered,
+            broken=self.broken + other.broken,
         )

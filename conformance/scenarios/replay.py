@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Any
 from ionian.conformance.oracles.describe import comment_on_event, describe_event, describe_message
 from ionian.conformance.oracles.driven_cluster import Move
 from ionian.conformance.oracles.liveness import Stuck, World
+from ionian.conformance.oracles.promises import time_bounds_of
 from ionian.conformance.scenarios.limits import limits_restored
 from ionian.impl.host import events
 from ionian.model_check.shared.running.trace import Trace
@@ -33,6 +34,7 @@ class Play:
         seed: Seeds the nodes' random choices.
         settings: Options of the implementation's Config.
         moves: The method calls.
+        waived: The names of the promises that the nodes may break.
     """
 
     make: type[ScriptedCluster]
@@ -40,10 +42,19 @@ class Play:
     seed: int
     settings: dict[str, Any]
     moves: list[Move] = field(default_factory=list)
+    waived: tuple[str, ...] = ()
 
     def cluster(self) -> ScriptedCluster:
         """A new cluster, before the first call."""
-        return self.make(self.nodes, self.seed, **self.settings)
+        return self.make(self.nodes, self.seed, **self._keywords())
+
+    def _keywords(self) -> dict[str, Any]:
+        return self.settings | ({"waive": self.waived} if self.waived else {})
+
+    def with_time_bounds(self) -> Play:
+        """The same run, but a stuck cluster fails at the first bound, without a long wait."""
+        bounds = time_bounds_of(self.make.protocol)
+        return replace(self, waived=tuple(name for name in self.waived if name not in bounds))
 
     @limits_restored()
     def replay(self) -> tuple[Exception | None, list[Move]]:
@@ -67,7 +78,9 @@ class Play:
 
         def recovers(count: int) -> bool:
             with self.make.hurrying():
-                error, _ = replace(self, moves=[*before[:count], recover]).replay()
+                error, _ = replace(
+                    self.with_time_bounds(), moves=[*before[:count], recover]
+                ).replay()
                 return not isinstance(error, Stuck)
 
         # Go back in growing steps to a moment at which the cluster recovers, then search between.
@@ -99,7 +112,7 @@ class Play:
         For a scripted run, one call of `scenario` replaces the individual calls.
         """
         package = self.make.__module__.rpartition(".")[0]
-        given = {"nodes": self.nodes, "seed": self.seed, **self.settings}
+        given = {"nodes": self.nodes, "seed": self.seed, **self._keywords()}
         arguments = ", ".join(f"{name}={value!r}" for name, value in given.items())
         calls = [as_call(move) for move in self.moves]
         width = min(_WIDEST, max(map(len, calls), default=0))

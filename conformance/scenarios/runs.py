@@ -147,6 +147,7 @@ class Runs:
         has_lax_callers: Whether a third of the random runs have the setting `lax`.
         undefended_runs: The number of runs of a seed with many leaders, mostly without CheckQuorum.
         loaded_runs: The mean number of runs of a seed that end under a steady, concurrent load.
+        waived: The promises that a run may break without failing.
         workload, guided_runs, full_seeds: Only programs for earlier releases use these.
     """
 
@@ -177,6 +178,7 @@ class Runs:
     undefended_runs: int = 0
     loaded_runs: float = 0
     overlap: Callable[[Any, Random], None] | None = None
+    waived: tuple[str, ...] = ()
 
     @property
     def name(self) -> str:
@@ -350,11 +352,15 @@ class Runs:
 
     def cluster_for(self, scenario: Scenario, nodes: int) -> ScriptedCluster:
         """A new cluster with the settings of a scenario."""
-        return self.cluster(nodes, 0, **_own_settings.get(scenario, self.scenario_settings))
+        settings = _own_settings.get(scenario, self.scenario_settings)
+        return self._start(nodes, 0, {**settings}).cluster()
+
+    def _start(self, nodes: int, seed: int, settings: dict[str, Any]) -> Play:
+        return Play(self.cluster, nodes, seed, settings, waived=self.waived)
 
     def scenario(self, happens: Scenario, nodes: int) -> Outcome:
         """A scripted run."""
-        start = Play(self.cluster, nodes, 0, {**_own_settings.get(happens, self.scenario_settings)})
+        start = self._start(nodes, 0, {**_own_settings.get(happens, self.scenario_settings)})
         return execute(start, happens, Counter([SCRIPTED]), needs_scenario=ContractViolation)
 
     def beside_another_cluster(self, seed: int, nodes: int) -> Outcome:
@@ -363,7 +369,7 @@ class Runs:
         settings = self.draw_settings(random)
         if self.draw_features is not None and seed % 4 != 2:
             settings |= self.draw_features(random, 1) | self.draw_features(random, 1)
-        start = Play(self.cluster, nodes, seed, settings)
+        start = self._start(nodes, seed, settings)
         return execute(start, two_clusters, Counter(), needs_scenario=Exception)
 
     def routed(self, number: int, seed: int, nodes: int) -> Outcome:
@@ -376,7 +382,7 @@ class Runs:
 
     def generated(self, schedule: Schedule, prologue: Scenario = lambda _: None) -> Outcome:
         """The run of a schedule. Its coverage pairs steps of the spec with abstract states."""
-        start = Play(self.cluster, schedule.nodes, schedule.seed, deepcopy({**schedule.settings}))
+        start = self._start(schedule.nodes, schedule.seed, deepcopy({**schedule.settings}))
         covered = Counter({WITH_OUTAGE: int(schedule.ending.is_outage)})
         states: dict[Hashable, Schedule] = {}
 
@@ -421,11 +427,11 @@ def execute(
             fix = "Restore it, or change that line"
             raise IonianError(f"{missing}, which {place} reads. {fix}") from error
         if cluster is None:
-            return Outcome(0, 0, Failure(error, start, 0))
+            return Outcome(0, 0, Failure(error, replace(start, waived=()), 0))
         is_scripted = needs_scenario and (isinstance(error, needs_scenario) or not cluster.moves)
-        failure = Failure(
-            error, cluster.play(), len(cluster.moves), scenario=go if is_scripted else None
-        )
+        play = replace(cluster.play(), waived=tuple(sorted(cluster.promises.broken)))
+        failure = Failure(error, play, len(cluster.moves), scenario=go if is_scripted else None)
     steps = cluster.checker.run.actions
     seen = Counter([*steps, *cluster.checker.covered()]) + covered
-    return Outcome(cluster.checker.events, len(steps), failure, covered=seen)
+    broken = tuple(cluster.promises.broken.values())
+    return Outcome(cluster.checker.events, len(steps), failure, covered=seen, broken=broken)

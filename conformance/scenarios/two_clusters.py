@@ -8,6 +8,9 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import Any
 
+from ionian.conformance.oracles.checks import (
+    safety,
+)
 from ionian.conformance.oracles.liveness import leader_of
 from ionian.conformance.oracles.violation import ContractViolation
 from ionian.conformance.scenarios.cluster import ScriptedCluster, hurried
@@ -15,6 +18,11 @@ from ionian.conformance.scenarios.random_runs.quorums import Weighted
 from ionian.model_check.traces.reasons import Reason
 
 _SMALL, _LARGE = 2, 1 << 20
+_SEPARATE = safety(
+    "separate-clusters",
+    "Clusters in one process do not affect each other.",
+    of=("raft", "multi-paxos", "paxos"),
+)
 
 
 def two_clusters(c: ScriptedCluster) -> None:
@@ -37,7 +45,7 @@ def two_clusters(c: ScriptedCluster) -> None:
     # Code with a random generator of its own differs from itself, too.
     if alone != repr(c.sent) and all(_sent_alone(c) == alone for _ in range(3)):
         wrong = "the same events cause other messages if the second cluster is absent"
-        reason = Reason(wrong, "Clusters in one process do not affect each other.")
+        reason = Reason(wrong, _SEPARATE)
         raise ContractViolation(c.checker.events, "the run ends", reason=reason)
 
 

@@ -7,6 +7,7 @@ without further input.
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Callable, Iterable, Sequence
 
 from ionian.impl.liveness_oracle.adapter import ClusterAdapter, Leadership
@@ -38,6 +39,10 @@ class Stuck(Exception):
         self.nodes, self.since = nodes, since
         self.timeouts = ""
         """After many failed elections: the last timeouts of each node, in words."""
+        self.rule = ""
+        """The check that has failed, if the caller of the oracle names its checks."""
+        self.waited = 0
+        """For how many more ticks that caller has waited in vain."""
 
 
 class LivenessOracle:
@@ -170,7 +175,9 @@ class LivenessOracle:
             await self.tick()
             if (leads := self.leadership()) and leads.node == target:
                 return
-        raise self.stuck(f"no message was lost, but n{leader}'s transfer to n{target} failed")
+        self.on_failed_transfer(
+            f"no message was lost, but n{leader}'s transfer to n{target} failed"
+        )
 
     async def demand_lasting_leader(self) -> None:
         """Check that a leader that has just committed outlasts the longest election timeout."""
@@ -190,7 +197,23 @@ class LivenessOracle:
         for _ in range(2 * s.promise.election_ticks + 1):
             await self.tick()
             if s.leadership() != leads:
-                raise self.stuck(f"n{leads.node} was deposed, although a quorum heard it")
+                self.on_deposed(f"n{leads.node} was deposed, although a quorum heard it")
+                return
+
+    # --- Missed bounds. A subclass may tolerate them, and continue.
+
+    def on_failed_transfer(self, reason: str) -> None:
+        """The first attempt of a transfer has failed."""
+        raise self.stuck(reason)
+
+    def on_deposed(self, reason: str) -> None:
+        """A leader was deposed without need."""
+        raise self.stuck(reason)
+
+    def on_waiting(self, waited: int, explain: Callable[[], Stuck]) -> None:
+        """A client has waited for this many ticks, and is about to wait for one more."""
+        if waited >= self.adapter.promise.patience:
+            raise explain()
 
     # --- Transfers
 
@@ -221,13 +244,17 @@ class LivenessOracle:
     async def until(self, missing: Callable[[int], str]) -> None:
         """Wait for a leader under which nothing is missing."""
         lack = "there has been no leader"
-        for waited in range(self.adapter.promise.patience):
+
+        def explain() -> Stuck:
+            if self.leadership() is None:
+                return self._leaderless()
+            return self.stuck(f"for {self._bound()}, {lack}")
+
+        for waited in itertools.count():
+            self.on_waiting(waited, explain)
             if (leads := self.leadership()) and not (lack := missing(leads.node)):
                 return
             await self._wait(waited)
-        if self.leadership() is None:
-            raise self._leaderless()
-        raise self.stuck(f"for {self._bound()}, {lack}")
 
     async def insist(
         self,
@@ -239,7 +266,18 @@ class LivenessOracle:
         """Ask a node, or else the leader, until nothing is missing at the served members."""
         accepted_under: Leadership | None = None
         is_accepted, asked_at, target = False, 0, at
-        for waited in range(self.adapter.promise.patience):
+
+        def explain() -> Stuck:
+            if target is None or not (served := self.served()):
+                return self._leaderless()
+            bound = self._bound()
+            if is_accepted:
+                return self.stuck(f"n{target} accepted a {what} {bound} ago, but {missing(served)}")
+            refusal = self.adapter.refusal()
+            return self.stuck(f"n{target} has refused every {what} for {bound}: {refusal}")
+
+        for waited in itertools.count():
+            self.on_waiting(waited, explain)
             leads = self.leadership()
             leader = None if leads is None else leads.node
             target = leader if at is None else at
@@ -250,13 +288,6 @@ class LivenessOracle:
             if (served := self.served()) and not missing(served):
                 self._has_served, self.since = True, []
                 return
-        if target is None or not (served := self.served()):
-            raise self._leaderless()
-        bound = self._bound()
-        if is_accepted:
-            raise self.stuck(f"n{target} accepted a {what} {bound} ago, but {missing(served)}")
-        refusal = self.adapter.refusal()
-        raise self.stuck(f"n{target} has refused every {what} for {bound}: {refusal}")
 
     async def _wait(self, waited: int) -> None:
         if self.inherits_change and waited % _RECOUNT == _RECOUNT - 1:

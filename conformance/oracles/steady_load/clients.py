@@ -6,7 +6,11 @@ from collections.abc import Callable, Iterator
 from functools import partial
 from random import Random
 
+from ionian.conformance.oracles.checks import (
+    promise,
+)
 from ionian.conformance.oracles.liveness_adapter import RunAdapter
+from ionian.conformance.oracles.long_wait import LongWait, fail_promise
 from ionian.conformance.oracles.permanent_faults import World
 from ionian.conformance.oracles.steady_load.network import TimedNetwork
 from ionian.conformance.oracles.steady_load.requests import Change, Command, Read, Request, Transfer
@@ -29,6 +33,14 @@ _CLIENTS = 3
 """The most members that submit a kind of request in one tick, on average."""
 _BURSTS = (2, 2, 3, 3, 4, 8, 20)
 """Now and then, one member submits this many more."""
+STABLE_LEADER = promise(
+    "stable-leader",
+    "A leader that a quorum hears is not deposed.",
+    of=("raft", "multi-paxos", "your-raft"),
+)
+_NO_REFUSALS = promise(
+    "no-refusals", "A stable cluster refuses a request only at a documented limit."
+)
 
 
 class SteadyLoad:
@@ -43,6 +55,7 @@ class SteadyLoad:
         """The members that are up, and that no open change adds or removes."""
         self._rates = {kind: self._random.choice([0.2, 1]) for kind in KINDS[:2]}
         self._open: list[Request] = []
+        self._overdue: dict[Request, LongWait] = {}
         self._ending: set[object] = set()
         """The terms whose leaders hand over."""
         self._steady_from = 0
@@ -137,7 +150,8 @@ class SteadyLoad:
             self._open.append(request)
         elif not self._may_refuse(request):
             refusal = f"n{request.node} refuses {request}: {self._adapter.refusal()}"
-            raise self._stuck(f"the leader is stable, but {refusal}")
+            stuck = self._stuck(f"the leader is stable, but {refusal}")
+            fail_promise(self._cluster, _NO_REFUSALS, stuck)
 
     # --- The exceptions to the rule
 
@@ -202,7 +216,9 @@ class SteadyLoad:
         elif leads != self._leads:
             if not adapter.promise.bears_cuts and len(self._members) < len(network.up):
                 return False  # a node that has missed its removal may start an election
-            raise self._stuck(f"no message was lost, but n{self._leads.node} was deposed")
+            stuck = self._stuck(f"no message was lost, but n{self._leads.node} was deposed")
+            fail_promise(self._cluster, STABLE_LEADER, stuck)
+            return False
         return True
 
     def _waits(self, request: Request) -> bool:
@@ -216,11 +232,19 @@ class SteadyLoad:
             return network.now - request.accepted < 2 * network.round_trip
         if network.now - self._start(request) <= bound * network.round_trip:
             return True
+        if request in self._overdue:
+            self._overdue[request].tick()
+            return True
         ago = counted(network.now - request.accepted, "tick")
-        raise self._stuck(
+        late = self._stuck(
             f"n{request.node} accepted {request} {ago} ago, but {missing}. While no message is "
             f"lost, that takes at most {bound} round trips of {network.round_trip} ticks"
         )
+        if isinstance(request, Transfer):  # a leader gives it up, so waiting cannot help
+            fail_promise(self._cluster, request.bound, late)
+            return False
+        self._overdue[request] = LongWait(self._cluster, request.bound, late)
+        return True
 
     def _stuck(self, wait: str) -> Stuck:
         return Stuck(wait, self._adapter.describe())

@@ -7,6 +7,11 @@ from collections.abc import Collection
 from dataclasses import dataclass
 from typing import ClassVar
 
+from ionian.conformance.oracles.checks import (
+    Check,
+    promise,
+    time_bound,
+)
 from ionian.conformance.oracles.describe import describe_members
 from ionian.conformance.oracles.liveness_adapter import RunAdapter
 from ionian.impl.liveness_oracle.oracle import names_with_verb
@@ -24,6 +29,8 @@ class Request(ABC):
     """In ticks."""
     round_trips: ClassVar[int] = 4
     """The bound. A follower's command or read needs two, and may queue behind others."""
+    bound: ClassVar[Check]
+    """The promise that a late request breaks."""
 
     @abstractmethod
     def missing(self, adapter: RunAdapter, members: Collection[int]) -> str:
@@ -36,6 +43,7 @@ class Command(Request):
 
     commands: list[bytes]
     is_forwarded: bool
+    bound = time_bound("command-time", "In a stable cluster, all members apply a command in time.")
 
     def missing(self, adapter: RunAdapter, members: Collection[int]) -> str:
         """The members that have not applied it."""
@@ -52,6 +60,7 @@ class Read(Request):
     """A read. It is complete when its node answers it."""
 
     context: bytes
+    bound = time_bound("read-time", "In a stable cluster, each member answers a read in time.")
 
     def missing(self, adapter: RunAdapter, members: Collection[int]) -> str:
         """The answer."""
@@ -67,6 +76,11 @@ class Transfer(Request):
     """A leadership transfer. It is complete when its target leads."""
 
     target: int
+    bound = promise(
+        "transfer-time",
+        "In a stable cluster, the first attempt of a transfer succeeds.",
+        of=["raft"],
+    )
 
     def missing(self, adapter: RunAdapter, members: Collection[int]) -> str:
         """The election of the target, unless a membership change has taken its vote."""
@@ -89,6 +103,9 @@ class Change(Request):
     """With small limits, a new member may need a round trip for each of these entries."""
     round_trips: ClassVar[int] = 12
     """New members catch up, three entries are committed, and the leader may have to hand over."""
+    bound = time_bound(
+        "change-time", "In a stable cluster, a membership change completes in time.", of=["raft"]
+    )
 
     def missing(self, adapter: RunAdapter, members: Collection[int]) -> str:
         """The members that have not applied it, or the leader."""

@@ -12,6 +12,9 @@ from operator import attrgetter
 from typing import Any
 
 from ionian.conformance.oracles.checker import CHECK_OFF, HUGE, RefinementChecker, WrongEvent
+from ionian.conformance.oracles.checks import (
+    liveness,
+)
 from ionian.conformance.oracles.describe import describe_event
 from ionian.conformance.oracles.invariant_sampling import Sampler
 from ionian.conformance.oracles.safety import MONITORED, NodeFacts, Safety
@@ -51,6 +54,7 @@ from ionian.spec.raft_family.deployed_raft import DeployedRaft
 
 ENDLESS = 100
 """After this many empty Readys in a row, the node is in a loop."""
+_COMES_TO_REST = liveness("comes-to-rest", "A node that gets no input runs out of work.")
 OF_OTHER_EVENTS = (
     "restart",
     "compact",
@@ -103,6 +107,7 @@ class Checker(RefinementChecker):
         self.comparison = Comparison(self.run, self.translation, self.nodes.values())
         self.rules = Rules(run, hosts)
         self.reads, self.beliefs = self.rules.reads, self.rules.beliefs
+        self.promises = self.rules.promises
         self.safety = Safety()
         self.sampler = Sampler("raft", hosts)
         self._empty = 0
@@ -244,7 +249,7 @@ class Checker(RefinementChecker):
             )
         self._empty = 0 if any(_PARTS_OF_READY(ready)) else self._empty + 1
         if self._empty >= ENDLESS:
-            raise WrongEvent(f"n{s.host.id} hands out empty Readys forever")
+            raise WrongEvent(f"n{s.host.id} hands out empty Readys forever", _COMES_TO_REST)
         self.reads.check_answers(event.host, ready)
         self._monitors[event.host].hands_out(ready)
 

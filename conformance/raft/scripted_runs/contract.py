@@ -5,21 +5,59 @@ See `conformance/scenarios/contract.py`.
 
 from __future__ import annotations
 
-from ionian.conformance.oracles.liveness import Stuck, World, leadership
+from functools import partial
+
+from ionian.conformance.oracles.checks import (
+    liveness,
+    promise,
+    safety,
+)
+from ionian.conformance.oracles.liveness import World, leadership
+from ionian.conformance.oracles.steady_load.requests import Command
 from ionian.conformance.raft.cluster import RaftCluster
+from ionian.conformance.raft.refinement.rules.peer_state import OWN_COPY
 from ionian.conformance.scenarios.contract import CONTRACT_RUNS as OF_LOGS
-from ionian.conformance.scenarios.contract import LONG, commands_in, demand_backpressure, stabilized
+from ionian.conformance.scenarios.contract import (
+    LONG,
+    commands_in,
+    demand_backpressure,
+    demand_recovery,
+    stabilized,
+)
 from ionian.conformance.scenarios.runs import with_settings
 from ionian.conformance.scenarios.worst_case_caller import LaxStorage
 from ionian.impl.raft import Raft, Snapshot, Storage
 from ionian.impl.raft.messages import InstallSnapshot
-from ionian.model_check.traces.raft_rules import NAMED
 from ionian.spec.raft import Node
 
-MATCH_IS_HIGHEST = (
-    "A leader's matchIndex is the highest entry known to be on the follower, "
-    "and never falls (Raft, Figure 2)."
+MATCH_IS_HIGHEST = promise(
+    "commit-time",
+    (
+        "A leader's matchIndex is the highest entry known to be on the follower, "
+        "and never falls (Raft, Figure 2)."
+    ),
 )
+_OWN_COPY_COUNTS = promise(
+    "commit-time",
+    "A leader's own copy counts as soon as its write ends (dissertation, section 10.2.1).",
+)
+_STEPS_DOWN = promise(
+    "check-quorum", "With check_quorum, such a leader steps down (dissertation, section 6.2)."
+)
+_GIVES_UP = promise(
+    "transfer-ends",
+    "A leader gives up a transfer after an election timeout (dissertation, section 3.10).",
+)
+_FULL_WINDOW = promise("max-inflight", "A leader waits while its window is full.")
+_FREED_WINDOW = promise("max-inflight", "An acknowledgement frees all batches that it covers.")
+_REPAIRS = promise(
+    "first-attempt", "A leader sends heartbeats and repeats lost entries, also under load."
+)
+_APPLIED_ONCE = safety(
+    "applied-once", "Each entry is applied once (requirement 3 of the caller's contract)."
+)
+_ANY_COMMANDS = safety("any-commands", "Commands are any bytes and may repeat.")
+_ANY_IDS = liveness("any-ids", "Members have any ids that Config accepts.")
 
 
 def _commit_index(c: RaftCluster) -> int:
@@ -83,17 +121,14 @@ def own_copy_is_not_written(c: RaftCluster) -> None:
     c.begin(1)
     c.receive(1, 2, count=1)
     c.deliver(2, 1)
-    rule = NAMED["leader counts what it has written"]
     found, written = _commit_index(c), c.hosts[1].disk.storage.last_index()
     c.demand(
         found <= written,
         f"n1 has commit_index {found}, but a majority has on its disks only the entries up "
         f"to {written}",
-        rule,
+        OWN_COPY,
     )
-    demand_commit(
-        c, "A leader's own copy counts as soon as its write ends (dissertation, section 10.2.1)."
-    )
+    demand_commit(c, _OWN_COPY_COUNTS)
 
 
 @with_settings()
@@ -101,11 +136,10 @@ def leader_without_a_majority(c: RaftCluster) -> None:
     """The leader hears from one node too few."""
     leader, *followers = stabilized(c)
     c.pass_time([leader, *followers[: len(followers) // 2 - 1]], LONG)
-    rule = "With check_quorum, such a leader steps down (dissertation, section 6.2)."
     c.demand(
         c.role(leader) != "leader",
         f"n{leader} has heard from no majority for {LONG} ticks, but still leads",
-        rule,
+        _STEPS_DOWN,
     )
 
 
@@ -124,7 +158,7 @@ def slow_transfer(c: RaftCluster) -> None:
     c.demand(
         c.propose(leader),
         f"n{leader} still refuses commands",
-        "A leader gives up a transfer after an election timeout (dissertation, section 3.10).",
+        _GIVES_UP,
     )
 
 
@@ -142,7 +176,7 @@ def silent_followers(c: RaftCluster) -> None:
         c.demand(
             sent[-1] <= 2,
             f"n{n} has sent a follower {sent[-1]} unanswered batches; max_inflight is 2",
-            "A leader waits while its window is full.",
+            _FULL_WINDOW,
         )
         for follower in c.others(n):
             c.tell(n, follower)
@@ -151,7 +185,7 @@ def silent_followers(c: RaftCluster) -> None:
     c.demand(
         sent[0] <= sent[1],
         f"n{n}'s window has shrunk from {sent[0]} batches to {sent[1]}",
-        "An acknowledgement frees all batches that it covers.",
+        _FREED_WINDOW,
     )
 
 
@@ -170,7 +204,7 @@ def losses_under_load(c: RaftCluster) -> None:
     c.demand(
         served,
         f"n{leader} did not repair the loss while it was busy",
-        "A leader sends heartbeats and repeats lost entries, also under load.",
+        _REPAIRS,
     )
 
 
@@ -195,7 +229,7 @@ def snapshot_ahead_of_compaction(c: RaftCluster) -> None:
     c.demand(
         found == index,
         f"n{host.id} starts with commit_index {found}, but its snapshot ends at {index}",
-        "Each entry is applied once (requirement 3 of the caller's contract).",
+        _APPLIED_ONCE,
     )
 
 
@@ -211,18 +245,39 @@ def values_of_a_replica(c: RaftCluster) -> None:
     other.change_members(leader, ids[:-1], ids[-1:])
     other.pass_time(ids, 6)
     commands = [b"\0", b"\xff" * 4, b"\xff" * 4, b" \x80\0"]
-    rule = "Commands are any bytes and may repeat. Members have any ids that Config accepts."
     for n in (leader, ids[-1]):
-        known = len(other.hosts[n].machine.commands)
-        for command in commands:
-            other.propose(n, command)
-        other.pass_time(ids, 4)
-        applied = other.hosts[n].machine.commands[known:]
-        c.demand(applied == commands, f"n{n} got {commands}, but applied {applied}", rule)
-    try:
-        other.recover(World(brief=True))
-    except Stuck as stuck:
-        c.demand(False, str(stuck), rule)
+        _demand_applied(c, other, n, commands)
+    demand_recovery(c, other, World(brief=True), _ANY_IDS)
+
+
+def _demand_applied(c: RaftCluster, other: RaftCluster, n: int, commands: list[bytes]) -> None:
+    """A node of a second cluster applies the commands that it gets, whatever their bytes."""
+    host, tick = other.hosts[n], partial(other.pass_time, other.ids, 1)
+    probe = b"command at n%d" % n
+
+    def is_served() -> bool:
+        return probe in host.machine.commands
+
+    def submit() -> None:
+        other.propose(n, probe)
+        other.pass_time(other.ids, 4)
+
+    # An ordinary command comes first, so that a slow node is not blamed on the bytes.
+    submit()
+    late = f"n{n} has not applied a command within 4 ticks"
+    c.demand_by_now(is_served, late, Command.bound, submit)
+    known = len(host.machine.commands)
+
+    def applied() -> list[bytes]:
+        return [command for command in host.machine.commands[known:] if command != probe]
+
+    for command in commands:
+        other.propose(n, command)
+    other.pass_time(other.ids, 4)
+    wrong = f"n{n} got {commands}, but applied {applied()}"
+    if applied() == commands[: len(applied())]:
+        c.demand_by_now(lambda: len(applied()) >= len(commands), wrong, Command.bound, tick)
+    c.demand(applied() == commands, wrong, _ANY_COMMANDS)
 
 
 CONTRACT_RUNS = {

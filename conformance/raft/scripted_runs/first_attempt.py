@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
+from ionian.conformance.oracles.checks import (
+    promise,
+)
 from ionian.conformance.oracles.liveness import leadership
+from ionian.conformance.oracles.steady_load.requests import Transfer
 from ionian.conformance.raft.actions.situations import lose_all, snapshot_under_way
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.scenarios import first_attempt
@@ -17,6 +21,11 @@ from ionian.conformance.scenarios.first_attempt import (
 from ionian.conformance.scenarios.runs import with_settings
 from ionian.impl.raft.messages import InstallSnapshot
 
+_RANDOM_TIMEOUTS = promise(
+    "random-timeouts",
+    "Each election has a new random timeout, so that split votes end (Raft, section 5.2).",
+)
+
 
 @timed
 def transfers_take_one_election(c: RaftCluster) -> None:
@@ -29,7 +38,7 @@ def transfers_take_one_election(c: RaftCluster) -> None:
     c.propose(1)
     c.transfer(1, 3)
     late = "n3 did not take over from n1 in one election"
-    within(c, TIMEOUT - 2, lambda: leadership(c) == wanted, late, hops=1)
+    within(c, TIMEOUT - 2, lambda: leadership(c) == wanted, late, hops=1, bound=Transfer.bound)
 
 
 @timed
@@ -60,8 +69,7 @@ def timeouts_vary(c: RaftCluster) -> None:
     for n in c.ids:
         c.pass_time([n], 12 * TIMEOUT)
     varies = all(len({*c.elections.timeouts(n)}) > 1 for n in c.hosts)
-    rule = "Each election has a new random timeout, so that split votes end (Raft, section 5.2)."
-    c.demand(varies, f"a node's timeout never changes: {c.elections}", rule)
+    c.demand(varies, f"a node's timeout never changes: {c.elections}", _RANDOM_TIMEOUTS)
 
 
 FIRST_ATTEMPTS = (

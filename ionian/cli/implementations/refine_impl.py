@@ -46,6 +46,7 @@ from ionian.report.implementations.refinement_tests import (
     print_counts,
     print_divergence,
     progress_line,
+    promise_notice,
 )
 from ionian.report.shared.printing import console
 
@@ -117,6 +118,12 @@ class _Command(GroupedCommand):
     help="For your own Raft: require service and a stable leader while some links stay down.",
 )
 @click.option(
+    "--waive",
+    multiple=True,
+    metavar="PROMISE",
+    help="Accept that this promise is broken, and list it as not covered. May be repeated.",
+)
+@click.option(
     "--skeleton",
     is_flag=True,
     help="Write an adapter for an asyncio Raft to the new file in NAME.",
@@ -139,6 +146,7 @@ def refine_impl(
     nodes: int | None,
     workers: int | None,
     liveness: bool,
+    waive: tuple[str, ...],
     skeleton: bool,
     **output_options: Any,
 ) -> int:
@@ -150,6 +158,9 @@ def refine_impl(
     In the runs, messages are lost, delayed and duplicated, and nodes crash, even during a
     disk write. After each event, the state of the nodes must follow from steps of the spec. At the
     end, the cluster must serve its clients again. The first run that fails is shortened and shown.
+
+    The verdict says which kind of check has failed: safety, liveness, or a promise about time,
+    messages or elections. After a broken promise, the runs continue without that check.
 
     With --against, the old code gets the same events. The report shows the first output that
     differs, the proof, and the changed lines that nothing has reached.
@@ -172,7 +183,7 @@ def refine_impl(
     _collect_garbage_rarely()
     if workers is None and ":" not in name:  # the nodes of a user's Raft may share files
         workers = default_workers()
-    campaign = Campaign(find_implementation(name, liveness), nodes, workers=workers)
+    campaign = Campaign(find_implementation(name, liveness), nodes, workers=workers, waive=waive)
     output = Output(**output_options)
     chosen = range(seeds) if seed is None else [seed]
     line = partial(progress_line, seeds)
@@ -185,7 +196,9 @@ def _test(
     campaign: Campaign, seeds: Sequence[int], line: Callable[[Campaign], Text], output: Output
 ) -> int:
     """Run the refinement tests, and report them."""
-    with live(console(stderr=True), line) as campaign.progress:
+    err = console(stderr=True)
+    campaign.on_broken = partial(promise_notice, err)
+    with live(err, line) as campaign.progress:
         campaign.go(seeds)
     with campaign.system.surroundings():
         write_json(output.json_file, campaign.to_json())

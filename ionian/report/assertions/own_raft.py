@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 
 from ionian.conformance.campaign import SEEDS, Campaign
 from ionian.conformance.own_raft import Node
@@ -19,17 +19,19 @@ def assert_conforms(
     nodes: int | None = None,
     liveness: bool = False,
     progress: bool = False,  # the former name of `liveness`
+    waive: Collection[str] = (),
 ) -> Campaign:
     """Check a Raft as `ionian refine impl` does with these options, and return the result.
 
     Raises AssertionError with the whole report unless the Raft conforms, and IonianError for a bug
-    in the adapter. The result's `caveats` say what was not covered.
+    in the adapter. `waive` names the promises that it may break. The result's `caveats` say what
+    was not covered.
     """
     __tracebackhide__ = True
     reference = reference_to(make_node) if callable(make_node) else make_node
     if not isinstance(reference, str) or ":" not in reference:
         raise IonianError(f'pass the class of your node, or "adapter.py:Node"; got {make_node!r}')
-    campaign = Campaign(runs_of(reference, liveness or progress), nodes)
+    campaign = Campaign(runs_of(reference, liveness or progress), nodes, waive=waive)
     with campaign.system.surroundings():
         campaign.go(range(seeds))
         report = campaign.objection if campaign.failure is None else text(campaign.failure)

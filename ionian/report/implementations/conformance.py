@@ -11,7 +11,12 @@ from itertools import groupby
 from rich.console import Console
 
 from ionian.conformance.counterexamples.reason import decisive_refusal, reason_of
+from ionian.conformance.oracles.checker import REFINEMENT
+from ionian.conformance.oracles.checks import (
+    Check,
+)
 from ionian.conformance.oracles.describe import capitalized, name_nodes
+from ionian.conformance.oracles.failed_check import check_of
 from ionian.conformance.oracles.liveness import Stuck
 from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.own_raft.runs import output_of
@@ -113,11 +118,17 @@ def _events(effects: Sequence[Effect], with_steps: set[int]) -> Iterator[Event]:
 
 
 def print_failure(
-    out: Console, failure: Failure, *, full: bool = False, most_events: int = _MAX_EVENTS
+    out: Console,
+    failure: Failure,
+    *,
+    full: bool = False,
+    most_events: int = _MAX_EVENTS,
+    reserved: int = 0,
 ) -> None:
     """Print a failing run: its last events, the error after them, and the reason.
 
-    `full` prints the whole run as Python, and all differences.
+    `full` prints the whole run as Python, and all differences. The caller needs `reserved` more
+    lines of the screen than usual.
     """
     error = failure.error
     _print_output(out, output_of(failure.play), full=full)
@@ -135,7 +146,7 @@ def print_failure(
     if full:
         _print_code(out, failure)
     elif failure.play.moves:
-        _print_events(out, failure, most_events)
+        _print_events(out, failure, most_events, SCREEN - reserved)
     if isinstance(error, Stuck) and error.since:  # the call that repeats this is `recover`
         put(out, "clients are served until this happens:", 2)
         for line in error.since:
@@ -145,13 +156,22 @@ def print_failure(
         _print_stuck(out, failure.play, error)
         return
     if not isinstance(error, RefinementViolation):
+        _print_check(out, failure.check)
         _print_error(out, error)
         return
     if full:
         _print_state(out, failure, error)
     else:
         _print_evidence(out, error)
+    _print_check(out, failure.check)
     put(out, f"{capitalized(reason_of(error))}.", 0, style="bold")
+
+
+def _print_check(out: Console, check: Check) -> None:
+    """Print the check that has failed, and its rule. For the spec, the report has its guard."""
+    put(out, f"Check: {check.name} ({check.kind}), {check.place}", 0)
+    if check is not REFINEMENT:
+        put(out, f"Rule: {check}", 0)
 
 
 def _print_output(out: Console, lines: Sequence[str], *, full: bool) -> None:
@@ -169,7 +189,7 @@ def _print_code(out: Console, failure: Failure) -> None:
         out.print(line, soft_wrap=True)
 
 
-def _print_events(out: Console, failure: Failure, most: int) -> None:
+def _print_events(out: Console, failure: Failure, most: int, screen: int) -> None:
     """Print the last events up to the one that diverges. Equal events in a row take one line.
 
     `...` marks each place where events are left out.
@@ -187,7 +207,7 @@ def _print_events(out: Console, failure: Failure, most: int) -> None:
     groups = [list(same) for _, same in groupby(notable, key=str)]
     positions = {id(effect): position for position, effect in enumerate(effects)}
     room, shown, events = (
-        min(most, max(_FEWEST_EVENTS, SCREEN - _FRAME - _evidence_lines(failure.error, out.width))),
+        min(most, max(_FEWEST_EVENTS, screen - _FRAME - _evidence_lines(failure.error, out.width))),
         list[str](),
         0,
     )
@@ -245,7 +265,9 @@ def _print_stuck(out: Console, play: Play, error: Stuck) -> None:
         put(out, f"{error.timeouts}.", 0)
     elif not error.since and play.moves[:-1] and (decisive := play.decisive()) is not None:
         put(out, f"The cluster could recover until this event: {play.effects()[decisive]}.", 0)
-    put(out, f"{capitalized(name_nodes(str(error)))}.", 0, style="bold")
+    _print_check(out, check_of(error))
+    more = f" Another {counted(error.waited, 'tick')} did not help." if error.waited else ""
+    put(out, f"{capitalized(name_nodes(str(error)))}.{more}", 0, style="bold")
 
 
 def _print_error(out: Console, error: Exception) -> None:
@@ -278,6 +300,7 @@ def _evidence_lines(error: Exception, width: int) -> int:
     file = io.StringIO()
     if isinstance(error, RefinementViolation):
         _print_evidence(console(file, width=width), error)
+    _print_check(console(file, width=width), check_of(error))
     return file.getvalue().count("\n")
 
 
@@ -293,7 +316,7 @@ def _print_evidence(out: Console, d: RefinementViolation) -> None:
     words = _words(d, [*differences[:_DIFFERENCES], *(_guard(refusal) if refusal else [])])
     if words:
         put(out, f"where {'; '.join(words)}", 2)
-    beside_the_spec = bool(d.note and d.reason and not differences)
+    beside_the_spec = bool(d.note and d.reason and not differences) and check_of(d) is REFINEMENT
     if refusal is None and (beside_the_spec or not d.note):
         _print_rule(out, d)
     if differences or refusal is not None or d.place or beside_the_spec:
@@ -307,7 +330,7 @@ def _print_rule(out: Console, d: RefinementViolation) -> None:
     """
     if d.place:
         put(out, f"The spec changes {d.differences[0].variable} at {d.place}", 0)
-    if d.reason is not None and d.reason.rule:
+    if d.reason is not None and d.reason.rule and check_of(d) is REFINEMENT:
         put(out, f"Rule: {d.reason.rule}", 0)
 
 

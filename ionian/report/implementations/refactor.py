@@ -6,6 +6,7 @@ import io
 import textwrap
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
+from functools import partial
 from itertools import groupby
 from pathlib import PurePosixPath
 
@@ -23,6 +24,7 @@ from ionian.model_check.shared.process.progress import live
 from ionian.model_check.shared.words.wording import abridged, counted, duration, listed, number
 from ionian.report.implementations.code_proof import line_ranges
 from ionian.report.implementations.conformance import SCREEN, describe_setting, print_failure
+from ionian.report.implementations.refinement_tests import print_promises, promise_notice
 from ionian.report.shared.caveats import uncovered
 from ionian.report.shared.printing import console, put, verdict_line
 
@@ -62,6 +64,7 @@ def check_refactor(
         put(err, f"{now.seconds:4.0f} s  {now.name:<7} {now.result}", 14, first=0, style="dim")
 
     err = console(stderr=True)
+    campaign.on_broken = partial(promise_notice, err)
     with live(err, line, "reading both versions") as progress:
         refactor = Refactor(campaign, revision, must_be_same=must_be_same, on_stage=report)
         refactor.go(seeds, progress, may_skip=may_skip)
@@ -115,6 +118,7 @@ class _Report:
         if (failure := self._campaign.failure) is not None:
             # One line may go to the settings.
             print_failure(out, failure, full=self._room is None, most_events=1 + (self._room or 0))
+            print_promises(out, self._campaign)
         else:
             put(out, f"not covered: {'; '.join(self._not_covered())}", 0)
         out.print(verdict_line(self._refactor.verdict, self._conclusion()))
@@ -183,7 +187,7 @@ class _Report:
                 yield f"{place} has no proof of its code"
             case Status.NOT_NEEDED:
                 yield f"not repeated: the code of {place} has not changed"
-            case Status.STOPPED if self._campaign.failure is not None:
+            case Status.STOPPED if self._campaign.has_ended_early:
                 yield "not finished, because a run diverges"
             case Status.STOPPED:
                 yield f"stopped after {counted(proof.proved, 'obligation')}"
@@ -214,7 +218,7 @@ class _Report:
     def _runs(self) -> Iterator[str]:
         campaign = self._campaign
         runs = counted(campaign.runs, "run")
-        if campaign.failure is not None:
+        if campaign.has_ended_early:
             yield f"the new code diverges after {runs}"
         else:
             match = "matches" if campaign.runs == 1 else "match"

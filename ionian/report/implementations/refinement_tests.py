@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import io
 import shlex
 from collections.abc import Sequence
 from pathlib import Path
@@ -13,15 +14,19 @@ from ionian.conformance.campaign import (
     UNSEEN_BY_MONITOR,
     Campaign,
 )
+from ionian.conformance.oracles.checker import REFINEMENT
+from ionian.conformance.oracles.checks import (
+    Kind,
+)
+from ionian.conformance.oracles.failed_check import NO_ERRORS
 from ionian.conformance.oracles.invariant_sampling import HELD
-from ionian.conformance.oracles.liveness import Stuck
-from ionian.conformance.oracles.violation import ContractViolation, RefinementViolation
+from ionian.conformance.oracles.promises import BrokenPromise
 from ionian.conformance.scenarios.runs import MODEL_BASED, SCRIPTED, WITH_OUTAGE
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat
 from ionian.model_check.shared.words.wording import counted, duration, listed, number
 from ionian.report.implementations.conformance import print_failure
 from ionian.report.shared.caveats import uncovered
-from ionian.report.shared.printing import put, verdict_line
+from ionian.report.shared.printing import console, put, verdict_line
 
 _MORE = 10
 """The next command suggests this many times the number of seeds."""
@@ -139,18 +144,20 @@ def _words(name: str) -> str:
 def command_for(campaign: Campaign) -> str:
     """The command for this implementation and cluster."""
     nodes = "" if campaign.nodes is None else f" --nodes {campaign.nodes}"
+    options = nodes + "".join(f" --waive {name}" for name in campaign.waive)
     name = campaign.system.name
     if ":" not in name:
-        return f"ionian refine impl {name.replace('_', '-')}{nodes}"
+        return f"ionian refine impl {name.replace('_', '-')}{options}"
     liveness = " --liveness" if campaign.system.outage_runs else ""
-    return f"ionian refine impl {shlex.quote(name)}{nodes}{liveness}"
+    return f"ionian refine impl {shlex.quote(name)}{options}{liveness}"
 
 
 def print_divergence(out: Console, campaign: Campaign, full: bool) -> None:
     """Print the run, the reason and the verdict, then the command that shows more."""
     assert campaign.failure is not None, "a run diverges"
-    print_failure(out, campaign.failure, full=full)
+    print_failure(out, campaign.failure, full=full, reserved=_promise_lines(campaign, out.width))
     out.print()
+    print_promises(out, campaign)
     out.print(verdict_line(campaign.verdict, failure_summary(campaign)))
     if not full:
         out.print(
@@ -159,14 +166,50 @@ def print_divergence(out: Console, campaign: Campaign, full: bool) -> None:
         )
 
 
+def promise_notice(out: Console, broken: BrokenPromise) -> None:
+    """Say at once that a promise is broken. The verdict may be a minute away."""
+    put(out, f"The promise {broken.check.name} is broken: {broken.reason}.", 0)
+    put(out, "The runs continue without that check.", 2)
+
+
+def print_promises(out: Console, campaign: Campaign) -> None:
+    """If only promises have failed: say how often, and how to accept that."""
+    if campaign.has_ended_early:
+        return
+    counts = [f"{name} in {counted(b.runs, 'run')}" for name, b in campaign.broken.items()]
+    put(out, f"broken promises: {', '.join(counts)}", 0)
+    options = " ".join(f"--waive {name}" for name in campaign.broken)
+    put(out, f"if that is intended, add {options}", 2)
+    if campaign.stopped:
+        put(out, f"{NOT_COVERED}: the remaining runs ({campaign.stopped})", 0)
+    if campaign.waive:
+        put(out, f"{NOT_COVERED}: the waived {listed(campaign.waive)}", 0)
+
+
+def _promise_lines(campaign: Campaign, width: int) -> int:
+    text = io.StringIO()
+    print_promises(console(text, width=width), campaign)
+    return text.getvalue().count("\n")
+
+
 def failure_summary(campaign: Campaign) -> str:
-    """What is wrong with the run that fails; empty if none does."""
+    """The kind of the check that has failed, and what that means; empty if none has."""
     if campaign.failure is None:
         return ""
-    words: dict[type, str] = {
-        RefinementViolation: f"does not follow {campaign.spec_file}",
-        ContractViolation: "violates its interface contract",
-        Stuck: "gets stuck",
-    }
-    what = words.get(type(campaign.failure.error), "fails")
-    return f"{campaign.system.place} {what} (seed {campaign.seed})"
+    check, place = campaign.failure.check, campaign.system.place
+    if check.kind is Kind.PROMISE:
+        is_one = campaign.runs == 1
+        matching = f"{counted(campaign.runs, 'run')} {'matches' if is_one else 'match'} the spec"
+        several = len(campaign.broken) > 1
+        broken = counted(len(campaign.broken), "promise") if several else check.name
+        what = f"{matching}, but {broken} {'are' if several else 'is'} broken"
+        return f"{check.kind}: {what}"
+    if check.kind is Kind.LIVENESS:
+        what = "gets stuck"
+    elif check is REFINEMENT:
+        what = f"does not follow {Path(campaign.spec_file).name}"
+    elif check is NO_ERRORS:
+        what = "raises an error"
+    else:
+        what = f"fails the check {check.name}"
+    return f"{check.kind}: {place} {what} (seed {campaign.seed})"

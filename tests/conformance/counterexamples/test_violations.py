@@ -265,7 +265,7 @@ def test_a_divergence_fits_on_a_small_screen_and_ends_with_its_reason(
     assert lines[-4:] == [
         "n1 sent RequestVote before its disk write had finished.",
         "",
-        "DIVERGES  impl/raft does not follow spec/raft_family/deployed_raft.py (seed 0)",
+        "DIVERGES  safety: impl/raft does not follow deployed_raft.py (seed 0)",
         "next: ionian refine impl raft --seed 0 --full (this run as Python)",
     ]
     result = json.loads((tmp_path / "r.json").read_text())

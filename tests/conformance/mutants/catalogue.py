@@ -30,6 +30,8 @@ from tests.conformance.mutants.rule_mutants import BREAKING_RULES
 TABLE = Path(__file__).parent / "MUTANTS.md"
 LIMIT = 60
 """The limit for each mutant in processor seconds, so that other load does not count."""
+FULL_TEST = 90
+"""The processor seconds of all seeds, for a mutant that needs more than two."""
 PATIENCE = 600.0
 """The limit in wall seconds, for a mutant that blocks."""
 
@@ -45,7 +47,14 @@ class Catch:
 
 
 def catch(mutant: Replacement, limit: int = LIMIT) -> Catch | None:
-    """Run `ionian refine impl` with a bug; None if it is not found. Raises NotApplicable."""
+    """Run `ionian refine impl` with a bug; None if it is not found. Raises NotApplicable.
+
+    If a bug only breaks a promise, the command still runs all its seeds. So two are tried first.
+    """
+    return _catch(mutant, limit, "--seeds=2") or _catch(mutant, limit + FULL_TEST)
+
+
+def _catch(mutant: Replacement, limit: int, *options: str) -> Catch | None:
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
         write_mutant(mutant, folder)
@@ -55,7 +64,7 @@ def catch(mutant: Replacement, limit: int = LIMIT) -> Catch | None:
         before = _processor_seconds()
         try:
             found = subprocess.run(
-                [*command, "--json", "result.json"],
+                [*command, *options, "--json", "result.json"],
                 cwd=folder,
                 env=environment,
                 timeout=PATIENCE,
@@ -93,7 +102,7 @@ def table(rows: Sequence[str]) -> str:
         "",
         "Does `ionian refine impl` find real bugs? Each row is one that was put into `impl/` "
         "on purpose. All are found,",
-        f"within {LIMIT} seconds of processor time.",
+        f"within {LIMIT} seconds of processor time, plus {FULL_TEST} if two seeds are not enough.",
         "",
         "*Reason* is the sentence that the command prints. "
         "*Seconds* are processor time of the whole command. *Events* is the length",

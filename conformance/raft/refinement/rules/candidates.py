@@ -3,8 +3,9 @@
 A node *hears a leader* if it leads, or if it has answered its leader within `election_ticks`. Such
 a node supports no candidate: it grants no pre-vote, and does not adopt a candidate's term.
 
-There are two exceptions:
+There are three exceptions:
 
+- The node's own leader asks for a pre-vote. It has stopped leading, so there is nobody to protect.
 - The candidate has received TimeoutNow, so the leader has asked for this election.
 - Without `check_quorum`, a real request counts, because the leader may be unable to receive. The
   node still ignores a candidate that is no voter, and whose log is behind.
@@ -15,29 +16,46 @@ election, and when a leader may step down within its term.
 
 from __future__ import annotations
 
-from ionian.conformance.oracles.checker import WrongEvent
+from ionian.conformance.oracles.checks import (
+    promise,
+)
+from ionian.conformance.oracles.promises import Promises
 from ionian.conformance.raft.refinement.mapping import View
 from ionian.conformance.raft.refinement.rules.members import votes_in
 from ionian.impl.host import events
 from ionian.impl.raft import Config, Members, Ready, messages
 from ionian.spec.raft import Role
 
-STICKS = "With check_quorum, a node that hears a leader ignores candidates (dissertation, 4.2.3)."
-NO_PRE_VOTE = "A node that hears a leader grants no pre-vote (dissertation, section 9.6)."
-OUTSIDERS = "Members ignore a removed candidate whose log is behind (dissertation, section 4.2.3)."
-ONLY_TRANSFERS = "Only the election that TimeoutNow starts overrides a leader (dissertation, 3.10)."
+STICKS = promise(
+    "ignore-candidates",
+    "With check_quorum, a node that hears a leader ignores candidates (dissertation, 4.2.3).",
+)
+NO_PRE_VOTE = promise(
+    "ignore-candidates",
+    "A node that hears a leader grants no pre-vote (dissertation, section 9.6).",
+)
+OUTSIDERS = promise(
+    "ignore-non-members",
+    "Members ignore a removed candidate whose log is behind (dissertation, section 4.2.3).",
+)
+ONLY_TRANSFERS = promise(
+    "election-causes",
+    "Only the election that TimeoutNow starts overrides a leader (dissertation, 3.10).",
+)
 
 
 class Candidates:
     """Monitors one incarnation of a node. Its methods raise WrongEvent. Times are in its ticks."""
 
-    def __init__(self, config: Config) -> None:
+    def __init__(self, config: Config, promises: Promises) -> None:
         self._config = config
+        self._promises = promises
         self._name = f"n{config.id}"
         self._now = 0
         self._arrivals: dict[int, int] = {}
         """By term: when its leader's first message since the last Ready has arrived."""
         self._heard_term = 0
+        self._heard_leader = 0
         self._heard_until = 0
         self._free: set[tuple[int, int]] = set()
         """The terms and candidates of the pre-votes that the node was free to grant."""
@@ -61,21 +79,22 @@ class Candidates:
         for m in ready.messages + ready.messages_after_write:
             if type(m) is messages.AppendReply:
                 if m.term in self._arrivals and (m.success or m.prev_log_index):
-                    self._heard_term = m.term
+                    self._heard_term, self._heard_leader = m.term, m.receiver
                     self._heard_until = self._arrivals[m.term] + self._config.election_ticks
             elif type(m) is messages.VoteReply and m.pre_vote and m.vote_granted:
                 if (m.term, m.receiver) not in self._free:
                     wrong = f"{self._name} hears a leader, but grants n{m.receiver} a pre-vote"
-                    raise WrongEvent(wrong, NO_PRE_VOTE)
+                    self._promises.fail(wrong, NO_PRE_VOTE)
             elif type(m) is messages.RequestVote and m.transfer and m.term not in self._transfers:
                 wrong = f"{self._name} calls term {m.term} a transfer, but has had no TimeoutNow"
-                raise WrongEvent(wrong, ONLY_TRANSFERS)
+                self._promises.fail(wrong, ONLY_TRANSFERS)
         self._arrivals.clear()
 
     def _meet(self, m: messages.RequestVote, before: View, after: View, members: Members) -> None:
         leads = before.role is Role.LEADER
         follows = before.current_term == self._heard_term and self._now < self._heard_until
-        if m.transfer or not (leads or follows):
+        has_resigned = follows and m.pre_vote and m.sender == self._heard_leader
+        if m.transfer or has_resigned or not (leads or follows):
             self._free.add((m.term, m.sender))
             return
         if after.current_term == before.current_term:
@@ -83,7 +102,8 @@ class Candidates:
         state = "leads" if leads else "hears its leader"
         wrong = f"{self._name} {state}, but takes the term of candidate n{m.sender}"
         if self._config.check_quorum:
-            raise WrongEvent(wrong, STICKS)
+            self._promises.fail(wrong, STICKS)
+            return
         is_behind = (m.last_log_term, m.last_log_index) < (before.last_term, before.last_index)
         if is_behind and not votes_in(members, m.sender):
-            raise WrongEvent(f"{wrong}, which is no voter", OUTSIDERS)
+            self._promises.fail(f"{wrong}, which is no voter", OUTSIDERS)

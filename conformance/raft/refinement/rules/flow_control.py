@@ -5,37 +5,44 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterable
 
-from ionian.conformance.oracles.checker import WrongEvent
+from ionian.conformance.oracles.checks import (
+    promise,
+)
+from ionian.conformance.oracles.promises import Promises
 from ionian.impl.raft import Config, Entries, Ready
 from ionian.impl.raft.messages import AppendEntries, AppendReply, InstallSnapshot
 from ionian.model_check.shared.words.wording import counted
 
-HEARTBEATS = "A leader sends to every member at least every heartbeat_ticks."
-WINDOW = "At most max_inflight batches wait for a follower's answer; repetitions do not count."
-BATCHES = "Only a single command may exceed max_batch_bytes."
+HEARTBEATS = promise("heartbeats", "A leader sends to every member at least every heartbeat_ticks.")
+WINDOW = promise(
+    "max-inflight",
+    "At most max_inflight batches wait for a follower's answer; repetitions do not count.",
+)
+BATCHES = promise("max-batch-bytes", "Only a single command may exceed max_batch_bytes.")
 
 
-def check_sizes(config: Config, ready: Ready) -> None:
+def check_sizes(config: Config, ready: Ready, promises: Promises) -> None:
     """Raise WrongEvent if a Ready has too large a batch, in a message or for the state machine."""
     if ready.committed is not None:
-        _check_size(config, ready.committed, "hands out")
+        _check_size(config, ready.committed, "hands out", promises)
     for m in ready.messages + ready.messages_after_write:
         if type(m) is AppendEntries:
-            _check_size(config, m.entries, "sends")
+            _check_size(config, m.entries, "sends", promises)
 
 
-def _check_size(config: Config, entries: Entries, verb: str) -> None:
+def _check_size(config: Config, entries: Entries, verb: str, promises: Promises) -> None:
     commands, limit = entries.commands, config.max_batch_bytes
     if len(commands) > 1 and (size := sum(map(len, commands))) > limit:
         wrong = f"n{config.id} {verb} {size} bytes of commands at once; max_batch_bytes is {limit}"
-        raise WrongEvent(wrong, BATCHES)
+        promises.fail(wrong, BATCHES)
 
 
 class Flow:
     """Follows one leader through its term. Its methods raise WrongEvent."""
 
-    def __init__(self, config: Config, term: int) -> None:
+    def __init__(self, config: Config, term: int, promises: Promises) -> None:
         self._config = config
+        self._promises = promises
         self._term = term
         self._now = 0
         """In ticks."""
@@ -90,7 +97,7 @@ class Flow:
             silent = self._now - self._last_sent.setdefault(follower, self._now)
             if silent >= most and follower != n:
                 wrong = f"n{n} has sent n{follower} nothing for {counted(silent, 'tick')}"
-                raise WrongEvent(f"{wrong}; heartbeat_ticks is {most}", HEARTBEATS)
+                self._promises.fail(f"{wrong}; heartbeat_ticks is {most}", HEARTBEATS)
 
     def _count(self, follower: int, entries: Entries) -> None:
         acknowledged, most = self.acknowledged[follower], self._config.max_inflight
@@ -99,4 +106,4 @@ class Flow:
         self._unanswered[follower] = waiting
         if len(waiting) > most:
             wrong = f"n{self._config.id} has sent n{follower} {len(waiting)} unanswered batches"
-            raise WrongEvent(f"{wrong}; max_inflight is {most}", WINDOW)
+            self._promises.fail(f"{wrong}; max_inflight is {most}", WINDOW)

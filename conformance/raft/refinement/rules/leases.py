@@ -9,11 +9,17 @@ from __future__ import annotations
 from math import inf
 
 from ionian.conformance.oracles.checker import WrongEvent
+from ionian.conformance.oracles.checks import (
+    safety,
+)
 from ionian.conformance.raft.refinement.mapping import View
 from ionian.impl.raft import Config
 from ionian.spec.raft import Role
 
-_WAIT = "A new leader waits lease_ticks * (1 + max_drift) / (1 - max_drift) for old leases."
+_WAIT = safety(
+    "lease-wait",
+    "A new leader waits lease_ticks * (1 + max_drift) / (1 - max_drift) for old leases.",
+)
 _ROUNDING = 1e-9
 
 

@@ -6,17 +6,35 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from ionian.conformance.oracles.checker import WrongEvent
+from ionian.conformance.oracles.checks import (
+    promise,
+    safety,
+)
 from ionian.conformance.oracles.describe import describe_members
+from ionian.conformance.oracles.promises import Promises
 from ionian.conformance.raft.refinement.mapping import View, members_of
 from ionian.impl.host import RaftHost
 from ionian.impl.raft import Entries, Members, members_in
 from ionian.impl.raft.messages import ReadReply
 
-_LATEST = "A node uses the latest configuration in its log, committed or not (Raft, section 6)."
-_APPLIED = "A snapshot includes the configuration as of its last entry (Raft, section 7)."
-_JOINT = "A joint configuration needs a majority of the present voters, too (Raft, section 6)."
-_REMOVAL = "A member is removed only by a committed configuration (Raft, section 6)."
-_CATCH_UP = "A new node catches up before it votes (dissertation, section 4.2.1)."
+_LATEST = safety(
+    "latest-configuration",
+    "A node uses the latest configuration in its log, committed or not (Raft, section 6).",
+)
+_APPLIED = safety(
+    "snapshot-configuration",
+    "A snapshot includes the configuration as of its last entry (Raft, section 7).",
+)
+_JOINT = safety(
+    "joint-majority",
+    "A joint configuration needs a majority of the present voters, too (Raft, section 6).",
+)
+_REMOVAL = safety(
+    "committed-removal", "A member is removed only by a committed configuration (Raft, section 6)."
+)
+_CATCH_UP = promise(
+    "catch-up", "A new node catches up before it votes (dissertation, section 4.2.1)."
+)
 
 
 def votes_in(members: Members, n: int) -> bool:
@@ -41,8 +59,9 @@ class Change:
 class Changes:
     """The last change up to each entry of a run. Unlike the spec, it knows unwritten entries."""
 
-    def __init__(self, hosts: Mapping[int, RaftHost]) -> None:
+    def __init__(self, hosts: Mapping[int, RaftHost], promises: Promises) -> None:
         self._hosts = hosts
+        self._promises = promises
         first = Members(next(iter(hosts.values())).config.voters)
         self._first = Change(0, first, first)
         self._changes: dict[tuple[int, int], Change] = {}
@@ -99,7 +118,7 @@ class Changes:
             held = self._hosts[voter].disk.storage.last_index()
             if held < last.index - 1 or voter not in last.members.nodes:
                 wrong = f"n{n} makes n{voter} a voter, but n{voter} has not caught up as a learner"
-                raise WrongEvent(wrong, _CATCH_UP)
+                self._promises.fail(wrong, _CATCH_UP)
 
 
 def _mismatch(claim: str, found: Members, right: Members, rule: str) -> WrongEvent:

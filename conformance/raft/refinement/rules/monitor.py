@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from math import inf
 
 from ionian.conformance.oracles.elections import RESTARTS
+from ionian.conformance.oracles.promises import Promises
 from ionian.conformance.raft.refinement.auxiliary_events import Refusal
 from ionian.conformance.raft.refinement.mapping import View
 from ionian.conformance.raft.refinement.rules.candidates import Candidates
@@ -46,8 +47,9 @@ class Rules:
     """The state that the rules keep for a whole run."""
 
     def __init__(self, run: Run, hosts: Mapping[int, RaftHost]) -> None:
-        self.beliefs = Beliefs(run)
-        self.changes = Changes(hosts)
+        self.promises = Promises()
+        self.beliefs = Beliefs(run, self.promises)
+        self.changes = Changes(hosts, self.promises)
         self.reads = Reads(run, hosts)
 
 
@@ -63,10 +65,12 @@ class NodeMonitor:
         self._change = rules.changes.up_to(view.last_term, view.last_index)
         self._belief: Belief | None = None
         self._lease = Lease(host.config)
-        self.timer = ElectionTimer(host.config, node, self._change, rules.beliefs.shown)
-        self.options = Options(host, node)
-        self._candidates = Candidates(host.config)
-        self._answers = Replies(host.id)
+        self.timer = ElectionTimer(
+            host.config, node, self._change, rules.beliefs.shown, rules.promises
+        )
+        self.options = Options(host, node, rules.promises)
+        self._candidates = Candidates(host.config, rules.promises)
+        self._answers = Replies(host.id, rules.promises)
         self._begin_term(view)
         rules.reads.waiting[host.id].clear()
 
@@ -106,7 +110,7 @@ class NodeMonitor:
         self._answers.hands_out(ready)
         self.options.hands_out(ready)
         self._candidates.hands_out(ready)
-        check_sizes(self._config, ready)
+        check_sizes(self._config, ready, self._rules.promises)
         if self._config.dynamic_members:
             for m in ready.messages + ready.messages_after_write:
                 if type(m) is ReadReply and m.context == removal.ANSWER:
@@ -153,9 +157,9 @@ class NodeMonitor:
             self._transfers.compare(self.flow.acknowledged, self._view.last_index)
 
     def _begin_term(self, before: View) -> None:
-        self.flow = Flow(self._config, self._view.current_term)
+        self.flow = Flow(self._config, self._view.current_term, self._rules.promises)
         self._acknowledgements = Acknowledgements(before.last_index)
-        self._transfers = Transfers(self._config, self._change.members)
+        self._transfers = Transfers(self._config, self._change.members, self._rules.promises)
 
     def _follow_members(self, event: events.Event, before: View, appended: Entries | None) -> None:
         changes = self._rules.changes

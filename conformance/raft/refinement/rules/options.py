@@ -7,6 +7,11 @@
 from __future__ import annotations
 
 from ionian.conformance.oracles.checker import WrongEvent
+from ionian.conformance.oracles.checks import (
+    promise,
+    safety,
+)
+from ionian.conformance.oracles.promises import Promises
 from ionian.conformance.raft.refinement.auxiliary_events import Refusal
 from ionian.conformance.raft.refinement.mapping import View, entries_of
 from ionian.impl.host import RaftHost, events
@@ -14,14 +19,28 @@ from ionian.impl.raft import Entries, Members, NotLeader, Overloaded, Raft, Read
 from ionian.impl.raft.messages import Proposal, RequestVote
 from ionian.spec.raft import Role
 
-FORWARDS = "With forward_proposals, a follower passes commands on. Without, it names the leader."
-UNCOMMITTED = "A leader accepts commands up to max_uncommitted_bytes, or one larger batch alone."
-WHOLE = "A batch stays whole: a leader takes all of its commands or none, also if it is forwarded."
-PRE_VOTE = "A node asks for pre-votes if pre_vote is on, and only then."
-FIXED = "Members change only with dynamic_members."
-LEASE = "A leader with a lease answers reads alone, for at least half of lease_ticks."
-ONLY_LEADERS = "Only a leader transfers leadership, to another voter, or changes the members."
-NO_EFFECT = "A refused call has no effect."
+FORWARDS = promise(
+    "forward-proposals",
+    "With forward_proposals, a follower passes commands on. Without, it names the leader.",
+)
+UNCOMMITTED = promise(
+    "backpressure",
+    "A leader accepts commands up to max_uncommitted_bytes, or one larger batch alone.",
+)
+WHOLE = safety(
+    "whole-batches",
+    "A batch stays whole: a leader takes all of its commands or none, also if it is forwarded.",
+)
+PRE_VOTE = promise("pre-vote", "A node asks for pre-votes if pre_vote is on, and only then.")
+FIXED = safety("fixed-members", "Members change only with dynamic_members.")
+LEASE = promise(
+    "lease-reads", "A leader with a lease answers reads alone, for at least half of lease_ticks."
+)
+ONLY_LEADERS = promise(
+    "only-leaders-accept",
+    "Only a leader transfers leadership, to another voter, or changes the members.",
+)
+NO_EFFECT = safety("refusal-has-no-effect", "A refused call has no effect.")
 
 _UNREACHED = 1 << 24
 """No run has this many bytes of commands."""
@@ -30,7 +49,8 @@ _UNREACHED = 1 << 24
 class Options:
     """Monitors one incarnation of a node. Its methods raise WrongEvent."""
 
-    def __init__(self, host: RaftHost, node: Raft) -> None:
+    def __init__(self, host: RaftHost, node: Raft, promises: Promises) -> None:
+        self._promises = promises
         self._name = f"n{host.id}"
         self._host = host
         self._config = host.config
@@ -47,7 +67,9 @@ class Options:
         leads = before.role is Role.LEADER
         if commands := _commands_of(request):
             if not leads and not self._config.forward_proposals:
-                raise WrongEvent(f"{self._name} is not the leader, but accepts a command", FORWARDS)
+                self._promises.fail(
+                    f"{self._name} is not the leader, but accepts a command", FORWARDS
+                )
             if not leads:
                 for command in commands:
                     self._forwarded.setdefault(command, False)
@@ -56,13 +78,13 @@ class Options:
             if not self._config.dynamic_members:
                 raise WrongEvent(f"{self._name} accepts a change of fixed members", FIXED)
             if not leads:
-                raise WrongEvent(
+                self._promises.fail(
                     f"{self._name} is not the leader, but accepts a change", ONLY_LEADERS
                 )
         elif type(request) is events.Transfer:
             target = request.target
             if not leads or target == request.host or target not in members.voters:
-                raise WrongEvent(f"{self._name} accepts a transfer to n{target}", ONLY_LEADERS)
+                self._promises.fail(f"{self._name} accepts a transfer to n{target}", ONLY_LEADERS)
 
     def takes_commands(self, request: events.Event, appended: Entries, before: View) -> None:
         """A leader has appended commands, of its own clients or of a follower's."""
@@ -75,7 +97,7 @@ class Options:
         total = held + sum(map(len, appended.commands))
         if held and total > limit:
             wrong = f"{self._name} holds {total} uncommitted bytes; the limit is {limit}"
-            raise WrongEvent(wrong, UNCOMMITTED)
+            self._promises.fail(wrong, UNCOMMITTED)
 
     def reads_by_lease(self, context: bytes, left: float) -> None:
         """A client's read has reached a leader whose lease has this many ticks left."""
@@ -101,16 +123,16 @@ class Options:
         config = self._config
         for m in ready.messages + ready.messages_after_write:
             if type(m) is RequestVote and m.pre_vote and not config.pre_vote:
-                raise WrongEvent(f"{self._name} asks for pre-votes", PRE_VOTE)
+                self._promises.fail(f"{self._name} asks for pre-votes", PRE_VOTE)
             if type(m) is Proposal and not config.forward_proposals:
-                raise WrongEvent(f"{self._name} passes commands on", FORWARDS)
+                self._promises.fail(f"{self._name} passes commands on", FORWARDS)
             if type(m) is Proposal and not self._forwarded.get(m.commands[-1], True):
                 raise WrongEvent(f"{self._name} passes on only a part of a batch", WHOLE)
         if self._leased:
             waiting = {*self._leased} - {answer.context for answer in ready.read_states}
             self._leased.clear()
             if waiting:
-                raise WrongEvent(f"{self._name} has a lease, but {min(waiting)!r} waits", LEASE)
+                self._promises.fail(f"{self._name} has a lease, but {min(waiting)!r} waits", LEASE)
 
     def _check_overload(self, size: int, view: View) -> None:
         # A node may count an entry until it has handed it to the state machine.
@@ -118,16 +140,16 @@ class Options:
         limit = self._config.max_uncommitted_bytes
         if not held or held + size <= limit:
             wrong = f"{self._name} refuses {size} bytes, but holds only {held} uncommitted ones"
-            raise WrongEvent(f"{wrong}; the limit is {limit}", UNCOMMITTED)
+            self._promises.fail(f"{wrong}; the limit is {limit}", UNCOMMITTED)
 
     def _check_redirection(self, named: int | None) -> None:
         if self._host.writing is not None or self._host.has_work():
             return  # the next Ready may name another leader
         if named != self._leader:
             names = [f"n{n}" if n else "no leader" for n in (self._leader, named)]
-            raise WrongEvent(f"{self._name} follows {names[0]}, but names {names[1]}", FORWARDS)
+            self._promises.fail(f"{self._name} follows {names[0]}, but names {names[1]}", FORWARDS)
         if named is not None and self._config.forward_proposals:
-            raise WrongEvent(f"{self._name} follows n{named}, but refuses a command", FORWARDS)
+            self._promises.fail(f"{self._name} follows n{named}, but refuses a command", FORWARDS)
 
     def _bytes(self, first: int, last: int) -> int:
         first = max(first, self._node.log.first_index())

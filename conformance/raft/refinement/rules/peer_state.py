@@ -22,6 +22,11 @@ from collections.abc import Callable, Mapping
 from typing import Any, NamedTuple
 
 from ionian.conformance.oracles.checker import WrongEvent
+from ionian.conformance.oracles.checks import (
+    promise,
+    safety,
+)
+from ionian.conformance.oracles.promises import Promises
 from ionian.conformance.raft.refinement.mapping import View
 from ionian.impl.liveness_oracle.guarantee import decides
 from ionian.impl.raft import Members, Raft, Role, messages
@@ -39,10 +44,21 @@ READ_FROM = {
     CONFIRMATIONS: "`read_round` and `progress[p].read_round`",
 }
 
-_OF_MATCHES = "A leader's matchIndex starts at 0, and rises only by replies (Raft, Figure 2)."
-_OF_VOTES = "A vote counts only in the election for which it was granted (Raft, section 5.2)."
-_OF_PRE_VOTES = "A node begins a term only if a quorum would vote for it (dissertation, 9.6)."
-_OF_READS = "Only the answer to a later heartbeat confirms a read (dissertation, section 6.4)."
+_OF_MATCHES = safety(
+    "match-index", "A leader's matchIndex starts at 0, and rises only by replies (Raft, Figure 2)."
+)
+_OF_VOTES = safety(
+    "counted-votes",
+    "A vote counts only in the election for which it was granted (Raft, section 5.2).",
+)
+_OF_PRE_VOTES = promise(
+    "pre-vote", "A node begins a term only if a quorum would vote for it (dissertation, 9.6)."
+)
+_OF_READS = safety(
+    "read-rounds",
+    "Only the answer to a later heartbeat confirms a read (dissertation, section 6.4).",
+)
+OWN_COPY = safety("own-copy", NAMED["leader counts what it has written"])
 
 
 class Belief(NamedTuple):
@@ -56,8 +72,9 @@ class Belief(NamedTuple):
 class Beliefs:
     """The beliefs of all nodes of a run."""
 
-    def __init__(self, run: Run) -> None:
+    def __init__(self, run: Run, promises: Promises) -> None:
         self._run = run
+        self._promises = promises
         self.shown: set[str] = set()
         """The kinds of beliefs that some node has shown. Its timer is one."""
         self._pre_votes: set[tuple[int, int, int]] = set()
@@ -84,7 +101,7 @@ class Beliefs:
             self._pre_votes.add((m.term, m.sender, m.receiver))
             if (m.term, m.sender, m.receiver) not in self._deserved:
                 wrong = f"n{m.sender} granted n{m.receiver} a pre-vote for term {m.term}"
-                raise WrongEvent(f"{wrong}, but could not have voted so", _OF_PRE_VOTES)
+                self._promises.fail(f"{wrong}, but could not have voted so", _OF_PRE_VOTES)
         elif type(m) is messages.RequestVote and m.pre_vote and m.term >= receiver.current_term:
             own = receiver.last_term, receiver.last_index
             if (m.last_log_term, m.last_log_index) >= own:
@@ -95,7 +112,7 @@ class Beliefs:
         granted = [p for p in members.nodes if p == n or (term, p, n) in self._pre_votes]
         if not decides(members, granted):
             wrong = f"n{n} begins term {term} without the pre-votes of a quorum"
-            raise WrongEvent(wrong, _OF_PRE_VOTES)
+            self._promises.fail(wrong, _OF_PRE_VOTES)
 
     def read(self, n: int, node: Raft) -> Belief | None:
         """The belief to compare with the spec. Raises WrongEvent if messages refute it."""
@@ -116,7 +133,7 @@ class Beliefs:
         for voter in votes:
             if (term, voter, n) not in self._pre_votes:
                 wrong = f"n{n} counts a pre-vote of n{voter} for term {term}"
-                raise WrongEvent(f"{wrong}, but has received none", _OF_VOTES)
+                self._promises.fail(f"{wrong}, but has received none", _OF_PRE_VOTES)
         return None
 
     def compare(self, n: int, belief: Belief) -> None:
@@ -142,7 +159,7 @@ class Beliefs:
         counted = self._run.peek("counted", spec.Node(n - 1))
         if counted > written:
             wrong = f"n{n} counted its own copy of entry {counted} before it had written the entry"
-            raise WrongEvent(wrong, NAMED["leader counts what it has written"])
+            raise WrongEvent(wrong, OWN_COPY)
 
     def _read(self, kind: str, read: Callable[[], dict[int, Any]]) -> dict[int, Any]:
         """A value for each peer. It is empty if the node stores this kind under other names."""

@@ -21,6 +21,9 @@ from math import inf
 
 from ionian.conformance.oracles import reads
 from ionian.conformance.oracles.checker import WrongEvent
+from ionian.conformance.oracles.checks import (
+    safety,
+)
 from ionian.conformance.raft.refinement.mapping import View
 from ionian.conformance.raft.refinement.rules.replies import TO_THE_ASKER
 from ionian.impl.liveness_oracle.guarantee import decides
@@ -30,8 +33,14 @@ from ionian.model_check.shared.given_steps.run import Run
 from ionian.spec.abstract.replicated_log import Index
 from ionian.spec.raft import Node, Role
 
-_CONFIRMED = "A read needs a lease, or a quorum that confirms the leader (dissertation, 6.4)."
-_COMMITTED = "A read waits only for committed entries; a later leader may delete any other."
+_CONFIRMED = safety(
+    "confirmed-reads",
+    "A read needs a lease, or a quorum that confirms the leader (dissertation, 6.4).",
+)
+_COMMITTED = safety(
+    "read-index", "A read waits only for committed entries; a later leader may delete any other."
+)
+_TO_THE_READER = safety("answered-reader", TO_THE_ASKER)
 
 
 @dataclass(slots=True)
@@ -119,16 +128,16 @@ class Reads(reads.Reads):
     def _check(self, n: int, answer: ReadState, receiver: int) -> None:
         self.waiting[n].pop(answer.context, None)
         if misdirected := self.misdirected(n, answer.context, receiver):
-            raise WrongEvent(misdirected, TO_THE_ASKER)
+            raise WrongEvent(misdirected, _TO_THE_READER)
         read = self._reads.get(answer.context)
         answers = f"n{n} answers {answer.context!r}"
         if read is None:
-            raise WrongEvent(f"{answers}, but no client has sent this read")
+            raise WrongEvent(f"{answers}, but no client has sent this read", reads.LINEARIZABLE)
         ended = ""
         if -inf < read.lease_left < 0:
             ended = f". The lease had ended {-read.lease_left:.2f} ticks before"
         if wrong := self.wrong(n, [answer]):
-            raise WrongEvent(wrong + ended, _CONFIRMED if ended else "")
+            raise WrongEvent(wrong + ended, _CONFIRMED if ended else reads.LINEARIZABLE)
         heard = self.waiting.keys() - self._unheard(n, answer.context)
         confirmed = any(decides(members, heard) for members in read.configurations)
         if not read.allowed or not (confirmed or read.lease_left >= 0):

@@ -5,10 +5,13 @@ The spec cannot tell: it has no refusals and no pre-votes, and it may lose any m
 
 from __future__ import annotations
 
-from ionian.conformance.oracles.checker import WrongEvent
+from ionian.conformance.oracles.checks import (
+    promise,
+)
+from ionian.conformance.oracles.promises import Promises
 from ionian.impl.raft import Ready, messages
 
-TO_THE_ASKER = "A reply goes to the node that sent the request."
+TO_THE_ASKER = promise("reply-to-sender", "A reply goes to the node that sent the request.")
 
 _ANSWERS: dict[type, type] = {
     messages.RequestVote: messages.VoteReply,
@@ -21,8 +24,9 @@ _ANSWERS: dict[type, type] = {
 class Replies:
     """Monitors one incarnation of a node."""
 
-    def __init__(self, n: int) -> None:
+    def __init__(self, n: int, promises: Promises) -> None:
         self._n = n
+        self._promises = promises
         self._askers: dict[type, set[int]] = {kind: set() for kind in _ANSWERS.values()}
         """For each kind of answer: the nodes that have asked for one."""
 
@@ -37,4 +41,4 @@ class Replies:
             askers = self._askers.get(type(m))
             if askers is not None and m.receiver not in askers:
                 wrong = f"n{self._n} sends {type(m).__name__} to n{m.receiver}, which has not asked"
-                raise WrongEvent(wrong, TO_THE_ASKER)
+                self._promises.fail(wrong, TO_THE_ASKER)

@@ -24,24 +24,46 @@ from __future__ import annotations
 
 from functools import partial
 
-from ionian.conformance.oracles.checker import WrongEvent
+from ionian.conformance.oracles.checks import (
+    promise,
+)
 from ionian.conformance.oracles.elections import TimerBounds
+from ionian.conformance.oracles.promises import Promises
 from ionian.conformance.raft.refinement.rules.members import Change, may_campaign_in
 from ionian.impl.host import events
 from ionian.impl.liveness_oracle.guarantee import decides
 from ionian.impl.raft import Config, Raft, Ready, Role, messages, removal
 from ionian.model_check.shared.words.wording import counted
 
-MUST = (
-    "An election timer restarts when the node answers its leader, grants a vote, "
-    "or starts an election (Raft, Figure 2)."
+MUST = promise(
+    "no-early-election",
+    (
+        "An election timer restarts when the node answers its leader, grants a vote, "
+        "or starts an election (Raft, Figure 2)."
+    ),
 )
-MUST_NOT = "Only a leader, a granted vote or a new role delays an election (Raft, Figure 2)."
-ONLY_THEN = "Only a timeout or the present leader starts an election (dissertation, section 3.10)."
-ONLY_VOTERS = "Only voters, next voters and voters that were just removed start elections."
-NEEDED = "Each node whose vote may be needed starts elections, or a quorum could stay leaderless."
-REMOVED = "A leader steps down once its removal is committed (Raft, section 6)."
-CHECK_QUORUM = "A leader steps down if it hears no quorum, and only then (dissertation, 6.2)."
+MUST_NOT = promise(
+    "no-late-election",
+    "Only a leader, a granted vote or a new role delays an election (Raft, Figure 2).",
+)
+ONLY_THEN = promise(
+    "election-causes",
+    "Only a timeout or the present leader starts an election (dissertation, section 3.10).",
+)
+ONLY_VOTERS = promise(
+    "only-voters-campaign",
+    "Only voters, next voters and voters that were just removed start elections.",
+)
+NEEDED = promise(
+    "no-late-election",
+    "Each node whose vote may be needed starts elections, or a quorum could stay leaderless.",
+)
+REMOVED = promise(
+    "removed-leader", "A leader steps down once its removal is committed (Raft, section 6)."
+)
+CHECK_QUORUM = promise(
+    "check-quorum", "A leader steps down if it hears no quorum, and only then (dissertation, 6.2)."
+)
 
 
 _APPENDS = (messages.AppendEntries, messages.InstallSnapshot)
@@ -52,8 +74,10 @@ _CAMPAIGNING = (Role.PRE_CANDIDATE, Role.CANDIDATE)
 class ElectionTimer(TimerBounds):
     """The rules above, for one incarnation of a node."""
 
-    def __init__(self, config: Config, node: Raft, change: Change, shown: set[str]) -> None:
-        super().__init__(config, node, shown)
+    def __init__(
+        self, config: Config, node: Raft, change: Change, shown: set[str], promises: Promises
+    ) -> None:
+        super().__init__(config, node, shown, promises)
         self._election_state = node.role, node.current_term, node.voted_for
         self._cause = "started"
         self._heard: int | None = None
@@ -148,32 +172,32 @@ class ElectionTimer(TimerBounds):
 
     def _check_election(self, event: events.Event, role: Role, term: int) -> None:
         if not self._may_campaign:
-            raise WrongEvent(f"{self._name} starts an election, but is not a voter", ONLY_VOTERS)
+            self._promises.fail(f"{self._name} starts an election, but is not a voter", ONLY_VOTERS)
         if type(event) is events.Tick and not self._may_end():
             wrong = f"{self._name} starts an election, but {self._last_required()}"
-            raise WrongEvent(f"{wrong}; election_ticks is {self._shortest}", MUST)
+            self._promises.fail(f"{wrong}; election_ticks is {self._shortest}", MUST)
         if type(event) is events.Deliver and role is not Role.PRE_CANDIDATE:
             m = event.message
             if type(m) is not messages.TimeoutNow or m.term < term:
                 cause = f"{type(m).__name__} of term {m.term}"
-                raise WrongEvent(f"{self._name} ends term {term} because of {cause}", ONLY_THEN)
+                self._promises.fail(f"{self._name} ends term {term} because of {cause}", ONLY_THEN)
 
     def _check_leader(self) -> None:
         ticks = 2 * self._shortest + 1
         if self._removed is not None and self._now - self._removed >= ticks:
             wrong = f"{self._name} committed its removal {ticks} ticks ago, but still leads"
-            raise WrongEvent(wrong, REMOVED)
+            self._promises.fail(wrong, REMOVED)
         self._check_quorum(partial(decides, self._members), CHECK_QUORUM)
 
     def _check_step_down(self) -> None:
         stays_voter = self._config.id in self._members.voters
         if stays_voter and not self._config.check_quorum:
-            raise WrongEvent(f"{self._name} steps down, but check_quorum is off", CHECK_QUORUM)
+            self._promises.fail(f"{self._name} steps down, but check_quorum is off", CHECK_QUORUM)
         if stays_voter and decides(
             self._members, self._heard_within(self._shortest, self._answers)
         ):
             wrong = f"{self._name} steps down, but has heard a quorum within an election timeout"
-            raise WrongEvent(wrong, CHECK_QUORUM)
+            self._promises.fail(wrong, CHECK_QUORUM)
 
     def _check(self) -> None:
         if self._config.id in self._members.voters:
@@ -183,7 +207,7 @@ class ElectionTimer(TimerBounds):
         elapsed = self._check_delay("election_elapsed", without, rule)
         if elapsed > self._now - self._required:
             wrong = f"{self._name}'s election timer has run for {counted(elapsed, 'tick')}"
-            raise WrongEvent(f"{wrong}, but {self._last_required()}", MUST)
+            self._promises.fail(f"{wrong}, but {self._last_required()}", MUST)
 
     def _require(self, cause: str) -> None:
         self._allowed = self._required = self._now

@@ -8,19 +8,29 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from ionian.conformance.oracles.checker import WrongEvent
+from ionian.conformance.oracles.checks import (
+    promise,
+)
+from ionian.conformance.oracles.promises import Promises
 from ionian.conformance.raft.refinement.rules.members import votes_in
 from ionian.impl.raft import Config, Members
 
-SUCCESSOR = "TimeoutNow goes to the successor, once that has the whole log (dissertation, 3.10)."
-ENDS = "A transfer ends after an election timeout, or when its target is no voter any more."
+SUCCESSOR = promise(
+    "transfer-target",
+    "TimeoutNow goes to the successor, once that has the whole log (dissertation, 3.10).",
+)
+ENDS = promise(
+    "transfer-ends",
+    "A transfer ends after an election timeout, or when its target is no voter any more.",
+)
 
 
 class Transfers:
     """Follows one leader through its term. Its methods raise WrongEvent."""
 
-    def __init__(self, config: Config, members: Members) -> None:
+    def __init__(self, config: Config, members: Members, promises: Promises) -> None:
         self._config = config
+        self._promises = promises
         self._members = members
         self._target: int | None = None
         self._ticks = 0
@@ -61,14 +71,14 @@ class Transfers:
             if n not in self._caught_up:
                 lack = self._objection(n) or "has not acknowledged its whole log"
                 wrong = f"n{self._config.id} sent TimeoutNow to n{n}, which {lack}"
-                raise WrongEvent(wrong, ENDS if self._objection(n) else SUCCESSOR)
+                self._promises.fail(wrong, ENDS if self._objection(n) else SUCCESSOR)
         self._caught_up.clear()
 
     def refuses(self, target: int) -> None:
         """The leader has refused a request, because of a transfer to this node."""
         if objection := self._objection(target):
             refusal = f"n{self._config.id} refuses a request, to hand over to n{target}"
-            raise WrongEvent(f"{refusal}, which {objection}", ENDS)
+            self._promises.fail(f"{refusal}, which {objection}", ENDS)
 
     def _objection(self, n: int) -> str:
         """Why a node is no successor; empty if it is one."""

@@ -1,0 +1,68 @@
+"""Lets a run continue after it has broken a promise, so that it can still fail another check."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterable
+from difflib import get_close_matches
+from typing import NamedTuple
+
+from ionian.conformance.oracles.checker import WrongEvent
+from ionian.conformance.oracles.checks import Check, Kind, checks_of
+from ionian.spec.language.errors import IonianError
+
+
+class BrokenPromise(NamedTuple):
+    """The first time that a run has broken a promise."""
+
+    check: Check
+    reason: str
+
+
+class Promises:
+    """The promises of one run. Only those that are waived may be broken."""
+
+    def __init__(self) -> None:
+        self.waived: Collection[str] = ()
+        self.broken: dict[str, BrokenPromise] = {}
+        """By name."""
+
+    def excuses(self, check: Check, reason: str) -> bool:
+        """A check has failed. Returns whether the run continues."""
+        if check.kind is not Kind.PROMISE or check.name not in self.waived:
+            return False
+        self.broken.setdefault(check.name, BrokenPromise(check, reason))
+        return True
+
+    def fail(self, reason: str, check: Check) -> None:
+        """An event breaks a promise. Raises WrongEvent unless that is waived."""
+        if not self.excuses(check, reason):
+            raise WrongEvent(reason, check)
+
+
+def promises_of(protocol: str) -> tuple[str, ...]:
+    """The names of a protocol's promises."""
+    return tuple(sorted({c.name for c in checks_of(protocol) if c.kind is Kind.PROMISE}))
+
+
+def time_bounds_of(protocol: str) -> set[str]:
+    """The names of the promises whose waiver makes a stuck run wait much longer."""
+    return {check.name for check in checks_of(protocol) if check.is_time_bound}
+
+
+def waivers(protocol: str, names: Iterable[str]) -> tuple[str, ...]:
+    """These promises, and those whose declarations waive them. Raises IonianError for any other."""
+    checks = checks_of(protocol)
+    kinds = {check.name: check.kind for check in checks}
+    given = {names} if isinstance(names, str) else {*names}
+    for name in sorted(given):
+        if name not in kinds:
+            raise IonianError(_unknown(name, promises_of(protocol)))
+        if kinds[name] is not Kind.PROMISE:
+            raise IonianError(f"{name} is a check of {kinds[name]}; only a promise can be waived")
+    return tuple(sorted(given.union(check.name for check in checks if check.is_waived)))
+
+
+def _unknown(name: str, promises: tuple[str, ...]) -> str:
+    if close := get_close_matches(name, promises, 1):
+        return f'there is no promise "{name}"; did you mean "{close[0]}"?'
+    return f'there is no promise "{name}"; the promises are {", ".join(promises)}'

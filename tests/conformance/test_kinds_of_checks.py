@@ -1,0 +1,279 @@
+"""A verdict says whether safety, liveness or only a promise has failed."""
+
+import json
+import re
+from collections import defaultdict
+from contextlib import ExitStack
+from dataclasses import dataclass, fields, replace
+from functools import partial
+from pathlib import Path
+
+import pytest
+
+from ionian.cli.main import run
+from ionian.conformance.campaign import IMPLEMENTATIONS, Campaign
+from ionian.conformance.oracles import checks
+from ionian.conformance.oracles.checks import Kind, checks_of
+from ionian.conformance.oracles.liveness import Stuck, World
+from ionian.conformance.oracles.promises import promises_of
+from ionian.conformance.oracles.violation import RefinementViolation
+from ionian.conformance.raft import RaftCluster
+from ionian.conformance.raft.refinement.rules.flow_control import HEARTBEATS
+from ionian.conformance.scenarios.runs import Runs, with_settings
+from ionian.spec.language.errors import IonianError
+from tests.conformance.mutants.catalogue import named
+from tests.conformance.mutants.injection import Replacement
+from tests.conformance.mutants.timing_mutants import NEEDLESS
+
+pytestmark = pytest.mark.slow
+
+ROOT = Path(__file__).parents[2]
+TIMING = {mutant.name: mutant for mutant in NEEDLESS}
+NO_WINDOW = named("max_inflight is ignored")
+TOO_FEW_COPIES = named("a leader commits with one copy too few")
+
+
+@dataclass(frozen=True)
+class OnlyScripts(Runs):
+    def plan(self, seed, nodes, corpus=None):
+        return (partial(self.scenario, script, nodes) for script in self.scenarios[nodes])
+
+
+def scripted(package, *scripts):
+    runs = IMPLEMENTATIONS[package]
+    given = {part.name: getattr(runs, part.name) for part in fields(runs)}
+    return OnlyScripts(**given | ({"scenarios": {3: scripts}} if scripts else {}))
+
+
+def finished(runs, **options):
+    campaign = Campaign(runs, 3, **options)
+    campaign.go([0])
+    return campaign
+
+
+@pytest.fixture(autouse=True)
+def _no_variations(monkeypatch):
+    monkeypatch.setattr("ionian.conformance.counterexamples.shorten._PATIENCE", 0)
+
+
+@pytest.fixture
+def refine(monkeypatch, capsys):
+    def refine(runs, *options):
+        monkeypatch.setitem(IMPLEMENTATIONS, "raft", runs)
+        status = run(["refine", "impl", "raft", "--seed", "0", *map(str, options)])
+        printed = capsys.readouterr()
+        return status, printed.out.splitlines(), printed.err
+
+    return refine
+
+
+@with_settings(election_ticks=3, pre_vote=False, max_inflight=1)
+def overfills_the_window(c):
+    c.elect(1)
+    for _ in range(3):
+        c.submit(1)
+
+
+@with_settings(election_ticks=3, pre_vote=False)
+def replicates(c):
+    c.stabilize()
+
+
+# --- Declarations
+
+
+@pytest.mark.parametrize("protocol", ["raft", "multi-paxos", "paxos", "your-raft"])
+def test_a_name_has_one_kind_and_a_place(protocol):
+    kinds = defaultdict(set)
+    for check in checks_of(protocol):
+        kinds[check.name].add(check.kind)
+        file, _, line = check.place.partition(":")
+        assert re.search(r"= \w+\(", (ROOT / file).read_text().splitlines()[int(line) - 1])
+    assert all(len(found) == 1 for found in kinds.values())
+    assert set.union(*kinds.values()) == set(Kind)
+
+
+def test_the_manual_lists_each_promise():
+    page = (ROOT / "docs/explanation/refinement-tests.md").read_text(encoding="utf-8")
+    table = page.partition("| promises |")[2].partition("\n\n")[0]
+    names = [row.split("|")[1] for row in table.splitlines()[2:]]
+    declared = {name for p in ("raft", "multi-paxos", "paxos") for name in promises_of(p)}
+    assert {*re.findall(r"`([\w-]+)`", "".join(names))} == declared
+
+
+# --- Promises
+
+
+def test_the_runs_continue_after_a_broken_promise(refine, tmp_path):
+    runs = scripted("raft", overfills_the_window, replicates, overfills_the_window)
+    with NO_WINDOW.in_place():
+        status, lines, early = refine(runs, "--json", tmp_path / "r.json")
+        result = json.loads((tmp_path / "r.json").read_text())
+        with pytest.raises(RefinementViolation, match="unanswered batches"):
+            exec(result["reproduction"], {})
+    assert status == 1
+    assert "The promise max-inflight is broken: n1 has sent n2 2 unanswered" in early
+    assert "DIVERGES  promise: 3 runs match the spec, but max-inflight is broken" in lines
+    assert "broken promises: max-inflight in 2 runs" in lines
+    report = " ".join(" ".join(lines).split())
+    assert "Check: max-inflight (promise), conformance/raft/refinement/rules/flow_control" in report
+    assert "Rule: At most max_inflight batches wait" in report
+    assert len(lines) < 24
+    assert (result["verdict"], result["check"]["kind"]) == ("diverges", "promise")
+    assert [(p["name"], p["runs"]) for p in result["broken_promises"]] == [("max-inflight", 2)]
+
+
+def test_a_broken_promise_hides_no_unsafe_step_later_in_its_run():
+    @with_settings(election_ticks=3, pre_vote=False, max_inflight=1)
+    def both(c):
+        overfills_the_window(c)
+        with TOO_FEW_COPIES.in_place():
+            c.submit(1)
+            c.work(1)
+
+    with NO_WINDOW.in_place():
+        campaign = finished(scripted("raft", both))
+    assert campaign.failure.check.kind is Kind.SAFETY
+    assert [*campaign.broken] == ["max-inflight"]
+    assert "waive=('max-inflight',)" in campaign.failure.as_code()
+
+
+def test_a_waived_promise_is_not_covered(refine):
+    with NO_WINDOW.in_place():
+        status, lines, _ = refine(scripted("raft", overfills_the_window), "--waive", "max-inflight")
+    assert (status, lines[0]) == (0, "CONFORMS  1 run matches the spec")
+    assert "not covered: the waived promise max-inflight;" in "\n".join(lines)
+    assert "--waive max-inflight" in lines[-1]
+
+
+def test_a_waiver_is_for_one_promise():
+    with NO_WINDOW.in_place():
+        runs = scripted("raft", overfills_the_window)
+        assert finished(runs, waive=["max-inflight"])
+        assert finished(replace(runs, waived=("max-inflight",)))
+        assert finished(runs, waive=["heartbeats"]).verdict == "diverges"
+
+
+def test_a_declaration_waives_a_promise_for_every_cluster(monkeypatch):
+    monkeypatch.setattr(checks, "_declared", [*checks._declared])
+    checks.promise("max-inflight", "The window has changed.", of=["raft"], waived=True)
+    with NO_WINDOW.in_place():
+        overfills_the_window(RaftCluster(election_ticks=3, pre_vote=False, max_inflight=1))
+        campaign = finished(scripted("raft", overfills_the_window))
+    assert campaign
+    assert campaign.to_json()["waived"] == ["max-inflight"]
+
+
+@pytest.mark.parametrize(
+    ("name", "message"),
+    [
+        ("refinement", "refinement is a check of safety; only a promise can be waived"),
+        ("lease-wait", "lease-wait is a check of safety"),
+        ("service", "service is a check of liveness"),
+        ("heartbeat", f'did you mean "{HEARTBEATS.name}"?'),
+        ("retry-ticks", 'there is no promise "retry-ticks"'),
+        ("", "the promises are backpressure, "),
+    ],
+)
+def test_only_a_promise_can_be_waived(name, message, capsys):
+    assert run(["refine", "impl", "raft", "--waive", name]) == 2
+    assert message in " ".join(capsys.readouterr().err.split())
+    with pytest.raises(IonianError):
+        RaftCluster(waive=[name])
+
+
+@pytest.mark.parametrize(
+    ("bug", "promise"),
+    [
+        ("some heartbeats are left out", "heartbeats"),
+        ("a proposal is repeated after a timeout", "first-attempt"),
+        ("a request is repeated late", "retry-ticks"),
+    ],
+)
+def test_paxos_has_promises_too(bug, promise):
+    mutant = TIMING[bug]
+    wanted = ("idle_leader", "one_retry_repairs_a_loss", "one_retry_is_enough")
+    scripts = [s for s in IMPLEMENTATIONS[mutant.package].scenarios[3] if s.__name__ in wanted]
+    with mutant.in_place():
+        campaign = finished(scripted(mutant.package, *scripts))
+        assert (campaign.failure.check.name, campaign.runs) == (promise, len(scripts))
+        assert finished(campaign.system, waive=[*campaign.broken])
+
+
+# --- Slow or stuck
+
+
+def reads_wait_for(ticks):
+    """A node begins each read this many ticks late."""
+    late = defaultdict(list)
+
+    def read(original, node, context):
+        late[id(node)].append([ticks, partial(original, node, context)])
+
+    def tick(original, node):
+        original(node)
+        for waiting in late[id(node)]:
+            waiting[0] -= 1
+            if waiting[0] == 0:
+                waiting[1]()
+        late[id(node)] = [waiting for waiting in late[id(node)] if waiting[0] > 0]
+
+    stack = ExitStack()
+    stack.enter_context(Replacement("late reads", "core.Raft.read", read).in_place())
+    stack.enter_context(Replacement("late reads", "core.Raft.tick", tick).in_place())
+    return stack
+
+
+@pytest.mark.parametrize(
+    ("world", "slow", "promise"),
+    [(World(requests=("reads",)), 30, "read-time"), (World(), 70, "recovery-time")],
+)
+def test_only_a_long_wait_in_vain_is_a_failure_of_liveness(world, slow, promise):
+    def recovered(ticks, waive):
+        c = RaftCluster(1, election_ticks=20, waive=waive)
+        c.patience = 50
+        with reads_wait_for(ticks):
+            c.recover(world)
+        return c
+
+    assert [*recovered(slow, [promise]).promises.broken] == [promise]
+    with pytest.raises(Stuck) as late:
+        recovered(slow, [])
+    assert (late.value.rule.name, late.value.waited) == (promise, 0)
+    with pytest.raises(Stuck) as never:
+        recovered(1_000, [promise])
+    assert (never.value.rule.kind, never.value.waited) == (Kind.LIVENESS, 200)
+
+
+def test_a_cluster_that_never_answers_gets_the_verdict_of_liveness(refine):
+    @with_settings(election_ticks=3)
+    def recovers(c):
+        c.recover(World())
+
+    with Replacement("no reads", "core.Raft.read", lambda *_: None).in_place():
+        status, lines, early = refine(scripted("raft", recovers), "--waive", "recovery-time")
+    assert status == 1
+    assert "DIVERGES  liveness: impl/raft gets stuck (seed 0)" in lines
+    assert "Another 4,000 ticks did not help." in " ".join(" ".join(lines).split())
+    assert "promise" not in early
+
+
+# --- Pre-votes
+
+
+@pytest.mark.parametrize(("candidate", "is_allowed"), [(1, True), (3, False)])
+def test_a_follower_may_grant_a_pre_vote_only_to_its_own_leader(candidate, is_allowed):
+    def sticks(original, node, m):
+        return original(node, m) and not m.pre_vote
+
+    c = RaftCluster(election_ticks=3)
+    c.elect(1)
+    c.reboot(candidate)
+    c.campaign(candidate)
+    with Replacement("pre-votes", "election.sticks_to_leader", sticks).in_place():
+        if is_allowed:
+            c.tell(candidate, 2)
+            assert c.links[2, candidate][-1].vote_granted
+        else:
+            with pytest.raises(RefinementViolation, match="grants n3 a pre-vote"):
+                c.tell(candidate, 2)
