@@ -268,6 +268,7 @@ def test_a_follower_may_grant_a_pre_vote_only_to_its_own_leader(candidate, is_al
 
     c = RaftCluster(election_ticks=3)
     c.elect(1)
+    c.calm(4)
     c.reboot(candidate)
     c.campaign(candidate)
     with Replacement("pre-votes", "election.sticks_to_leader", sticks).in_place():
