@@ -35,6 +35,8 @@ from ionian.conformance.scenarios.outcome import Failure, Outcome
 from ionian.conformance.scenarios.replay import Play
 from ionian.conformance.scenarios.runs import UNDECIDED, Runs
 from ionian.folders import path_of
+from ionian.impl.options import options_of
+from ionian.impl.simulation.cluster import CONFIGS
 from ionian.model_check.shared.process.progress import doing, verdict_is_known
 from ionian.model_check.shared.process.worker_pool import WorkerDied, in_order
 from ionian.model_check.shared.verdicts.gate import Grounds, caveats_of, objection
@@ -70,6 +72,7 @@ MIX = (3, 5, 3, 1, 4, 3, 2, 5, 3, 7)
 """The cluster size of each seed, unless one is given. Some bugs need a particular size."""
 
 UNSEEN_BY_MONITOR = "not checked"
+NEVER_VARIED = "never varied"
 PROOF_NOT_RUN = "the spec is proved separately by"
 
 
@@ -168,6 +171,13 @@ class Campaign(BaseResult):
         return found
 
     @property
+    def never_varied(self) -> list[str]:
+        """The options of Config that have their default in all random runs."""
+        config = CONFIGS.get(self.system.cluster.protocol)
+        options = options_of(config).values() if config else ()
+        return [o.name for o in options if not o.is_varied and o.name not in self.system.fixed]
+
+    @property
     def spec_file(self) -> str:
         """The file of the spec."""
         return path_of(self.system.spec.__module__) + ".py"
@@ -205,6 +215,8 @@ class Campaign(BaseResult):
         if self.covered[MONITORED]:
             yield from naming("never_reached", UNSEEN_BY_MONITOR, NOT_SEEN, routine=True)
         yield from naming("assumed", self.invariant_fails, self.invariant_failures[:1])
+        fix = f'in {system.place}/config.py, write field(default=..., metadata={{"tested": (...)}})'
+        yield from naming("never_reached", NEVER_VARIED, self.never_varied, fix)
         if system.proof:
             command = f"ionian prove {system.proof}"
             yield Caveat("assumed", PROOF_NOT_RUN, (command,), routine=True)
@@ -212,6 +224,7 @@ class Campaign(BaseResult):
     def _gaps(self) -> Iterator[Caveat]:
         system = self.system
         yield from not_covered("switched_off", *(f"the waived promise {n}" for n in self.waive))
+        yield from not_covered("skipped", *(f"other values of {name}" for name in system.fixed))
         if sizes := [str(nodes) for nodes in range(1, max(MIX) + 1) if nodes not in self.sizes]:
             yield from not_covered("skipped", f"{', '.join(sizes)} nodes")
         if system.make_node:  # its spec has steps for the habits of many other Rafts
@@ -354,6 +367,8 @@ class Campaign(BaseResult):
             "kinds_of_steps": self.step_kinds,
             "caveats": [caveat.to_json() for caveat in self.caveats],
             "seconds": round(self.seconds, 3),
+            "set": {name: repr(value) for name, value in self.system.fixed.items()},
+            "never_varied": self.never_varied,
             "waived": [*self.waive],
             "broken_promises": [breaches.to_json() for breaches in self.broken.values()],
         }

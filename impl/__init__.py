@@ -9,6 +9,7 @@ that controls the order of events.
 
 Also in this folder:
 
+- `options.py`: reads the options of each `Config`, and the values that tests give them.
 - `host/`: a node with its disk and its state machine, driven by events.
 - `runtime/`: `Replica`, which runs a Raft host on real disks and sockets.
 - `simulation/`: simulated clusters with faults and clients.

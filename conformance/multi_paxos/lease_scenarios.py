@@ -10,6 +10,8 @@ from ionian.conformance.oracles.checks import (
     promise,
 )
 from ionian.conformance.scenarios.runs import with_settings
+from ionian.impl.multi_paxos import Config
+from ionian.impl.options import draw_tested
 
 _LEASE, _ERROR = 12, 2
 _SURELY_OVER = _LEASE + 4 * _ERROR
@@ -26,7 +28,7 @@ _leased = with_settings(
 
 def draw_leases(random: Random, _nodes: int) -> dict[str, Any]:
     """Leases that end before an election or long after it, with exact clocks or bad ones."""
-    return {"lease_ticks": random.choice([3, 6, 12]), "max_clock_error": random.choice([0, 0.5, 2])}
+    return draw_tested(random, Config, "leases") | {"max_clock_error": random.choice([0, 0.5, 2])}
 
 
 def _hold(c: MultiPaxosCluster, n: int, voter: int) -> None:

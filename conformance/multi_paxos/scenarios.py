@@ -20,6 +20,8 @@ from ionian.conformance.scenarios.contract import CONTRACT_RUNS, demand_backpres
 from ionian.conformance.scenarios.first_attempt import FIRST_ATTEMPTS
 from ionian.conformance.scenarios.random_runs.situations import SITUATIONS
 from ionian.conformance.scenarios.runs import Runs, with_settings
+from ionian.impl.multi_paxos import Config
+from ionian.impl.options import draw_tested
 from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 
 SETTINGS = {"election_ticks": 3, "heartbeat_ticks": 2, "check_quorum": False}
@@ -270,14 +272,7 @@ SCENARIOS = {
 
 def draw_settings(random: Random) -> dict[str, Any]:
     """Settings that make rare events frequent: impatient nodes, small batches, few open slots."""
-    return {
-        "election_ticks": random.choice([3, 5, 10]),
-        "heartbeat_ticks": random.choice([1, 2]),
-        "max_batch_bytes": random.choice([1, 24, 1000]),
-        "max_open_slots": random.choice([2, 8, 1000]),
-        "forward_proposals": random.random() < 0.8,
-        "check_quorum": random.random() < 0.4,
-    }
+    return draw_tested(random, Config)
 
 
 RUNS = Runs(

@@ -15,6 +15,8 @@ from ionian.conformance.oracles.checks import (
 from ionian.conformance.oracles.liveness import World
 from ionian.conformance.paxos.cluster import PaxosCluster
 from ionian.conformance.scenarios.runs import Runs, with_settings
+from ionian.impl.options import draw_tested
+from ionian.impl.paxos import Config
 from ionian.impl.simulation.workload import Workload
 from ionian.spec.paxos import Paxos
 
@@ -109,7 +111,7 @@ SCENARIOS = {
 
 def draw_settings(random: Random) -> dict[str, Any]:
     """Settings that make rare events frequent: impatient proposers."""
-    return {"retry_ticks": random.choice([1, 2, 5]), "backoff_ticks": random.choice([1, 2, 5])}
+    return draw_tested(random, Config)
 
 
 RUNS = Runs(

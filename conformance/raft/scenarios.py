@@ -24,11 +24,15 @@ from ionian.conformance.raft.scripted_runs.contract import CONTRACT_RUNS
 from ionian.conformance.raft.scripted_runs.first_attempt import FIRST_ATTEMPTS
 from ionian.conformance.scenarios.cluster import MAX_TICKS
 from ionian.conformance.scenarios.runs import Runs, with_settings
+from ionian.impl.options import draw_tested
+from ionian.impl.raft import Config
 from ionian.impl.raft.messages import InstallSnapshot
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
 
 SETTINGS = {"election_ticks": 3, "pre_vote": False, "check_quorum": False}
 """Short election timeouts, and no pre-votes."""
+_DRAWN_FIRST = ("election_ticks", "heartbeat_ticks", "pre_vote", "check_quorum", "max_inflight")
+"""Another order would give each seed other runs, and tests name the seeds that find a bug."""
 
 
 def flush(c: RaftCluster, sender: int, receiver: int) -> None:
@@ -247,23 +251,13 @@ SCENARIOS = {
 
 def draw_settings(random: Random) -> dict[str, Any]:
     """Settings that make rare events frequent: impatient nodes, small batches, narrow windows."""
-    election_ticks = random.choice([2, 3, 5, 10])
-    return {
-        "election_ticks": election_ticks,
-        "heartbeat_ticks": random.choice([1, 1, election_ticks - 1]),
-        "pre_vote": random.random() < 0.5,
-        "check_quorum": random.random() < 0.5,
-        "max_inflight": random.choice([1, 2, 256]),
-        "max_batch_bytes": random.choice([1, 24, 1000]),
-        "max_uncommitted_bytes": random.choice([1, 50, 1 << 28]),
-        "forward_proposals": random.random() < 0.8,
-    }
+    return draw_tested(random, Config, first=_DRAWN_FIRST)
 
 
 def draw_features(random: Random, nodes: int) -> dict[str, Any]:
     """Changing members, leases or both, and sometimes a tracer. Long leases outlast an election."""
     members = {"spares": random.randrange(nodes)}
-    leases = {"lease_ticks": random.choice([1, 3, 12]), "max_drift": random.choice([0, 0.05, 0.3])}
+    leases = draw_tested(random, Config, "leases")
     features: dict[str, Any] = dict(random.choice([members, members, leases, members | leases]))
     return features | ({"traced": True} if random.random() < 0.1 else {})
 

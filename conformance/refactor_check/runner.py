@@ -97,7 +97,7 @@ class Runner:
         limits = [(n.constants, n.value) for n in numbers_of_limits(self._runs.cluster.package())]
         loaded = self._module_values.constants, versions.saved_late()
         self.key = self._runs.name, sys.version, sys.flags.optimize, checker_files, limits, loaded
-        self.cache = Cache(self.key)
+        self.cache = Cache((self.key, repr(self._runs.fixed)))
         self.cache.keep(self._new, versions.new_digests)
 
     def results_of_seed(

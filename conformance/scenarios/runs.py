@@ -40,6 +40,7 @@ from ionian.conformance.scenarios.random_runs.quorums import draw_quorums
 from ionian.conformance.scenarios.random_runs.single_events import Situation
 from ionian.conformance.scenarios.replay import Play
 from ionian.conformance.scenarios.two_clusters import two_clusters
+from ionian.impl.simulation.cluster import with_fixed
 from ionian.impl.simulation.workload import Workload
 from ionian.spec.language import Protocol
 from ionian.spec.language.errors import IonianError
@@ -148,6 +149,7 @@ class Runs:
         undefended_runs: The number of runs of a seed with many leaders, mostly without CheckQuorum.
         loaded_runs: The mean number of runs of a seed that end under a steady, concurrent load.
         waived: The promises that a run may break without failing.
+        fixed: Values of Config's options for all random runs. A scripted run needs its own.
         workload, guided_runs, full_seeds: Only programs for earlier releases use these.
     """
 
@@ -179,6 +181,7 @@ class Runs:
     loaded_runs: float = 0
     overlap: Callable[[Any, Random], None] | None = None
     waived: tuple[str, ...] = ()
+    fixed: Mapping[str, Any] = field(default_factory=dict)
 
     @property
     def name(self) -> str:
@@ -332,6 +335,7 @@ class Runs:
             settings |= self.draw_features(
                 random, nodes + 1 - self.actions[focus.kind].fewest_nodes
             )
+        settings = with_fixed(self.cluster.protocol, settings, self.fixed)
         return Schedule(nodes, random.randrange(1000), settings | self._caller(random))
 
     def _continued(self, random: Random, start: Schedule, ending: LivenessCheck) -> Schedule:
@@ -375,7 +379,8 @@ class Runs:
     def routed(self, number: int, seed: int, nodes: int) -> Outcome:
         """A run that follows one of the routes, and continues with random actions."""
         route, random = self.routes[number], Random(f"route {number} of {seed}")
-        start = Schedule(nodes, seed, {**self._settings(random, nodes), **route.settings})
+        settings = {**self._settings(random, nodes), **route.settings}
+        start = Schedule(nodes, seed, with_fixed(self.cluster.protocol, settings, self.fixed))
         schedule = self._continued(random, start, LivenessCheck.BARE_MAJORITY)
         outcome = self.generated(schedule, lambda cluster: route.follow(cluster, random))
         return outcome + Outcome(0, 0, runs=0, covered=Counter([MODEL_BASED]))

@@ -7,9 +7,11 @@ nothing waits in a queue, and the measured time consists of messages and writes.
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from typing import Any
 
 from ionian.impl.host.events import Event, Propose, Read
+from ionian.impl.latency.errors import LatencyError
 from ionian.impl.latency.methods import Method
 from ionian.impl.latency.minimum import Deployment
 from ionian.impl.simulation.cluster import SimulatedCluster
@@ -38,6 +40,7 @@ def measure(
     fsync: int,
     operations: int,
     seed: int,
+    raft_options: Mapping[str, Any] | None = None,
 ) -> list[int]:
     """The microseconds that each operation takes, in the order of the run.
 
@@ -49,6 +52,7 @@ def measure(
         fsync: The time of a synchronous write in microseconds.
         operations: The number of operations.
         seed: Determines all random choices.
+        raft_options: Options of Config, for a method of Raft.
     """
     if method.protocol == "paxos":  # one cluster has one value to choose
         return [
@@ -56,7 +60,8 @@ def measure(
             for i in range(operations)
             for time in _run(deployment, method, client, client, fsync, 1, (seed << 32) + i)
         ]
-    return _run(deployment, method, leader, client, fsync, operations, seed)
+    options = raft_options if method.protocol == "raft" else None
+    return _run(deployment, method, leader, client, fsync, operations, seed, options)
 
 
 def _run(
@@ -67,6 +72,7 @@ def _run(
     fsync: int,
     operations: int,
     seed: int,
+    options: Mapping[str, Any] | None = None,
 ) -> list[int]:
     rest = _rest(deployment, fsync)
     clocks = {n + 1: _NEVER for n in range(len(deployment.places)) if n != leader}
@@ -74,7 +80,7 @@ def _run(
     cluster = SimulatedCluster(
         method.protocol,
         len(deployment.places),
-        settings,
+        settings | {**(options or {})},
         links=links(deployment),
         disk=Constant(fsync),
         tick=10 * rest,
@@ -83,7 +89,8 @@ def _run(
     watch = Stopwatch(client + 1, method.reads, operations, rest)
     run = Simulation(cluster, Workload(clients=0), seed=seed, observer=watch)
     if method.protocol != "paxos":
-        run.run(until=30 * cluster.tick)  # an election takes 10 to 20 ticks
+        timeout = run.hosts[leader + 1].config.election_ticks * cluster.tick
+        run.run(until=3 * timeout)  # an election begins after 1 to 2 timeouts
         assert run.hosts[leader + 1].node.leader == leader + 1, "only its clock ticks"
     if method.leases:  # the lease of an idle leader has ended; reads renew it
         run.handle(Read(leader + 1, b"first"))
@@ -92,6 +99,8 @@ def _run(
     while len(watch.times) < operations:
         done = len(watch.times)
         run.run(until=run.now + 2 * rest * (operations - done))
+        if options and len(watch.times) == done:
+            raise LatencyError("--set: an operation waits for a tick, so its time is unknown")
         assert len(watch.times) > done, "no operation waits for long: nothing is lost"
     return watch.times
 

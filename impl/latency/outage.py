@@ -6,7 +6,9 @@ leader crashes, and some followers lack the latest entries.
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from itertools import pairwise
+from typing import Any
 
 from ionian.impl.latency.errors import LatencyError
 from ionian.impl.latency.measure import links
@@ -49,7 +51,13 @@ def election_timeout(deployment: Deployment, fsync: int, wanted: int | None = No
     return wanted
 
 
-def outage(deployment: Deployment, fsync: int, timeout: int, seed: int) -> int:
+def outage(
+    deployment: Deployment,
+    fsync: int,
+    timeout: int,
+    seed: int,
+    options: Mapping[str, Any] | None = None,
+) -> int:
     """Microseconds from the last write under a crashing leader to the first under the next one.
 
     Args:
@@ -57,19 +65,22 @@ def outage(deployment: Deployment, fsync: int, timeout: int, seed: int) -> int:
         fsync: The time of a synchronous write in microseconds.
         timeout: The election timeout in microseconds. A node waits for 1 to 2 times this long.
         seed: Determines all random choices.
+        options: Options of Raft's Config.
 
     Raises:
         LatencyError: No leader is elected, because the election timeout is too short.
     """
     nodes = len(deployment.places)
-    tick = timeout // Config.election_ticks
+    options = options or {}
+    tick = max(1, timeout // options.get("election_ticks", Config.election_ticks))
+    patience = timeout // Config.election_ticks
     cluster = SimulatedCluster(
-        "raft", nodes, links=links(deployment), disk=Constant(fsync), tick=tick
+        "raft", nodes, options, links=links(deployment), disk=Constant(fsync), tick=tick
     )
     moment = timeout // 100
     run = Simulation(
         cluster,
-        Workload(reads=0, clients=10, think=Exponential(0, moment), timeout=tick, pause=moment),
+        Workload(reads=0, clients=10, think=Exponential(0, moment), timeout=patience, pause=moment),
         seed=seed,
     )
     while len(_answers(run)) < _ANSWERS or not _leaders(run):

@@ -6,11 +6,12 @@ Each method gets its minimum, p50 and p99, for each region of the leader and of 
 from __future__ import annotations
 
 import math
-from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
 from typing import Any
 
 from ionian.impl.latency import outage
+from ionian.impl.latency.errors import LatencyError
 from ionian.impl.latency.measure import measure
 from ionian.impl.latency.methods import METHODS, Method
 from ionian.impl.latency.minimum import Deployment
@@ -30,6 +31,8 @@ class Settings:
     seed: int = 1
     crashes: int = 30
     """The number of leaders that crash, each in its own cluster."""
+    raft_options: Mapping[str, Any] = field(default_factory=dict)
+    """Options of Raft's Config. The other protocols keep their defaults."""
 
 
 @dataclass(frozen=True)
@@ -187,6 +190,10 @@ class Study:
 
 def check(topology: Topology, nodes: int, settings: Settings) -> None:
     """Raise LatencyError if `study` could not begin."""
+    if "lease_ticks" in settings.raft_options:
+        raise LatencyError("--set: each method chooses lease_ticks; reads are timed both ways")
+    if not settings.raft_options.get("forward_proposals", True):
+        raise LatencyError("--set: writes are timed at each node, which needs forward_proposals")
     outage.election_timeout(
         Deployment.of(topology, nodes), settings.fsync, settings.election_timeout
     )
@@ -204,26 +211,30 @@ def run_study(
     deployment = Deployment.of(topology, nodes)
     timeout = outage.election_timeout(deployment, settings.fsync, settings.election_timeout)
     outages = sorted(
-        outage.outage(deployment, settings.fsync, timeout, (settings.seed << 32) + i)
+        outage.outage(
+            deployment, settings.fsync, timeout, (settings.seed << 32) + i, settings.raft_options
+        )
         for i in range(settings.crashes)
     )
     return Study(
         deployment,
         tuple(_figures(deployment, settings, methods)),
-        _fsyncs(deployment),
+        _fsyncs(deployment, settings.raft_options),
         timeout,
         tuple(outages),
     )
 
 
-def _fsyncs(deployment: Deployment) -> int:
+def _fsyncs(deployment: Deployment, options: Mapping[str, Any]) -> int:
     """The number of sequential fsyncs that a client's write waits for."""
     steady, raft, fsync = (
         Deployment(deployment.topology.without_jitter(), deployment.places),
         METHODS[0],
         MICROSECONDS,
     )
-    (without,), (with_one,) = (measure(steady, raft, 0, 0, time, 1, seed=0) for time in (0, fsync))
+    (without,), (with_one,) = (
+        measure(steady, raft, 0, 0, time, 1, 0, options) for time in (0, fsync)
+    )
     return (with_one - without) // fsync
 
 
@@ -242,6 +253,7 @@ def _figures(
                         settings.fsync,
                         settings.operations,
                         settings.seed,
+                        settings.raft_options,
                     )
                 )
                 minimum = method.minimum(deployment, leader, client, settings.fsync)
@@ -275,6 +287,7 @@ def to_json(topology: Topology, settings: Settings, studies: list[Study]) -> dic
         "operations": settings.operations,
         "crashes": settings.crashes,
         "seed": settings.seed,
+        "set": {name: repr(value) for name, value in settings.raft_options.items()},
         "clusters": [s.to_json() for s in studies],
         "figures": figures,
     }

@@ -13,6 +13,7 @@ from ionian.impl.host.host import Host, StateMachine
 from ionian.impl.host.multi_paxos_host import MultiPaxosHost
 from ionian.impl.host.paxos_host import PaxosHost
 from ionian.impl.host.raft_host import RaftHost
+from ionian.impl.options import find_option, options_of
 from ionian.impl.raft import Tracer
 from ionian.impl.simulation.latency import MILLISECOND, Exponential, Latency
 from ionian.impl.simulation.network import Link, Way
@@ -20,6 +21,12 @@ from ionian.impl.simulation.network import Link, Way
 Machine: TypeAlias = Callable[[], StateMachine]
 PROTOCOLS: Final = ("raft", "multi-paxos", "paxos")
 """The protocols, by their names on the command line."""
+CONFIGS: Final[Mapping[str, type]] = {
+    "raft": raft.Config,
+    "multi-paxos": multi_paxos.Config,
+    "paxos": paxos.Config,
+}
+_CONFIG_ERRORS = (raft.ConfigError, paxos.ConfigError)
 
 
 @dataclass(frozen=True)
@@ -112,3 +119,42 @@ class SimulatedCluster:
         return PaxosHost(
             paxos.Config(n, self.ids, self.ids, self.ids, **self.settings), random, machine
         )
+
+
+def check_fixed(protocol: str, fixed: Mapping[str, Any]) -> None:
+    """Raise ValueError unless all clusters of a protocol can have these values of options."""
+    for name, value in fixed.items():
+        option = find_option(CONFIGS[protocol], name)
+        if option.feature in ("members", "quorums"):
+            raise ValueError(f"{name} depends on the nodes of a cluster, so each run chooses it")
+        option.check(value)
+    if objection := _objection(protocol, fixed):
+        raise ValueError(objection)
+
+
+def with_fixed(protocol: str, drawn: Mapping[str, Any], fixed: Mapping[str, Any]) -> dict[str, Any]:
+    """Drawn settings with some fixed values, which `check_fixed` has accepted.
+
+    A drawn value that Config refuses beside these is left out, so the option has its default.
+    """
+    if not fixed:
+        return {**drawn}
+    if not _objection(protocol, merged := {**drawn, **fixed}):
+        return merged
+    options = options_of(CONFIGS[protocol])
+    kept = {**fixed}
+    for name in options:
+        if name in drawn and not _objection(protocol, tried := {name: drawn[name]} | kept):
+            kept = tried
+    return kept | {name: value for name, value in drawn.items() if name not in options}
+
+
+def _objection(protocol: str, settings: Mapping[str, Any]) -> str:
+    """Why Config refuses some settings, whatever the nodes; empty if it accepts them."""
+    nodes = [(1,)] * (3 if protocol == "paxos" else 1)
+    names = options_of(CONFIGS[protocol]).keys() & settings.keys() - {"quorums"}
+    try:
+        CONFIGS[protocol](1, *nodes, **{name: settings[name] for name in names})
+    except _CONFIG_ERRORS as error:
+        return str(error)
+    return ""

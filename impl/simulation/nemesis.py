@@ -10,9 +10,10 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from random import Random
-from typing import Any, Final
+from typing import Final
 
-from ionian.impl.simulation.cluster import SimulatedCluster
+from ionian.impl.options import draw_simulated
+from ionian.impl.simulation.cluster import CONFIGS, SimulatedCluster
 from ionian.impl.simulation.faults import (
     ChangeMembers,
     Compact,
@@ -77,33 +78,13 @@ KINDS: Final[dict[str, _Draw]] = {
 """The kinds of faults, by their names on the command line."""
 
 
-_SETTINGS: Final[dict[str, dict[str, tuple[Any, ...]]]] = {
-    "raft": {
-        "election_ticks": (5, 10, 20),
-        "pre_vote": (True, False),
-        "check_quorum": (True, False),
-        "max_batch_bytes": (1, 100, 1 << 20),
-        "max_inflight": (1, 4, 256),
-        "forward_proposals": (True, False),
-    },
-    "multi-paxos": {
-        "election_ticks": (5, 10, 20),
-        "heartbeat_ticks": (1, 2, 4),
-        "max_batch_bytes": (1, 100, 1 << 20),
-        "max_open_slots": (4, 1 << 16),
-        "forward_proposals": (True, False),
-    },
-    "paxos": {"retry_ticks": (2, 10), "backoff_ticks": (2, 10)},
-}
-
-
 def draw_cluster(seed: int, protocol: str, nodes: int) -> SimulatedCluster:
     """A cluster with random settings, network, disks and clocks.
 
     Raises ValueError if the protocol is unknown.
     """
     random = Random(f"cluster of {seed}")
-    settings = {name: random.choice(values) for name, values in _SETTINGS.get(protocol, {}).items()}
+    settings = draw_simulated(random, CONFIGS[protocol]) if protocol in CONFIGS else {}
     link = Link(Exponential(random.choice((50, 500)), random.choice((50, 500, 3_000))))
     disk = Exponential(random.choice((20, 200)), random.choice((20, 200, 5_000)))
     return SimulatedCluster(
@@ -183,12 +164,7 @@ def with_leases(seed: int, cluster: SimulatedCluster) -> SimulatedCluster:
     Long ones outlast an election, so new leaders must wait.
     """
     random = Random(f"leases of {seed}")
-    lease: dict[str, float]
+    lease = draw_simulated(random, CONFIGS[cluster.protocol], "leases")
     if cluster.protocol == "multi-paxos":
-        lease = {
-            "lease_ticks": random.choice((8, 20, 50)),
-            "max_clock_error": random.choice((1, 10)),
-        }
-    else:
-        lease = {"lease_ticks": random.choice((4, 20, 50)), "max_drift": random.choice((0.05, 0.3))}
+        lease["max_clock_error"] = random.choice((1, 10))
     return replace(cluster, settings={**cluster.settings, **lease})

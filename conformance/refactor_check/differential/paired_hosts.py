@@ -30,6 +30,8 @@ from ionian.folders import path_of
 from ionian.impl.host import events
 from ionian.impl.host.events import BeginWrite, Deliver, Event, FinishWrite, Tick
 from ionian.impl.host.host import Host
+from ionian.impl.options import options_of
+from ionian.impl.simulation.cluster import CONFIGS
 
 T = TypeVar("T")
 
@@ -97,6 +99,11 @@ class OldCode:
     def hosts(self, play: Play, ids: tuple[int, ...]) -> Mapping[int, Host]:
         """The hosts for a run, with the same settings and the same random numbers."""
         settings = {self.old_name(name): value for name, value in play.settings.items()}
+        # A new option that has its default should change nothing, so such a run is compared.
+        for name, option in options_of(CONFIGS[play.make.protocol]).items():
+            is_new = self.old_name(name) not in self.package.Config.__dataclass_fields__
+            if is_new and settings.get(name) == option.default:
+                settings.pop(name, None)
         if isinstance(quorums := settings.get("quorums"), Weighted):
             settings["quorums"] = quorums.made_by(self._quorums)
         settings.pop("traced", None)  # a tracer must change no output

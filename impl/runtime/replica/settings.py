@@ -11,6 +11,8 @@ from dataclasses import dataclass, field
 from os import PathLike
 from typing import Any, Literal, TypeAlias, TypedDict, get_args
 
+from ionian.impl.options import find_option
+from ionian.impl.raft import Config, ConfigError
 from ionian.impl.runtime.checks import check_number, check_seconds
 from ionian.impl.runtime.machine.compared_state import METHOD, method_of
 from ionian.impl.runtime.machine.sessions import version_of
@@ -26,6 +28,13 @@ OnDifference: TypeAlias = Literal["report", "stop", "ignore"]
 ELECTION_TICKS = 40
 """Many short ticks make it unlikely that two nodes start an election at the same time."""
 HEARTBEAT_TICKS = 4
+_SET_BY_REPLICA = {
+    "election_ticks": "pass election_timeout",
+    "heartbeat_ticks": "pass election_timeout",
+    "dynamic_members": "its members can always change",
+    "lease_ticks": "pass lease",
+    "max_drift": "pass lease",
+}
 
 
 class Options(TypedDict, total=False):
@@ -49,6 +58,7 @@ class Options(TypedDict, total=False):
     client_tls: TLS | None
     skip: Collection[str]
     on_difference: OnDifference
+    raft_options: Mapping[str, Any]
 
 
 @dataclass
@@ -92,6 +102,8 @@ class Settings:
     """The entries whose commands are not applied, as the error that they caused names them."""
     on_difference: OnDifference = "report"
     """What to do if the members' states differ. "stop" also stops a node outside the majority."""
+    raft_options: Mapping[str, Any] = field(default_factory=dict)
+    """Options of the core's Config, except those that the replica sets itself."""
     dialing: Dialing = field(init=False)
     client_endpoints: Endpoints = field(init=False)
 
@@ -115,6 +127,7 @@ class Settings:
         self._check_clients(endpoints)
         self._check_lease()
         check_skip(self.skip)
+        self.raft_options = _checked_raft_options(self.raft_options)
         if self.on_difference not in get_args(OnDifference):
             right = 'on_difference must be "report", "stop" or "ignore"'
             raise ValueError(f"{right}; got {self.on_difference!r}")
@@ -163,6 +176,20 @@ class Settings:
         if not isinstance(lease.max_drift, int | float) or not 0 <= lease.max_drift < 1:
             right = "max_drift must be in [0, 1), and 5% is 0.05"
             raise ValueError(f"{right}; got {lease.max_drift!r}")
+
+
+def _checked_raft_options(options: object) -> dict[str, Any]:
+    if not isinstance(options, Mapping):
+        raise TypeError(f'raft_options must be like {{"max_inflight": 64}}; got {options!r}')
+    try:
+        for name, value in options.items():
+            if name in _SET_BY_REPLICA:
+                raise ValueError(f"the replica sets {name} itself; {_SET_BY_REPLICA[name]}")
+            find_option(Config, str(name)).check(value)
+        Config(1, (1,), ELECTION_TICKS, HEARTBEAT_TICKS, dynamic_members=True, **options)
+    except (ValueError, ConfigError) as error:
+        raise ValueError(f"raft_options: {error}") from None
+    return {**options}
 
 
 def check_skip(skip: object) -> None:

@@ -5,4 +5,5 @@
   `--real` and `--virtual`.
 - `trace.py`, `linearize.py`: the commands that check recorded files.
 - `latency.py`: `latency`.
+- `set_option.py`: `--set`, which `refine impl`, `run` and `latency` share.
 """

@@ -12,6 +12,7 @@ from typing import Any
 import click
 from rich.text import Text
 
+from ionian.cli.implementations.set_option import parse_assignments, set_option
 from ionian.cli.shared.files import output_option, write_json
 from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.former.options import NewerOption, disk_option
@@ -108,6 +109,7 @@ def _microseconds(ctx: click.Context, param: click.Parameter, value: str | None)
     metavar="N",
     help="Random seed.",
 )
+@set_option
 @click.option("--stats", is_flag=True, help="Also show detailed statistics.")
 @output_option("--json", "json_file", help_text="Write the result as JSON.")
 @output_option("--plot", "picture", help_text="Plot all figures as .svg or .png.")
@@ -116,6 +118,7 @@ def latency(
     reference: str,
     sizes: tuple[int, ...],
     jitter: bool,
+    assignments: tuple[str, ...],
     stats: bool,
     json_file: Path | None,
     picture: Path | None,
@@ -129,7 +132,8 @@ def latency(
     Round-trip times come from the topology, and processing takes no time. See
     docs/how-to/estimate-latency.md.
     """
-    settings, out, studies = Settings(**asked), console(), []
+    settings = Settings(**asked, raft_options=parse_assignments("raft", assignments))
+    out, studies = console(), []
     methods = METHODS if stats or json_file or picture else ANSWER
     status = 0
     try:

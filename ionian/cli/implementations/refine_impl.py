@@ -9,6 +9,7 @@ import gc
 import shlex
 import sys
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -18,6 +19,7 @@ from click.core import ParameterSource
 from rich.text import Text
 
 from ionian import impl
+from ionian.cli.implementations.set_option import parse_assignments, set_option
 from ionian.cli.shared.files import result_options, write_json
 from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.cli.shared.output import Output, stats_option
@@ -117,11 +119,12 @@ class _Command(GroupedCommand):
     is_flag=True,
     help="For your own Raft: require service and a stable leader while some links stay down.",
 )
+@set_option
 @click.option(
     "--waive",
     multiple=True,
     metavar="PROMISE",
-    help="Accept that this promise is broken, and list it as not covered. May be repeated.",
+    help="Accept that this promise is broken, and list it as not covered. Repeatable.",
 )
 @click.option(
     "--skeleton",
@@ -146,6 +149,7 @@ def refine_impl(
     nodes: int | None,
     workers: int | None,
     liveness: bool,
+    assignments: tuple[str, ...],
     waive: tuple[str, ...],
     skeleton: bool,
     **output_options: Any,
@@ -183,7 +187,10 @@ def refine_impl(
     _collect_garbage_rarely()
     if workers is None and ":" not in name:  # the nodes of a user's Raft may share files
         workers = default_workers()
-    campaign = Campaign(find_implementation(name, liveness), nodes, workers=workers, waive=waive)
+    runs = find_implementation(name, liveness)
+    if fixed := parse_assignments(runs.cluster.protocol, assignments):
+        runs = replace(runs, fixed=fixed)
+    campaign = Campaign(runs, nodes, workers=workers, waive=waive)
     output = Output(**output_options)
     chosen = range(seeds) if seed is None else [seed]
     line = partial(progress_line, seeds)

@@ -16,6 +16,7 @@ from rich.text import Text
 
 from ionian.cli.implementations.run_real import FAULT_NAMES, run_real
 from ionian.cli.implementations.run_simulated import FAULT_KINDS, MEMBERS, simulate_run
+from ionian.cli.implementations.set_option import parse_assignments, set_option
 from ionian.cli.shared.files import output_option, write_json
 from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.conformance.oracles.describe import describe_fault
@@ -29,6 +30,7 @@ from ionian.model_check.histories import MODELS
 from ionian.model_check.shared.process.files import write_file
 from ionian.model_check.shared.process.progress import live
 from ionian.model_check.shared.words.wording import number
+from ionian.report.implementations.settings import set_options
 from ionian.report.implementations.simulated_runs import Run, print_runs
 from ionian.report.shared.printing import console
 from ionian.spec.language import IonianError
@@ -136,6 +138,7 @@ def _kinds(ctx: click.Context, param: click.Parameter, value: str) -> tuple[str,
     metavar="N",
     help="Number of clients.",
 )
+@set_option
 @click.option(
     "--real",
     is_flag=True,
@@ -204,6 +207,8 @@ def run_cluster(
     served; 2 usage error; 3 interrupted, or no client got a response.
     """  # noqa: D301  # \b is for click
     kills = asked.pop("kills", None) or 0
+    asked["fixed"] = parse_assignments(protocol, asked.pop("assignments", ()))
+    _check_fixed(asked)
     _check_clock_error(protocol, asked["leases"], asked.get("clock_error"))
     if asked.pop("virtual", False):
         simulated = _virtual_plan(protocol, seed, model)
@@ -299,6 +304,19 @@ def _check_simulated_options(
         )
 
 
+def _check_fixed(asked: dict[str, Any]) -> None:
+    """Refuse what cannot be combined with `--set`. A length of leases also turns them on or off."""
+    context = click.get_current_context()
+    if asked["fixed"] and (asked.get("real") or asked.get("virtual")):
+        raise click.UsageError("--set: only simulated cores take options, not replicas", context)
+    if "lease_ticks" in asked["fixed"]:
+        has_leases = bool(asked["fixed"]["lease_ticks"])
+        asks_for_leases = asked["drift"] is not None or asked.get("clock_error") is not None
+        if asked["leases"] not in (None, has_leases) or (asks_for_leases and not has_leases):
+            raise click.UsageError("--set: lease_ticks contradicts the other options", context)
+        asked["leases"] = has_leases
+
+
 def _check_clock_error(protocol: str, leases: bool | None, clock_error: int | None) -> None:
     if clock_error is None:
         return
@@ -342,6 +360,8 @@ def _next_command(done: Sequence[Run], history_file: Path | None, trace_file: Pa
             ]
     if context.params["leases"] is not None:
         again.append("--leases" if context.params["leases"] else "--no-leases")
+    if fixed := parse_assignments(again[1], context.params["assignments"]):
+        again.append(set_options(fixed).strip())
     if done[-1].status == 1 and context.params["full"]:
         return ""
     if done[-1].status == 1:

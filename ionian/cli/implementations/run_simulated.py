@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from dataclasses import replace
+from typing import Any
 
 from ionian.impl.raft import TraceLines
-from ionian.impl.simulation.cluster import SimulatedCluster
+from ionian.impl.simulation.cluster import SimulatedCluster, with_fixed
 from ionian.impl.simulation.faults import Fault
 from ionian.impl.simulation.latency import MILLISECOND, SECOND
 from ionian.impl.simulation.nemesis import (
@@ -64,7 +66,7 @@ def _draw_schedule(
     )
     if cluster.spares:
         schedule += draw_changes(seed, cluster.ids, seconds * SECOND)
-    if "lease_ticks" in cluster.settings and {"partition", "drift"} <= set(faults):
+    if cluster.settings.get("lease_ticks") and {"partition", "drift"} <= set(faults):
         schedule += draw_strandings(seed, seconds * SECOND)
     schedule.sort(key=lambda fault: fault.at)
     return schedule
@@ -83,6 +85,7 @@ def simulate_run(
     leases: bool | None,
     drift: int | None,
     clock_error: int | None = None,
+    fixed: Mapping[str, Any] | None = None,
 ) -> Run:
     """Simulate the run of a seed, and check the clients' history.
 
@@ -91,6 +94,7 @@ def simulate_run(
     cluster, end = draw_cluster(seed, protocol, nodes), seconds * SECOND + 1
     if protocol != "paxos":
         cluster = _with_features(cluster, seed, faults, leases, drift, clock_error)
+    cluster = replace(cluster, settings=with_fixed(protocol, cluster.settings, fixed or {}))
     workload = Workload(object="decree" if protocol == "paxos" else model, clients=clients)
     schedule = _draw_schedule(seed, cluster, seconds, faults)
     tracer = None if traced is None else TraceLines(traced.append, cluster.ids)

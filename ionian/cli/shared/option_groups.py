@@ -37,11 +37,11 @@ GROUPS = {
     "Input": "format initial-values key",
     "What to check": """
         without quorums property liveness constraint no-deadlock unfair from at
-        action membership-changes candidates max-set-size
+        action membership-changes candidates max-set-size waive
         """,
     "Runs": """
         duration model clients leases drift clock-error real virtual kills
-        fsync jitter operations crashes
+        fsync jitter operations crashes set
         """,
     "Cluster": """
         initial-cluster initial-cluster-state initial-cluster-token election-timeout restore

@@ -5,4 +5,5 @@
 - `code_proof.py`: `prove impl`.
 - `traces.py`, `histories.py`, `files.py`: `trace validate`, `linearize`, and their caveats.
 - `simulated_runs.py`, `latency.py`: `run` and `latency`.
+- `settings.py`: the options of `--set`, for all three commands that take it.
 """

@@ -14,6 +14,7 @@ from ionian.impl.latency.study import Cost, Figure, Settings, Study, percentile
 from ionian.impl.latency.topology import MICROSECONDS, Topology
 from ionian.impl.simulation.latency import SECOND
 from ionian.model_check.shared.words.wording import counted
+from ionian.report.implementations.settings import assignments
 
 
 def print_answer(out: Console, study: Study, settings: Settings) -> None:
@@ -25,6 +26,8 @@ def print_answer(out: Console, study: Study, settings: Settings) -> None:
     out.print(Text("* Calculated, not simulated. Clock drift can make lease reads stale."))
     out.print(Text("Simulated: Ionian's code, with assumed round trips and no processing time."))
     out.print(Text(_election_timeout(study)))
+    if settings.raft_options:
+        out.print(Text(f"Raft ran with {', '.join(assignments(settings.raft_options))}."))
 
 
 def _answer(study: Study, settings: Settings) -> Iterator[str]:

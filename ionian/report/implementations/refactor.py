@@ -13,7 +13,7 @@ from pathlib import PurePosixPath
 from rich.console import Console
 from rich.text import Text
 
-from ionian.conformance.campaign import Campaign
+from ionian.conformance.campaign import NEVER_VARIED, Campaign
 from ionian.conformance.refactor_check.coverage.reach import Gap
 from ionian.conformance.refactor_check.differential.behaviour import Example
 from ionian.conformance.refactor_check.proof import Proof, Status
@@ -24,7 +24,11 @@ from ionian.model_check.shared.process.progress import live
 from ionian.model_check.shared.words.wording import abridged, counted, duration, listed, number
 from ionian.report.implementations.code_proof import line_ranges
 from ionian.report.implementations.conformance import SCREEN, describe_setting, print_failure
-from ionian.report.implementations.refinement_tests import print_promises, promise_notice
+from ionian.report.implementations.refinement_tests import (
+    print_promises,
+    promise_notice,
+    untried_options,
+)
 from ionian.report.shared.caveats import uncovered
 from ionian.report.shared.printing import console, put, verdict_line
 
@@ -226,7 +230,7 @@ class _Report:
         if earlier := campaign.runs - self._refactor.pipeline.origins[Origin.FRESH]:
             yield f"{number(earlier)} of them were checked earlier, and are the same with this code"
         for caveat in self._caveats:
-            if caveat.kind == "assumed":
+            if caveat.kind == "assumed" or caveat.what == NEVER_VARIED:
                 yield f"note: {caveat}"
 
     # --- Coverage
@@ -306,6 +310,7 @@ class _Report:
         behaviour = "and behaves as before" if refactor.is_same else "but was not fully compared"
         if refactor.behaviour.differing or refactor.changed_defaults:
             behaviour = "but behaves differently"
+        behaviour += untried_options(self._campaign)
         return f"{place} matches the spec, {behaviour} ({duration(refactor.seconds)})"
 
     def _next(self) -> str:

@@ -11,6 +11,7 @@ from rich.console import Console
 from rich.text import Text
 
 from ionian.conformance.campaign import (
+    NEVER_VARIED,
     UNSEEN_BY_MONITOR,
     Campaign,
 )
@@ -25,6 +26,7 @@ from ionian.conformance.scenarios.runs import MODEL_BASED, SCRIPTED, WITH_OUTAGE
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat
 from ionian.model_check.shared.words.wording import counted, duration, listed, number
 from ionian.report.implementations.conformance import print_failure
+from ionian.report.implementations.settings import set_options
 from ionian.report.shared.caveats import uncovered
 from ionian.report.shared.printing import console, put, verdict_line
 
@@ -59,11 +61,8 @@ def print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
         )
         out.print(verdict_line(campaign.verdict, campaign.objection))
     else:
-        out.print(
-            verdict_line(
-                campaign.verdict, f"{runs} match{'es' if campaign.runs == 1 else ''} the spec"
-            )
-        )
+        matching = f"{runs} match{'es' if campaign.runs == 1 else ''} the spec"
+        out.print(verdict_line(campaign.verdict, matching + untried_options(campaign)))
     put(
         out,
         f"covered: {campaign.system.place} against {Path(campaign.spec_file).name}, "
@@ -91,6 +90,11 @@ def print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
         f"next: {command_for(campaign)} --seeds {asked if campaign.stopped else _MORE * asked}",
         0,
     )
+
+
+def untried_options(campaign: Campaign) -> str:
+    """The end of a passing verdict's line, if no run has varied some options."""
+    return f"; {NEVER_VARIED}: {', '.join(campaign.never_varied)}" if campaign.never_varied else ""
 
 
 def _print_caveats(out: Console, caveats: Sequence[Caveat]) -> None:
@@ -144,7 +148,8 @@ def _words(name: str) -> str:
 def command_for(campaign: Campaign) -> str:
     """The command for this implementation and cluster."""
     nodes = "" if campaign.nodes is None else f" --nodes {campaign.nodes}"
-    options = nodes + "".join(f" --waive {name}" for name in campaign.waive)
+    options = nodes + set_options(campaign.system.fixed)
+    options += "".join(f" --waive {name}" for name in campaign.waive)
     name = campaign.system.name
     if ":" not in name:
         return f"ionian refine impl {name.replace('_', '-')}{options}"

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from ionian.impl.options import options_of
 from ionian.impl.raft import Config
 from ionian.model_check.symbolic.coverage.exclusions import Excluded
 from ionian.model_check.symbolic.proving.scope import (
@@ -18,24 +19,26 @@ from ionian.model_check.symbolic.proving.scope import (
     Limit,
     Scope,
 )
-from ionian.model_check.symbolic.shapes import FLAG, SHARE, AtLeast, Table
+from ionian.model_check.symbolic.shapes import FLAG, SHARE, AtLeast, Shape, Table
 from ionian.model_check.symbolic.values.clusters import LIMIT
 from ionian.model_check.symbolic.values.lists import holds_item
 from ionian.model_check.symbolic.values.terms import all_of, any_of, not_
 
-OPTIONS: Table = {
-    "election_ticks": AtLeast(2),
-    "heartbeat_ticks": AtLeast(1),
-    "pre_vote": FLAG,
-    "check_quorum": FLAG,
-    "max_batch_bytes": AtLeast(1),
-    "max_inflight": AtLeast(1),
-    "max_uncommitted_bytes": AtLeast(1),
-    "forward_proposals": FLAG,
-    "dynamic_members": FLAG,
-    "lease_ticks": AtLeast(0),
-    "max_drift": SHARE,
-}
+
+def _shapes() -> Table:
+    """The values that each field of Config declares. The proof refuses an option without any."""
+    shapes: dict[str, Shape] = {}
+    for name, option in options_of(Config).items():
+        if isinstance(option.default, bool):
+            shapes[name] = FLAG
+        elif option.is_share:
+            shapes[name] = SHARE
+        elif option.least is not None:
+            shapes[name] = AtLeast(option.least)
+    return shapes
+
+
+OPTIONS = _shapes()
 """Each obligation holds for all of these values."""
 
 

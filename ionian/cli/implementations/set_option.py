@@ -1,0 +1,41 @@
+"""`--set NAME=VALUE`, which gives an option of a core's Config one value."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Any
+
+import click
+
+from ionian.impl.options import find_option
+from ionian.impl.simulation.cluster import CONFIGS, check_fixed
+from ionian.spec.language.errors import IonianError
+
+set_option = click.option(
+    "--set",
+    "assignments",
+    multiple=True,
+    metavar="NAME=VALUE",
+    help="Give an option of the protocol's Config this value. Repeatable.",
+)
+
+
+def parse_assignments(protocol: str, assignments: Iterable[str]) -> dict[str, Any]:
+    """The values by name. Raises IonianError unless the protocol's Config accepts them."""
+    fixed: dict[str, Any] = {}
+    try:
+        for assignment in assignments:
+            name, equals, text = assignment.partition("=")
+            if protocol not in CONFIGS:
+                raise ValueError("only the code in impl/ has a Config")
+            if not equals:
+                raise ValueError(f"expected NAME=VALUE; got {assignment!r}")
+            option = find_option(CONFIGS[protocol], name.strip().replace("-", "_"))
+            value = option.parse(text.strip())
+            if fixed.setdefault(option.name, value) != value:
+                raise ValueError(f"{option.name} is given two values")
+        if fixed:
+            check_fixed(protocol, fixed)
+    except ValueError as error:
+        raise IonianError(f"--set: {error}") from None
+    return fixed

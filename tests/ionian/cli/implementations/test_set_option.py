@@ -1,0 +1,78 @@
+"""`--set` reaches the nodes, and a verdict names each option that no run has varied."""
+
+import json
+from dataclasses import field, make_dataclass
+from itertools import islice
+
+import pytest
+
+from ionian.cli.main import run
+from ionian.conformance.scenarios.runs import Runs
+from ionian.impl import raft
+from ionian.impl.simulation.cluster import CONFIGS
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture
+def configs(monkeypatch):
+    """The Config of each node that starts. A seed has only its first runs."""
+    seen, start, plan = [], raft.Raft.__init__, Runs.plan
+
+    def note(node, config, *more, **named):
+        seen.append(config)
+        start(node, config, *more, **named)
+
+    def random_runs(runs, *given):
+        return islice((p for p in plan(runs, *given) if p.func == runs.generated), 6)
+
+    monkeypatch.setattr(raft.Raft, "__init__", note)
+    monkeypatch.setattr(Runs, "plan", random_runs)
+    return seen
+
+
+@pytest.mark.parametrize(
+    ("command", "printed"),
+    [
+        ("refine impl raft --seed 2", "other values of heartbeat_ticks"),
+        ("run raft --duration 1 --runs 2", "--set heartbeat_ticks=4 --set pre_vote=false --seed"),
+        ("latency --operations 2 --crashes 1", "Raft ran with heartbeat_ticks=4, pre_vote=false."),
+    ],
+)
+def test_every_node_has_the_value(command, printed, configs, capsys):
+    assert run([*command.split(), "--set", "heartbeat_ticks=4", "--set", "pre-vote=false"]) == 0
+    assert {(config.heartbeat_ticks, config.pre_vote) for config in configs} == {(4, False)}
+    assert printed in " ".join(capsys.readouterr().out.replace("\\\n", "").split())
+
+
+@pytest.mark.parametrize(
+    ("command", "message"),
+    [
+        ("refine impl raft --set prevote=true", 'did you mean "pre_vote"?'),
+        ("refine impl paxos --set x=1", "the options are quorums, retry_ticks, backoff_ticks"),
+        ("refine impl raft --set pre_vote", "expected NAME=VALUE"),
+        ("refine impl raft --set pre_vote=2", "pre_vote must be true or false; got 2"),
+        ("refine impl raft --set max_inflight=0", "max_inflight: 0 must be at least 1"),
+        ("refine impl raft --set dynamic_members=true", "each run chooses it"),
+        ("run multi-paxos --set election_ticks=2", "must exceed heartbeat_ticks"),
+        ("run raft --set max_inflight=1 --set max_inflight=2", "is given two values"),
+        ("run raft --set max_inflight=1 --virtual", "only simulated cores take options"),
+        ("run raft --set lease_ticks=5 --no-leases", "contradicts the other options"),
+        ("latency --set lease_ticks=5", "each method chooses lease_ticks"),
+        ("latency --set forward_proposals=false", "needs forward_proposals"),
+    ],
+)
+def test_a_wrong_option_is_refused(command, message, capsys):
+    assert run(command.split()) == 2
+    assert message in " ".join(capsys.readouterr().err.split())
+
+
+def test_an_option_without_values_is_named(configs, monkeypatch, capsys, tmp_path):
+    more = [("max_hints", int, field(default=8))]
+    extended = make_dataclass("Config", more, bases=(raft.Config,), frozen=True)
+    monkeypatch.setitem(CONFIGS, "raft", extended)
+    assert run(["refine", "impl", "raft", "--seed", "2", "--json", str(tmp_path / "r")]) == 0
+    out = capsys.readouterr().out
+    assert out.startswith("CONFORMS  6 runs match the spec; never varied: max_hints\n")
+    assert "in impl/raft/config.py, write field(" in " ".join(out.split())
+    assert json.loads((tmp_path / "r").read_text())["never_varied"] == ["max_hints"]
