@@ -11,6 +11,7 @@ from typing import Any
 from ionian.conformance.oracles.liveness import World
 from ionian.conformance.raft.actions.diverging_logs import DivergingLogs
 from ionian.conformance.raft.actions.interrupted_changes import interrupt_changes
+from ionian.conformance.raft.actions.one_way_losses import one_way_losses
 from ionian.conformance.raft.actions.overlaps import overlap
 from ionian.conformance.raft.actions.situations import (
     SITUATIONS,
@@ -282,5 +283,6 @@ RUNS = Runs(
     interruption=interrupt_changes,
     overlap=overlap,
     loaded_runs=2.5,
+    one_way_losses=one_way_losses,
 )
 """How `impl/raft` is run."""

@@ -63,6 +63,8 @@ _CONTINUATION = 10
 _LONGEST_PREFIX = 600
 """A state that takes more events is too expensive to return to."""
 _ANY = Focus("propose", 1)
+_ROOMY = Focus("propose", 1, features=0, settings=lambda random, drawn: random.choice([{}, drawn]))
+"""Half of these runs have the default limits, with which each command is accepted."""
 
 Planned: TypeAlias = "partial[Outcome]"
 """A method of `Runs` with its arguments, which determine the run."""
@@ -148,6 +150,7 @@ class Runs:
         has_lax_callers: Whether a third of the random runs have the setting `lax`.
         undefended_runs: The number of runs of a seed with many leaders, mostly without CheckQuorum.
         loaded_runs: The mean number of runs of a seed that end under a steady, concurrent load.
+        one_way_losses: The start of the runs in which a node gets ahead of what others know of it.
         waived: The promises that a run may break without failing.
         fixed: Values of Config's options for all random runs. A scripted run needs its own.
         workload, guided_runs, full_seeds: Only programs for earlier releases use these.
@@ -180,6 +183,7 @@ class Runs:
     undefended_runs: int = 0
     loaded_runs: float = 0
     overlap: Callable[[Any, Random], None] | None = None
+    one_way_losses: Callable[[Any, Random], None] | None = None
     waived: tuple[str, ...] = ()
     fixed: Mapping[str, Any] = field(default_factory=dict)
 
@@ -230,7 +234,7 @@ class Runs:
     # --- Planning
 
     def plan(self, seed: int, nodes: int, corpus: Corpus | None = None) -> Iterator[Planned]:
-        """The planned runs of a seed. The last ones continue from states in the corpus."""
+        """The planned runs of a seed. Some of the last ones continue from states in the corpus."""
         for happens in self.scenarios.get(nodes, ()) if seed < _SCENARIO_SEEDS else ():
             yield partial(self.scenario, happens, nodes)
         if not self.make_node:  # a user's Raft has no settings
@@ -251,6 +255,9 @@ class Runs:
         for ending in _VARIATIONS:
             start = (corpus and corpus.rare(random)) or self.draw_start(random, nodes)
             yield partial(self.generated, self._continued(random, start, ending))
+        if self.one_way_losses is not None and nodes >= 3:
+            for number in range(3 if seed < _SCENARIO_SEEDS else 1):
+                yield partial(self.after_one_way_losses, number, seed, nodes)
 
     @cached_property
     def actions(self) -> dict[str, ActionKind]:
@@ -384,6 +391,13 @@ class Runs:
         schedule = self._continued(random, start, LivenessCheck.BARE_MAJORITY)
         outcome = self.generated(schedule, lambda cluster: route.follow(cluster, random))
         return outcome + Outcome(0, 0, runs=0, covered=Counter([MODEL_BASED]))
+
+    def after_one_way_losses(self, number: int, seed: int, nodes: int) -> Outcome:
+        """A run that begins with `one_way_losses`. Then all nodes must apply a command."""
+        losses, random = self.one_way_losses, Random(f"one-way losses {number} of {seed}")
+        assert losses is not None, "the plan has such runs"
+        schedule = replace(self.draw_start(random, nodes, _ROOMY), ending=LivenessCheck.ALL_NODES)
+        return self.generated(schedule, lambda cluster: losses(cluster, random))
 
     def generated(self, schedule: Schedule, prologue: Scenario = lambda _: None) -> Outcome:
         """The run of a schedule. Its coverage pairs steps of the spec with abstract states."""

@@ -1,9 +1,14 @@
-"""What a leader sends: `heartbeat_ticks`, `max_inflight` and `max_batch_bytes` of `Config`."""
+"""What a leader sends: `heartbeat_ticks`, `max_inflight` and `max_batch_bytes` of `Config`.
+
+The options bound only new entries. One more rule bounds all else: between two ticks, or two answers
+of a follower, a leader sends it nothing over and over. Each further message then needs a cause of
+its own, such as a command, a commit or a read.
+"""
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Hashable, Iterable
 
 from ionian.conformance.oracles.checks import (
     promise,
@@ -19,6 +24,10 @@ WINDOW = promise(
     "At most max_inflight batches wait for a follower's answer; repetitions do not count.",
 )
 BATCHES = promise("max-batch-bytes", "Only a single command may exceed max_batch_bytes.")
+REPETITIONS = promise(
+    "no-resend-loop", "A leader sends a message at most twice, until its next tick or an answer."
+)
+_MAX_COPIES = 2
 
 
 def check_sizes(config: Config, ready: Ready, promises: Promises) -> None:
@@ -53,10 +62,17 @@ class Flow:
         """The last entry that each follower has acknowledged in this term."""
         self._unanswered: defaultdict[int, list[int]] = defaultdict(list)
         """For each follower: the last index of each batch that waits for its answer."""
+        self._copies: defaultdict[int, dict[Hashable, int]] = defaultdict(dict)
+        """For each follower: what it was sent since the last tick, or since its last answer."""
 
     def tick(self) -> None:
         """The leader's clock has ticked."""
         self._now += 1
+        self._copies.clear()
+
+    def begins_transfer(self) -> None:
+        """The leader may ask its successor again for each request of its caller."""
+        self._copies.clear()
 
     def lacks_snapshot(self) -> None:
         """In its next Ready, the leader has nothing for a follower that needs the snapshot."""
@@ -65,6 +81,7 @@ class Flow:
     def changes_members(self, members: Iterable[int]) -> None:
         """The members have changed. A node that leaves and rejoins starts afresh."""
         self._unanswered.clear()
+        self._copies.clear()
         staying = self._members.intersection(members)
         self._last_sent = {n: time for n, time in self._last_sent.items() if n in staying}
         self._members = staying
@@ -73,6 +90,7 @@ class Flow:
         """An answer has arrived. After a refusal, the leader may treat all batches as lost."""
         if m.term != self._term:
             return
+        self._copies.pop(m.sender, None)
         if m.success:
             self.acknowledged[m.sender] = max(self.acknowledged[m.sender], m.match_index)
         else:
@@ -84,8 +102,11 @@ class Flow:
             if type(m) is InstallSnapshot and m.term == self._term:
                 self._last_sent[m.receiver] = self._now
                 self._unanswered[m.receiver].clear()
+                self._count_copy(m, (m.snapshot.last_index, m.read_round))
             elif type(m) is AppendEntries and m.term == self._term:
                 self._last_sent[m.receiver] = self._now
+                content = m.prev_log_index, len(m.entries.terms), m.leader_commit, m.read_round
+                self._count_copy(m, content)
                 if m.entries.terms:
                     self._count(m.receiver, m.entries)
 
@@ -98,6 +119,13 @@ class Flow:
             if silent >= most and follower != n:
                 wrong = f"n{n} has sent n{follower} nothing for {counted(silent, 'tick')}"
                 self._promises.fail(f"{wrong}; heartbeat_ticks is {most}", HEARTBEATS)
+
+    def _count_copy(self, m: AppendEntries | InstallSnapshot, content: Hashable) -> None:
+        copies = self._copies[m.receiver]
+        copies[content] = times = copies.get(content, 0) + 1
+        if times > _MAX_COPIES:
+            wrong = f"n{m.sender} has sent n{m.receiver} the same {type(m).__name__} {times} times"
+            self._promises.fail(f"{wrong}, without a tick or an answer in between", REPETITIONS)
 
     def _count(self, follower: int, entries: Entries) -> None:
         acknowledged, most = self.acknowledged[follower], self._config.max_inflight

@@ -152,6 +152,7 @@ class NodeMonitor:
                 self.flow.check_heartbeats(self._change.members.nodes)
         elif type(event) is events.Transfer:
             self._transfers.begin(event.target)
+            self.flow.begins_transfer()
         # An idle leader has queued no TimeoutNow.
         if self._transfers.is_possible() and (self._host.writing or self._host.has_work()):
             self._transfers.compare(self.flow.acknowledged, self._view.last_index)
