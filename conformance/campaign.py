@@ -15,7 +15,7 @@ from contextlib import closing
 from dataclasses import dataclass, field, replace
 from typing import Final, TypeVar
 
-from ionian.conformance.counterexamples.reason import reason_of
+from ionian.conformance.counterexamples.reason import finding_of, reason_of
 from ionian.conformance.counterexamples.shorten import shorten
 from ionian.conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS
 from ionian.conformance.oracles.checker import CHECK_OFF
@@ -294,12 +294,15 @@ class Campaign(BaseResult):
     def shorten_failure(self, haste: int = 1) -> None:
         """Replace the run that fails by a shorter one."""
         if self.failure is not None:
-            verdict_is_known("diverges", f"{self.system.place} (seed {self.seed})")
+            self._announce(self.seed, finding_of(self.failure.error))
             if self.failure.global_state and self.failure.scenario:
                 return  # without its other cluster, a shorter run would fail only in this process
             with doing("the run diverges; looking for a shorter one"):
                 shorter = shorten(self.failure, self.system, haste)
             self.failure = replace(shorter, global_state=self.failure.global_state)
+
+    def _announce(self, seed: int, finding: str) -> None:
+        verdict_is_known("diverges", f"{self.system.place} (seed {seed})", finding)
 
     def go(self, seeds: Iterable[int]) -> None:
         """Run the seeds in order, up to a failure of safety or liveness, or until interrupted."""
@@ -337,16 +340,20 @@ class Campaign(BaseResult):
         return replace(outcome, failure=failure and replace(failure, global_state=state.changed()))
 
     def _run(self, seeds: Iterable[int], start: float) -> None:
-        def work(seed: int) -> tuple[int, Outcome]:
-            return seed, self.tolerant_runs.run(seed, self.nodes_of(seed)).portable()
+        def work(seed: int) -> tuple[int, Outcome, str]:
+            outcome = self.tolerant_runs.run(seed, self.nodes_of(seed))
+            finding = finding_of(outcome.failure.error) if outcome.failure else ""
+            return seed, outcome.portable(), finding
 
         is_local = self.workers is None or len(seeds := [*seeds]) == 1
-        local = ((seed, self.run_here(seed)) for seed in seeds)
+        local = ((seed, self.run_here(seed), "") for seed in seeds)
         with closing(local if is_local else self.in_workers(work, [*seeds])) as results:
-            for seed, outcome in results:
+            for seed, outcome, finding in results:
                 if outcome.failure is not None:
                     results.close()  # this stops the workers, and ends the loop
-                    outcome = outcome if is_local else self.run_here(seed, outcome.failure)
+                    if not is_local:
+                        self._announce(seed, finding)
+                        outcome = self.run_here(seed, outcome.failure)
                 self.count(outcome, seed)
                 self.seconds = time.perf_counter() - start
                 if self.progress is not None:

@@ -7,7 +7,9 @@ from collections.abc import Mapping
 from functools import reduce
 from typing import Final
 
-from ionian.conformance.oracles.describe import name_nodes
+from ionian.conformance.oracles.describe import capitalized, name_nodes
+from ionian.conformance.oracles.failed_check import check_of
+from ionian.conformance.oracles.liveness import Stuck
 from ionian.conformance.oracles.violation import NOT_SENT, RefinementViolation
 from ionian.model_check.shared.explaining.refusal import Refusal
 from ionian.model_check.traces.reasons import rule_of
@@ -66,6 +68,18 @@ def reason_of(d: RefinementViolation) -> str:
         if d.differences
         else "no step of the spec matches the event"
     )
+
+
+def finding_of(error: Exception) -> str:
+    """The check that has failed and the reason, in two lines. They need no shorter run."""
+    check = check_of(error)
+    if isinstance(error, RefinementViolation):
+        reason = reason_of(error)
+    elif isinstance(error, Stuck):
+        reason = name_nodes(str(error))
+    else:
+        reason = f"the implementation raised {type(error).__name__}: {name_nodes(str(error))}"
+    return f"Check: {check.name} ({check.kind}), {check.place}\n{capitalized(reason)}."
 
 
 def decisive_refusal(d: RefinementViolation) -> Refusal | None:

@@ -154,6 +154,29 @@ class _Oracle(LivenessOracle):
     def __init__(self, cluster: AdaptableCluster, adapter: RunAdapter) -> None:
         super().__init__(adapter)
         self._cluster = cluster
+        self._accepted_at: int | None = None
+
+    async def insist(
+        self,
+        what: str,
+        at: int | None,
+        ask: Callable[[int], bool],
+        missing: Callable[[list[int]], str],
+    ) -> None:
+        under = None
+
+        def noted(n: int) -> bool:
+            nonlocal under
+            before, leads = len(self._cluster.moves), self.leadership()
+            is_repeated = self._accepted_at is not None and leads == under
+            if not (is_accepted := ask(n)):
+                self._accepted_at = None
+            elif len(self._cluster.moves) > before and not is_repeated:
+                self._accepted_at, under = before, leads
+            return is_accepted
+
+        await super().insist(what, at, noted, missing)
+        self._accepted_at = None
 
     def on_failed_transfer(self, reason: str) -> None:
         fail_promise(self._cluster, Transfer.bound, self.stuck(reason))
@@ -166,7 +189,9 @@ class _Oracle(LivenessOracle):
         if not self._cluster.has_time_bounds:
             super().on_waiting(waited, explain)
         elif waited == patience:
-            self._long_wait = LongWait(self._cluster, _RECOVERY, explain())
+            late = explain()
+            late.accepted_at = self._accepted_at
+            self._long_wait = LongWait(self._cluster, _RECOVERY, late)
         elif waited > patience:
             self._long_wait.tick()
 

@@ -340,6 +340,7 @@ class ScriptedCluster(AdaptableCluster):
             return self._serves(world)
         except Stuck as stuck:
             stuck.timeouts = str(self.elections or "")
+            stuck.calls = [*self.moves]
             del self.moves[noted:]
             self._note("recover", world)
             raise

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Callable, Iterable, Sequence
+from typing import Any
 
 from ionian.impl.liveness_oracle.adapter import ClusterAdapter, Leadership
 from ionian.impl.liveness_oracle.guarantee import Outage, within_guarantee
@@ -43,6 +44,10 @@ class Stuck(Exception):
         """The check that has failed, if the caller of the oracle names its checks."""
         self.waited = 0
         """For how many more ticks that caller has waited in vain."""
+        self.calls: Sequence[tuple[Any, ...]] = ()
+        """If that caller records its calls to the cluster: all of them."""
+        self.accepted_at: int | None = None
+        """The position among these of the request that is late, if a node has accepted one."""
 
 
 class LivenessOracle:

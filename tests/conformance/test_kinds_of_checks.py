@@ -20,6 +20,7 @@ from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.raft import RaftCluster
 from ionian.conformance.raft.refinement.rules.flow_control import HEARTBEATS
 from ionian.conformance.scenarios.runs import Runs, with_settings
+from ionian.report.implementations.conformance import text
 from ionian.spec.language.errors import IonianError
 from tests.conformance.mutants.catalogue import named
 from tests.conformance.mutants.injection import Replacement
@@ -256,6 +257,54 @@ def test_a_cluster_that_never_answers_gets_the_verdict_of_liveness(refine):
     assert "DIVERGES  liveness: impl/raft gets stuck (seed 0)" in lines
     assert "Another 4,000 ticks did not help." in " ".join(" ".join(lines).split())
     assert "promise" not in early
+
+
+# --- Causes
+
+
+def test_the_report_shows_the_state_in_which_a_late_request_was_accepted():
+    @with_settings(election_ticks=3)
+    def recovers(c):
+        c.recover(World())
+
+    def never(*_):
+        return None
+
+    with Replacement("no reads", "reads._begin", never).in_place():
+        report = text(IMPLEMENTATIONS["raft"].scenario(recovers, 3).failure)
+    life = report.partition("The late request, and the events of its node:\n")[2]
+    assert re.match(r"(  \d+ events? before: .*\n)*  state: n\d .*term \d", life), life
+    assert re.search(r"^  request: n\d .*read", life, re.MULTILINE)
+
+
+def test_an_early_transfer_stays_on_the_screen(refine):
+    @with_settings(election_ticks=3, pre_vote=False)
+    def transfers(c):
+        c.elect(1)
+        c.transfer(1, 2)
+        c.pass_time(c.ids, 9)
+        c.demand(False, "the transfer has had a late effect", HEARTBEATS)
+
+    _, lines, _ = refine(scripted("raft", transfers))
+    at = next(at for at, line in enumerate(lines) if "n1 starts to transfer leadership" in line)
+    assert lines[at - 1] == lines[at + 1] == "  ..."
+    assert len(lines) < 24
+
+
+def test_the_reason_comes_before_the_run_is_shortened(monkeypatch):
+    said = []
+
+    def shorten(failure, *_):
+        assert said
+        return failure
+
+    monkeypatch.setattr("ionian.conformance.campaign.verdict_is_known", lambda *a: said.append(a))
+    monkeypatch.setattr("ionian.conformance.campaign.shorten", shorten)
+    with TOO_FEW_COPIES.in_place():
+        finished(scripted("raft", replicates))
+    check, reason = said[0][2].splitlines()
+    assert check.startswith("Check: refinement (safety), conformance/oracles/checker.py:")
+    assert "before a majority" in reason
 
 
 # --- Pre-votes

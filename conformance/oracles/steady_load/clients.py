@@ -55,6 +55,8 @@ class SteadyLoad:
         """The members that are up, and that no open change adds or removes."""
         self._rates = {kind: self._random.choice([0.2, 1]) for kind in KINDS[:2]}
         self._open: list[Request] = []
+        self._positions: dict[Request, int] = {}
+        """The call of each accepted request, by its position in the run."""
         self._overdue: dict[Request, LongWait] = {}
         self._ending: set[object] = set()
         """The terms whose leaders hand over."""
@@ -148,6 +150,7 @@ class SteadyLoad:
     def _note(self, request: Request, is_accepted: bool) -> None:
         if is_accepted:
             self._open.append(request)
+            self._positions[request] = len(self._cluster.moves) - 1
         elif not self._may_refuse(request):
             refusal = f"n{request.node} refuses {request}: {self._adapter.refusal()}"
             stuck = self._stuck(f"the leader is stable, but {refusal}")
@@ -240,6 +243,7 @@ class SteadyLoad:
             f"n{request.node} accepted {request} {ago} ago, but {missing}. While no message is "
             f"lost, that takes at most {bound} round trips of {network.round_trip} ticks"
         )
+        late.accepted_at = self._positions[request]
         if isinstance(request, Transfer):  # a leader gives it up, so waiting cannot help
             fail_promise(self._cluster, request.bound, late)
             return False

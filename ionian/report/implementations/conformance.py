@@ -24,6 +24,7 @@ from ionian.conformance.own_raft.values import is_users
 from ionian.conformance.scenarios.outcome import Failure
 from ionian.conformance.scenarios.replay import Effect, Play, as_call
 from ionian.impl import paxos, raft
+from ionian.impl.host.events import ChangeMembers, Transfer
 from ionian.model_check.shared.explaining.refusal import Refusal
 from ionian.model_check.shared.words.wording import counted, number, summary_of
 from ionian.model_check.traces.reasons import guard_text
@@ -34,6 +35,7 @@ from ionian.report.counterexamples.recording import (
     Recording,
     renamed,
 )
+from ionian.report.implementations.late_request import last_operations, life_of_request
 from ionian.report.shared.printing import console, put
 from ionian.spec.language.errors import shown_place
 
@@ -192,9 +194,11 @@ def _print_code(out: Console, failure: Failure) -> None:
 def _print_events(out: Console, failure: Failure, most: int, screen: int) -> None:
     """Print the last events up to the one that diverges. Equal events in a row take one line.
 
-    `...` marks each place where events are left out.
+    The last transfer and the last membership change are always shown, because the reason may refer
+    to them. `...` marks each place where events are left out.
     """
-    effects = failure.play.effects()
+    play = failure.play
+    effects = play.effects()
     if isinstance(failure.error, RefinementViolation):
         effects = [effect for effect in effects if effect.number <= failure.error.number]
     notable = [
@@ -205,48 +209,70 @@ def _print_events(out: Console, failure: Failure, most: int, screen: int) -> Non
         or (failure.minimal and effect.move[0] == "lose")
     ]
     groups = [list(same) for _, same in groupby(notable, key=str)]
-    positions = {id(effect): position for position, effect in enumerate(effects)}
-    room, shown, events = (
-        min(most, max(_FEWEST_EVENTS, screen - _FRAME - _evidence_lines(failure.error, out.width))),
-        list[str](),
-        0,
-    )
-    play = failure.play
-    settings = [
-        item
-        for item in play.settings.items()
-        if item[0] not in (*play.make.brisk, *play.make.needed)
-    ]
+    usual = (*play.make.brisk, *play.make.needed)
+    settings = [item for item in play.settings.items() if item[0] not in usual]
     limits = [move[1:] for move in play.moves if move[0] == "limit"]
     unusual = [describe_setting(name, value) for name, value in (*settings, *limits)]
-    while groups and room > bool(unusual):
-        same = groups.pop()
-        events += len(same)
-        # A line of its own for each gap would leave little room for events.
-        previous = positions[id(groups[-1][-1])] if groups else -1
-        gap = "... " if positions[id(same[-1])] - previous > len(same) else ""
-        shown.append(f"{gap}{same[0]}{f', {len(same)} times' if len(same) > 1 else ''}")
-        room -= 1 + len(shown[-1]) // (out.width - 4)
-    length = len(failure.play.moves)
-    whole = (
-        f"shortened from {number(failure.length)} events to {number(length)}"
-        if length < failure.length
-        else counted(length, "event")
-    )
-    whole += " (not minimal)" if failure.scenario is None and not failure.minimal else ""
-    part = (
-        f", of which {number(events)} {'is' if events == 1 else 'are'} shown"
-        if events < length
-        else ""
-    )
-    put(out, f"The run, {whole}{part}:", 0, style="bold")
+    room = max(_FEWEST_EVENTS, screen - _FRAME - _evidence_lines(failure.error, out.width))
+    lines = _event_lines(effects, groups)
+    chosen = _fitting(groups, lines, min(most, room) - bool(unusual), out.width)
+    put(out, _heading(failure, sum(len(groups[at]) for at in chosen)), 0, style="bold")
     if unusual:
         put(out, f"with {', '.join(unusual)}", 2)
-    if groups:
-        put(out, "...", 2)
-        shown[-1:] = [line.removeprefix("... ") for line in shown[-1:]]
-    for line in reversed(shown):
-        put(out, line, 2)
+    for at in chosen:
+        follows_a_gap = at > 0 and at - 1 not in chosen
+        if follows_a_gap:
+            put(out, "...", 2)
+        put(out, lines[at].removeprefix("... ") if follows_a_gap else lines[at], 2)
+
+
+def _event_lines(effects: Sequence[Effect], groups: Sequence[Sequence[Effect]]) -> list[str]:
+    """A line for each group of equal events."""
+    positions = {id(effect): position for position, effect in enumerate(effects)}
+    lines, previous = [], -1
+    for same in groups:
+        # A line of its own for each gap would leave little room for events.
+        gap = "... " if positions[id(same[-1])] - previous > len(same) else ""
+        lines.append(f"{gap}{same[0]}{f', {len(same)} times' if len(same) > 1 else ''}")
+        previous = positions[id(same[-1])]
+    return lines
+
+
+def _fitting(
+    groups: Sequence[Sequence[Effect]], lines: Sequence[str], room: int, width: int
+) -> list[int]:
+    """The groups to show: the last operation of each kind, and the last ones that fit."""
+    accepted = [at for at, (effect, *_) in enumerate(groups) if _is_operation(effect)]
+    chosen = {*{groups[at][0].move[0]: at for at in accepted}.values()}
+    room -= 2 * len(chosen)  # each may need a line for the gap after it
+    for at in reversed(range(len(groups))):
+        if at in chosen:
+            room += 1
+        elif room <= 0 and at < len(groups) - 1:
+            break
+        else:
+            chosen.add(at)
+            room -= 1 + len(lines[at]) // (width - 4)
+    return sorted(chosen)
+
+
+def _is_operation(effect: Effect) -> bool:
+    """Whether a node has accepted a transfer or a membership change."""
+    return isinstance(effect.event, Transfer | ChangeMembers)
+
+
+def _heading(failure: Failure, shown: int) -> str:
+    length = len(failure.play.moves)
+    whole = counted(length, "event")
+    if length < failure.length:
+        is_only_the_check = length == 1 and isinstance(failure.error, Stuck)
+        rest = "its liveness check" if is_only_the_check else number(length)
+        whole = f"shortened from {number(failure.length)} events to {rest}"
+    if failure.scenario is None and not failure.minimal:
+        whole += " (not minimal)"
+    if shown < length:
+        whole += f", of which {number(shown)} {'is' if shown == 1 else 'are'} shown"
+    return f"The run, {whole}:"
 
 
 def describe_setting(name: str, value: object) -> str:
@@ -259,6 +285,10 @@ def _print_stuck(out: Console, play: Play, error: Stuck) -> None:
 
     Also name the event after which it could not recover, and say who waits for what.
     """
+    if not error.since:
+        _section(out, "Within the check:", last_operations(play, error))
+    life = life_of_request(play, error)
+    _section(out, "The late request, and the events of its node:", life)
     _section(out, "The nodes at that point:", error.nodes)
     out.print()
     if error.timeouts:  # the timers are a likelier cause than any single event

@@ -68,12 +68,13 @@ def announce(warning: str) -> None:
         _consoles[-1].print(f"warning: {warning}", style="yellow", markup=False, highlight=False)
 
 
-def verdict_is_known(verdict: str, subject: str) -> None:
+def verdict_is_known(verdict: str, subject: str, reason: str = "") -> None:
     """Say that a verdict is certain, and that the remaining work only serves its report."""
     if _verdicts and not _verdicts[-1].text:
         early = _verdicts[-1]
         early.since = time.monotonic()
-        early.text = f"{verdict.replace('_', ' ').upper()}  {subject}; the report follows"
+        line = f"{verdict.replace('_', ' ').upper()}  {subject}; the report follows"
+        early.text = f"{reason}\n{line}" if reason else line
 
 
 @contextmanager
