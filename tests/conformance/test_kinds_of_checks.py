@@ -231,8 +231,8 @@ def reads_wait_for(ticks):
 )
 def test_only_a_long_wait_in_vain_is_a_failure_of_liveness(world, slow, promise):
     def recovered(ticks, waive):
-        c = RaftCluster(1, election_ticks=20, waive=waive)
-        c.patience = 50
+        c = RaftCluster(1, election_ticks=10, waive=waive)
+        c.patience = 25
         with reads_wait_for(ticks):
             c.recover(world)
         return c
@@ -243,7 +243,7 @@ def test_only_a_long_wait_in_vain_is_a_failure_of_liveness(world, slow, promise)
     assert (late.value.rule.name, late.value.waited) == (promise, 0)
     with pytest.raises(Stuck) as never:
         recovered(1_000, [promise])
-    assert (never.value.rule.kind, never.value.waited) == (Kind.LIVENESS, 200)
+    assert (never.value.rule.kind, never.value.waited) == (Kind.LIVENESS, 100)
 
 
 def test_a_cluster_that_never_answers_gets_the_verdict_of_liveness(refine):

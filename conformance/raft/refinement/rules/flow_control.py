@@ -64,10 +64,13 @@ class Flow:
         """For each follower: the last index of each batch that waits for its answer."""
         self._copies: defaultdict[int, dict[Hashable, int]] = defaultdict(dict)
         """For each follower: what it was sent since the last tick, or since its last answer."""
+        self._causes = 0
+        """The ticks and answers since the last Ready. Each may have queued a copy."""
 
     def tick(self) -> None:
         """The leader's clock has ticked."""
         self._now += 1
+        self._causes += 1
         self._copies.clear()
 
     def begins_transfer(self) -> None:
@@ -91,6 +94,7 @@ class Flow:
         if m.term != self._term:
             return
         self._copies.pop(m.sender, None)
+        self._causes += 1
         if m.success:
             self.acknowledged[m.sender] = max(self.acknowledged[m.sender], m.match_index)
         else:
@@ -109,6 +113,7 @@ class Flow:
                 self._count_copy(m, content)
                 if m.entries.terms:
                     self._count(m.receiver, m.entries)
+        self._causes = 0
 
     def check_heartbeats(self, members: Iterable[int]) -> None:
         """Call this when the leader has handed out all that it has to send."""
@@ -122,7 +127,7 @@ class Flow:
 
     def _count_copy(self, m: AppendEntries | InstallSnapshot, content: Hashable) -> None:
         copies = self._copies[m.receiver]
-        copies[content] = times = copies.get(content, 0) + 1
+        copies[content] = times = copies.get(content, min(0, 1 - self._causes)) + 1
         if times > _MAX_COPIES:
             wrong = f"n{m.sender} has sent n{m.receiver} the same {type(m).__name__} {times} times"
             self._promises.fail(f"{wrong}, without a tick or an answer in between", REPETITIONS)
