@@ -11,6 +11,7 @@ import sys
 import pytest
 
 from ionian.cli.main import run
+from ionian.conformance.oracles.checker import REFINEMENT
 from ionian.spec.raft import Raft
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
 from tests.conformance.mutants.catalogue import REPOSITORY
@@ -53,6 +54,7 @@ The spec forbids it at spec/raft.py:{line}:
     p]})) is false
   with self.match_index[n, p] = {n1: 0, n2: 0}, n = n1, i = 1
 
+Check: refinement (safety), conformance/oracles/checker.py:{check}
 n1 committed entry 1"""
 PROGRAM = """\
 The run as Python; paste it to step through the implementation:
@@ -155,6 +157,7 @@ def test_the_wrong_refactor_is_shown_as_printed(ionian, change, example, start):
     status, printed = ionian(change, arguments)
     assert status == 1
     assert_shown(shown, printed)
+    start = start.replace("{check}", REFINEMENT.place.rpartition(":")[2])
     assert printed.startswith(start.replace("{line}", str(line_of_the_commit_rule()))), printed
 
 
