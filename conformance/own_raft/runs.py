@@ -105,7 +105,7 @@ def output_of(play: Play) -> list[str]:
     if play.make is not OwnRaftCluster or not play.moves:
         return []
     with one_run_at_a_time():
-        cluster = OwnRaftCluster(play.nodes, play.seed, **play.settings)
+        cluster = OwnRaftCluster(play.nodes, play.seed, waive=play.waived, **play.settings)
         with suppress(Exception):  # the expected failure
             cluster.call(play.moves)
         return list(cluster.transcript)
