@@ -58,7 +58,7 @@ class Options(TypedDict, total=False):
     client_tls: TLS | None
     skip: Collection[str]
     on_difference: OnDifference
-    raft_options: Mapping[str, Any]
+    raft_options: Mapping[str, Any] | None
 
 
 @dataclass
@@ -102,7 +102,7 @@ class Settings:
     """The entries whose commands are not applied, as the error that they caused names them."""
     on_difference: OnDifference = "report"
     """What to do if the members' states differ. "stop" also stops a node outside the majority."""
-    raft_options: Mapping[str, Any] = field(default_factory=dict)
+    raft_options: Mapping[str, Any] | None = None
     """Options of the core's Config, except those that the replica sets itself."""
     dialing: Dialing = field(init=False)
     client_endpoints: Endpoints = field(init=False)
@@ -127,7 +127,8 @@ class Settings:
         self._check_clients(endpoints)
         self._check_lease()
         check_skip(self.skip)
-        self.raft_options = _checked_raft_options(self.raft_options)
+        if self.raft_options is not None:
+            self.raft_options = _checked_raft_options(self.raft_options)
         if self.on_difference not in get_args(OnDifference):
             right = 'on_difference must be "report", "stop" or "ignore"'
             raise ValueError(f"{right}; got {self.on_difference!r}")

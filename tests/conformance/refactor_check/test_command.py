@@ -323,3 +323,16 @@ def test_with_a_warm_cache_both_commands_report_the_same_run(repository, tmp_pat
     plain = result("--workers 1")
     assert plain[0] == "diverges"
     assert result("--against HEAD --workers 3") == plain
+
+
+@pytest.mark.slow
+def test_the_runs_that_a_waiver_has_let_pass_still_break_the_promise(repository):
+    repository.edit(PROPOSER, "self.config.retry_ticks", "2 * self.config.retry_ticks")
+    waived = repository.ionian(f"{PAXOS} --waive retry-ticks")
+    assert waived.status == 0
+    assert "the waived promise retry-ticks" in waived.text
+    found = repository.ionian(PAXOS)
+    assert found.status == 1
+    assert re.search(r"[1-9]\d* runs avoid the changed code", found.errors)
+    assert "match the spec, but retry-ticks is broken" in found.text
+    assert "Proof proved for" in found.text

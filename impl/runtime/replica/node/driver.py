@@ -166,7 +166,7 @@ class Driver:
             dynamic_members=True,
             lease_ticks=0 if lease is None else int(lease.seconds * _LEASE_UNITS),
             max_drift=0 if lease is None else lease.max_drift,
-            **settings.raft_options,
+            **(settings.raft_options or {}),
         )
         self._uptime = system().uptime
         tracer = None if self._recording is None else self._recording.tracer
