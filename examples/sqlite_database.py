@@ -45,9 +45,14 @@ UNSEEN = re.compile(
 
 class Database:
     def __init__(self):
+        empty = sqlite3.connect(":memory:")
+        empty.execute("pragma user_version = 1")  # an empty database cannot be serialized
+        self.restore(empty.serialize())  # a restored database has a size limit, so all get it
+
+    def restore(self, image):
+        # In a used connection, `json_each` and its like would keep the freed schema, and crash.
         self.db = sqlite3.connect(":memory:", check_same_thread=False, cached_statements=0)
-        self.db.execute("pragma user_version = 1")  # an empty database cannot be serialized
-        self.restore(self.db.serialize())  # a restored database has a size limit, so all get it
+        self.db.deserialize(image)
         self.db.execute("pragma foreign_keys = on")
         self.db.execute("pragma temp_store = memory")
         self.scratch = sqlite3.connect(":memory:", check_same_thread=False, isolation_level=None)
@@ -146,9 +151,6 @@ class Database:
 
     def snapshot(self):
         return Copy(self.db.serialize())
-
-    def restore(self, image):
-        self.db.deserialize(image)
 
     def comparable_state(self):
         """The rows of all tables, including the schema. The files differ in their unused bytes."""

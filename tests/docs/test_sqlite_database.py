@@ -1,5 +1,6 @@
 """examples/sqlite_database.py"""
 
+import os
 import re
 import runpy
 import sqlite3
@@ -230,3 +231,22 @@ def test_the_program_keeps_its_rows(tmp_path):
             f"{TABLE}\nnonsense\ninsert into orders (item) values ('tea')\n"
         )
         assert run("select item from orders\n") == "[('tea',)]\n"
+
+
+RESTORES = """
+import runpy, sys
+database = runpy.run_path(sys.argv[1])["Database"]()
+for n in range(20):
+    database.apply((f"create table t{n} as select value from json_each('[1]')", (), "", 1))
+    before = database.comparable_state().state
+    database.restore(database.snapshot().state)
+    assert database.comparable_state().state == before
+"""
+
+
+@pytest.mark.slow
+def test_table_valued_functions_work_after_a_restore():
+    # These settings make glibc overwrite freed memory, so that a use of it crashes every time.
+    strict = {"GLIBC_TUNABLES": "glibc.malloc.tcache_count=0", "MALLOC_PERTURB_": "165"}
+    program = [sys.executable, "-c", RESTORES, FILE]
+    subprocess.run(program, env=os.environ | strict, check=True, timeout=PATIENCE)
