@@ -2,7 +2,8 @@
 
 `README.md` links to every proof. `trusted-base.md` lists what the proofs trust.
 
-- `raft/`, `paxos/`: each has its argument in `README.md`, and its lemmas beside it.
+- `chapters/`: the arguments in prose, for a reader who knows no logic.
+- `raft/`, `paxos/`: the lemmas.
 - `code/`: the invariants of `impl/raft` and `impl/paxos`, and what is claimed of each call.
 - `_records/`: generated files: proof hints, counterexamples to induction, and stored runs.
 
@@ -35,6 +36,7 @@ SHIPPED = OF_THE_PAPERS | {
     "any-raft": "AnyRaftProof",
     "durable-raft": "DurableRaftProof",
     "multi-paxos": "MultiPaxosProof",
+    "one-page-raft": "OnePageRaftProof",
 }
 """The shipped proofs: the spec's name, and the class."""
 
@@ -43,6 +45,7 @@ HOMES = {
     "deployed-raft": "raft/deployed",
     "any-raft": "raft/any_raft",
     "durable-raft": "raft/durable",
+    "one-page-raft": "raft/one_page",
     "paxos": "paxos",
     "voting": "paxos/voting",
     "multi-paxos": "paxos/multi_paxos",

@@ -3,7 +3,9 @@
 `python -m ionian.generate` rewrites all pages. Tests fail while one is out of date.
 
 - `commands.py`: the options in docs/reference/cli.md.
-- `lemma_pages.py`, `rule_pages.py`: the properties, lemmas and rules in `proofs/`.
+- `lemma_pages.py`, `rule_pages.py`: the lemmas and rules in `proofs/`. `lemma_homes.py` finds the
+  page of an inherited lemma.
+- `chapters.py`: the formulas and tables in `proofs/chapters/`.
 - `proof_scopes.py`: what the proofs of the code cover, in docs/explanation/evidence.md.
 - `clone.py`: the message for an installed Ionian, which has no pages.
 

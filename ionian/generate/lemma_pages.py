@@ -1,4 +1,4 @@
-"""Writes the pages of properties, lemmas and rules, and the picture of Raft's lemmas.
+"""Writes the pages of lemmas and rules, and the picture of Raft's lemmas.
 
 A page of lemmas takes each lemma's sentence, reason and formula from the code, the lemmas that it
 uses from the proof hints, and which of them it needs from the stored counterexamples to induction.
@@ -7,25 +7,27 @@ The picture shows Raft's lemmas as a graph; its boxes lead to the sections of th
 
 from __future__ import annotations
 
+import posixpath
 import re
 from collections.abc import Iterator
-from functools import partial
 from pathlib import Path
 
 from ionian.folders import folder_of
-from ionian.generate import rule_pages
+from ionian.generate import chapters, rule_pages
 from ionian.generate.clone import require_clone
-from ionian.model_check.explain_proofs.markdown import Section
+from ionian.generate.lemma_homes import extended_by, home_of
+from ionian.model_check.explain_proofs.definitions import defined
 from ionian.model_check.prove.hints.proof_hints import hints_file_of, read_hints
 from ionian.model_check.prove.lemma_dependencies.graph import proof_graph, to_svg
 from ionian.model_check.prove.lemma_dependencies.needs import Needs
 from ionian.model_check.prove.proof_obligations.obligations import Obligation
 from ionian.model_check.prove.solving.prover import Support
+from ionian.model_check.shared.words.wording import listed
 from ionian.proofs import HOMES, OF_THE_PAPERS, SHIPPED, shipped_proof
 from ionian.shipped_proofs.catalogue import Entry, Related, anchor, topics
 from ionian.shipped_proofs.properties import BY_SPEC
-from ionian.shipped_proofs.property_cards import property_cards
-from ionian.spec.language import IonianError, Protocol
+from ionian.spec.language import IonianError, Protocol, ir
+from ionian.spec.language.introspection.parse_record import reading_of
 
 FOLDER = folder_of("proofs")
 PICTURE = FOLDER / "raft" / "lemmas.svg"
@@ -49,63 +51,115 @@ def page_of(name: str) -> Path:
 
 
 def page(name: str) -> str:
-    """The text of a shipped proof's page."""
+    """The text of a shipped proof's page: its definitions, then its lemmas from the bottom up."""
     needs = Needs(shipped_proof(name))
-    by_topic = topics(needs)
     up = "../" * HOMES[name].count("/")
+    by_topic = {
+        topic: own
+        for topic, entries in reversed(topics(needs).items())
+        if (own := [entry for entry in entries if home_of(name, entry.name) == name])
+    }
+    definitions = [each for each in _terms(needs) if home_of(name, each) == name]
+    headings = ["definitions"] * bool(definitions) + list(by_topic)
     parts = [
         f"# The lemmas of {needs.protocol.ir.name.removesuffix('Proof')}",
         "Written by `python -m ionian.generate`. "
         f"[How to read this page]({up}../README.md#how-to-read-a-lemma). "
         f"To see what fails without a lemma: `ionian why LEMMA --spec {name} --full`.",
-        " · ".join(f"[{heading}](#{anchor(heading)})" for heading in by_topic),
+        *_about_the_base(name, needs, differs=bool(headings)),
+        " · ".join(f"[{heading}](#{anchor(heading)})" for heading in headings),
+        "## Definitions" if definitions else "",
+        *_definitions(needs.protocol, definitions),
     ]
     for topic, entries in by_topic.items():
         parts.append(f"## {topic[0].upper()}{topic[1:]}")
         for entry in entries:
-            parts += _section(entry, needs, up)
+            parts += _section(entry, name, needs, up)
     return "\n\n".join(filter(None, parts)) + "\n"
 
 
-def _section(entry: Entry, needs: Needs, up: str) -> Iterator[str]:
-    """The paragraphs of a lemma. Its formula is folded away. `up` leads to the rules' folder."""
+def _about_the_base(spec: str, needs: Needs, *, differs: bool) -> Iterator[str]:
+    if (base := extended_by(spec)) is None:
+        return
+    yield f"This proof extends [that of `{base}`]({_address(spec, base)}). " + (
+        "The page lists only the lemmas and definitions that are new, or that have changed."
+        if differs
+        else "It adds no lemma and changes none: the same lemmas hold for the further actions."
+    )
+    inherited = Needs(shipped_proof(base)).stated
+    if dropped := [f"`{name}`" for name in inherited if name not in needs.stated]:
+        yield f"The proof does without {listed(dropped)}."
+
+
+def _terms(needs: Needs) -> list[str]:
+    """The variables and helpers that the formulas use, also through other helpers."""
+    stated = needs.stated.values()
+    read = ir.reads(*stated)
+    calls = (node for each in stated for node in ir.walk(each) if isinstance(node, ir.Call))
+    called = {call.helper.name for call in calls}
+    variables = [variable.name for variable in needs.protocol.ir.variables if variable.name in read]
+    return [*variables, *(name for name in reading_of(needs.protocol).methods if name in called)]
+
+
+def _definitions(protocol: type[Protocol], names: list[str]) -> Iterator[str]:
+    """A list of the variables, and then each helper with its source."""
+    helpers = [name for name in names if name in reading_of(protocol).methods]
+    lines = []
+    for variable in (defined(protocol, name) for name in names if name not in helpers):
+        kind = " (history)" if variable.is_history else ""
+        lines.append(f"- **`{variable.name}`**{kind}: {' '.join(variable.texts[0].doc.split())}")
+    yield "\n".join(lines)
+    for name in helpers:
+        for text in defined(protocol, name).texts:
+            yield f"**`{name}`**: {text.doc}"
+            yield f"```python\n{text.source}\n```"
+
+
+def _section(entry: Entry, spec: str, needs: Needs, up: str) -> Iterator[str]:
+    """The paragraphs of a lemma. `up` leads to the rules' folder."""
 
     def linked(name: re.Match[str]) -> str:
-        return f"[{name[0]}](#{name[1]})" if name[1] in needs.stated else name[0]
+        return _link(spec, name[1]) if name[1] in needs.stated else name[0]
 
-    lines = [f"- {word} {_listed(related)}." for word, related in entry.relations.items()]
+    lines = [f"- {word} {_listed(spec, related)}." for word, related in entry.relations.items()]
     for rule in entry.rules:
-        lines.append(
-            f'- Depends on the rule ["{rule}"]({up}{rule_pages.link_to(needs.protocol, rule)}).'
-        )
+        if rule_pages.has_rules(spec):
+            address = up + rule_pages.link_to(needs.protocol, rule)
+            lines.append(f'- Depends on the rule ["{rule}"]({address}).')
+        else:
+            lines.append(f'- Depends on the rule "{rule}".')
     yield f"### `{entry.name}`"
     yield f"**{entry.says}**" if entry.says else ""
+    yield f"```python\n{entry.formula}\n```"
     yield re.sub(r"`(\w+)`", linked, entry.reason)
     yield "\n".join(lines)
-    yield f"<details><summary>Formula</summary>\n\n```python\n{entry.formula}\n```\n\n</details>"
 
 
-def _listed(related: list[Related]) -> str:
+def _listed(spec: str, related: list[Related]) -> str:
     links = []
     for other in related:
         actions = f" (in {', '.join(other.actions)})" if other.actions else ""
-        links.append(f"[`{other.name}`](#{other.name}){actions}")
+        links.append(f"{_link(spec, other.name)}{actions}")
     return ", ".join(links)
 
 
+def _link(spec: str, name: str) -> str:
+    return f"[`{name}`]({_address(spec, home_of(spec, name))}#{name})"
+
+
+def _address(spec: str, other: str) -> str:
+    """The page of another proof, relative to that of a spec."""
+    return "" if other == spec else posixpath.relpath(f"{HOMES[other]}/lemmas.md", HOMES[spec])
+
+
 def guide_of(name: str) -> Path:
-    """The file with the argument for Raft or Paxos."""
+    """The page that leads to the arguments for Raft or Paxos."""
     return FOLDER / name / "README.md"
 
 
 def guide(name: str) -> str:
-    """The text of that file. The part between its marks comes from the records of properties."""
-    text = guide_of(name).read_text(encoding="utf-8")
-    link = partial(rule_pages.link_to, PROOFS[name])
-    cards = property_cards(PROOFS[name]).values()
-    sections = [Section(card, FOLDER.parent, link).text() for card in cards]
-    begin, end = "<!-- written from properties/ -->", "<!-- end of properties/ -->"
-    return text.partition(begin)[0] + "\n\n".join([begin, *sections, end]) + text.partition(end)[2]
+    """The text of that page, with the present source in its includes."""
+    return chapters.filled(guide_of(name))
 
 
 def picture() -> str:

@@ -6,6 +6,7 @@ import textwrap
 from collections.abc import Iterator
 from dataclasses import dataclass
 
+from ionian.generate.lemma_homes import home_of
 from ionian.model_check.prove.lemma_dependencies.needs import Needs
 from ionian.model_check.shared.explaining.columns import diagram
 from ionian.model_check.shared.loading.specs import find_protocol
@@ -53,6 +54,12 @@ PAGES = {
 def file_of(name: str) -> str:
     """The name of a page's file in `proofs/`."""
     return f"{name}/rules.md"
+
+
+def has_rules(spec: str) -> bool:
+    """Whether the rules of a shipped spec are on a page."""
+    specs = (find_protocol(part) for chosen in PAGES.values() for part in chosen.parts)
+    return issubclass(find_protocol(spec), tuple(specs))
 
 
 def link_to(protocol: type[Protocol], rule: str) -> str:
@@ -118,9 +125,8 @@ def _section(found: Card, heading: str, spec: str) -> Iterator[str]:
         yield from _excerpt("Code", excerpt)
     if record.not_in_code:
         yield _wrapped(f"**Code:** no line is needed. {record.not_in_code}")
-    lemmas_page = f"{HOMES[spec]}/lemmas.md".partition("/")[2]
     for action, lemmas in found.breaks.items():
-        links = ", ".join(f"[`{lemma}`]({lemmas_page}#{lemma})" for lemma in lemmas)
+        links = ", ".join(_link_to_lemma(spec, lemma) for lemma in lemmas)
         yield _wrapped(f"**Proof:** without the rule, a step of `{action}` breaks {links}.")
     assert found.run is not None, (
         "a stored run is out of date; run python -m ionian.shipped_proofs.rules.runs"
@@ -130,6 +136,11 @@ def _section(found: Card, heading: str, spec: str) -> Iterator[str]:
     yield f"<details><summary>The run; <code>{found.command}</code> searches for one</summary>"
     yield "\n".join(_table(found.run))
     yield "</details>"
+
+
+def _link_to_lemma(spec: str, lemma: str) -> str:
+    lemmas_page = f"{HOMES[home_of(spec, lemma)]}/lemmas.md".partition("/")[2]
+    return f"[`{lemma}`]({lemmas_page}#{lemma})"
 
 
 def _excerpt(part: str, excerpt: Excerpt) -> Iterator[str]:

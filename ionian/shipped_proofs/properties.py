@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import pkgutil
 from collections.abc import Iterable
 
 from ionian.model_check.explain_proofs.names import Names
@@ -36,6 +37,14 @@ def records_of(proof: type[Protocol]) -> list[Property]:
     """The records of the properties that a class has from Raft or Paxos."""
     stated = {found.name for found in proof.ir.properties}
     return [record for record in BY_SPEC.get(recorded_base(proof), ()) if record.name in stated]
+
+
+def with_claims(spec: str) -> type[Protocol]:
+    """The proof of Raft or Paxos, with the formulas of its claims. Few answers need to load it."""
+    found: type[Protocol] = pkgutil.resolve_name(
+        f"ionian.proofs.{spec}.properties.claims:{spec.capitalize()}Claims"
+    )
+    return found
 
 
 def names_of(proof: type[Protocol]) -> Names:

@@ -80,6 +80,8 @@ class Property:
     builds_on: tuple[str, ...] = ()
     """The properties whose arguments, and so whose rules, this one builds on."""
     in_code: CodeNote | None = None
+    chapter: str = ""
+    """The page that tells the argument at length."""
 
     @property
     def rules(self) -> list[str]:

@@ -37,6 +37,8 @@ class PhaseEnd:
     says: str
     turns_false: str
     """The argument's claims that have turned false, then "the property"."""
+    false_lemmas: tuple[str, ...] = ()
+    """The same by name: the false lemmas of those claims, then the property."""
 
 
 @dataclass(frozen=True)
@@ -103,10 +105,10 @@ class PropertyCard:
             already_false = [
                 claim for claim, lemmas in holding.items() if false.intersection(lemmas)
             ]
-            for claim in already_false:
-                del holding[claim]
+            named = (name for claim in already_false for name in holding.pop(claim))
+            lemmas = tuple(dict.fromkeys(name for name in named if name in false))
             cells = columns.cells(found.run.initial, found.run.states[step])
-            yield PhaseEnd(step, cells, phase.says, ", ".join(already_false))
+            yield PhaseEnd(step, cells, phase.says, ", ".join(already_false), lemmas)
 
     def to_json(self) -> dict[str, Any]:
         """The summary as JSON values."""
@@ -117,6 +119,7 @@ class PropertyCard:
             "says": record.says,
             "paper": record.paper,
             "idea": record.idea,
+            "chapter": record.chapter,
             "argument": [asdict(claim) for claim in record.argument],
             "builds_on": list(record.builds_on),
             "rules": {rule: _as_json(self.places_of(rule)) for rule in record.rules},

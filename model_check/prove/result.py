@@ -216,7 +216,7 @@ def scope_of(protocol: type[Protocol]) -> str:
     voters = ir.sorts_with_quorums(protocol.ir)
     logs = {
         t.index
-        for t in ir.walk_all(tuple(v.type for v in protocol.ir.variables))
+        for t in ir.walk_all(tuple(v.value_type for v in protocol.ir.variables))
         if isinstance(t, SeqType)
     }
     counted = [

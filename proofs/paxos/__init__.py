@@ -1,4 +1,4 @@
-"""The safety and liveness proofs of Paxos. `README.md` has the argument.
+"""The safety and liveness proofs of Paxos. `../chapters/5-paxos.md` explains the safety proof.
 
 - `proof.py`: the lemmas of agreement and validity, in the class `PaxosProof`.
 - `liveness.py`: the highest ballot chooses a value.

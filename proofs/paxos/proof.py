@@ -52,8 +52,9 @@ class PaxosProof(Paxos):
     def promises_bind(self) -> bool:
         """After an acceptor promises a ballot, its `max_bal` is never below that ballot.
 
-        This is the promise of phase 1b ("Paxos Made Simple", section 2.2): `phase_2b` rejects every
-        ballot below `max_bal`.
+        `phase_1b` sets `max_bal` to the ballot that it promises. Both actions that write `max_bal`
+        refuse a lower ballot, so it never decreases. That is why no later vote of `phase_2b` can
+        make the promise's report false (`promises_report_the_highest`).
         """
         return all(not self.below(self.max_bal[m.acceptor], m.ballot) for m in self.promises)
 
@@ -61,8 +62,9 @@ class PaxosProof(Paxos):
     def votes_bind(self) -> bool:
         """An acceptor's `max_bal` and `max_vote` are never below a ballot in which it has voted.
 
-        Without this lemma, `phase_1b` could report a vote that is not the acceptor's highest one,
-        and `promises_report_the_highest` would break.
+        `phase_2b` sets both to the ballot of its vote. That ballot is at least `max_bal`, and so at
+        least that of every earlier vote. The last vote, which `phase_1b` reports, is therefore the
+        highest (`promises_report_the_highest`).
         """
         return all(
             not self.below(self.max_bal[m.acceptor], m.ballot)
@@ -74,7 +76,8 @@ class PaxosProof(Paxos):
     def last_vote_was_cast(self) -> bool:
         """If an acceptor's `max_vote` names a vote, the acceptor has cast this vote.
 
-        A promise reports `max_vote`, so `promises_report_votes` needs this lemma.
+        Only `phase_2b` writes `max_vote`, in the step in which it casts that vote. So a promise,
+        which copies `max_vote`, reports a real vote (`promises_report_votes`).
         """
         return all(self.was_cast(a, self.max_vote[a]) for a in Acceptor)
 
@@ -84,8 +87,9 @@ class PaxosProof(Paxos):
     def one_proposal_per_ballot(self) -> bool:
         """At most one value is proposed in a ballot.
 
-        If two values were proposed in a ballot, both could be chosen. `phase_2a` proposes only in a
-        ballot without a proposal. In a real system, each ballot belongs to one leader.
+        Only `phase_2a` proposes, and only in a ballot without a proposal. In a real system, each
+        ballot belongs to one leader, which remembers whether it has proposed. So a vote that a
+        leader adopts shows the only value of its ballot (`proposals_are_safe`).
         """
         return all(
             m.value == n.value for m in self.accepts for n in self.accepts if m.ballot == n.ballot
@@ -95,8 +99,9 @@ class PaxosProof(Paxos):
     def promises_report_votes(self) -> bool:
         """If a promise reports a vote, its acceptor has cast this vote in a lower ballot.
 
-        Without this lemma, `phase_2a` could adopt a value that nobody voted for, and
-        `proposals_are_safe` would break.
+        `phase_1b` reports `max_vote`, which is a real vote (`last_vote_was_cast`). Its ballot is at
+        most `max_bal` (`votes_bind`), and the promised ballot is above that. So the value that
+        `phase_2a` adopts was proposed before (`proposals_are_safe`).
         """
         return all(
             self.was_cast(m.acceptor, m.highest_vote)
@@ -108,8 +113,9 @@ class PaxosProof(Paxos):
     def promises_report_the_highest(self) -> bool:
         """A promise reports the acceptor's highest vote below the promised ballot.
 
-        So a leader with the promises of a quorum knows the highest vote of each member below its
-        ballot. `phase_2a` needs this to preserve `proposals_are_safe`.
+        This is true when `phase_1b` sends the promise, because `max_vote` is the highest vote so
+        far (`votes_bind`). It stays true, because `phase_2b` casts no more votes below that ballot
+        (`promises_bind`). So `phase_2a` may trust a report of any age (`proposals_are_safe`).
         """
         return all(
             self.reaches(m.highest_vote, n.ballot)
@@ -122,8 +128,10 @@ class PaxosProof(Paxos):
     def proposals_rest_on_a_quorum(self) -> bool:
         """For every proposal, there is a quorum that shows its value to be safe at its ballot.
 
-        This is the invariant P2c of section 2.2. When `phase_2b` accepts a proposal, the action
-        `vote_for` of Voting requires such a quorum.
+        This is the invariant P2c of section 2.2. `phase_2a` takes the value from the reports of a
+        quorum, which are accurate (`promises_report_votes`, `promises_report_the_highest`). The
+        quorum casts no more votes below that ballot (`promises_bind`). So `phase_2b` is a step of
+        Voting, whose `vote_for` requires such a quorum (`voting`).
         """
         return all(
             any(self.shows_safe(q, m.ballot, m.value) for q in quorums(Acceptor))
@@ -136,9 +144,11 @@ class PaxosProof(Paxos):
     def proposals_are_safe(self) -> bool:
         """If a value is proposed, no other value is or can still be chosen in a lower ballot.
 
-        This strengthens P2b of section 2.2, which speaks only of values that are chosen already.
-        `agreement` follows: two chosen values were both proposed, and the proposal in the higher
-        ballot excludes the other value.
+        Say that `phase_2a` adopts a vote of ballot c. The promising quorum never votes between c
+        and its own ballot (`promises_report_the_highest`), and overlaps every other quorum, so
+        those ballots choose nothing. Ballot c has only this value (`one_proposal_per_ballot`).
+        Below c, this lemma held already for the proposal of c. If no vote is reported, no lower
+        ballot chooses anything. This strengthens P2b, and `agreement` follows.
         """
         return all(
             any(
@@ -159,8 +169,10 @@ class PaxosProof(Paxos):
     def one_promise_per_ballot(self) -> bool:
         """All promises of an acceptor to one ballot report the same vote.
 
-        A proposer keeps one promise of each acceptor, but `phase_2a` looks at all of them. So the
-        proof of `impl/paxos` needs this lemma.
+        Each reports the acceptor's highest vote below that ballot (`promises_report_votes`,
+        `promises_report_the_highest`), and a ballot has one value (`one_proposal_per_ballot`). The
+        proof of `impl/paxos` needs this, because a proposer keeps only one promise of each
+        acceptor.
         """
         return all(
             m.highest_vote == n.highest_vote

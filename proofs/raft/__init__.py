@@ -1,10 +1,11 @@
-"""The safety and liveness proofs of Raft. `README.md` has the argument.
+"""The safety and liveness proofs of Raft. `../chapters/` explains the safety proof.
 
 - `history.py`: all votes, the log of each term's leader, acknowledgements and commitments. No guard
   may read them, and the parser checks this. So the protocol is still that of `spec/raft.py`.
 - `log_matching.py`: the lemmas of election safety and log matching.
 - `proof.py`: the lemmas of leader completeness and state machine safety, in the class `RaftProof`.
 - `properties/`: the argument for each property, and runs that break it.
+- `one_page/`: the proof of Raft without messages, which shows the idea of the whole proof.
 - `deployed/`, `any_raft/`: the proofs of the specs that code and traces are compared with.
 - `durable/`: the proof of Raft with disks, on which the proof of the code rests.
 - `liveness/`: once faults end, a live majority commits every command.

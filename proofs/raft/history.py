@@ -116,11 +116,7 @@ class RaftHistory(Raft):
     def choosable(self, t: Term, i: Index, q: Quorum[Node]) -> bool:
         """Whether quorum q has acknowledged term t's log up to i, or still can.
 
-        A member still can while it is not in a later term.
-
-        An entry is choosable if some quorum passes this test for its term and index. Its leader may
-        then still commit it, even after a later leader was elected. So the proof of
-        `leader_completeness` shows that all later leaders have every choosable entry. In Figure 8,
-        a majority stores an entry only in a later term, so that entry is not choosable.
+        A member still can while it is not in a later term. In Figure 8, a majority stores an entry
+        only in a later term, so that entry is not choosable.
         """
         return all(i <= self.acked[v, t] or self.current_term[v] <= t for v in q)

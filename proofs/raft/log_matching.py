@@ -22,9 +22,10 @@ class RaftLogs(RaftHistory):
     def votes_within_terms(self) -> bool:
         """Every vote has a term of at least 1, which its voter and its candidate have reached.
 
-        A node never returns to an earlier term (section 5.1), so `timeout` enters a term in which
-        the node has not voted yet. Without this lemma, its vote for itself could be its second vote
-        in the term, and `one_vote_per_term` would break.
+        A node casts a vote only in its current term: for itself in `timeout`, or on a RequestVote,
+        whose candidate has reached that term (`requests_within_terms`). Terms never decrease, so
+        this stays true. It follows that a node which enters a term has not voted in it yet
+        (`one_vote_per_term`).
         """
         return all(
             x.term > 0
@@ -37,9 +38,10 @@ class RaftLogs(RaftHistory):
     def one_vote_per_term(self) -> bool:
         """A node votes for at most one candidate in a term.
 
-        The whole proof builds on this lemma (section 5.2). Two quorums always share a node. If this
-        node could vote twice in a term, both quorums could elect a leader, and `election_safety`
-        would break.
+        Two actions cast votes. `timeout` enters a new term, in which the node has not voted
+        (`votes_within_terms`). `handle_request_vote` grants a vote only if `voted_for` names no
+        other candidate, and `voted_for` would name any earlier vote of the term
+        (`vote_is_remembered`). Quorums overlap, so this gives `election_safety` (section 5.2).
         """
         return all(
             x.candidate == y.candidate
@@ -52,10 +54,9 @@ class RaftLogs(RaftHistory):
     def vote_is_remembered(self) -> bool:
         """If a node has voted in its current term, `voted_for` names the candidate that it chose.
 
-        `handle_request_vote` reads only `voted_for`. If a node forgot its vote, it would vote
-        again, and `one_vote_per_term` would break. This is why Figure 2 keeps `voted_for` on stable
-        storage. A restart without stable storage loses the term, too, so it breaks
-        `votes_within_terms` instead of this lemma.
+        Each vote sets `voted_for`, and `restart` keeps it. It is cleared only when the node enters
+        a later term, in which it has not voted yet (`votes_within_terms`). So `handle_request_vote`
+        needs to read nothing else to preserve `one_vote_per_term`.
         """
         return all(
             self.voted_for[x.voter] == x.candidate
@@ -67,9 +68,9 @@ class RaftLogs(RaftHistory):
     def remembered_vote_was_cast(self) -> bool:
         """If `voted_for` names a candidate, the node has voted for it in its current term.
 
-        A node that receives the same RequestVote twice grants it twice. By this lemma, the second
-        grant is not a new vote. Otherwise `handle_request_vote` could add a vote after the node's
-        log has changed, and `choosable_is_in_candidates` would break.
+        The two actions that put a candidate into `voted_for` also cast that vote, and a later term
+        clears it. So if `handle_request_vote` grants the same request again, after the node's log
+        has changed, this is no new vote (`choosable_is_in_candidates`).
         """
         return all(
             Vote(self.current_term[n], n, c) in self.votes
@@ -82,8 +83,8 @@ class RaftLogs(RaftHistory):
     def requests_within_terms(self) -> bool:
         """Every RequestVote has a term of at least 1, and its candidate has reached that term.
 
-        A node votes only on a RequestVote, so `votes_within_terms` needs this lemma. It also shows
-        that no old RequestVote has the new term that a candidate enters by `timeout`
+        Only `timeout` sends a RequestVote, with the term that the candidate has just entered. Terms
+        never decrease. So no old RequestVote has the term that a candidate enters next
         (`requests_show_the_log`).
         """
         return all(
@@ -94,8 +95,9 @@ class RaftLogs(RaftHistory):
     def grants_are_votes(self) -> bool:
         """If a reply grants a vote, the voter has cast that vote.
 
-        `handle_vote_reply` counts replies. Without this lemma, a candidate could count a vote that
-        nobody cast, and `counted_votes_were_cast` would break (Figure 2, RequestVote RPC, results).
+        Only `handle_request_vote` sends such a reply, in the step in which it casts the vote, and
+        `votes` never loses a vote. So `handle_vote_reply` may trust a reply of any age
+        (`counted_votes_were_cast`).
         """
         return all(
             Vote(m.term, m.voter, m.candidate) in self.votes
@@ -107,8 +109,10 @@ class RaftLogs(RaftHistory):
     def counted_votes_were_cast(self) -> bool:
         """Every vote that a candidate counts was cast for this candidate in its current term.
 
-        `become_leader` relies on this count. Without this lemma, a node could become leader without
-        the votes of a quorum, and `leaders_were_elected` would break.
+        `timeout` starts the count again, with the candidate's own vote. `handle_vote_reply` adds a
+        voter only for a reply to this candidate in its current term, and such a reply reports a
+        real vote (`grants_are_votes`). `become_leader` relies on this count
+        (`leaders_were_elected`).
         """
         return all(
             Vote(self.current_term[n], v, n) in self.votes
@@ -121,9 +125,9 @@ class RaftLogs(RaftHistory):
     def leaders_were_elected(self) -> bool:
         """Every leader got the votes of a quorum in its term.
 
-        Two leaders of one term would have two quorums of votes. The quorums share a node, and this
-        node would have voted twice. With `one_vote_per_term`, this gives `election_safety`
-        (section 5.2).
+        Only `become_leader` adds a leader. It requires that the counted votes are a quorum, and all
+        of them were cast (`counted_votes_were_cast`). With `one_vote_per_term`, this gives
+        `election_safety`: two winners of a term share a voter (section 5.2).
         """
         return all(
             is_quorum({v for v in Node if Vote(x.term, v, x.node) in self.votes}, Node)
@@ -134,7 +138,8 @@ class RaftLogs(RaftHistory):
     def leaders_within_terms(self) -> bool:
         """A node that was elected in a term has reached that term.
 
-        So `timeout` enters a term in which the node has not been elected (`candidate_not_elected`).
+        `become_leader` records the node's current term, and terms never decrease. So `timeout`
+        enters a term in which the node has not been elected (`candidate_not_elected`).
         """
         return all(x.term <= self.current_term[x.node] for x in self.leaders)
 
@@ -142,9 +147,9 @@ class RaftLogs(RaftHistory):
     def leader_was_elected(self) -> bool:
         """Every node in the role of leader was elected in its current term.
 
-        This connects the role of a node with the history variable `leaders`. `append_entries` needs
-        it to show that every AppendEntries comes from the leader of its term
-        (`append_entries_come_from_leaders`).
+        Only `become_leader` gives a node this role, and it records the election in `leaders`. A
+        node that enters a later term loses the role. So `append_entries` sends only for an elected
+        leader (`append_entries_come_from_leaders`).
         """
         return all(
             Leadership(self.current_term[n], n) in self.leaders
@@ -156,8 +161,9 @@ class RaftLogs(RaftHistory):
     def candidate_not_elected(self) -> bool:
         """No candidate has been elected in its current term.
 
-        By `one_vote_per_term`, a second winner of a term would be the same node as the first. This
-        lemma excludes that case, so `winner_is_first` follows.
+        `timeout` makes a node a candidate in a term that is new to it, and so in one that it has
+        not won (`leaders_within_terms`). The step that elects the node also ends its candidacy. So
+        no node wins the same term twice (`winner_is_first`).
         """
         return all(
             Leadership(self.current_term[n], n) not in self.leaders
@@ -169,9 +175,10 @@ class RaftLogs(RaftHistory):
     def winner_is_first(self) -> bool:
         """If a candidate has the votes of a quorum, its term has had no leader yet.
 
-        `become_leader` creates the log of the term. If the term already had a log, the new one
-        would replace it, although entries, messages and acknowledgements refer to it
-        (`logs_follow_leaders`, `append_entries_are_slices`, `acked_within_leader_log`).
+        An earlier leader of the term would share a voter with the candidate
+        (`leaders_were_elected`, `counted_votes_were_cast`). By `one_vote_per_term` it would be the
+        same node, which `candidate_not_elected` excludes. So `become_leader` never replaces the log
+        of a term (`logs_follow_leaders`).
         """
         return all(
             not self.started(self.current_term[n])
@@ -185,8 +192,10 @@ class RaftLogs(RaftHistory):
     def log_terms_reached(self) -> bool:
         """A node has reached the term of every entry in its log.
 
-        `become_leader` makes the node's log the log of the new term. Without this lemma, this log
-        could contain entries of a later term, and `leader_log_terms_ordered` would break.
+        `client_request` adds an entry of the node's own term. `handle_append_entries` first brings
+        the node to the message's term, and the message has no entry of a later term
+        (`append_entries_are_slices`, `leader_log_terms_ordered`). So `become_leader` starts a term
+        with no entry of a later one.
         """
         return all(
             self.log[n][i].term <= self.current_term[n] for n in Node for i in self.log[n].indices()
@@ -196,8 +205,9 @@ class RaftLogs(RaftHistory):
     def leader_log_terms_ordered(self) -> bool:
         """The terms in a leader's log never decrease, and are between 1 and the leader's term.
 
-        So an entry of a later term shows that the later leader has extended this log
-        (`later_entries_imply_choosable`). Section 5.4.1 compares last terms for this reason.
+        `become_leader` starts with the winner's log. That is a copy of an earlier leader's log
+        (`logs_follow_leaders`), so it is ordered, and it has no later term (`log_terms_reached`).
+        Then `client_request` adds only entries of the leader's term.
         """
         return all(
             self.leader_log[t][i].term > 0
@@ -215,8 +225,9 @@ class RaftLogs(RaftHistory):
     def no_leader_no_log(self) -> bool:
         """If a term has had no leader, its log in `leader_log` is empty.
 
-        `become_leader` creates the log of a term in one step. Without this lemma, entries could
-        refer to a log that this step replaces, and `logs_follow_leaders` would break.
+        Only `become_leader` and `client_request` write the log of a term. The first records the
+        term's leader, and the second is a step of that leader (`leader_was_elected`). So no entry
+        refers to the log of a term before its election (`logs_follow_leaders`).
         """
         return all(self.leader_log[t].last == 0 for t in Term if not self.started(t))
 
@@ -226,9 +237,11 @@ class RaftLogs(RaftHistory):
     def logs_follow_leaders(self) -> bool:
         """Up to each of its entries, a node's log equals that of the leader of the entry's term.
 
-        Log Matching follows (section 5.3): if two logs have an entry of the same term at the same
-        index, both equal the log of one leader up to this index. `handle_append_entries` preserves
-        the lemma because it stores a slice of a leader's log.
+        `client_request` extends the leader's log and the term's log alike (`leader_has_its_log`).
+        In `handle_append_entries`, the consistency check and this lemma show that the follower's
+        log is a copy up to the new entries. These are a slice of the same log
+        (`append_entries_are_slices`), and replace all that conflicts, so the copy grows. Log
+        Matching follows (section 5.3).
         """
         return all(
             self.agrees(self.log[n], self.leader_log[self.log[n][i].term], i)
@@ -240,8 +253,9 @@ class RaftLogs(RaftHistory):
     def leader_logs_follow_leaders(self) -> bool:
         """Up to each of its entries, a leader's log equals that of the leader of the entry's term.
 
-        An AppendEntries may also carry entries of earlier terms. Without this lemma, a follower
-        that stores them in `handle_append_entries` could break `logs_follow_leaders`.
+        `become_leader` starts the term with the winner's log, for which `logs_follow_leaders` says
+        the same. After that, the log only gains entries of its own term. This covers the entries of
+        earlier terms that `handle_append_entries` stores.
         """
         return all(
             self.agrees(self.leader_log[t], self.leader_log[self.leader_log[t][i].term], i)
@@ -253,9 +267,9 @@ class RaftLogs(RaftHistory):
     def leader_has_its_log(self) -> bool:
         """While a node is leader, its log equals the log of its current term in `leader_log`.
 
-        `client_request` extends both logs in the same way (Leader Append-Only, section 5.3).
-        `append_entries` sends a slice of the node's log, which is then also a slice of
-        `leader_log`.
+        `become_leader` and `client_request` write both logs alike. No other node writes the term's
+        log, because the term has one leader (`winner_is_first`, `one_vote_per_term`). A node that
+        accepts an AppendEntries is no longer a leader.
         """
         return all(
             self.log[n] == self.leader_log[self.current_term[n]]
@@ -269,8 +283,9 @@ class RaftLogs(RaftHistory):
     def append_entries_come_from_leaders(self) -> bool:
         """Every AppendEntries comes from the leader of its term.
 
-        So a term with an AppendEntries has a leader already, and `become_leader` cannot change the
-        log from which the entries were taken (`append_entries_are_slices`).
+        Only a leader takes the step `append_entries`, and it was elected in the term that it sends
+        (`leader_was_elected`). So `become_leader`, which starts a term, cannot change the log from
+        which the entries were taken (`append_entries_are_slices`).
         """
         return all(Leadership(m.term, m.leader) in self.leaders for m in self.append_requests)
 
@@ -278,8 +293,9 @@ class RaftLogs(RaftHistory):
     def append_entries_are_slices(self) -> bool:
         """An AppendEntries carries a slice of its leader's log that starts after `prev_log_index`.
 
-        So `handle_append_entries` stores only entries of this leader. Without this lemma,
-        `logs_follow_leaders` would break (Figure 2, AppendEntries RPC, `entries[]`).
+        `append_entries` cuts the slice from the leader's log, which is the log of its term
+        (`leader_has_its_log`). That log only grows, so the message is still a slice of it whenever
+        `handle_append_entries` stores it (`logs_follow_leaders`).
         """
         return all(
             m.entries.after == m.prev_log_index
@@ -292,9 +308,9 @@ class RaftLogs(RaftHistory):
     def append_entries_show_the_entry_before(self) -> bool:
         """In an AppendEntries, `prev_log_term` is the term at `prev_log_index` in the leader's log.
 
-        So the consistency check of `handle_append_entries` compares the follower's entry with the
-        leader's entry (Figure 2, receiver rule 2). Without this lemma, `append_entries_follow_on`
-        would fail, and `logs_follow_leaders` would break.
+        `append_entries` reads this term from the log of its term (`leader_has_its_log`), and that
+        log only grows. So the consistency check of `handle_append_entries` compares the follower's
+        entry with the leader's, however late the message is (`logs_follow_leaders`).
         """
         return all(
             m.prev_log_term
@@ -308,9 +324,10 @@ class RaftLogs(RaftHistory):
     def requests_show_the_log(self) -> bool:
         """While a node is a candidate, its RequestVote shows its log's last index and last term.
 
-        A voter compares its log with the RequestVote, because it cannot see the candidate's log
-        (section 5.4.1). Without this lemma, a node could vote for a log that the candidate does not
-        have, and `grants_keep_choosable` would fail.
+        `timeout` copies both from the log, and a candidate's log does not change: the node steps
+        down before it accepts an AppendEntries. Its older requests have earlier terms
+        (`requests_within_terms`). So a voter in effect compares the two logs themselves
+        (`grants_keep_choosable`).
         """
         return all(
             m.last_log_index == self.log[m.candidate].last
@@ -325,9 +342,9 @@ class RaftLogs(RaftHistory):
     def acked_within_leader_log(self) -> bool:
         """A node never acknowledges more entries in a term than the log of the term's leader has.
 
-        So nobody has acknowledged a new entry before it exists. Without this lemma,
-        `client_request` could create an entry that already counts as acknowledged, and
-        `choosable_stays_in_logs` would break.
+        A leader acknowledges its own log, and a follower the end of a slice of it
+        (`append_entries_are_slices`). The log of a term only grows. So when `client_request`
+        creates an entry, no other node has acknowledged it yet (`choosable_stays_in_logs`).
         """
         return all(self.acked[n, t] <= self.leader_log[t].last for n in Node for t in Term)
 
@@ -335,9 +352,9 @@ class RaftLogs(RaftHistory):
     def acked_in_reached_terms(self) -> bool:
         """A node has acknowledged entries only in terms that it has reached.
 
-        So a node that has acknowledged an entry accepts AppendEntries only of the same or a later
-        term, and these keep choosable entries. Without this lemma, `handle_append_entries` could
-        remove such an entry, and `choosable_stays_in_logs` would break.
+        A node acknowledges entries only in its current term, and terms never decrease. So after it
+        has acknowledged an entry, `handle_append_entries` refuses all leaders of earlier terms
+        (`choosable_stays_in_logs`).
         """
         return all(self.acked[n, t] == 0 or t <= self.current_term[n] for n in Node for t in Term)
 
@@ -345,8 +362,9 @@ class RaftLogs(RaftHistory):
     def replies_acknowledge(self) -> bool:
         """A follower that reports a match has acknowledged the leader's log up to that index.
 
-        A leader learns from replies which node has which entries. A reply may come late, but
-        `acked` never decreases, so `handle_append_reply` preserves `matches_are_acknowledged`.
+        `handle_append_entries` raises `acked` in the step in which it sends the reply, and `acked`
+        never decreases. So `handle_append_reply` may trust a reply of any age
+        (`matches_are_acknowledged`).
         """
         return all(
             m.match_index <= self.acked[m.follower, m.term]
@@ -358,9 +376,10 @@ class RaftLogs(RaftHistory):
     def matches_are_acknowledged(self) -> bool:
         """A leader's `match_index` for a node is at most what the node acknowledged in that term.
 
-        `advance_commit` counts `match_index`. Without this lemma, it could count a node that never
-        had the entry, and `commit_points_are_justified` would break (section 5.3; Figure 2,
-        Leaders).
+        A new leader starts with 0 for every node. `handle_append_reply` raises an index only to
+        that of a reply in the leader's term, which the follower has acknowledged
+        (`replies_acknowledge`). So `advance_commit` counts only acknowledgements of this term
+        (`commit_points_are_justified`).
         """
         return all(
             self.match_index[n, p] <= self.acked[p, self.current_term[n]]
@@ -373,8 +392,9 @@ class RaftLogs(RaftHistory):
     def leader_holds_its_log(self) -> bool:
         """A leader has acknowledged its whole log in its current term.
 
-        `advance_commit` always counts the leader itself. Without this lemma, the quorum could be
-        one node short, and `commit_points_are_justified` would break.
+        `become_leader` and `client_request` set `acked` to the length of the leader's log, and no
+        other action changes that log. So `advance_commit` may count the leader itself
+        (`commit_points_are_justified`).
         """
         return all(
             self.log[n].last <= self.acked[n, self.current_term[n]]

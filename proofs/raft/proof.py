@@ -4,7 +4,7 @@ The lemmas form an inductive invariant of `spec/raft.py`.
 
 Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)"
 (2014), section 5.4.3, and Ongaro, "Consensus: Bridging Theory and Practice" (2014), appendix B.
-`proofs/raft/README.md` explains the lemmas.
+`proofs/chapters/4-with-messages.md` explains the lemmas.
 """
 
 from __future__ import annotations
@@ -43,10 +43,10 @@ class RaftProof(RaftLogs):
     def choosable_stays_in_logs(self) -> bool:
         """A node that has acknowledged a choosable entry still has this entry in its log.
 
-        The core of section 5.4.3 is three lemmas: about nodes, candidates and leaders. This one is
-        about nodes. `handle_append_entries` may remove entries, but no choosable entry that the
-        node has acknowledged. Otherwise the node's vote would say nothing about the entry
-        (`choosable_is_in_candidates`).
+        Only `handle_append_entries` removes entries. The node refuses leaders before the entry's
+        term (`acked_in_reached_terms`). All other leaders have the entry, so their messages do not
+        conflict with it (`append_entries_keep_choosable`). This lemma, `choosable_is_in_candidates`
+        and `choosable_is_in_later_leaders` are proved together, as one induction (section 5.4.3).
         """
         return all(
             self.has(self.log[n], i, t)
@@ -63,9 +63,11 @@ class RaftProof(RaftLogs):
     def choosable_is_in_candidates(self) -> bool:
         """A candidate has each choosable entry that any of its voters acknowledged in a past term.
 
-        The voter compares logs before it votes (section 5.4.1), so the candidate has the voter's
-        choosable entries. Without this lemma, `become_leader` could elect a node that lacks the
-        entry, and `choosable_is_in_later_leaders` would break.
+        `handle_request_vote` votes only for a log at least as up to date as the voter's, and such a
+        log has the entry (`grants_keep_choosable`). In `timeout`, the voter is the candidate itself
+        (`choosable_stays_in_logs`). After the vote, the voter acknowledges nothing more in a past
+        term, and the candidate's log does not change. `become_leader` relies on this
+        (`choosable_is_in_later_leaders`).
         """
         return all(
             self.has(self.log[x.candidate], i, t)
@@ -83,9 +85,11 @@ class RaftProof(RaftLogs):
     def choosable_is_in_later_leaders(self) -> bool:
         """Every choosable entry is in the logs of the leaders of all later terms.
 
-        The quorum that elected the leader shares a node with the quorum that can choose the entry
-        (section 5.4.3, steps 2 to 5). Without this lemma, an AppendEntries of a later leader could
-        remove the entry (`append_entries_keep_choosable`).
+        In `become_leader`, the winner's voters share a node with the quorum that can choose the
+        entry. That node has left the entry's term, so it has acknowledged the entry, and the winner
+        has it (`choosable_is_in_candidates`). If `client_request` creates an entry when a later
+        term has a leader already, the entry is not choosable: that leader's voters can no longer
+        acknowledge it.
         """
         return all(
             self.has(self.leader_log[u], i, t)
@@ -102,9 +106,10 @@ class RaftProof(RaftLogs):
     def later_leaders_agree(self) -> bool:
         """Up to a choosable entry, later leaders have the same log as the leader that created it.
 
-        A leader that has the entry also has all entries before it (`leader_logs_follow_leaders`).
-        `append_entries_keep_choosable` and `counted_entries_are_agreed` need this form
-        (section 5.4.2, last paragraph).
+        A later leader has the entry (`choosable_is_in_later_leaders`). Up to any entry, its log
+        equals that of the entry's creator (`leader_logs_follow_leaders`). So a choosable entry
+        protects all entries before it (section 5.4.2, last paragraph), which
+        `counted_entries_are_agreed` uses.
         """
         return all(
             self.agrees(self.leader_log[t], self.leader_log[u], i)
@@ -122,9 +127,9 @@ class RaftProof(RaftLogs):
         """A log with an entry at least as recent as a choosable entry also has the choosable one.
 
         An entry is more recent if its term is later, or if the terms are equal and its index is
-        higher. An entry of a later term was created by a later leader, and this leader had the
-        choosable entry. So a voter may trust a log with a later last term (section 5.4.1;
-        section 5.4.3, step 7).
+        higher. Up to the recent entry, the log equals that of the leader of the recent entry's term
+        (`logs_follow_leaders`). That leader either created the choosable entry, or was elected with
+        it (`choosable_is_in_later_leaders`). See section 5.4.3, steps 6 and 7.
         """
         return all(
             self.has(self.log[n], i, t)
@@ -142,9 +147,9 @@ class RaftProof(RaftLogs):
     def winner_has_choosable(self) -> bool:
         """A candidate with the votes of a quorum has every choosable entry of earlier terms.
 
-        The quorum of voters shares a node with the quorum that can choose the entry.
-        `winner_has_committed` needs this lemma, because `become_leader` makes the candidate's log
-        the log of the new term.
+        The voters share a node with the quorum that can choose the entry. That node has left the
+        entry's term (`votes_within_terms`), so it has acknowledged the entry, and
+        `choosable_is_in_candidates` applies. `winner_has_committed` builds on this.
         """
         return all(
             self.has(self.log[n], i, t)
@@ -162,9 +167,10 @@ class RaftProof(RaftLogs):
     def grants_keep_choosable(self) -> bool:
         """If a node acknowledged a choosable entry, each candidate at least as up to date has it.
 
-        "Up to date" is the comparison of section 5.4.1: the candidate's last term is later, or the
-        last terms are equal and its log is at least as long (section 5.4.3, steps 6 and 7). Without
-        this lemma, `handle_request_vote` could break `choosable_is_in_candidates`.
+        The node still has the entry (`choosable_stays_in_logs`). So the candidate's log ends in a
+        later term, or in the entry's term at no lower index (section 5.4.1), and
+        `later_entries_imply_choosable` applies. This is how `handle_request_vote` preserves
+        `choosable_is_in_candidates`.
         """
         return all(
             self.has(self.log[m.candidate], i, t)
@@ -183,10 +189,10 @@ class RaftProof(RaftLogs):
     def counted_entries_are_agreed(self) -> bool:
         """If a leader may commit an entry, later leaders have the same log up to this entry.
 
-        A leader may commit an entry of its own term once it knows that a quorum has it. Such an
-        entry is choosable. So `advance_commit` may commit it and all entries before it: every later
-        leader has them already (`leaders_have_what_is_committed`). For entries of earlier terms
-        this is false (Figure 8).
+        The leader has counted a quorum, whose members acknowledged the entry in the leader's term
+        (`matches_are_acknowledged`). That is also the entry's term, so the entry is choosable, and
+        `later_leaders_agree` applies. For an entry of an earlier term, this reasoning fails (Figure
+        8). `advance_commit` relies on it (`leaders_have_what_is_committed`).
         """
         return all(
             self.agrees(self.log[n], self.leader_log[u], i)
@@ -203,7 +209,9 @@ class RaftProof(RaftLogs):
     def append_entries_keep_choosable(self) -> bool:
         """If a log has a choosable entry, no AppendEntries from that term on conflicts up to there.
 
-        So `handle_append_entries` removes neither the choosable entry nor an entry before it
+        The message is a slice of its leader's log (`append_entries_are_slices`). Up to the entry,
+        both that log (`later_leaders_agree`) and the node's (`logs_follow_leaders`) equal the log
+        of the entry's term. So `handle_append_entries` removes nothing up to there
         (`choosable_stays_in_logs`).
         """
         return all(
@@ -225,9 +233,10 @@ class RaftProof(RaftLogs):
     def append_entries_follow_on(self) -> bool:
         """A log that passes the consistency check equals the leader's up to `prev_log_index`.
 
-        This is the induction step by which section 5.3 shows Log Matching. A follower that stores
-        the entries after this check has the leader's log up to the last of them
-        (`choosable_stays_in_logs`).
+        Both logs have an entry of the same term at that index
+        (`append_entries_show_the_entry_before`). Up to there, both equal the log of that term
+        (`logs_follow_leaders`, `leader_logs_follow_leaders`). This is the induction step by which
+        section 5.3 shows Log Matching. `choosable_stays_in_logs` uses it too.
         """
         return all(
             self.agrees(self.log[n], self.leader_log[m.term], m.prev_log_index)
@@ -242,8 +251,8 @@ class RaftProof(RaftLogs):
     def committed_with_terms(self) -> bool:
         """For every entry in `committed`, `commit_terms` has the term in which it was committed.
 
-        `advance_commit` extends both history variables together. Other lemmas read the entry and
-        its commit term at the same index.
+        Only `advance_commit` changes these two history variables, and it appends one element to
+        each.
         """
         return self.committed.last == self.commit_terms.last
 
@@ -251,8 +260,9 @@ class RaftProof(RaftLogs):
     def commit_points_within_committed(self) -> bool:
         """No commit point is beyond the last committed entry.
 
-        A commit point records a commitment that a leader made. Without this lemma, `advance_commit`
-        could raise a commit point beyond the entries that `leaders_have_what_is_committed` covers.
+        `advance_commit` raises a commit point by one entry at most (`nodes_know_commit_points`),
+        and adds that entry to `committed` if it is new. So `leaders_have_what_is_committed` covers
+        all entries up to a commit point.
         """
         return all(self.commit_point[t].index <= self.committed.last for t in Term)
 
@@ -260,8 +270,9 @@ class RaftProof(RaftLogs):
     def commit_points_ordered(self) -> bool:
         """The commit point of a later term is never below the commit point of an earlier term.
 
-        A node keeps its commit index when it enters a later term. Without this lemma, every step
-        that raises a node's term could break `nodes_know_commit_points`.
+        When `advance_commit` raises the commit point of a term, it raises those of all later terms
+        at least as far. So a node may keep its commit index when it enters a later term
+        (`nodes_know_commit_points`).
         """
         return all(
             self.commit_point[t].index <= self.commit_point[u].index
@@ -274,8 +285,9 @@ class RaftProof(RaftLogs):
     def commit_points_are_justified(self) -> bool:
         """Every commit point rests on an entry that a quorum acknowledged in the entry's own term.
 
-        A leader commits by counting an entry of its own term (sections 5.3 and 5.4.2). The quorum
-        that has acknowledged this entry shares a node with every quorum that elects a later leader
+        `advance_commit` requires an entry of the leader's own term, and a quorum that has
+        acknowledged it in this term (`matches_are_acknowledged`, `leader_holds_its_log`). The
+        term's log and the acknowledgements only grow. So the entry is choosable forever
         (`winner_has_committed`).
         """
         return all(
@@ -303,9 +315,10 @@ class RaftProof(RaftLogs):
     def leaders_have_what_is_committed(self) -> bool:
         """The log of a term's leader has every entry committed in this term or an earlier one.
 
-        This is Leader Completeness (section 5.4) for all past and present leaders. Without this
-        lemma, `become_leader` could elect a leader whose AppendEntries replace entries that other
-        nodes have applied (`append_entries_keep_committed`).
+        An election and a commit can come in either order. If `become_leader` comes last, the winner
+        has the committed entries (`winner_has_committed`). If `advance_commit` comes last, all
+        later leaders have the entry already (`counted_entries_are_agreed`). This is Leader
+        Completeness (section 5.4) for all past and present leaders.
         """
         return all(
             i <= self.leader_log[t].last and self.leader_log[t][i] == self.committed[i]
@@ -319,8 +332,9 @@ class RaftProof(RaftLogs):
     def committed_has_a_point(self) -> bool:
         """No committed entry is beyond the commit point of the term in which it was committed.
 
-        This connects an entry with a commit point. By `commit_points_ordered`, the commit points of
-        all later terms cover the entry too (`later_leaders_have_committed`).
+        The step of `advance_commit` that adds an entry to `committed` also raises the commit point
+        of its term to that entry, and commit points never decrease. `later_leaders_have_committed`
+        builds on this.
         """
         return all(
             self.started(self.commit_terms[i])
@@ -332,8 +346,9 @@ class RaftProof(RaftLogs):
     def later_leaders_have_committed(self) -> bool:
         """The leader that committed an entry has it in its log, and so do all later leaders.
 
-        This says the same as `leaders_have_what_is_committed`, but with the terms of commitments
-        instead of commit points. `counted_entries_match_committed` needs this form.
+        The commit point of that term covers the entry (`committed_has_a_point`), and so do those of
+        later terms (`commit_points_ordered`). So `leaders_have_what_is_committed` applies.
+        `counted_entries_match_committed` needs this form.
         """
         return all(
             i <= self.leader_log[t].last and self.leader_log[t][i] == self.committed[i]
@@ -346,8 +361,10 @@ class RaftProof(RaftLogs):
     def append_entries_keep_committed(self) -> bool:
         """No AppendEntries of a node's term or later conflicts with its committed entries.
 
-        So `handle_append_entries` never removes an entry that the node has applied. Without this
-        lemma, `commit_within_log` would break.
+        The node's committed entries were committed in its term or an earlier one
+        (`nodes_know_commit_points`). So the sender has them (`leaders_have_what_is_committed`), and
+        sends a slice of its log. That is why `handle_append_entries` never removes an applied entry
+        (`commit_within_log`).
         """
         return all(
             m.entries[i].term == self.log[n][i].term
@@ -362,9 +379,10 @@ class RaftProof(RaftLogs):
     def winner_has_committed(self) -> bool:
         """A candidate with the votes of a quorum has every entry committed in an earlier term.
 
-        Two quorums share a node: the one that elects the candidate, and the one that has
-        acknowledged the entry behind the commit point. So `become_leader` preserves
-        `leaders_have_what_is_committed` (section 5.4.3).
+        The commit point rests on a choosable entry (`commit_points_are_justified`), so the
+        candidate has that entry (`winner_has_choosable`), and all before it
+        (`logs_follow_leaders`). So `become_leader` preserves `leaders_have_what_is_committed`
+        (section 5.4.3).
         """
         return all(
             i <= self.log[n].last and self.log[n][i] == self.committed[i]
@@ -378,10 +396,10 @@ class RaftProof(RaftLogs):
     def counted_entries_match_committed(self) -> bool:
         """If a leader may commit an entry, its log up to there agrees with all committed entries.
 
-        A leader may commit an entry of its own term once it knows that a quorum has it. The leader
-        also commits all entries before the counted one, and another leader may have committed some
-        of them already. Without this lemma, `advance_commit` could commit two different entries at
-        one index, and `state_machine_safety` would break.
+        Take an entry that is committed already. If that happened in this leader's term or before,
+        this leader has it (`later_leaders_have_committed`). If a later leader committed it, that
+        leader has this leader's log up to the counted entry (`counted_entries_are_agreed`). So
+        `advance_commit` preserves `state_machine_safety`, even in a deposed leader.
         """
         return all(
             self.log[n][k] == self.committed[k]
@@ -399,9 +417,9 @@ class RaftProof(RaftLogs):
     def nodes_know_commit_points(self) -> bool:
         """A node's commit index never exceeds the commit point of the node's current term.
 
-        So everything that a node has applied was committed in its current term or an earlier one.
-        By `leaders_have_what_is_committed`, the leaders that the node will follow have these
-        entries (`append_entries_keep_committed`).
+        `advance_commit` raises both together. `handle_append_entries` raises a commit index at most
+        to the leader's (`append_entries_know_commit_points`). A later term has no lower commit
+        point (`commit_points_ordered`).
         """
         return all(
             self.commit_index[n] <= self.commit_point[self.current_term[n]].index for n in Node
@@ -411,7 +429,8 @@ class RaftProof(RaftLogs):
     def append_entries_know_commit_points(self) -> bool:
         """The `leader_commit` of an AppendEntries never exceeds the commit point of its term.
 
-        A leader sends its own commit index (Figure 2, `leaderCommit`). Without this lemma, a
-        follower could set its commit index too high, and `nodes_know_commit_points` would break.
+        `append_entries` sends the leader's own commit index, for which `nodes_know_commit_points`
+        says the same. Commit points never decrease, so this still holds when
+        `handle_append_entries` reads it.
         """
         return all(m.leader_commit <= self.commit_point[m.term].index for m in self.append_requests)

@@ -17,7 +17,8 @@ OTHER_PAGES = [
     for page in (
         "examples/protocols/README.md",
         "proofs/README.md",
-        "proofs/exercises.md",
+        "proofs/chapters/4-with-messages.md",
+        "proofs/chapters/5-paxos.md",
         "proofs/code/README.md",
     )
 ]
@@ -31,6 +32,8 @@ TUTORIALS = {
 """Their own tests follow these pages from top to bottom."""
 ELSEWHERE = {
     *test_readme.COMMANDS,
+    "ionian prove one-page-raft",  # a chapter shows it
+    "ionian break one-page-raft",  # see tests/proofs/raft/test_one_page.py
     *(f"ionian {command}" for command in test_evidence.CHECKED),
     "ionian check paxos --acceptors 3 --ballots 4 --values 2 --max-time 1 --save runs/paxos",
     # The user edits the file between these two; see tests/conformance/own_raft/test_harness.py.

@@ -70,6 +70,7 @@ COMMANDS = {
     "ionian check raft": Command(
         long=True, quick=" --nodes 2 --terms 1 --index 1", distinct="HOLDS  "
     ),
+    "ionian check paxos": Command(),
     "ionian prove raft": Command(long=True),
     "ionian prove paxos": Command(long=True),
     "ionian check raft --nodes 3 --terms 2": Command(),

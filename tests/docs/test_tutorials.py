@@ -36,5 +36,6 @@ def test_stats_name_the_reductions_and_the_audit(capsys):
 def test_a_command_prints_what_is_shown(command, capsys, monkeypatch):
     monkeypatch.setenv("COLUMNS", "80")
     words = shlex.split(command)
+    words += ["--workers", "1"] if words[0] == "prove" else []
     assert run(words) == (WITHOUT_A_RULE[words[0]] if "--without" in words else 0)
     assert_shown(SHOWN[command], capsys.readouterr().out)

@@ -144,7 +144,7 @@ def prove(
     """Prove a spec for clusters of any size.
 
     SPEC is `paxos`, `multi-paxos`, `raft`, `deployed-raft`, `durable-raft`, `any-raft`, `voting`,
-    or path/to/file.py:ClassName: a spec with lemmas.
+    `one-page-raft`, or path/to/file.py:ClassName: a spec with lemmas.
 
     Z3 shows that the initial states satisfy every lemma, and that every action preserves every
     lemma. Each such pair of an action and a lemma is an obligation. A subclass of a shipped spec

@@ -13,6 +13,7 @@ from ionian.cli.shared.files import json_option
 from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.model_check.prove.solving.prover import Limits
 from ionian.proofs import SHIPPED, find_proof
+from ionian.proofs.chapters.terms import find_term
 from ionian.report.explanations.one_screen import one_screen
 from ionian.shipped_proofs.properties import names_of
 from ionian.spec.language import SpecError
@@ -31,9 +32,13 @@ _MAIN_SPECS = ("raft", "paxos")
     "--liveness", is_flag=True, help="Explain a liveness theorem, or a stage of its proof."
 )
 @click.option(
-    "--full", is_flag=True, help="Show more detail. Adds the rules, the code and a counterexample."
+    "--full",
+    is_flag=True,
+    help="Show more detail. Adds the reasons, the formula, the rules, the code and a run.",
 )
-@click.option("--stats", is_flag=True, help="Like --full, plus all supporting lemmas and runs.")
+@click.option(
+    "--stats", is_flag=True, help="Like --full, plus each claim's formula, and all lemmas and runs."
+)
 @solver_options
 @json_option
 def why(
@@ -50,8 +55,8 @@ def why(
 ) -> int:
     """Explain an invariant, a lemma or a rule.
 
-    NAME is a property, a lemma, a rule, a definition or a term from the paper, as in `ionian why
-    "Leader Completeness"`. Without NAME, the command lists the names.
+    NAME is a property, a lemma, a rule, a definition, or a term from a paper or from the chapters
+    in proofs/, as in `ionian why "Leader Completeness"`. Without NAME, the command lists the names.
 
     Exit status: 0 explained, 2 usage or spec error, 3 the proof of NAME is incomplete.
     """
@@ -85,6 +90,8 @@ def _spec_with(name: str) -> str:
     """The first shipped proof that has the name. Raises SpecError if none has."""
     if not name:
         return _MAIN_SPECS[0]
+    if term := find_term(name):
+        return term.spec
     for spec in _MAIN_SPECS:
         if names_of(find_proof(spec)).spelled(name):
             return spec

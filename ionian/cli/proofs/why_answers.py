@@ -12,6 +12,7 @@ from rich.console import Console
 from ionian.cli.shared.files import write_json
 from ionian.model_check.explain_proofs.broken_lemmas import most_informative
 from ionian.model_check.explain_proofs.definitions import defined, defined_type
+from ionian.model_check.explain_proofs.names import Meaning, Names
 from ionian.model_check.explain_proofs.property_summary import PropertyCard
 from ionian.model_check.prove.lemma_dependencies.needs import Needs
 from ionian.model_check.prove.lemma_dependencies.why import Why, why
@@ -20,6 +21,7 @@ from ionian.model_check.prove.solving.prover import Limits
 from ionian.model_check.shared.process.progress import live_line
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.proofs import SHIPPED, find_proof
+from ionian.proofs.chapters.terms import Term, find_term
 from ionian.report.counterexamples.broken_lemmas import print_broken_lemmas
 from ionian.report.explanations.definition import (
     print_definition,
@@ -29,6 +31,7 @@ from ionian.report.explanations.definition import (
 from ionian.report.explanations.lemma import print_place_in_proof, print_why, print_why_briefly
 from ionian.report.explanations.lemma_list import lemmas_by_topic, print_lemmas, print_properties
 from ionian.report.explanations.property import (
+    print_chapter,
     print_paragraph,
     print_property,
     print_property_briefly,
@@ -36,8 +39,9 @@ from ionian.report.explanations.property import (
 )
 from ionian.report.explanations.rule import print_card, print_card_briefly
 from ionian.report.shared.printing import console, print_next_why, put
+from ionian.shipped_proofs.catalogue import formula
 from ionian.shipped_proofs.inherited import with_all_lemmas
-from ionian.shipped_proofs.properties import names_of, records_of
+from ionian.shipped_proofs.properties import names_of, records_of, with_claims
 from ionian.shipped_proofs.property_cards import property_cards
 from ionian.shipped_proofs.rules import runs
 from ionian.shipped_proofs.rules.card import broken_lemmas_of, card, rule_names
@@ -76,8 +80,27 @@ class Explainer:
 
     def explain(self, text: str) -> int:
         """Explain a name. If it has several meanings, list them."""
-        names = names_of(self.proof)
-        meanings = names.find(text, self.spec if self._is_shipped else "")
+        names, term = names_of(self.proof), find_term(text)
+        try:
+            meanings = names.find(text, self.spec if self._is_shipped else "")
+        except SpecError:
+            if term is None:
+                raise
+            self._write({"term": term.name, "says": term.says, "chapter": term.chapter})
+            self._print_term(term)
+            return 0
+        # In another proof, a name such as `choosable` may mean something else.
+        if term is not None and term.spec == self.spec:
+            self._print_term(term)
+            self.out.print()
+        return self._name(text, names, meanings)
+
+    def _print_term(self, term: Term) -> None:
+        put(self.out, term.name, 0, style="bold")
+        put(self.out, term.says, 0, first=2)
+        print_chapter(self.out, term.chapter)
+
+    def _name(self, text: str, names: Names, meanings: list[Meaning]) -> int:
         if meanings[1:]:
             self._write({"names": [{"kind": m.kind, "name": m.name} for m in meanings]})
             print_meanings(self.out, self.spec, text, meanings)
@@ -119,7 +142,11 @@ class Explainer:
                 print_paragraph(out, self._about_the_base(shown))
             print_property_briefly(out, shown)
             return _status(found) if found else 0
-        print_property(out, shown, details=self.stats)
+        formulas = {name: formula(self.proof, name)}
+        if self.stats:
+            claimed = (each for claim in shown.record.argument for each in claim.formulas)
+            formulas = {each: formula(with_claims(shown.spec), each) for each in claimed} | formulas
+        print_property(out, shown, details=self.stats, formulas=formulas)
         if shown.proof is not self.proof:
             out.print()
             print_paragraph(out, self._about_the_base(shown))
@@ -145,7 +172,8 @@ class Explainer:
         if self.brief:
             print_why_briefly(self.out, found, records_of(self.proof))
         else:
-            print_why(self.out, found, run, records_of(self.proof), stats=self.stats)
+            records, source = records_of(self.proof), formula(self.proof, name)
+            print_why(self.out, found, run, records, stats=self.stats, formula=source)
         return _status(found)
 
     def _why(self, name: str) -> Why:

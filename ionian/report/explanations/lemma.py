@@ -24,6 +24,7 @@ from ionian.model_check.shared.explaining.focus import body_of, narrow
 from ionian.model_check.shared.words.wording import abridged, listed
 from ionian.report.counterexamples.broken_lemmas import print_broken_lemmas
 from ionian.report.counterexamples.columns import print_columns
+from ionian.report.explanations.property import print_chapter, print_formula
 from ionian.report.shared.printing import put
 from ionian.spec.language import Map, Protocol, State, ir
 from ionian.spec.language.errors import shown_place
@@ -41,6 +42,7 @@ def print_why(
     records: Sequence[Property] = (),
     *,
     stats: bool = False,
+    formula: str = "",
 ) -> None:
     """Print the whole answer. The explanation comes last, so that it stays on the screen.
 
@@ -59,6 +61,7 @@ def print_why(
         out.print()
     print_place_in_proof(out, found)
     out.print()
+    print_formula(out, stated.name, formula)
     _print_statement(out, found, records)
 
 
@@ -75,7 +78,12 @@ def print_why_briefly(out: Console, found: Why, records: Sequence[Property]) -> 
     for relation, names in neighbours.items():
         if distinct := [name for name in dict.fromkeys(names) if name != DEFINED]:
             put(out, f"{relation}: {', '.join(abridged(distinct, _MAX_NEIGHBOURS))}", 0)
-    put(out, "--full adds the whole lists, and what fails without this lemma", 0, style="dim")
+    put(
+        out,
+        "--full adds the formula, the whole lists, and what fails without this lemma",
+        0,
+        style="dim",
+    )
 
 
 def _print_statement(out: Console, found: Why, records: Sequence[Property]) -> None:
@@ -87,6 +95,7 @@ def _print_statement(out: Console, found: Why, records: Sequence[Property]) -> N
         put(out, paragraph, 0, first=2)
     if helpers := helpers_in(stated):
         put(out, f"its definitions: {', '.join(helpers)}", 0)
+    print_chapter(out, next((r.chapter for r in records if r.claims_with(stated.name)), ""))
     if claims := [f"{r.name} (claim {n})" for r in records for n in r.claims_with(stated.name)]:
         put(out, f"in the argument for: {', '.join(claims)}", 0)
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import textwrap
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from itertools import zip_longest
 from pathlib import PurePath
 
@@ -12,6 +12,7 @@ from rich.text import Text
 
 from ionian.model_check.explain_proofs.property_summary import PropertyCard, ScenarioRun
 from ionian.model_check.shared.words.wording import listed
+from ionian.report.explanations.rule import print_source
 from ionian.report.shared.printing import print_next_why, put
 from ionian.spec.language import ir
 from ionian.spec.language.errors import short_path, shown_place
@@ -27,12 +28,15 @@ def print_property_briefly(out: Console, card: PropertyCard) -> None:
     for number, claim in enumerate(card.record.argument, start=1):
         lemmas = f" [{', '.join(claim.lemmas)}]" if claim.lemmas else ""
         put(out, f"{number}. {claim.says}{lemmas}", 1, first=0)
-    put(
-        out,
-        "--full adds the rules, their code, and a counterexample without one rule",
-        0,
-        style="dim",
-    )
+    print_chapter(out, card.record.chapter)
+    more = "--full adds the reasons, the formula, the rules with their code, and a run"
+    put(out, more, 0, style="dim")
+
+
+def print_chapter(out: Console, chapter: str) -> None:
+    """Name the page that explains the answer at length, if there is one."""
+    if chapter:
+        put(out, f"chapter: {chapter}", 0)
 
 
 def _print_statement(out: Console, card: PropertyCard) -> None:
@@ -45,20 +49,35 @@ def _print_statement(out: Console, card: PropertyCard) -> None:
     out.print()
 
 
-def print_property(out: Console, card: PropertyCard, *, details: bool = False) -> None:
-    """Print a property's record. `details` adds the further lemmas and runs."""
-    record = card.record
+def print_property(
+    out: Console,
+    card: PropertyCard,
+    *,
+    details: bool = False,
+    formulas: Mapping[str, str] | None = None,
+) -> None:
+    """Print a property's record, with the `formulas` that are given for it and its claims.
+
+    `details` adds the further lemmas and runs.
+    """
+    record, formulas = card.record, formulas or {}
     _print_statement(out, card)
-    _print_argument(out, card)
-    if details:
-        _print_details(out, card)
-    out.print()
+    print_formula(out, record.name, formulas.get(record.name, ""))
+    for number, claim in enumerate(record.argument, start=1):
+        put(out, f"{number}. {claim.says} {claim.detail}".rstrip(), 1, first=0)
+        lemmas = (*claim.lemmas, *claim.helped_by) if details else claim.lemmas
+        put(out, f"paper: {claim.paper}; lemmas: {', '.join(lemmas) or 'none'}", 3, style="dim")
+        out.print()
+        for name in claim.formulas:
+            if name != record.name:
+                print_formula(out, name, formulas.get(name, ""))
     _print_rules(out, card)
     for scenario in record.scenarios if details else record.scenarios[:1]:
         if run := card.run(scenario):
             out.print()
             print_scenario(out, run)
     out.print()
+    print_chapter(out, record.chapter)
     _print_next(out, card)
 
 
@@ -67,19 +86,12 @@ def print_paragraph(out: Console, text: str) -> None:
     put(out, text, -2, first=0)
 
 
-def _print_argument(out: Console, card: PropertyCard) -> None:
-    rows = [["", "the argument, claim by claim", "paper", "its lemma"]]
-    for number, claim in enumerate(card.record.argument, start=1):
-        paper = claim.paper.replace(", ", ",\n")
-        rows.append([f"{number}", claim.says, paper, "\n".join(claim.lemmas) or "none"])
-    _print_table(out, rows, wrapped=1)
-
-
-def _print_details(out: Console, card: PropertyCard) -> None:
-    for number, claim in enumerate(card.record.argument, start=1):
-        if claim.helped_by or claim.detail:
-            lemmas = f"See {listed(claim.helped_by)}." if claim.helped_by else ""
-            put(out, " ".join(filter(None, (f"More on {number}:", claim.detail, lemmas))), 0)
+def print_formula(out: Console, name: str, source: str) -> None:
+    """Print the source of a formula under its name, unless it is empty."""
+    if source:
+        put(out, f"{name}, as a formula:", 0)
+        print_source(out, source.splitlines())
+        out.print()
 
 
 def _print_rules(out: Console, card: PropertyCard) -> None:

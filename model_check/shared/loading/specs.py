@@ -21,6 +21,7 @@ GROUPS = {
     "Start here": {
         "raft": "Raft, as in Figure 2",
         "paxos": "Single-Decree Paxos",
+        "one-page-raft": "Raft without messages",
     },
     "Closer to real systems": {
         "deployed-raft": "raft + what impl/raft adds",

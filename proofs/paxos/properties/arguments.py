@@ -9,6 +9,7 @@ from ionian.model_check.explain_proofs.property_record import (
     Property,
     Scenario,
 )
+from ionian.proofs.chapters import terms
 from ionian.spec.language import Scope
 from ionian.spec.rules import paxos as rules
 
@@ -38,6 +39,20 @@ IGNORED_REPORT = Scenario(
     without=rules.ADOPT_THE_VALUE.name,
 )
 
+LOWER_VOTE = Scenario(
+    _SCOPE.replace(ballot=3),
+    (
+        _FIRST_PROMISES,
+        Phase("ballot 0 proposes v1; only a1 votes", ("phase_2a(b=0, v=v1", *_vote(0, "a1"))),
+        Phase("a2, a3 promise ballot 1, and report no vote", _promise(1, "a2", "a3")),
+        Phase("ballot 1 chooses v2", ("phase_2a(b=1, v=v2", *_vote(1, "a2", "a3"))),
+        Phase("a1, a2 promise ballot 2; they report v1@0 and v2@1", _promise(2, "a1", "a2")),
+        Phase("ballot 2 proposes v1, the lower vote", ("phase_2a(b=2, v=v1",)),
+        Phase("ballot 2 chooses v1", _vote(2, "a1", "a2")),
+    ),
+    without=rules.ADOPT_THE_VALUE.name,
+)
+
 UNASKED_VOTES = Scenario(
     _SCOPE,
     (
@@ -51,6 +66,7 @@ UNASKED_VOTES = Scenario(
 AGREEMENT = Property(
     "agreement",
     title="Agreement",
+    chapter=terms.PAXOS,
     says="At most one value is chosen.",
     paper="Paxos Made Simple, sections 2.1 and 2.2",
     idea=(
@@ -102,12 +118,13 @@ AGREEMENT = Property(
             formulas=("proposals_rest_on_a_quorum", "proposals_are_safe"),
         ),
     ),
-    scenarios=(IGNORED_REPORT,),
+    scenarios=(IGNORED_REPORT, LOWER_VOTE),
 )
 
 VALIDITY = Property(
     "validity",
     title="Validity",
+    chapter=terms.PAXOS,
     says="Only a proposed value is accepted or chosen.",
     paper="Paxos Made Simple, section 2.1",
     idea=(

@@ -15,7 +15,11 @@ from ionian.spec.paxos import Accept
 class PaxosClaims(PaxosProof):
     """The proof of Paxos, with the claims of its arguments."""
 
-    theorems = (*PaxosProof.theorems, "a_ballot_votes_for_one_value", "chosen_values_were_proposed")
+    theorems = (  # type: ignore[assignment]  # a longer tuple than that of PaxosProof
+        *PaxosProof.theorems,
+        "a_ballot_votes_for_one_value",
+        "chosen_values_were_proposed",
+    )
 
     @invariant
     def a_ballot_votes_for_one_value(self) -> bool:

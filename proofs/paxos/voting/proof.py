@@ -22,8 +22,10 @@ class VotingProof(Voting):
     def votes_are_safe(self) -> bool:
         """If a value gets a vote, no other value is or can still be chosen in a lower ballot.
 
-        `vote_for` requires this of every vote (`ShowsSafeAt`). It stays true because `max_bal`
-        never decreases. `agreement` follows.
+        In `vote_for`, a quorum has promised this ballot, and the value is that of its highest vote,
+        say in ballot c. The quorum never votes between c and this ballot, so those ballots choose
+        nothing. Ballot c has only this value (`one_value_per_ballot`). Below c, this lemma held
+        already for the vote in c. `agreement` follows.
         """
         return all(
             any(not self.at_most(self.max_bal[a], b) and Vote(a, b, v) not in self.votes for a in q)

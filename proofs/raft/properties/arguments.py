@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from ionian.model_check.explain_proofs.property_record import Claim, CodeNote, Property
+from ionian.proofs.chapters import terms
 from ionian.proofs.raft.properties import counterexamples
 from ionian.spec.rules import raft as rules
 
 ELECTION_SAFETY = Property(
     "election_safety",
     title="Election Safety",
+    chapter=terms.INDUCTION,
     says="At most one leader is elected in a term.",
     paper="Raft, Figure 3 and section 5.2",
     idea="Any two majorities share a node, and that node has only one vote in a term.",
@@ -48,6 +50,7 @@ ELECTION_SAFETY = Property(
 LEADER_APPEND_ONLY = Property(
     "leader_append_only",
     title="Leader Append-Only",
+    chapter=terms.LOG_MATCHING,
     says="A leader never overwrites or deletes entries in its log; it only appends.",
     paper="Raft, Figure 3 and section 5.3",
     idea=(
@@ -89,6 +92,7 @@ LEADER_APPEND_ONLY = Property(
 LOG_MATCHING = Property(
     "log_matching",
     title="Log Matching",
+    chapter=terms.LOG_MATCHING,
     says="If two logs have an entry with the same index and term, they are equal up to that entry.",
     paper="Raft, Figure 3 and section 5.3",
     idea=(
@@ -134,6 +138,7 @@ LOG_MATCHING = Property(
 LEADER_COMPLETENESS = Property(
     "leader_completeness",
     title="Leader Completeness",
+    chapter=terms.ON_ONE_PAGE,
     says="An entry committed in a term is in the log of every leader of a later term.",
     paper="Raft, Figure 3 and section 5.4.3",
     idea=(
@@ -224,6 +229,7 @@ LEADER_COMPLETENESS = Property(
 STATE_MACHINE_SAFETY = Property(
     "state_machine_safety",
     title="State Machine Safety",
+    chapter=terms.WITH_MESSAGES,
     says="No two nodes apply different entries at the same index.",
     paper="Raft, Figure 3 and section 5.4.3",
     idea=(

@@ -18,7 +18,7 @@ from ionian.spec.raft import Node, Role
 class RaftClaims(RaftProof):
     """Raft's proof, with the claims of its arguments."""
 
-    theorems = (
+    theorems = (  # type: ignore[assignment]  # a longer tuple than that of RaftProof
         *RaftProof.theorems,
         "winners_share_a_voter",
         "leader_hears_no_rival",

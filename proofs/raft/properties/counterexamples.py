@@ -145,9 +145,9 @@ FIGURE_8 = Scenario(
     without=rules.COMMIT_OWN_TERM.name,
     title="Figure 8",
     comment=(
-        "n1 is the paper's S1, n2 is S5, and n3 represents the others. n3 stored the entry of "
-        "term 1 only in term 3, so the entry was not choosable. With the rule, n1 first copies an "
-        "entry of term 3 to a majority, as in (e). Then n2 cannot win."
+        "n1 is the paper's S1, n2 is S5, and n3 represents the others. The entry of term 1 stops "
+        "being choosable in (b), when n2 and n3 enter term 2 without it. With the rule, n1 first "
+        "copies an entry of term 3 to a majority, as in (e). Then n2 cannot win."
     ),
     explains_rule=True,
 )

@@ -4,16 +4,14 @@ lemmas are up to date.
 
 from __future__ import annotations
 
-import json
 import re
-import shlex
 from collections.abc import Iterator
 from functools import cache
 from xml.etree import ElementTree
 
 import pytest
 
-from ionian.cli.main import run
+from ionian.generate.lemma_homes import home_of
 from ionian.generate.lemma_pages import (
     FOLDER,
     PICTURE,
@@ -31,7 +29,7 @@ from ionian.shipped_proofs.catalogue import anchor, formula
 from ionian.spec.language import ir
 
 GUIDES = {name: guide_of(name).read_text(encoding="utf-8") for name in ("raft", "paxos")}
-PAGES = [FOLDER / name for name in ("README.md", "liveness.md", "exercises.md")]
+PAGES = [FOLDER / "README.md", FOLDER / "liveness.md", *sorted(FOLDER.glob("chapters/*.md"))]
 TEXT = "\n".join([*GUIDES.values(), *(file.read_text(encoding="utf-8") for file in PAGES)])
 
 
@@ -57,6 +55,8 @@ KNOWN = {name for protocol in PROOFS.values() for name in known_names(protocol.i
     "leader_commit",
     "pre_vote",
     "first_entry",
+    "in_force",
+    "commits_are_choosable",
 }
 
 
@@ -74,7 +74,7 @@ def test_a_page_is_up_to_date_and_has_every_lemma_once(name: str) -> None:
     is_current = page(name) == text
     assert is_current, "run: python -m ionian.generate"
     assert sorted(re.findall(r"^### `(\w+)`$", text, flags=re.MULTILINE)) == sorted(
-        needs_of(name).stated
+        lemma for lemma in needs_of(name).stated if home_of(name, lemma) == name
     )
     assert f"]({page_of(name).relative_to(FOLDER)})" in TEXT
 
@@ -96,25 +96,22 @@ def test_the_sections_of_the_properties_are_up_to_date() -> None:
     assert is_current, "run: python -m ionian.generate"
 
 
-def test_the_argument_names_every_rule() -> None:
-    for name in ("raft", "paxos"):
-        for _, rule in PROOFS[name].ir.rules:
-            assert f'["{rule}"](rules.md#{anchor(rule)})' in GUIDES[name]
-
-
 def test_a_link_leads_to_what_its_text_names() -> None:
     """tests/docs/test_index.py checks that the targets exist."""
-    for text, target in re.findall(r'\[([`"][^\]]+)\]\([\w-]+\.md#([^)]+)\)', TEXT):
+    for text, target in re.findall(
+        r'\[([`"][^\]]+)\]\([\w./]*(?:lemmas|rules)\.md#([^)]+)\)', TEXT
+    ):
         assert target == anchor(text)
 
 
-def test_every_lemma_says_what_it_is_needed_for() -> None:
+def test_every_lemma_says_why_it_is_true() -> None:
     for protocol in PROOFS.values():
         for prop in protocol.ir.properties:
             if prop.topic:
                 first, blank, rest = prop.doc.partition("\n\n")
                 assert first.endswith("."), prop.name
                 assert blank
+                assert not re.search(r"Without this|would (break|fail)", rest), prop.name
                 assert len(rest.strip()) > 40, prop.name
 
 
@@ -149,34 +146,20 @@ def test_a_lemma_s_sentence_can_be_read_alone(name: str, says: str) -> None:
     assert re.fullmatch(r"[A-Z`].*[a-z`]\.", says), name
 
 
-SESSION = re.compile(r"^\$ ionian ([^\n]*)\n(.*?)^```", flags=re.DOTALL | re.MULTILINE)
-EXERCISES = re.split(r"\*\*\d\.\*\*", TEXT.split("\n# Four exercises\n")[1])[1:]
-
-
-def test_each_exercise_has_a_folded_answer_with_one_command() -> None:
-    assert [len(SESSION.findall(text.split("<details>")[1])) for text in EXERCISES] == [1] * 4
+def test_the_page_runs_from_votes_to_commitment_and_defines_its_terms() -> None:
+    text = page_of("raft").read_text(encoding="utf-8")
+    headings = re.findall(r"^## (.*)", text, flags=re.MULTILINE)
+    assert headings[:2] == ["Definitions", "Terms and votes"]
+    assert headings[-2:] == ["Commitment", "What is proved"]
+    assert "<details>" not in text
+    assert set(re.findall(r"self\.(\w+)", text)) <= set(re.findall(r"\*\*`(\w+)`\*\*", text))
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    ("command", "shown"), [pytest.param(*found, id=found[0]) for found in SESSION.findall(TEXT)]
-)
-def test_a_command_prints_what_is_shown(command, shown, capsys, monkeypatch) -> None:
-    monkeypatch.setenv("COLUMNS", "80")
-    alone = ["--workers", "1"] if command.startswith("prove") else []
-    assert run([*shlex.split(command), *alone]) == (3 if "open: " in shown else 0)
-    printed = capsys.readouterr().out
-    assert all(part in printed for part in shown.split("...\n")), printed
-    assert "node=2" not in printed
-
-
-@pytest.mark.parametrize("number", range(3))
-def test_the_answer_places_each_choice_as_the_run_does(number, tmp_path) -> None:
-    question, answer = EXERCISES[number].split("<details>")
-    first, then, never = (re.search(rf"{w} `(\w+)`", answer)[1] for w in ("First", "Then", "Never"))
-    assert set(re.findall(r"`(\w+)`", question)) == {first, then, never}
-    file = tmp_path / "answer.json"
-    assert run([*shlex.split(SESSION.search(answer)[1]), "--json", str(file)]) == 0
-    fallen = [fall["lemma"] for fall in json.loads(file.read_text())["dominoes"]]
-    assert (fallen[0], fallen[-1]) == (first, then)
-    assert never not in fallen
+def test_a_page_omits_what_its_proof_inherits() -> None:
+    assert home_of("durable-raft", "one_vote_per_term") == "raft"
+    for name in ("deployed-raft", "any-raft", "durable-raft"):
+        for lemma in needs_of(name).stated:
+            home = home_of(name, lemma)
+            assert formula(shipped_proof(home), lemma) == formula(shipped_proof(name), lemma)
+            assert f"### `{lemma}`" in page_of(home).read_text(encoding="utf-8")

@@ -5,6 +5,7 @@ import pytest
 from ionian.cli.main import run
 from ionian.model_check.prove_liveness.parsing import selected
 from ionian.proofs import find_proof
+from ionian.proofs.chapters.terms import TERMS
 from ionian.shipped_proofs.properties import names_of
 from tests.model_check.prove_liveness import fair_locks
 
@@ -100,3 +101,37 @@ def test_an_open_liveness_proof_says_so_before_the_answer_is_cut(why):
     answer = why(name, "--liveness", "--spec", spec, status=3)
     assert "is not proved" in answer
     assert len(answer.splitlines()) <= 22
+
+
+@pytest.mark.parametrize(
+    ("words", "parts"),
+    [
+        (["Leader Completeness"], ["induction hypothesis (claim 4)", "self.commit_terms[i] <"]),
+        (["agreement"], ["by the induction hypothesis", "if self.chosen_in(c, w)"]),
+        (["promises_bind"], ["self.below(self.max_bal[m.acceptor], m.ballot) for m in"]),
+    ],
+)
+def test_full_has_the_induction_and_the_formula(why, words, parts):
+    shown = " ".join(why(*words, "--full").split())
+    assert [part for part in (*parts, "chapter: proofs/chapters/") if part not in shown] == []
+
+
+@pytest.mark.slow
+def test_stats_has_the_formula_of_each_claim(why):
+    assert "no_vote_below_a_promise, as a formula:" in why("agreement", "--stats")
+
+
+@pytest.mark.parametrize(
+    "term",
+    [pytest.param(t, id=t.name, marks=pytest.mark.slow if n else ()) for n, t in enumerate(TERMS)],
+)
+def test_a_term_of_the_chapters_gets_its_meaning_and_its_chapter(why, term):
+    shown = " ".join(why(term.name).split())
+    assert shown.startswith(f"{term.name} {term.says} chapter: {term.chapter}")
+
+
+def test_a_term_in_another_form_or_another_proof(why, tmp_path):
+    assert why("Inductive-Invariants", "--spec", "voting").startswith("inductive invariant\n")
+    assert "def choosable(" in why("choosable", "--full")
+    assert why("a CTI", "--json", str(tmp_path / "term.json")).startswith("counterexample to")
+    assert '"chapter": "proofs/chapters/1-' in (tmp_path / "term.json").read_text()

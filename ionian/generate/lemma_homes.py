@@ -1,0 +1,34 @@
+"""Finds the page that lists a lemma or a definition. A proof's page omits what it inherits."""
+
+from __future__ import annotations
+
+from functools import cache
+
+from ionian.model_check.explain_proofs.definitions import defined
+from ionian.proofs import SHIPPED, shipped_proof
+from ionian.spec.language.introspection.parse_record import reading_of
+
+
+@cache
+def extended_by(spec: str) -> str | None:
+    """The nearest shipped proof that this one extends."""
+    names = {cls: name for name, cls in SHIPPED.items()}
+    bases = (base.__name__ for base in shipped_proof(spec).__mro__[1:])
+    return next((names[base] for base in bases if base in names), None)
+
+
+@cache
+def home_of(spec: str, name: str) -> str:
+    """The first proof that has this method or variable exactly as the given one has it."""
+    base = extended_by(spec)
+    if base is None or name not in _names(base):
+        return spec
+    own, inherited = (defined(shipped_proof(each), name).texts for each in (spec, base))
+    return home_of(base, name) if own == inherited else spec
+
+
+@cache
+def _names(spec: str) -> set[str]:
+    proof = shipped_proof(spec)
+    dropped = set(proof.dropped_lemmas)
+    return {*reading_of(proof).methods, *(v.name for v in proof.ir.variables)} - dropped

@@ -1,0 +1,157 @@
+"""The terms that the chapters define, for `ionian why`. A chapter puts each in italics."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+
+INDUCTION = "proofs/chapters/1-inductive-invariants.md"
+LOG_MATCHING = "proofs/chapters/2-log-matching.md"
+ON_ONE_PAGE = "proofs/chapters/3-leader-completeness.md"
+WITH_MESSAGES = "proofs/chapters/4-with-messages.md"
+PAXOS = "proofs/chapters/5-paxos.md"
+
+
+@dataclass(frozen=True)
+class Term:
+    """A term, its meaning, and the chapter that introduces it."""
+
+    name: str
+    says: str
+    chapter: str
+    other_names: tuple[str, ...] = ()
+    spec: str = "raft"
+    """The proof in which `why` also looks for the name."""
+
+
+TERMS = (
+    Term(
+        "guard",
+        "A condition that must hold for an action to happen. A spec writes it as `require(...)`.",
+        INDUCTION,
+    ),
+    Term("reachable", "A state is reachable if some run gets there from the start.", INDUCTION),
+    Term("invariant", "A condition that is true in every reachable state.", INDUCTION),
+    Term(
+        "inductive invariant",
+        "A condition that is true in the initial state, and that every step preserves, from any "
+        "state in which it is true, reachable or not. It then holds in runs of any length. Most "
+        "safety properties are not inductive by themselves, so a proof adds lemmas until all of "
+        "them together are.",
+        INDUCTION,
+        ("inductive", "induction"),
+    ),
+    Term(
+        "induction hypothesis",
+        "The assumption that all lemmas hold before a step. A proof uses it to show that each "
+        "holds after the step. So two lemmas may rely on each other without circular reasoning.",
+        INDUCTION,
+    ),
+    Term(
+        "counterexample to induction",
+        "A step that breaks a lemma, from a state in which all lemmas hold. If that state is "
+        "reachable, the lemma is false. Otherwise the proof lacks a lemma that excludes it.",
+        INDUCTION,
+        ("CTI", "counterexamples to induction"),
+    ),
+    Term(
+        "lemma",
+        "An invariant that a proof adds to make a property inductive. It is a fact about the "
+        "protocol, and no rule of it: removing a lemma changes no run.",
+        INDUCTION,
+    ),
+    Term(
+        "obligation",
+        "One question to the solver, such as whether one action preserves one lemma.",
+        INDUCTION,
+    ),
+    Term(
+        "history variable",
+        "A variable that records what has happened, so that lemmas can speak of the past. No "
+        "guard reads it, so it changes no run.",
+        INDUCTION,
+    ),
+    Term(
+        "log of a term",
+        "The log of that term's leader, `leader_log[t]`. The proof keeps it after the leader has "
+        "lost its role. It only grows, and every node's log is a prefix of such a log.",
+        LOG_MATCHING,
+    ),
+    Term(
+        "acknowledged",
+        "A node has acknowledged an entry in term t if it has stored the log of term t up to that "
+        "entry, while it was in term t. `acked` records this forever.",
+        ON_ONE_PAGE,
+        ("acknowledge", "acknowledgement"),
+    ),
+    Term(
+        "choosable",
+        "An entry is choosable if a majority has acknowledged it in the entry's own term, or "
+        "still can. An entry can only stop being choosable, and never does once a majority has "
+        "acknowledged it in its term. Every later leader has every choosable entry.",
+        ON_ONE_PAGE,
+        ("choosable entry", "choosable entries"),
+    ),
+    Term(
+        "commit point",
+        "The highest index that a leader of this or an earlier term has committed, with the entry "
+        "for which that leader counted a majority.",
+        WITH_MESSAGES,
+    ),
+    Term(
+        "acceptor",
+        "A node of Paxos that votes, and that remembers its votes and promises.",
+        PAXOS,
+        spec="paxos",
+    ),
+    Term(
+        "ballot",
+        "A numbered attempt to choose a value, like a term in Raft. It has one leader, which "
+        "proposes at most one value.",
+        PAXOS,
+        spec="paxos",
+    ),
+    Term(
+        "chosen",
+        "A value is chosen if a quorum has voted for it in one ballot. Nobody needs to know that.",
+        PAXOS,
+        spec="paxos",
+    ),
+    Term(
+        "promise",
+        "An acceptor that promises a ballot will never again vote in a lower one.",
+        PAXOS,
+        spec="paxos",
+    ),
+    Term(
+        "safe value",
+        "A value is safe at a ballot if no lower ballot has chosen another value, or still can.",
+        PAXOS,
+        spec="paxos",
+    ),
+    Term(
+        "refinement",
+        "One spec refines another if each of its steps is a step of the other, or changes nothing "
+        "that the other can see. It then has the other's safety properties.",
+        PAXOS,
+        ("refine",),
+        spec="paxos",
+    ),
+    Term(
+        "slot",
+        "A position in the log of Multi-Paxos. Each slot chooses its value by a Paxos of its own.",
+        PAXOS,
+        spec="multi-paxos",
+    ),
+)
+
+
+def find_term(text: str) -> Term | None:
+    """The term with this name. Case, punctuation, an article and a plural do not matter."""
+    named = (t for t in TERMS if _key(text) in map(_key, (t.name, *t.other_names)))
+    return next(named, None)
+
+
+def _key(text: str) -> list[str]:
+    words = re.findall(r"[^\W_]+", text.casefold())
+    return [word.removesuffix("s") for word in words if word not in ("a", "an", "the")]
