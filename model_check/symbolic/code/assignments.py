@@ -14,7 +14,12 @@ from typing import NamedTuple
 
 
 class Assignments(NamedTuple):
-    """All assignments to the fields with one name, in any class."""
+    """All assignments to the fields with one name, in any class.
+
+    A new counter such as `self.sent += 1` has no line in the proof's tables, so its shape comes
+    from these. A wrong summary proves nothing false, because each call must leave the field within
+    that shape.
+    """
 
     annotations: tuple[str, ...]
     is_set_once: bool

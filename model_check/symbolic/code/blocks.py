@@ -2,6 +2,9 @@
 
 A branch is also an omitted `else`, and each part of an expression that Python may skip: an arm of
 a conditional expression, a later operand of `and` or `or`, the body of a lambda or comprehension.
+
+A claim holds trivially of code that never runs. If the proof's states never had a conflicting
+entry, any `Log._truncate` would be proved. The marks expose that as a line that no path reaches.
 """
 
 from __future__ import annotations
@@ -23,14 +26,23 @@ N = TypeVar("N", bound=ast.AST)
 
 
 class Block(NamedTuple):
-    """Statements that run one after the other, or a branch. It keeps its name when lines move."""
+    """Statements that run one after the other, or a branch. It keeps its name when lines move.
+
+    It is a number within its function, and no line, so that the cache survives a new comment. A
+    call ends a block, because it may raise: otherwise the statements after it would count as
+    reached.
+    """
 
     function: str
     number: int
 
 
 class Kind(Enum):
-    """What a block is, in the words of a report."""
+    """What a block is, in the words of a report.
+
+    `x if c else y` and an `if` without `else` have cases that are no statements. If only statements
+    counted, a case that the proof's states lack could hide there.
+    """
 
     STATEMENTS = "this statement"
     EXPRESSION = "a branch within this line"
@@ -44,14 +56,21 @@ OUTCOMES = (Kind.IF_FALSE, Kind.IF_TRUE)
 
 
 class Mark(ast.Pass):
-    """The beginning of a block."""
+    """The beginning of a block.
+
+    It is a statement of the tree, which `rewriting.py` turns into a call that records the block.
+    """
 
     block: Block
 
 
 @dataclass(frozen=True)
 class Piece:
-    """The source of a block."""
+    """The source of a block.
+
+    `coverage/` reads its nodes to decide whether an exclusion covers it, and the report names its
+    lines.
+    """
 
     kind: Kind
     nodes: list[ast.stmt | ast.expr]
@@ -70,7 +89,11 @@ class Piece:
 
 @dataclass(frozen=True)
 class Marked:
-    """The source of a function, with its marks."""
+    """The source of a function, with its marks.
+
+    Paths run a rewritten copy of this same tree. So the blocks that they record and those that are
+    demanded cannot differ.
+    """
 
     name: str
     file: str
@@ -163,6 +186,8 @@ def _branches_of(node: ast.AST) -> list[ast.expr]:
 
 
 class _Marker:
+    """Divides the statements of one function into blocks, and numbers them in order."""
+
     def __init__(self, name: str) -> None:
         self._name = name
         self.pieces: dict[Block, Piece] = {}

@@ -32,6 +32,10 @@ class Excluded:
     """The code of an exclusion. It includes each function that only such code uses.
 
     Functions are named as `module:Class.method`, with spaces between, and with `*` for any string.
+
+    The proof's nodes have no tracer, so no path reaches `self.tracer(Event.DONE, self, None)`. Such
+    code needs an exemption, but each exempt line is unproved. So an exclusion names the switch or
+    the function, and covers no line that could also run without it.
     """
 
     off: Mapping[str, object] = field(default_factory=dict)
@@ -52,7 +56,10 @@ class Excluded:
 
 @dataclass(frozen=True)
 class Unreached:
-    """A block that no path reaches."""
+    """A block that no path reaches.
+
+    Unless it has an exclusion, it keeps the proof open.
+    """
 
     function: Marked
     piece: Piece
@@ -136,7 +143,11 @@ def _tested_in(test: ast.expr) -> str:
 
 
 class _Owners:
-    """The exclusion of each node that has one."""
+    """Says for each node of the syntax tree which exclusion covers it, if any.
+
+    A block is exempt only if all of its nodes are. Otherwise an assignment next to an unreached
+    `raise` would share the exemption, and be proved without ever running.
+    """
 
     def __init__(self, names: Names, exclusions: Mapping[str, Excluded]) -> None:
         self._names = names

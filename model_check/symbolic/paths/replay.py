@@ -25,7 +25,14 @@ def _abridged(found: re.Match[str]) -> str:
 
 
 class Replay(Run):
-    """Raises Violation at the first false claim, and PathEnd at the first false assumption."""
+    """Runs an obligation in plain CPython, on the values that Z3 has chosen.
+
+    A model may allow more than Python does, so a failed claim on a path may be no bug. Only a
+    replay refutes. A replay that passes also shows that the assumptions can hold at all:
+    contradictory ones would prove anything.
+
+    It raises Violation at the first false claim, and PathEnd at the first false assumption.
+    """
 
     is_symbolic = False
 

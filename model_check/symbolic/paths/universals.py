@@ -22,7 +22,13 @@ _instances: dict[tuple[object, ...], Facts] = {}
 
 @dataclass(eq=False)
 class Universal(Fact):
-    """A formula that holds for each INDEX. It reads functions at INDEX plus each of the shifts."""
+    """A formula that holds for each INDEX. It reads functions at INDEX plus each of the shifts.
+
+    "Each waiting read has a round up to `read_round`" is such a formula. As an assumption, it is
+    used only at the positions that a path reads, which loses facts but adds no false one. As a
+    claim, it is proved for a new, arbitrary index. Proving it only where the path has read would
+    miss the other items.
+    """
 
     formula: bool
     shifts: Points
@@ -62,7 +68,12 @@ class Universal(Fact):
 
 @dataclass(frozen=True)
 class Definition:
-    """An index that always exists, and what holds of it (`last_index.py`)."""
+    """An index that always exists, and what holds of it (`last_index.py`).
+
+    `Configurations.at` needs the last configuration up to an index. Its fact is assumed without a
+    fork, so it must be satisfiable for every list. Otherwise the lists without such an index would
+    drop out of the proof.
+    """
 
     index: int
     fact: bool

@@ -34,6 +34,12 @@ _FOLDERS = 24
 
 
 class _Kept(msgspec.Struct, frozen=True):
+    """A proved obligation on disk, with the digest of each function that it depends on.
+
+    It includes the blocks that it reached and tested, because the check for unreached code needs
+    those of all obligations.
+    """
+
     digests: dict[str, str]
     reached: set[Block]
     skipped: set[Block]
@@ -57,7 +63,12 @@ def digest_of_sources(packages: tuple[str, ...]) -> str:
 
 
 class Cache:
-    """The proved obligations of one target. Damaged or unwritable files are ignored."""
+    """The proved obligations of one target. Damaged or unwritable files are ignored.
+
+    An edit of `_stream` need not repeat the proof of `read`. But an outcome that survived a change
+    that matters would prove code that was never run. So the folder's name covers all that is not a
+    function, and each entry lists its functions.
+    """
 
     def __init__(
         self, program: Program, target: ProofTarget, seed: int, sources: Sequence[Marked] = ()

@@ -40,7 +40,10 @@ _MAX_LINES = 1_000_000
 
 @dataclass
 class _AnyOf:
-    """The plain form of a string or of counts, which the models do not compute."""
+    """The plain form of a string or of counts, which the models do not compute.
+
+    The text of an error is not modelled, so the comparison with CPython checks only its class.
+    """
 
     kind: type
 
@@ -52,7 +55,10 @@ class _AnyOf:
 
 @dataclass
 class _InAnyOrder:
-    """The plain form of a sequence with an item for each node."""
+    """The plain form of a sequence with an item for each node.
+
+    A path leaves the order of `node.followers` open, so CPython may have any.
+    """
 
     items: list[object]
 
@@ -64,7 +70,11 @@ class _InAnyOrder:
 
 @dataclass(frozen=True)
 class Replayed:
-    """How a replay has ended."""
+    """How a replay has ended.
+
+    Besides passing and failing, it may meet a false assumption, because Z3's values are only a
+    guess. That counts as neither.
+    """
 
     run: Replay
     broken: Claim | None = None

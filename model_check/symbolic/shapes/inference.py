@@ -63,7 +63,10 @@ _USUAL: dict[type, object] = {
 
 
 class NoShape(Exception):
-    """No shape has the values of a type."""
+    """No shape has the values of a type.
+
+    The field then counts as a constant, so code that changes it leaves the proof open.
+    """
 
 
 def listed_in(table: Table, thing: object) -> dict[str, Shape]:

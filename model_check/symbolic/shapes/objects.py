@@ -37,7 +37,11 @@ _PLAIN_CONTAINERS = (list, dict, set, deque)
 
 
 class Shaped(NamedTuple):
-    """An object, the shapes of its fields, and an object that has the right constants."""
+    """An object, the shapes of its fields, and an object that has the right constants.
+
+    `Objects.check` compares the constants too: `State.__init__` must give a restarted node the same
+    `_peers` as the calls were proved with.
+    """
 
     thing: object
     table: Table
@@ -46,13 +50,23 @@ class Shaped(NamedTuple):
 
 @dataclass(frozen=True)
 class _Made:
+    """An object that `Objects.any` has made, with its first values.
+
+    `check` skips the fields that still hold them, which saves most of its queries.
+    """
+
     thing: object
     table: Table
     values: dict[str, object]
 
 
 class Objects:
-    """The objects of one run whose fields have shapes. The ids are those of the cluster."""
+    """The objects of one run whose fields have shapes. The ids are those of the cluster.
+
+    `any` gives each field its own value, so `_terms` and `_commands` are always two lists. `check`
+    demands the same after the call. Without it, a call could make them one list, or store a value
+    of another type, and the next call's proof would not cover that state.
+    """
 
     def __init__(self, ids: Sequence[int] = ()) -> None:
         self._ids = ids

@@ -26,7 +26,11 @@ _MAX_ITEMS = 4
 
 @dataclass(frozen=True)
 class Impossible:
-    """A part of a state that the code cannot have."""
+    """A part of a state that the code cannot have.
+
+    If `inflight` is declared as a list of records and the proof fills it with numbers, the code
+    fails through no fault of its own. This record turns that counterexample into a doubt.
+    """
 
     cls: type
     field: str

@@ -27,7 +27,7 @@ from ionian.model_check.symbolic.values.writes import present_name
 
 
 class Part(NamedTuple):
-    """One of the values."""
+    """One value of such a record: its type, and the names that identify it."""
 
     kind: type
     word: str
@@ -50,7 +50,12 @@ def record_in(owner: type, field: str) -> type:
 
 
 class Parts:
-    """What the clauses read of a record."""
+    """Reads the values that a clause needs from a record, whichever form the code gives it.
+
+    `node.reads` holds `(node.read_round, read_index, requester, context)`, and `Lease` has a named
+    tuple `Batch`. With this class, turning one form into the other needs no change of the proof. It
+    also notes each guess, without which a correct change of a field's meaning would be refuted.
+    """
 
     def __init__(
         self, *parts: Part, held_in: tuple[type, str] | None = None, to_edit: str = ""

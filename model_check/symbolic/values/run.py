@@ -18,7 +18,11 @@ T = TypeVar("T", int, bool, bytes, float)
 
 
 class Fact(ABC):
-    """A statement about many values at once. It is more than a truth value."""
+    """A statement about many values at once. It is more than a truth value.
+
+    "The tail agrees with the spec's log at each index" has no single formula. It is assumed in one
+    way and claimed in another. As a plain object, it would simply count as true.
+    """
 
     @abstractmethod
     def assume(self) -> None:
@@ -30,7 +34,11 @@ class Fact(ABC):
 
 
 class Run(ABC):
-    """What an obligation may ask of the run in progress."""
+    """What an obligation may ask of the run in progress.
+
+    A path and a replay both implement it, so one text states each claim for the proof and for its
+    counterexample. With two texts, CPython could confirm something else than Z3 has proved.
+    """
 
     is_symbolic: bool
     advice = ""
@@ -117,7 +125,11 @@ class Run(ABC):
 
 
 class Now:
-    """The current run. A process has one at a time."""
+    """The current run. A process has one at a time.
+
+    `index > self.commit_index` has no argument for the path that it must fork, so the symbolic
+    values find it here.
+    """
 
     __slots__ = ("is_symbolic", "path", "run")
 

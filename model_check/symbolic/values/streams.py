@@ -38,6 +38,9 @@ class Derived(Symbolic):
     """What `zip` and similar functions make of open streams.
 
     As in Python, it reads them only when used.
+
+    `enumerate(entries.commands)` in `Configurations.store` is one. Reading the list early would
+    miss a change between the call and the loop.
     """
 
     __slots__ = ("bases", "combine")
@@ -55,7 +58,12 @@ class Derived(Symbolic):
 
 
 class Stream(Lazy):
-    """`make(item) for item in source if keep(item)`. Every iterator of the code has this form."""
+    """`make(item) for item in source if keep(item)`. Every iterator of the code has this form.
+
+    `[p.id for p in self.followers if p.active]` cannot run item by item, because the source has any
+    length. So the three parts are kept, and `take` or `find` applies them to an arbitrary item. A
+    stream is used up as in Python, or code that reads an iterator twice would be proved.
+    """
 
     __slots__ = ("_iterator", "_version", "keep", "make", "source")
     stands_for = Iterator

@@ -1,4 +1,8 @@
-"""Evaluates the invariants in a real state of a cluster. The spec has its real messages."""
+"""Evaluates the invariants in a real state of a cluster. The spec has its real messages.
+
+The proof does not depend on this. It helps to write a clause: one that is false in a real run fails
+here within seconds, and shows that the clause is wrong, not the code.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""An arbitrary state machine, the calls that all roles share, and their claims."""
+"""An arbitrary state machine, the calls that all roles share, and their claims.
+
+The proof builds a machine without running a cluster. It calls the real constructor once for the
+constants, copies the result, and puts a variable into each other field (`fields.py`).
+"""
 
 from __future__ import annotations
 
@@ -76,7 +80,12 @@ _KNOWS_ITS_DISK = Claim("The machine knows which state its disk has, or will hav
 
 @dataclass(frozen=True)
 class _Template:
-    """A new machine, and the arguments that have made it. An arbitrary one copies its constants."""
+    """A new machine, and the arguments that have made it. An arbitrary one copies its constants.
+
+    `Receiver.__init__` computes `_senders`, and `Config` computes `is_quorum`. Taking them from the
+    real constructors puts those lines under the proof. With values of the proof's own, a majority
+    of the wrong role would be proved.
+    """
 
     machine: object
     config: Config
@@ -105,7 +114,16 @@ def _any_nodes(role: type, count: int, is_own: bool) -> tuple[int, ...]:
 
 
 class PreState(Frame):
-    """An arbitrary state machine, and a message for it."""
+    """Any state of one machine, with the claims that hold for the calls of all roles.
+
+    `Machine.ready` hands out the state together with the messages that depend on it, and `advance`
+    notes what is on the disk. The spec has no disk, so `write` and `change` claim that no message
+    can leave before its state is written. Without them, an acceptor that forgets its promise in a
+    crash would be proved.
+
+    It is also the frame for loops such as that of `Proposer._ask`. The path after a loop does not
+    contain its iterations, so `check` examines their messages at once.
+    """
 
     def __init__(self, role: type, count: int) -> None:
         self._ids = ids = {each: _any_nodes(each, count, is_own=each is role) for each in _ROLES}
@@ -138,7 +156,11 @@ class PreState(Frame):
         return self._first
 
     def any_message(self, kind: type[Message], ballot: Any = None, is_sent: bool = True) -> Message:
-        """Any message of a kind that a node has sent. Its numbers are below 2^63."""
+        """Any message of a kind that a node has sent. Its numbers are below 2^63.
+
+        A member's message is one that the spec has sent, to any receiver. Nothing is known of a
+        non-member's.
+        """
         shapes, w, is_request = self.fields, self.w, kind in (Prepare, Accept)
         senders = self._ids[Proposer if is_request else Acceptor]
         if senders is self._senders:
@@ -277,7 +299,10 @@ class PreState(Frame):
         return lambda thing, name: thing is self.box or (id(thing), name) in free
 
     def check_output(self) -> None:
-        """Claim that the spec has sent each new message."""
+        """Claim that the spec has sent each new message.
+
+        The receiver's proof assumes just this, and that its ballots are real ones.
+        """
         w = self.w
         for m in self.sent():
             now.run.claim(
@@ -297,7 +322,11 @@ class PreState(Frame):
         return all_of(*map(shapes.ballot.fits, (m.ballot, promised)), shapes.vote.fits(vote))
 
     def check_chosen(self, before: Proposal | None) -> None:
-        """Claim that a value which the machine considers chosen is chosen."""
+        """Claim that a value which the machine considers chosen is chosen.
+
+        `chosen` is what the caller acts on. The spec's theorem says that only one value can have a
+        quorum's votes in a ballot.
+        """
         w, chosen = self.w, self.w.machine.chosen
         for when, found in cases_of(chosen) if chosen is not before else ():
             if found is not None:

@@ -40,7 +40,13 @@ def is_the_pattern(function: object) -> bool:
 
 
 class ByteStrings(Summaries):
-    """The strings of a path with fixed members. None of them holds a configuration."""
+    """The strings of a path with fixed members. None of them holds a configuration.
+
+    `Log.store` tests `max(entries.commands) > MARK`, and `Raft.read` tests
+    `context in removal.CONTEXTS`. This class gives such comparisons both outcomes. If commands were
+    assumed to differ from these constants, code that mishandles a client's unusual bytes would be
+    proved.
+    """
 
     def __init__(self, usual_mark: int = SMALL + 1) -> None:
         """A replay prefers this rank for the mark. Lower ranks are letters."""

@@ -14,13 +14,22 @@ from ionian.proofs.code.raft.scope import SCOPE, is_covered, is_excluded
 
 
 def config(nodes: int) -> None:
-    """Each Config that can be made is one that the other obligations start from, or is excluded."""
+    """Each Config that can be made is one that the other obligations start from, or is excluded.
+
+    The other obligations assume the limits of `scope.py`, such as
+    `election_ticks > heartbeat_ticks`. If `Config` stopped enforcing one, they would still pass,
+    for fewer nodes than a caller can make.
+    """
     found = any_accepted(Config, ConfigError, nodes, kept=("id", "lease_ticks", "max_drift"))
     SCOPE.demand_inside(any_of(is_covered(found), is_excluded(found)))
 
 
 def entries(nodes: int) -> None:
-    """The claims about a Ready read the columns. The caller sees the same through the methods."""
+    """Claim that `len`, `last_index` and a loop over `Entries` agree with its two lists.
+
+    The claims about a Ready read `terms` and `commands`, but a caller may use the methods. A wrong
+    `__iter__` would give the state machine other commands than those that were proved.
+    """
     after = number("after")
     last = number("last", after)
     log = any_log("log", after, last)

@@ -52,7 +52,13 @@ LEMMAS = {
 
 @dataclass(frozen=True)
 class Arrival:
-    """A message, and what it is in the spec."""
+    """A message that `Raft.step` gets, and the spec's message that it represents.
+
+    `handle_append_entries` trusts its message to come from an elected leader, which the receiver
+    cannot check. The proof may assume that only if the spec has sent the message, and the sender's
+    own proof claims this. Keeping `in_spec` apart from `message` limits that trust. Otherwise a
+    node that counts a pre-vote or a non-member's vote would be proved.
+    """
 
     message: Message
     in_spec: Any = None
@@ -73,7 +79,10 @@ def from_a_peer(pre_state: PreState, kind: type[Message], sender: int) -> Arriva
 
 
 def from_outside(pre_state: PreState, kind: type[Message]) -> Arrival:
-    """Any other message of a kind: from a non-member, for another node, or malformed."""
+    """Any other message of a kind: from a non-member, for another node, or malformed.
+
+    Nothing is known of such a message, so the node must not act on it, except by adopting its term.
+    """
     w, m = pre_state.world, _any_message(pre_state, kind, {})
     now.run.assume(not_(is_unseen(pre_state.voters, m.sender)))  # a member that sends is watched
     is_from_peer = holds_item(w.peers, m.sender)
@@ -134,6 +143,7 @@ def _any_entries(previous: int) -> Entries:
 
 
 def _arrival_of(pre_state: PreState, m: Message) -> Arrival:
+    """Assume that the spec has released a peer's message, and the lemmas about such messages."""
     spec, probe = pre_state.spec, None
     if isinstance(m, messages.AppendEntries | messages.InstallSnapshot):
         probe = Probe(m.term, m.sender, m.read_round)

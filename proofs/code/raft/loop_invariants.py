@@ -1,4 +1,16 @@
-"""Loop invariants: what an unbounded loop may change, and what holds between its iterations."""
+"""Loop invariants: what a loop without a bound may change, and what holds between iterations.
+
+The engine cannot run `for read in node.reads` item by item, because the list has any length. It
+uses induction, and a `Frame` supplies the hypothesis:
+
+- `check` claims it, before the loop and after an iteration.
+- `forget` gives arbitrary values to all that earlier iterations may have changed, and assumes the
+  hypothesis of them. One arbitrary iteration starts from there, and so does the code after the
+  loop.
+
+The engine refuses an iteration that changes anything else. So a frame that allows too little leaves
+the proof open. But whatever `forget` assumes, `check` must claim, or wrong code is proved.
+"""
 
 from __future__ import annotations
 
@@ -25,9 +37,14 @@ from ionian.proofs.code.raft.refinement import Refinement
 
 
 class Answering(Frame):
-    """A loop may fill the log's cache, and send messages that change no variable of the spec.
+    """The frame for the loops in all calls but `ready`. They may send, but not change the log.
 
-    It may also change the fields that no table lists, such as a new counter.
+    `confirm_reads` answers reads in a loop, `_request_votes` sends a request to each voter, and
+    `_bytes_after` fills the log's cache `_run`. The path that continues after such a loop does not
+    contain its iterations. So `check` examines an iteration's messages at once. Without that, a
+    wrong message that is sent in a loop would be proved.
+
+    An iteration may also change the fields that no table lists, such as a new counter.
     """
 
     def __init__(self, refinement: Refinement) -> None:
@@ -35,18 +52,22 @@ class Answering(Frame):
         self.w = refinement.w
 
     def while_loop(self) -> Frame:
-        """A `while` may take reads out, if there are any."""
+        """The frame of a `while`. If reads may be waiting, it may also remove some."""
         return _TakingReads(self.refinement) if is_open(self.w.node.reads) else self
 
     def for_last_round(self, names: Mapping[str, object]) -> Frame | None:
-        """A `while` with the lease at hand takes its committed batches."""
+        """The frame for the `while` in `Lease.commit`, or None for any other loop.
+
+        The loop is recognized by a local name that holds the lease. A wrong choice allows the wrong
+        changes, and so only leaves the proof open.
+        """
         held = {id(case) for value in names.values() for _, case in cases_of(value)}
         if not any(id(lease) in held for lease in self.w.leases):
             return None
         return TakingBatches(self.refinement.pre_state.shaped()["lease."], self.w.time)
 
     def check(self) -> None:
-        """The spec has all output so far, and the cache is right."""
+        """Claim that the spec has sent all messages so far, and that `_run` is the tail."""
         refinement = self.refinement
         if refinement.forwards():  # `propose` counts them, and would miss those of other iterations
             raise Undecided("forwarding commands before or within a loop has no model")
@@ -59,11 +80,18 @@ class Answering(Frame):
         refinement.lists.check()
 
     def check_rounds(self, before: int) -> None:
-        """No new round of reads was sent."""
+        """Claim that the iteration has sent no later round of reads than `before`.
+
+        The path after the loop keeps the spec's old `sent_round`. A later read would then trust a
+        round that had already left.
+        """
         now.run.claim("Only `ready` sends entries in a loop.", self.w.mine.sent_round == before)
 
     def forget(self, is_while: bool) -> Callable[[object, str], bool]:
-        """The cache may have been filled, and so may the outboxes."""
+        """Let earlier iterations have filled the cache and the outboxes, and changed free fields.
+
+        Returns a test for whether an iteration may change a field of an object.
+        """
         log, refinement = self.w.node.log, self.refinement
         was_empty = is_none(log._run)
         log._run = any_cache(log)
@@ -85,6 +113,14 @@ class Answering(Frame):
 
 
 class _TakingReads(Answering):
+    """The frame for a `while` that removes waiting reads.
+
+    The core has no such loop: `confirm_reads` uses `for`, and then `del node.reads[:done]`. This
+    frame keeps the proof valid for the usual rewrite,
+    `while node.reads and ...: node.reads.pop(0)`. The reads that remain must satisfy their clause,
+    or the loop could give one an earlier round.
+    """
+
     def check(self) -> None:
         super().check()
         INVARIANT.claim(self.w, only=[waiting_reads_need_later_rounds])
@@ -97,14 +133,23 @@ class _TakingReads(Answering):
 
 
 class Sending(Answering):
-    """A loop in `ready` may also send to followers, and note that in their Progress."""
+    """The frame for the loops in `ready`, which send entries to the followers.
+
+    `replicate` loops over the followers, and `_stream` sends batch after batch with
+    `p.next_index += sent`. Each iteration starts from any `next_index` within the log, so it must
+    leave one there. It may also raise the spec's `sent_round`. If the path after the loop kept the
+    old value, a read that joins a round which has already left would be proved.
+    """
 
     def while_loop(self) -> Frame:
-        """It sends batch after batch."""
+        """The `while` in `_stream` has this frame too, but `frees` allows it fewer fields."""
         return self
 
     def takes_one_round_of(self, values: object) -> bool:
-        """One follower at a time, or the paths of all followers would multiply."""
+        """Whether to run one arbitrary iteration, although the list has a known length.
+
+        The loop over the followers has many paths for each follower, and these would multiply.
+        """
         return values is self.w.node.followers and len(self.w.node.followers) > 0
 
     def check_rounds(self, before: int) -> None:
@@ -115,7 +160,7 @@ class Sending(Answering):
         now.run.claim("A leader sends only rounds that it has begun.", is_begun)
 
     def forget(self, is_while: bool) -> Callable[[object, str], bool]:
-        """Any number of messages may have been sent."""
+        """Let earlier iterations have sent any round that has begun, and moved any `next_index`."""
         w, may_change = self.w, super().forget(is_while)
         w.mine.sent_round = number("round sent in a loop", w.mine.sent_round)
         now.run.assume(implies(w.has_role(Role.LEADER), w.mine.sent_round <= w.node.read_round))

@@ -1,4 +1,14 @@
-"""The symbolic pre-state of a call: an arbitrary `World` that satisfies the invariant."""
+"""Builds the state before a call: any `World` that satisfies the invariant.
+
+A test reaches a state by running a cluster. The proof must cover all states, so it builds a node
+without running anything. It calls the real constructor once for the constants, copies that node,
+and puts a variable into each other field (`fields.py`). Then it assumes the clauses of
+`invariant.py`.
+
+The danger here is a state that is too narrow, such as a log that is never compacted. Every claim
+about the missing states would hold by default. Two checks guard against that: each call must end in
+a state of the same shapes, and some path must reach each line of the core.
+"""
 
 from __future__ import annotations
 
@@ -56,7 +66,12 @@ def proof_of_the_spec() -> ir.ProtocolIR:
 
 @dataclass(frozen=True)
 class Templates:
-    """New objects, as their constructors make them. Arbitrary ones copy their constants."""
+    """New objects, as their constructors make them. Arbitrary ones copy their constants.
+
+    `State.__init__` computes `_peers`, and `Lease.__init__` computes `wait`. No call changes such
+    fields, so no clause describes them. Taking them from the real constructors puts those lines
+    under the proof. With values of the proof's own, a wrong formula for `wait` would be proved.
+    """
 
     config: Config
     random: Random
@@ -85,7 +100,11 @@ class Templates:
 
 
 def any_log(name: str, after: int, last: int) -> Log:
-    """Any entries at these positions."""
+    """Entries with any terms and commands, at the indexes after `after` up to `last`.
+
+    Counterexamples prefer terms that rise, because those look like real logs. The proof assumes no
+    such thing.
+    """
     term, command = (
         now.run.function(f"{name}.term", int),
         now.run.function(f"{name}.command", bytes),
@@ -109,14 +128,19 @@ def columns(log: Log, after: int, last: int) -> tuple[list[int], list[bytes]]:
 
 
 def any_cache(log: Any) -> Entries | None:
-    """The log's run for its tail, or None."""
+    """Any value of `Log._run`: None, or the `Entries` that share the lists of the tail."""
     run = build(Entries, first_index=log.offset, terms=log._terms, commands=log._commands)
     return one_of("has log._run", None, run)
 
 
 @dataclass(frozen=True)
 class _Write:
-    """The write at the start of a call. Within the call, the node's fields need not be true."""
+    """What the caller was writing when the call began.
+
+    The node changes `log.offset` and `log.snapshot` within a call, but the caller's write stays the
+    same. If `Reader` asked the node's fields, a node could permit its own reads of half-written
+    entries by changing them.
+    """
 
     has_ended: bool
     has_no_snapshot: bool
@@ -124,7 +148,14 @@ class _Write:
 
 
 class Reader(hooks.Trusted):
-    """The storage, as the node gets it. During a write, the node may read only stable entries."""
+    """The storage as the node sees it, with a claim on each access.
+
+    `Log.term` and `Log.entries` read the storage while the caller may be writing to it. `Storage`
+    promises nothing about the part that is being replaced. A `MemoryStorage` would hide that,
+    because its writes are atomic. So each read must be below the entries in flight. Without this
+    class, a node that reads a half-written log would be proved, and so would one that writes to its
+    storage.
+    """
 
     def __init__(self) -> None:
         self.pre_state: PreState
@@ -147,6 +178,12 @@ class Reader(hooks.Trusted):
 
 
 class _Reading(hooks.Trusted):
+    """One method of `Storage`, such as `term`, which makes its claims and then asks the real one.
+
+    `snapshot` may also return None although there is one, as `Storage` allows. Otherwise a node
+    that relies on getting it, in `_send_snapshot` or at its start, would be proved.
+    """
+
     def __init__(self, reader: Reader, name: str) -> None:
         self._reader = reader
         self._name = name
@@ -178,7 +215,12 @@ _READERS = ("hard_state", "snapshot", "first_index", "last_index", "term", "entr
 
 
 class PreState:
-    """An arbitrary world with a given number of fixed members, and the shapes of its objects."""
+    """The state before a call, for a given number of fixed members.
+
+    `Raft.step` and the other calls may meet any term, any log and any write in flight. So all of
+    these are variables, and so are the ids and the options. Anything that this class fixed would be
+    a case that no path examines: with the ids 1, 2 and 3, a bug for large ids would be proved.
+    """
 
     has_changes = False
 
@@ -229,12 +271,16 @@ class PreState:
         return Snapshots(now.run.function("state after", bytes, "snapshots"))
 
     def claim_invariant(self) -> None:
-        """Claim the invariant of the world as it is now."""
+        """Claim the invariant of the world as it is now.
+
+        This is the step of the induction. The next call assumes these clauses, so this one must
+        restore them.
+        """
         INVARIANT.claim(self.world)
         OF_LEASES.claim(self.world)
 
     def assume_invariant(self) -> World:
-        """The world, from now on with the invariant and the lemmas."""
+        """Restrict the world to the states that satisfy the invariant and the spec's lemmas."""
         INVARIANT.assume_at_start(self.world, built=BUILT)
         OF_LEASES.assume_at_start(self.world)
         self.spec.use(*OF_A_NODE)
@@ -243,7 +289,7 @@ class PreState:
         return self.world
 
     def shaped(self) -> dict[str, Shaped]:
-        """The objects of the world, by the prefixes of their inputs."""
+        """Each object of the node with its table of shapes, by the prefix of its inputs' names."""
         made, node = self.templates, self.world.node
         followers = enumerate(zip(self.world.followers, made.followers, strict=False), 1)
         found = {
@@ -265,7 +311,11 @@ class PreState:
         return self.objects.any(new, lease_fields.table_for(new), "lease.")
 
     def check_shapes(self) -> None:
-        """Raise Undecided unless the world is again a valid symbolic pre-state."""
+        """Raise Undecided unless the world is again a valid symbolic pre-state.
+
+        A field outside of its shape is no bug, but the next call's proof would not cover that
+        state.
+        """
         self.objects.check(*self.shaped().values())
 
     def any_snapshot(self, name: str) -> Snapshot:
@@ -275,7 +325,12 @@ class PreState:
         return cast("Snapshot", fields.SNAPSHOT.any(name, last_index=index, data=data))
 
     def _any_storage(self) -> MemoryStorage:
-        """Each log of the spec is the one before it up to some index, and then anything."""
+        """A storage with any content, and the spec's logs of the last Ready and of the disk.
+
+        The log of the last Ready equals the memory's up to `unchanged`, and the disk's equals the
+        Ready's up to `written`. Building each as a view of the one before spares Z3 the facts about
+        all indexes that would say so.
+        """
         made, me = self.templates, (self.me,)
         first = number("storage.first", 1)
         last = number("storage.last", first - 1)
@@ -295,6 +350,7 @@ class PreState:
         return self.objects.any(made.storage, self.fields.storage, "storage.", **given)
 
     def _any_node(self, leads: bool) -> Raft:
+        """A node with any values in its fields. Leaders have obligations of their own."""
         made, whole = self.templates, self._log
         offset = number("offset", 1)  # a test of its bounds would keep paths from sharing facts
         now.run.define(offset <= whole.last + 1)

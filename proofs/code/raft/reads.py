@@ -1,9 +1,12 @@
-"""The spec's steps for the watched read: it begins when it arrives, and a quorum confirms it.
+"""The spec's steps for one arbitrary read, the *watched* one: its arrival, and each answer to it.
 
-A leader with a lease may answer it alone instead.
+The read begins in the spec when it arrives at a leader. An answer is right if a quorum has
+confirmed the leader since then, or if the leader has a lease. Either way, the read must have
+arrived. An answer in advance could wait in the network, and meet a later read with the same
+context.
 
-A read may arrive twice, because the network duplicates its request. The spec begins it only once
-in a leader's term, and each answer must be right for that beginning.
+A read may arrive twice, because the network duplicates its request. The spec begins it only once in
+a leader's term, and each answer must be right for that beginning.
 """
 
 from __future__ import annotations
@@ -23,7 +26,11 @@ _IS_NOT_BEHIND = Claim(
 
 
 def arrive(w: World, requester: int, context: bytes) -> None:
-    """A read arrives at the node."""
+    """A read arrives. The spec begins it if it is the watched one, and the node leads.
+
+    The index is the lowest that is safe. The proof computes it itself, and `answer` compares the
+    code's index with it.
+    """
     if w.has_role(Role.LEADER):
         begins = all_of(w.watched.is_read(requester, context), not_(w.mine.reading))
         index = greatest(w.node.commit_index, w.node.term_start)
@@ -32,7 +39,11 @@ def arrive(w: World, requester: int, context: bytes) -> None:
 
 
 def answer(w: World, requester: int, context: bytes, index: int, when: bool = True) -> None:
-    """Claim that the spec can answer a read now, if it is the watched one."""
+    """Claim that the spec can answer a read now, if it is the watched one.
+
+    The spec counts the followers whose `read_round` is later than all rounds that were sent before
+    the read arrived. Its guards then demand their echoes, and a majority.
+    """
     is_watched = all_of(when, w.watched.is_read(requester, context))
     # The spec's `read_by_lease` has no arrival of its own: the read begins and ends in that step.
     # That is right only if the client began it earlier. `reading` records this, through `arrive`.

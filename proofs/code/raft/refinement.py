@@ -2,6 +2,11 @@
 
 The choice of steps is a guess from what has changed. A wrong guess fails a correct node. It cannot
 pass a wrong one, because the spec's own actions take the steps, and each guard is a claim.
+
+For example, a follower gets a RequestVote of a later term. After the real `step`, its term is
+higher than the spec's, and its outbox has a granted vote. So the spec takes `handle_request_vote`,
+whose guards demand a free vote and an up-to-date log. The reply must then be a message that the
+spec has made, and the invariant demands that both have the same term and vote.
 """
 
 from __future__ import annotations
@@ -43,7 +48,14 @@ _WAITS = {
 
 
 class Refinement:
-    """Records a node's state before a call, and checks afterwards that it refines the spec."""
+    """Watches one call of a node, and finds the steps of the spec that explain it.
+
+    One `Raft.step` may adopt a term, win an election and append an entry, which are three steps of
+    the spec. The invariant alone would only say that the node's fields equal some variables. This
+    class allows those variables to change only through the spec's actions, and checks all that the
+    node puts into `outbox`, `outbox_after_write` and `read_states`. Without it, a node could commit
+    any index, or send any message, and be proved.
+    """
 
     def __init__(self, pre_state: PreState) -> None:
         self.pre_state = pre_state
@@ -62,7 +74,10 @@ class Refinement:
     def call(
         self, method: Callable[..., T], *given: object, may_raise: tuple[type[Exception], ...] = ()
     ) -> T | Refused:
-        """Make any call but `ready`. If the node refuses it, the caller may try again."""
+        """Make any call but `ready`. If the node refuses it, the caller may try again.
+
+        `may_raise` lists the errors that the method documents. Any other error breaks a claim.
+        """
         node, before = self.w.node, self._effects()
         found = call(method, *given, may_raise=may_raise)
         # Any other move of an outbox could send a message before its write.
@@ -84,7 +99,11 @@ class Refinement:
     # --- The message that arrives
 
     def before(self, arrival: Arrival) -> None:
-        """Take the step for a reply that counts. It does not depend on what the node does."""
+        """Before `step`: note a read's arrival, and let the spec count a reply.
+
+        The spec may count a reply that the node ignores. The node must never count more than the
+        spec, which the invariant checks.
+        """
         self.arrival, m, w = arrival, arrival.message, self.w
         if isinstance(m, messages.AppendEntries):
             self.lists.share(m.entries.terms, m.entries.commands)
@@ -100,7 +119,11 @@ class Refinement:
             w.spec.take("handle_append_reply", w.me, arrival.in_spec)
 
     def after(self, arrival: Arrival) -> None:
-        """Take the step for a request, if the node has granted it."""
+        """After `step`: take the spec's step for a request, if the node's reply grants it.
+
+        A refusal needs no step. If the node changes its vote or its log without such a reply, the
+        spec stays behind, and the invariant fails.
+        """
         m, w = arrival.message, self.w
         sent = added_to(self.late) + added_to(self.early)
         votes = [r.vote_granted for r in sent if isinstance(r, messages.VoteReply)]
@@ -123,7 +146,11 @@ class Refinement:
     # --- What else has changed
 
     def approach(self) -> None:
-        """Take the steps that lead to the node's term, role, log and commit index."""
+        """Take the steps that lead to the node's term, role, log and commit index.
+
+        This compares the node with the spec, and so may be repeated. A loop needs that, because
+        each of its iterations may send messages that depend on the steps so far.
+        """
         w, mine = self.w, self.w.mine
         leads = w.has_role(Role.LEADER)
         is_active = any_of(w.has_role(Role.CANDIDATE), leads)
@@ -147,7 +174,11 @@ class Refinement:
                     self._commit()
 
     def _append(self) -> None:
-        """One `client_request` for each new entry. By induction, an arbitrary one is enough."""
+        """One `client_request` for each new entry. By induction, an arbitrary one is enough.
+
+        The spec's step takes any command. So further claims say that the entries hold exactly what
+        the client proposed, or nothing.
+        """
         w, old, tail = self.w, self.w.mine.log, self.w.tail
         if not tail.last > old.last:
             return
@@ -198,7 +229,11 @@ class Refinement:
     # --- What the node sends
 
     def check_output(self) -> None:
-        """Claim that the spec sends each new message and answers each read, and none too early."""
+        """Claim that the spec sends each new message and answers each read, and none too early.
+
+        A follower may pass on a ReadReply without a step. The leader's proof has justified that
+        answer for this receiver and context, and a higher index is as safe.
+        """
         w = self.w
         for box in (self.early, self.late):
             for m in self._new_in(box):
@@ -221,6 +256,7 @@ class Refinement:
         return sum(type(m) is messages.Proposal for m in sent)
 
     def _new_in(self, box: list[Any]) -> list[Any]:
+        """What a box has gained since the last check. The node may not change that later."""
         added = added_to(box)
         count, self._checked[id(box)] = self._checked[id(box)], len(added)
         new = [resolve(item) for item in added[count:]]
@@ -231,6 +267,10 @@ class Refinement:
         return new
 
     def _message(self, m: Message, waits: bool) -> None:
+        """Claim all that the receiver's proof assumes of a message (`incoming_messages.py`).
+
+        `waits` says whether it is in `outbox_after_write`.
+        """
         w, kind = self.w, type(m).__name__
         now.run.claim("A message names its sender.", m.sender == w.me)
         if isinstance(m, messages.AppendReply):
@@ -254,6 +294,7 @@ class Refinement:
             now.run.claim(_WAITS[found[0]], waits or found[0] not in RELEASED)
 
     def _proposal(self, m: messages.Proposal) -> None:
+        """Claim that a forwarded Proposal has the commands of this call, unchanged."""
         sentence = "A follower forwards the commands that it was given."
         now.run.claim(sentence, self.commands is not None)
         self.lists.share(m.commands)
@@ -263,6 +304,11 @@ class Refinement:
         now.run.claim(sentence, agree(sent, given, 1, sent.last))
 
     def _request(self, m: messages.AppendEntries | messages.InstallSnapshot, wanted: Any) -> None:
+        """Let the spec send an AppendEntries or a snapshot, and claim that the node's is the same.
+
+        The spec builds its message from its own log. So wrong entries, a wrong `prev_log_term` or a
+        wrong commit index show as a difference.
+        """
         w, window = self.w, wanted.entries
         if isinstance(m, messages.InstallSnapshot):
             w.spec.take("send_snapshot", w.me, window.last)
@@ -308,7 +354,10 @@ class Refinement:
     # --- The end of a call
 
     def finish(self) -> None:
-        """Take the remaining steps, and claim the invariant."""
+        """Take the remaining steps, and claim the invariant.
+
+        Every obligation for a call ends here.
+        """
         w = self.w
         now.run.show("after", lambda: describe(w))
         now.run.observe(w.node, w.storage)

@@ -47,7 +47,12 @@ _APPLIES = Claim("A Ready hands out the committed entries that follow the last o
 
 
 def ready(w: World, refinement: Refinement, frame: type[Sending] = Sending) -> None:
-    """The caller takes a Ready, and writes it in the order of requirement 1 of its contract."""
+    """The caller takes a Ready, and writes it in the order of requirement 1 of its contract.
+
+    The claims about a Ready are about its result: after the caller has applied it to a real
+    `MemoryStorage`, that storage must equal the spec's disk. So it does not matter how the node
+    decides what to write.
+    """
     now.run.assume(w.is_idle)
     if now.run.is_symbolic:
         now.path.frame = frame(refinement)
@@ -91,6 +96,11 @@ def _any_waiting_messages(w: World) -> dict[str, object]:
 
 
 def _hands_over_the_outboxes(w: World, refinement: Refinement, work: Ready) -> None:
+    """Claim that each outbox goes to its own field of the Ready.
+
+    The messages were checked when they entered a box. Swapping the boxes here would send votes
+    before the write.
+    """
     node = w.node
     old = refinement.early, refinement.late, refinement.answers
     handed = work.messages, work.messages_after_write, work.read_states
@@ -108,6 +118,7 @@ def _tells_the_role(w: World, work: Ready) -> None:
 
 
 def _hands_out_committed_entries(w: World, refinement: Refinement, work: Ready) -> None:
+    """Claim that the state machine gets each committed entry once and in order, or a snapshot."""
     snapshot, committed = resolve(work.snapshot), resolve(work.committed)
     if snapshot is not None:
         now.run.claim("A snapshot never replaces a later state.", w.applied <= snapshot.last_index)
@@ -130,6 +141,7 @@ def _hands_out_committed_entries(w: World, refinement: Refinement, work: Ready) 
 
 
 def _write(w: World, refinement: Refinement, work: Ready) -> None:
+    """Write a Ready to the real storage, and compare that with the spec's disk after each part."""
     storage, mine = w.storage, w.mine
 
     def write_hard_state() -> None:
@@ -179,7 +191,11 @@ def _claim_storage_is_the_disk(w: World) -> None:
 
 
 def write_goes_on(w: World, refinement: Refinement) -> None:
-    """The write in flight takes any of its steps. Replies to it may arrive before `advance`."""
+    """The write in flight takes any of its steps. Replies to it may arrive before `advance`.
+
+    No code runs. But the spec's disk changes between two calls, and the invariant must survive
+    that.
+    """
     now.run.assume(not_(w.is_idle))
     step = resolve(one_of("step", "write_hard_state", "write_log", "finish_write"))
     ends = (number("step.last"), number("step.snapshot")) if step == "write_log" else ()
@@ -221,7 +237,11 @@ def new_storage(pre_state: PreState) -> None:
 
 
 def start(pre_state: PreState) -> None:
-    """A node starts from any storage that is the spec's disk."""
+    """A node starts from any storage that is the spec's disk.
+
+    This is the base of the induction, and also covers each crash: the new node must satisfy the
+    invariant after the spec's `restart`, which keeps only the disk.
+    """
     w, mine = pre_state.world, pre_state.world.mine
     mine.disk_log = mine.ready_log  # the storage is a view of it
     for _, fact in _storage_is_the_disk(w):

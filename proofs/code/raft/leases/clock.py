@@ -1,4 +1,8 @@
-"""A node's clock, and the part of the spec's state that holds moments."""
+"""A node's clock, and the part of the spec's state that holds moments.
+
+`Lease` calls `self._clock()` in four places, and any time may pass between two of these calls, even
+within one `step`. `__init__.py` says how the readings relate to the spec's true time.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +20,10 @@ from ionian.model_check.symbolic.values.terms import all_of, any_of, ite, number
 
 
 def needed_wait(ticks: Any, drift: Any) -> Any:
-    """The time on the fastest clock in which a lease ends on the slowest."""
+    """The time on the fastest clock in which a lease ends on the slowest.
+
+    The proof has its own copy of this formula, so that it can check the one in `Lease.__init__`.
+    """
     return ticks * (1 + drift) / (1 - drift)
 
 
@@ -25,7 +32,12 @@ _NEEDED = needed_wait(reals.TICKS, reals.DRIFT)
 
 @dataclass
 class Time:
-    """What a node's clock shows, and what its Config says of leases."""
+    """What a node's clock shows, and what its Config says of leases.
+
+    The clauses compare `Lease.end` and `Lease.old_end` with these values, and not with the lease's
+    own `duration` and `wait`. Otherwise a `Lease` that computes too short a wait would be measured
+    against itself, and be proved.
+    """
 
     latest: float = 0.0
     """The last reading, or the time at the start of the call."""
@@ -68,7 +80,14 @@ class Time:
 
 
 class Clock(hooks.Trusted):
-    """A clock that never goes back. All paths share it, and each gives it its own Time."""
+    """The `clock` that the node gets. Each reading is any time from the last one on.
+
+    `Lease.covers_read` asks the clock for each read, because the process may have been paused. With
+    a clock that stood still within a call, code that reuses an earlier reading could not be told
+    from code that asks again.
+
+    All paths share this object, and each gives it its own Time.
+    """
 
     time: Time
 
@@ -79,7 +98,13 @@ class Clock(hooks.Trusted):
 
 
 class StateWithLeases(State):
-    """The spec's state. Of `lease_began`, it has only the watched entry of the own node."""
+    """The spec's state, with the start of the lease of one arbitrary entry.
+
+    The spec notes a moment for each entry in `lease_began`, while `Lease.make` notes one for a
+    whole batch. A path keeps the spec's moment for one *watched* entry of this node. That entry is
+    arbitrary, so the claims hold for all. If it were always the last one, a lease that counts from
+    a later batch than the committed one would be proved.
+    """
 
     watched_entry = 0
     lease_began = 0.0

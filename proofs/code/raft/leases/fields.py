@@ -1,4 +1,7 @@
-"""Which values each field of a `Lease` may hold."""
+"""Which values each field of a `Lease` may hold.
+
+`../fields.py` explains shapes. The clauses in `invariant.py` relate these fields to the spec.
+"""
 
 from __future__ import annotations
 

@@ -35,19 +35,30 @@ def _is_watched_from(w: World, first: int) -> bool:
 
 @clause(rule="wait for old leases")
 def node_has_its_lease(w: World) -> bool:
-    """A node has a `Lease` exactly if `lease_ticks` is above 0."""
+    """A node has a `Lease` exactly if `lease_ticks` is above 0.
+
+    `advance_commit` waits for old leases only if `read_lease` is set. A node without one would
+    commit while another still answers reads.
+    """
     return not_(is_none(w.node.read_lease)) == w.time.has_leases
 
 
 @clause()
 def only_a_leader_replicates(w: World) -> bool:
-    """Only a leader has something to replicate. So no other node renews a lease."""
+    """Only a leader has something to replicate. So no other node renews a lease.
+
+    `Raft.ready` calls `renew_lease`, which appends an entry, whenever `to_replicate` is set.
+    """
     return implies(w.node.to_replicate, w.has_role(Role.LEADER))
 
 
 @clause(rule="wait for old leases")
 def wait_is_the_specs(w: World) -> Facts:
-    """A node waits for the entry that the spec has noticed, and long enough for any drift."""
+    """A node waits for the entry that the spec has noticed, and long enough for any drift.
+
+    `Lease.see` restarts the wait only if `_last` differs from the end of the log, and `may_commit`
+    trusts `old_end`.
+    """
     mine, time = w.mine, w.time
     for lease in w.leases:
         is_for_it = same(NOTICED.of(lease._last), (mine.noticed_index, mine.noticed_term))
@@ -57,7 +68,11 @@ def wait_is_the_specs(w: World) -> Facts:
 
 @clause(rule="a lease needs an entry of the term")
 def new_leader_has_no_lease(w: World) -> Facts:
-    """A leader has no lease before it has committed an entry of its term."""
+    """A leader has no lease before it has committed an entry of its term.
+
+    `Lease.begin_term` resets `end` for this reason. A lease from an earlier term of the same node
+    says nothing about what has been committed since.
+    """
     if (leads := _leads_with_leases(w)) is False:
         return
     is_new = all_of(leads, term_at(w.mine.log, w.node.commit_index) != w.node.current_term)
@@ -67,7 +82,11 @@ def new_leader_has_no_lease(w: World) -> Facts:
 
 @clause(rule="read only within the lease")
 def lease_counts_from_the_making(w: World) -> Facts:
-    """A lease ends at most `lease_ticks` after the making of the last committed entry."""
+    """A lease ends at most `lease_ticks` after the making of the last committed entry.
+
+    `Lease.covers_read` trusts `end`. A follower's wait may begin as soon as it sees the entry, so a
+    lease that counted from the commit could outlast that wait.
+    """
     time, is_later = w.time, _is_watched_from(w, w.node.commit_index)
 
     def is_short(end: float) -> bool:
@@ -80,7 +99,11 @@ def lease_counts_from_the_making(w: World) -> Facts:
 
 @clause(rule="read only within the lease")
 def batches_precede_their_entries(w: World) -> Facts:
-    """The time of a leader's batch is no later than the making of any entry from its first on."""
+    """The time of a leader's batch is no later than the making of any entry from its first on.
+
+    `Lease.commit` computes `end` from the last batch that it removes. This clause makes that safe
+    for whichever entry of the batch is committed.
+    """
     leads, holds_the_end = _leads_with_leases(w), batches_hold_their_ends()
     for lease in w.leases if leads is not False else ():
         batches = items_of(lease._batches)

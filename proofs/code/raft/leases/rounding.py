@@ -1,4 +1,9 @@
-"""The obligation about floats: their error is small, and a little unused drift covers it."""
+"""The obligation about floats: their error is small, and a little unused drift covers it.
+
+Paths compute with real numbers, where `t + 2**60 + wait - 2**60` equals `t + wait`. With floats, it
+may equal `t`. So this obligation runs real nodes on extreme clocks, and compares their deadlines
+with exact fractions.
+"""
 
 from __future__ import annotations
 

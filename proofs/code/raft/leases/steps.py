@@ -38,14 +38,22 @@ def catch_up(w: World) -> None:
 
 
 def age_the_wait(w: World) -> None:
-    """The beginning of the wait is old if the clock shows enough time, and perhaps only then."""
+    """The beginning of the wait is old if the clock shows enough time, and perhaps only then.
+
+    The spec's `advance_commit` demands an old wait. So a node that commits before the time that
+    `needed_wait` gives fails that guard.
+    """
     began = w.mine.wait_began
     is_old = began + w.time.wait <= w.spec.read("true_time")
     w.spec.write("old_before", (), ite(is_old, began + 1, began))
 
 
 def answer(w: World, index: int, when: bool) -> bool:
-    """Let the spec answer a read if the node has a lease. Returns whether it has."""
+    """Take the spec's `read_by_lease` if the node's lease lasts. Returns whether it does.
+
+    Otherwise the answer needs a quorum's confirmation, which `../reads.py` then claims. The step's
+    guard fails if the watched entry is committed last, and its lease has expired.
+    """
     if not w.leases or when is False:
         return False
     spec, mine, time = w.spec.copy(), w.mine, w.spec.read("true_time")
@@ -59,7 +67,15 @@ def answer(w: World, index: int, when: bool) -> bool:
 
 
 class TakingBatches(Frame):
-    """An iteration may remove the first batches, and set `end`. The last one sets it for good."""
+    """The frame for this loop in `Lease.commit`, of which only the last iteration counts.
+
+        while self._batches and self._batches[0].first_index <= index:
+            self.end = self._batches.popleft().made + self.duration
+
+    Each iteration overwrites `end`. So a path skips any number of batches, runs one iteration, and
+    continues only if the loop then ends. That is right only if iterations do nothing but remove the
+    first batches. Without `check`, a loop that also changes the later batches would be proved.
+    """
 
     def __init__(self, lease: Shaped, time: Time) -> None:
         self._time = time
@@ -68,7 +84,7 @@ class TakingBatches(Frame):
         self._before = items_of(self._lease._batches)
 
     def forget(self, is_while: bool) -> Callable[[object, str], bool]:
-        """Any number of batches are gone."""
+        """Let earlier iterations have removed some of the first batches, and set any `end`."""
         lease, before = self._lease, self._before
         lease._batches.changes()
         lease._batches.content = before.part(number("taken batches", 0, before.size), before.size)

@@ -1,4 +1,8 @@
-"""The obligation that the real `Configurations`, with lists of any length, matches its summary."""
+"""The obligation that the real `Configurations`, with lists of any length, matches its summary.
+
+Each path takes any object whose lists hold some `Rows`, calls one real method, and claims that the
+result and the new lists are those of the summary.
+"""
 
 from __future__ import annotations
 
@@ -52,7 +56,12 @@ _KEEPS = "`Configurations` keeps exactly the configurations that were added and 
 
 
 class _Table:
-    """A real object. The Frame of a loop and the calls share it."""
+    """A real `Configurations` with lists of any length, and its relation to `Rows`.
+
+    `_use_latest` repeats the last items in `index`, `latest` and `voters`, and `bisect` needs
+    sorted lists. `has` states all of that. It is assumed before a method, and claimed after it.
+    Without the claim, a method that leaves `voters` outdated would be proved.
+    """
 
     def __init__(self, encoding: Encoding) -> None:
         self.encoding, self.layout = encoding, Layout.of_the_code()
@@ -130,7 +139,13 @@ def _any_fields(name: str, layout: Layout) -> dict[str, object]:
 
 
 class _Storing(Frame):
-    """The iterations so far have added exactly one row for each configuration in their entries."""
+    """The frame for this loop in `Configurations.store`.
+
+        for position, command in enumerate(entries.commands):
+
+    Between iterations, the object has exactly one row for each configuration in the entries so far.
+    Without `check`, a loop that adds a configuration at the wrong index would be proved.
+    """
 
     def __init__(self, table: _Table, before: Rows, entries: Entries) -> None:
         self._table, self._before = table, before

@@ -48,7 +48,13 @@ IN_ORDER = "The configurations are sorted by their indexes, and the node uses th
 
 @dataclass(frozen=True)
 class Rows:
-    """A *row* is an index from `first` to `last` whose string is marked. Both ends are rows."""
+    """The content of `Configurations`, as a function from a log index to a string.
+
+    A *row* is an index from `first` to `last` whose string is marked, and so holds a configuration.
+    Both ends are rows. `_indexes == [0, 7]` becomes rows at 0 and 7, with unmarked strings between.
+    The methods here say what `truncate`, `add` and `store` must do. The contract holds the real
+    ones to that, or a `truncate` that keeps a deleted configuration would be proved.
+    """
 
     read: Callable[[int], bytes]
     first: int
@@ -177,7 +183,13 @@ def _as_field(rows: Rows) -> tuple[bytes, int, int]:
 
 
 class AnyConfigurations(hooks.Trusted):
-    """The summary of `Configurations`. A method that `Methods` lacks runs unchanged."""
+    """What `log.configurations` is in a node's calls: `Rows` behind the real class's interface.
+
+    `index`, `latest` and `voters` are those of the last row. The private lists have no value here,
+    so code that reads them leaves the proof open. With made-up lists, it could be proved for
+    contents that they never have. A method that `Methods` lacks, such as `restore` or `load`, runs
+    unchanged.
+    """
 
     def __init__(self, rows: Rows) -> None:
         set_rows(self, rows)
@@ -217,7 +229,11 @@ def is_summarized(name: str) -> bool:
 
 @dataclass
 class _Summary(hooks.Trusted):
-    """One of `Methods`, under the names that the real method gives its parameters."""
+    """One of `Methods`, under the names that the real method gives its parameters.
+
+    A call with a keyword that the real method lacks must raise TypeError here too, or it would be
+    proved.
+    """
 
     table: AnyConfigurations
     name: str
@@ -234,7 +250,13 @@ def _of(kind: type, value: Any) -> Any:
 
 
 class Methods(hooks.Trusted):
-    """The methods of `Configurations` that use its lists."""
+    """The summaries of those methods of `Configurations` that use its lists.
+
+    `add` and `store` only append, and `at` bisects, so the real lists must stay sorted. The
+    contract assumes that a new index follows the last one, and these methods claim it of each
+    caller. Without that claim, a log that stores a configuration without truncating the later ones
+    would be proved.
+    """
 
     def __init__(self, table: AnyConfigurations) -> None:
         self._table = table

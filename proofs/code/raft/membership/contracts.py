@@ -1,4 +1,7 @@
-"""The obligations that the real `Members`, `Voters` and their encoding match `summaries.py`."""
+"""The obligations that the real `Members`, `Voters` and their encoding match `summaries.py`.
+
+A node's calls never run this code, so a bug in it can show only here.
+"""
 
 from __future__ import annotations
 
@@ -172,7 +175,11 @@ def batches(nodes: int) -> None:
 
 
 def encoding(nodes: int) -> None:
-    """A test, because strings have no model: all configurations of three ids, and large ones."""
+    """A test, because strings have no model: all configurations of three ids, and large ones.
+
+    Nothing in the functions that it runs may stay unreached. So a new branch in `members_in` keeps
+    the proof open until an example here takes it.
+    """
     if now.is_symbolic:
         now.path.search.dependencies.add(EVERYTHING)
     run_test(_test_encoding)

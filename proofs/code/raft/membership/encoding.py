@@ -67,14 +67,24 @@ Flags = tuple[bool, ...]
 
 
 class Goal(NamedTuple):
-    """The members at the end of a change."""
+    """The members at the end of a change.
+
+    A change takes up to three entries, and `membership.proceed` derives each from the one before.
+    The spec allows any safe change. So without a goal to compare, a leader that ends with other
+    members than the caller named would be proved.
+    """
 
     voters: Flags
     learners: Flags
 
 
 class Groups(NamedTuple):
-    """The content of a configuration."""
+    """The four fields of `Members`, each as a set of any size.
+
+    `Voters` counts `voters` and `old_voters`, while `_track_followers` reads all four. They may
+    overlap in any way here. If they were assumed to be disjoint, or of a certain size, a wrong
+    count in the other cases would be proved.
+    """
 
     voters: Subset
     old_voters: Subset
@@ -166,7 +176,12 @@ def _groups_at(key: object, watched: int, key_of_unseen: object) -> Groups:
 
 
 class Encoding:
-    """The configurations of a cluster's ids, and the one with which it has begun."""
+    """The configurations of a cluster's ids, and the one with which it has begun.
+
+    It replaces `Members.encode` and `members_in`, whose regular expression has no model. The proof
+    *assumes* that these two are inverse to each other, and `contracts.encoding` only tests that. An
+    encoding that fails for an input outside of that test would be proved.
+    """
 
     def __init__(self, ids: tuple[int, ...]) -> None:
         self.ids = ids

@@ -61,7 +61,10 @@ def _was_seen(w: World, index: int) -> bool:
 
 @clause()
 def configurations_span_the_log(w: World) -> bool:
-    """The configurations reach back to the stored snapshot, and none is beyond the log."""
+    """The configurations reach back to the stored snapshot, and none is beyond the log.
+
+    `Configurations.at` must answer for each index that can still be compacted or handed out.
+    """
     rows = _rows_of(w)
     begins = all_of(rows.first >= 0, rows.first <= w.stored_snapshot_index)
     return all_of(begins, rows.last <= w.mine.log.last)
@@ -69,7 +72,10 @@ def configurations_span_the_log(w: World) -> bool:
 
 @clause()
 def stored_configuration_is_known(w: World) -> bool:
-    """The node knows the configuration at its stored snapshot."""
+    """The node knows the configuration at its stored snapshot.
+
+    `Configurations.truncate` falls back to it if a new leader deletes all later ones.
+    """
     index, rows, spec = w.stored_snapshot_index, _rows_of(w), spec_of(w)
     begins_with_the_first = spec.encoding.agree(rows.read(rows.first), spec.encoding.first)
     may_go_back = any_of(is_marked(spec.last_change(index)), begins_with_the_first)
@@ -78,7 +84,10 @@ def stored_configuration_is_known(w: World) -> bool:
 
 @clause()
 def handed_configuration_is_known(w: World) -> bool:
-    """The node knows the configuration at `handed_index`."""
+    """The node knows the configuration at `handed_index`.
+
+    `snapshot_data` and `Ready.members` tell it to the caller.
+    """
     index = w.node.handed_index
     return _is_in_force(w, _rows_of(w).in_force(index), index)
 
@@ -93,7 +102,11 @@ def ends_of(w: World) -> dict[Callable[[World], Statement], int]:
 
 @clause()
 def configurations_are_the_logs(w: World) -> bool | Fact:
-    """After a snapshot, the node knows each configuration in its log, and no other."""
+    """After a snapshot, the node knows each configuration in its log, and no other.
+
+    Quorums come from the last of them. So `Log.store` must add each one, and `Log._truncate` must
+    remove those that it deletes.
+    """
     rows, log, alike = _rows_of(w), w.mine.log, spec_of(w).encoding.begin_alike
 
     def is_known(index: int) -> bool:
@@ -104,7 +117,10 @@ def configurations_are_the_logs(w: World) -> bool | Fact:
 
 @clause()
 def latest_snapshot_has_its_members(w: World) -> Facts:
-    """If the latest snapshot replaces a configuration, its data begin with the members."""
+    """If the latest snapshot replaces a configuration, its data begin with the members.
+
+    A node that restarts, or that receives this snapshot, has no other source for them.
+    """
     rows = _rows_of(w)
 
     def has_them(snapshot: Snapshot) -> bool:
@@ -133,7 +149,10 @@ def uses_the_latest(w: World) -> bool:
 
 @clause()
 def followers_are_listed_twice(w: World) -> Facts:
-    """`followers` and `progress` hold the same objects, at most one for each peer."""
+    """`followers` and `progress` hold the same objects, at most one for each peer.
+
+    `_track_followers` rebuilds both. A follower that was listed twice could count twice.
+    """
     followers: Any = resolve(w.node.followers)
     yield type_of(w.node.progress) is dict and type_of(followers) is list
     if isinstance(followers, PerNodeContainer):
@@ -162,7 +181,11 @@ def _are_the_followers(w: World, followers: list[Case[Any]]) -> bool:
 
 @clause()
 def leader_follows_its_members(w: World) -> Facts:
-    """A leader has a Progress for each other member. Any other node has none, and no change."""
+    """A leader has a Progress for each other member. Any other node has none, and no change.
+
+    `advance_commit` passes one index for each follower to `reached_by_quorum`, which looks up every
+    voter.
+    """
     node, leads = w.node, w.has_role(Role.LEADER)
     groups = spec_of(w).encoding.groups(node.log.configurations.latest)
     tracked = flags_of(w.peers, node.progress)

@@ -24,7 +24,13 @@ _MEMBERS = Scalar(Members)
 
 @dataclass(frozen=True)
 class Layout:
-    """The names of the lists. With records, both names are the same."""
+    """The names of the lists. With records, both names are the same.
+
+    `Configurations.__init__` has `self._indexes = [0]` and `self._members = [self.latest]`. The
+    contract and the replays must fill these lists, and read them back. This class finds them, so
+    that a refactor of the lists needs no new proof. It cannot prove anything wrongly, because each
+    method must preserve whatever it has found.
+    """
 
     indexes: str
     members: str

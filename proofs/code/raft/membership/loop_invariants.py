@@ -1,6 +1,8 @@
 """The invariants of the loops that only a membership change reaches.
 
 A loop is recognized by its local names. A wrong guess can only fail a claim.
+
+`../loop_invariants.py` explains frames.
 """
 
 from __future__ import annotations
@@ -34,12 +36,16 @@ _OF_READS = (invariant.open_round_was_not_sent, invariant.waiting_reads_need_lat
 
 @dataclass
 class Starting(Frame):
-    """A node that starts may only look for configurations."""
+    """The frame for `State.__init__`, in which only `Configurations.load` may loop.
+
+    There is no spec step to take yet, and no outbox to check. So any other loop may change nothing,
+    or a restart could set any field without a claim.
+    """
 
     w: World
 
     def for_loop(self, names: Mapping[str, object], items: Items[Any]) -> Frame:
-        """`Configurations` goes through the storage in batches."""
+        """The frame for the loop of `Configurations.load` over batches of stored entries."""
         table = names.get("self")
         if type(table) is AnyConfigurations and type_of(items.read(INDEX)) is int:
             return _Loading(self.w, table, items)
@@ -47,7 +53,14 @@ class Starting(Frame):
 
 
 class _Loading(Frame):
-    """The iterations so far have added exactly one row for each configuration in their batches."""
+    """The frame for this loop in `Configurations.load`.
+
+        for first in range(start, last + 1, _READ_AT_ONCE):
+
+    Between iterations, the object has exactly one row for each configuration in the batches so far.
+    The path after the loop assumes that for all batches. Without `check`, a loop that skips the
+    last entry of each batch would be proved, and a restarted node could use outdated voters.
+    """
 
     def __init__(self, w: World, table: AnyConfigurations, starts: Items[int]) -> None:
         self._w, self._table, self._starts = w, table, starts
@@ -82,10 +95,14 @@ class _Loading(Frame):
 
 
 class Changing(Answering):
-    """The frame of any call but `ready`."""
+    """The frame of any call but `ready`, if the members may change.
+
+    It adds one loop to those of `Answering`: that of `begin_again`, which gives the waiting reads a
+    new round after a change. `Answering` forbids a loop to add reads, so that call would stay open.
+    """
 
     def for_loop(self, names: Mapping[str, object], items: Items[Any]) -> Frame:
-        """A loop may also go through reads that it has taken away."""
+        """Choose `_ReadingAgain` for a loop over records while the node's `reads` is empty."""
         has_no_reads = content_of(self.w.node.reads) == []
         return (
             _ReadingAgain(self.refinement)
@@ -95,11 +112,23 @@ class Changing(Answering):
 
 
 class ChangingAndSending(Changing, Sending):
-    """The frame of `ready`."""
+    """The frame of `ready`, which has both kinds of loop.
+
+    `membership.proceed` may append a configuration and so call `begin_again`, and `replicate` then
+    sends. This class adds no claim of its own.
+    """
 
 
 class _ReadingAgain(Answering):
-    """Each iteration gives a waiting read a round of heartbeats that was not sent yet."""
+    """The frame for this loop in `begin_again`.
+
+        for _, _, requester, context in waiting:
+            _begin(node, requester, context)
+
+    An iteration may queue a read and open a round. The path after the loop assumes that each queued
+    read waits for a round that was not sent. Without `check`, a loop that gives the reads an old
+    round would be proved.
+    """
 
     def check(self) -> None:
         super().check()

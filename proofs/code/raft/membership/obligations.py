@@ -54,7 +54,11 @@ Call = Callable[[World, MembershipRefinement], None]
 
 
 def change_members(w: World, refinement: MembershipRefinement) -> None:
-    """The caller names any integers as voters and learners, in any kind of collection."""
+    """The caller names any integers as voters and learners, in any kind of collection.
+
+    An iterator can be read only once, and a set has no order. So the arguments take each of these
+    forms.
+    """
     ids, before = refinement.pre_state.voters, w.mine.log.last
     # As in all other calls, the node knows only valid ids. The claim below keeps it so.
     members = refinement.pre_state.encoding.groups(w.node.log.configurations.latest).nodes
@@ -80,7 +84,12 @@ def change_members(w: World, refinement: MembershipRefinement) -> None:
 
 
 def ready(w: World, refinement: MembershipRefinement) -> None:
-    """A leader may also append the next entry of a change, or complete it."""
+    """A leader may also append the next entry of a change, or complete it.
+
+    After such an entry, the rest of `Raft.ready` is like a new call from the new state. So the path
+    claims the invariant there, and ends (`cut_points.py` in the engine). Otherwise the paths of
+    both halves would multiply.
+    """
     node = w.node
     now.run.assume(w.is_idle)
     refinement.goal = refinement.pre_state.encoding.groups(node.log.configurations.latest).goal
@@ -162,7 +171,7 @@ def start(nodes: int) -> None:
 
 
 def latest_members(nodes: int) -> None:
-    """What each call may assume in addition to the clauses."""
+    """Show once that the clauses imply `uses_the_latest`, which each call then assumes."""
     w = MembershipPreState(nodes, leads=bool(flag("leads"))).assume_clauses()
     now.run.claim("The node uses the latest configuration in its log.", uses_the_latest(w))
 

@@ -1,4 +1,8 @@
-"""The symbolic pre-state of a call in a cluster whose membership may have changed."""
+"""The symbolic pre-state of a call in a cluster whose membership may have changed.
+
+It extends `../pre_state.py`. The log may hold any configurations, the node need not be a member,
+and any peer may or may not be a follower.
+"""
 
 from __future__ import annotations
 
@@ -51,7 +55,13 @@ NODE: Table = {"changing": FLAG, "removed_index": NUMBER, "removed_term": NUMBER
 
 @dataclass(frozen=True)
 class _Start:
-    """What the clauses have read before a call."""
+    """The configurations and the log before a call, for a shortcut in claiming two clauses.
+
+    Most calls leave the configurations up to the snapshot and up to `handed_index` alone. Z3 shows
+    that much faster than it shows the two clauses about them again. The shortcut must still claim
+    that this prefix is unchanged, or `Configurations.truncate` could delete a committed
+    configuration.
+    """
 
     rows: Rows
     log: Log
@@ -71,7 +81,15 @@ class _Start:
 
 
 class MembershipPreState(PreState):
-    """`voters` are all ids that the cluster ever has, or the watched ones; the node's is first."""
+    """The state before a call, after any number of membership changes.
+
+    `Voters` and `_track_followers` take the members from the latest configuration in the log, not
+    from the Config. With fixed members these are always equal, so code that counts the first voters
+    forever would be proved.
+
+    Here `voters` are all ids that the cluster ever has, or the watched ones. The node's own is
+    first.
+    """
 
     has_changes = True
 
@@ -129,6 +147,7 @@ class MembershipPreState(PreState):
         return w
 
     def _drop_any_followers(self) -> None:
+        """Let each peer be a follower or not, because a leader replicates only to members."""
         node, ids = self.world.node, self.voters
         peers = [(not_(flag(f"p{i} is no follower")), p) for i, p in enumerate(node.followers, 1)]
         for stays, p in peers:
@@ -193,7 +212,11 @@ def _is_among(snapshot: object, earlier: object) -> bool:
 
 
 class _Any(OneOf):
-    """The shape of a field that holds any object of one class."""
+    """The shape of a field that holds any object of one class.
+
+    `Log.configurations` is a constant with fixed members. Here its content changes, and clauses
+    describe it. The shape only keeps a call from putting something else into the field.
+    """
 
     def has(self, value: object) -> bool:
         return type(value) is type(self.any(""))

@@ -64,7 +64,11 @@ def _has_both_majorities(groups: Groups, nodes: Flags) -> bool:
 
 
 def is_quorum(groups: Groups, nodes: Flags) -> bool:
-    """Whether the nodes are a majority of the voters, and of the old voters if there are any."""
+    """Whether the nodes are a majority of the voters, and of the old voters if there are any.
+
+    For any number of ids, the answer may also be no although there is a quorum. The contract then
+    has to show only that the real method never says yes wrongly.
+    """
     return all_of(is_exact(groups) or flag("sees a quorum"), _has_both_majorities(groups, nodes))
 
 

@@ -1,4 +1,8 @@
-"""Takes the spec's steps for a membership change."""
+"""Takes the spec's steps for a membership change.
+
+It extends `../refinement.py` with the entries that hold a configuration, with notices of removal,
+and with the members in snapshots and Readys.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +30,13 @@ _MAX_CHANGES = 3
 
 
 class MembershipRefinement(Refinement):
-    """Checks a call at a node whose membership may change."""
+    """Checks a call at a node whose membership may change.
+
+    `_append` in `impl/raft/membership.py` appends a configuration like any other command. The spec
+    has a separate action for that, whose guards allow one change at a time, and demand a joint
+    configuration. If such an entry passed as a `client_request`, replacing all voters in one entry
+    would go unchecked.
+    """
 
     pre_state: MembershipPreState
     goal: Goal | None = None
@@ -39,7 +49,11 @@ class MembershipRefinement(Refinement):
         self._notice = self.w.node.removed_index, self.w.node.removed_term
 
     def approach(self) -> None:
-        """A leader also forgets the nodes that are not its followers."""
+        """Take the usual steps. At a leader, the spec also forgets each node that is no follower.
+
+        `_track_followers` drops the Progress of a removed node. If that node returns, its
+        `match_index` begins at 0 again, and so must the spec's.
+        """
         super().approach()
         w = self.w
         if w.has_role(Role.LEADER):
@@ -47,6 +61,7 @@ class MembershipRefinement(Refinement):
                 w.spec.take("forget_follower", w.me, peer, when=not_(stays))
 
     def _append(self) -> None:
+        """Take `change_members` for each new configuration, then the steps for other entries."""
         w, encoding = self.w, self.pre_state.encoding
         for _ in range(_MAX_CHANGES):
             index = w.mine.log.last + 1
@@ -86,7 +101,10 @@ class MembershipRefinement(Refinement):
         now.run.claim(sentence, not_(is_member))
 
     def finish(self) -> None:
-        """The sender's claim about a notice of removal holds only for its exact index and term."""
+        """Also claim that the node has recorded a removal only as a notice has named it.
+
+        The sender's claim about a notice holds only for its exact index and term.
+        """
         super().finish()
         allowed = [self._notice, (0, 0)]
         m = self.arrival.message if self.arrival and self.arrival.is_from_a_peer else None

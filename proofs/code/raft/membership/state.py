@@ -43,7 +43,13 @@ def command_at(log: Log, index: int) -> bytes:
 
 
 class StateWithMembers(StateWithLeases):
-    """The spec's state, whose variable `configuration` is a view of the node's log."""
+    """The spec's state, whose variable `configuration` is a view of the node's log.
+
+    The code encodes a configuration in a command, with `node.append([members.encode()])`, while the
+    spec keeps it in a variable of its own. Here each read of that variable decodes the log, and
+    each write is a claim that the log already says the same. Without that claim, a leader could
+    append other voters than those whose change the spec has allowed.
+    """
 
     def __init__(self, spec: Spec, encoding: Encoding) -> None:
         ids = tuple(encoding.ids) if is_zero(unseen_in(encoding.ids)) else encoding.ids
@@ -98,9 +104,15 @@ def spec_of(w: World) -> StateWithMembers:
 
 @dataclass(frozen=True)
 class SnapshotsWithMembers(Snapshots):
-    """After a change, the data begin with the members. Before it, they may begin with the first.
+    """Which data a snapshot may have if the members may change.
 
-    A node writes these if the state itself looks like a configuration.
+    `Raft.snapshot_data` returns `configurations.at(index).encode() + state` after a change, and
+    `Configurations.restore` believes those members. So they must be the ones at the snapshot's
+    index. Otherwise a snapshot with the latest configuration, which may never be committed, would
+    be proved.
+
+    Before any change, the data may begin with the first members. A node writes these if the state
+    itself looks like a configuration.
     """
 
     encoding: Encoding

@@ -1,6 +1,10 @@
 """Summaries of `Members`, `Voters` and their encoding. `contracts.py` checks the real code.
 
 Each object is the rank of a string with its groups, so lists and joins can hold it.
+
+A *summary* is a formula that a node's calls use in place of some code. A summary that differed from
+the code would prove a node that does not exist. So each has a contract, and anything that it does
+not cover either runs the real code or leaves the proof open.
 """
 
 from __future__ import annotations
@@ -75,7 +79,11 @@ def string_in(term: Term) -> bytes:
 
 @dataclass
 class _Bound(hooks.Trusted):
-    """A method of the code, with a summary as its `self`."""
+    """A method of the code, with a summary as its `self`.
+
+    The core may add a method to `Members` or `Voters`, as it has `is_settled`. That method runs as
+    real code, and so stays under the proof without a summary of its own.
+    """
 
     function: FunctionType
     thing: object
@@ -113,7 +121,13 @@ def call_as(real: Any, summary: Callable[..., Any], /, *given: object, **named: 
 
 
 class AnyMembers(Term):
-    """The summary of `Members`, with a group's ids in any order. Other methods run unchanged."""
+    """The summary of `Members`: any configuration, with each group's ids in any order.
+
+    `Configurations` keeps `Members` in a list of any length, whose items must be single terms. So
+    this object is one number, and `voters`, `nodes` and the other fields are functions of it.
+    `contracts.members` checks the real class. Without that contract, a `nodes` that forgets the old
+    voters would be proved. Other methods run unchanged.
+    """
 
     __slots__ = ()
     stands_for = Members
@@ -148,7 +162,13 @@ def has_usual_fields() -> bool:
 
 
 class AnyVoters(Term):
-    """The summary of `Voters`. Other methods run unchanged."""
+    """The summary of `Voters`, which answers with the formulas of `quorums.py`.
+
+    `count_vote`, `advance_commit` and `confirm_reads` all ask `Voters`, and its sorting and
+    counting would multiply their paths. `contracts.quorums` explores that code once. Without that
+    contract, any wrong majority would be proved, because no call runs the real one. Other methods
+    run unchanged.
+    """
 
     __slots__ = ()
     stands_for = Voters
@@ -271,7 +291,11 @@ def _has_members(commands: list[bytes]) -> bool:
 
 
 class _Match(terms.Opaque):
-    """The result of matching a pattern. The code may only test its truth."""
+    """The result of matching a pattern. The code may only test its truth.
+
+    `has_members` uses `_ENCODED.match` in that way. The groups of a match have no model, so code
+    that reads one leaves the proof open, and is not proved with a made-up value.
+    """
 
     __slots__ = ()
 
@@ -280,7 +304,12 @@ class _Match(terms.Opaque):
 
 
 class OfMembers(ByteStrings):
-    """The summaries of a path on which the members may change."""
+    """Tells the engine which functions of `impl/raft/members.py` and `quorum.py` to replace.
+
+    It also models `encode() + state` in `Raft.snapshot_data`. Each function in `functions` never
+    runs in a node's calls, so it needs a contract or a test in `contracts.py`. One without either
+    could do anything and be proved.
+    """
 
     orders_bytes = True
 
