@@ -9,8 +9,9 @@ order within sets and dicts does not count. Nor does a field that has its record
 that is what a stored value without the field means.
 
 Nodes of different releases compare these hashes, so they must never change. That is why a tuple has
-the form of a list, and a separate sum of the tuples' forms tells the two apart. That sum misses
-only a list and a tuple with equal items that have swapped places.
+the form of a list, and a separate *mark* says where a value has tuples. It is 0 if there are none.
+Forms are computed one at a time, as their container reads them. So a container leaves its mark in
+`tuples` when it yields its form, and the container around it takes the mark from there at once.
 """
 
 from __future__ import annotations
@@ -21,8 +22,8 @@ from enum import Enum, Flag
 from functools import cache
 from hashlib import blake2b
 from itertools import accumulate, chain, islice
-from operator import add, attrgetter
-from typing import Any, TypeAlias
+from operator import attrgetter
+from typing import Any, NamedTuple, TypeAlias
 
 from ionian.impl.runtime.machine.declared_types import bits_of
 from ionian.impl.runtime.machine.state_summary import MAX_FIELDS, Summary
@@ -32,8 +33,17 @@ _RUN = 1024
 """The number of values between two calls of `pace`."""
 _LONG = 1 << 16
 _SIZE = 16
+_MARKS = 1 << 63
 
 Forms: TypeAlias = Iterator[bytes]
+
+
+class _Marked(NamedTuple):
+    form: bytes | None
+    mark: int
+
+
+_NO_DEFAULT = _Marked(None, 0)
 
 
 class StateHash:
@@ -51,17 +61,17 @@ class StateHash:
         self.used: set[str] = set()
         """After both steps: the names of the dataclasses in the state."""
         self.tuples = 0
-        """Likewise: the sum of the tuples' forms."""
+        """Likewise: the state's mark."""
         self.summary = Summary()
         self._pace = pace
         self._codec = codec
         self._member = cache(self._of_member)
-        self._omitted: dict[type, dict[str, bytes]] = {}
-        """The forms of the defaults."""
+        self._omitted: dict[type, dict[str, _Marked]] = {}
+        """The forms and marks of the defaults."""
         self._open = dict(defaults)
         for kind in sorted(defaults, key=attrgetter("__name__")):
             self._omitted_in(kind)
-        self.used, self.tuples, self.summary = set(), 0, Summary()  # the defaults are no state
+        self.used, self.summary = set(), Summary()  # the defaults are no state
 
     def collect(self, state: object) -> Callable[[], bytes]:
         """The first step. Returns the second. Both raise an error if no snapshot could be taken."""
@@ -72,10 +82,11 @@ class StateHash:
         """Both steps, for a state that nothing changes."""
         return self.collect(state)()
 
-    def _omitted_in(self, kind: type) -> dict[str, bytes]:
+    def _omitted_in(self, kind: type) -> dict[str, _Marked]:
         if defaults := self._open.pop(kind, None):  # one may contain a value of its own class
             forms = self._forms(list(defaults.values()), MAX_STATE_DEPTH)
-            self._omitted[kind] = dict(zip(defaults, forms, strict=True))
+            marked = (_Marked(form, self._take_mark()) for form in forms)
+            self._omitted[kind] = dict(zip(defaults, marked, strict=True))
         return self._omitted.get(kind, {})
 
     def _forms(self, values: list[Any], room: int) -> Forms:
@@ -114,13 +125,14 @@ class StateHash:
             return self._tuples(self._forms(items, room), sizes)
         if kind is list:
             forms = self._forms(items, room)
-            is_whole_state = room == MAX_STATE_DEPTH
-            return _ordered(forms, sizes) if is_whole_state else self._lists(items, forms, sizes)
+            if room == MAX_STATE_DEPTH:  # the whole state is no row
+                return self._ordered(forms, sizes, is_tuple=False)
+            return self._lists(items, forms, sizes)
         keys = self._immutable(items, room)
         if kind is not dict:
-            return _unordered(b"S", keys, sizes)
+            return self._unordered(b"S", keys, sizes)
         mapped = self._forms(list(chain.from_iterable(map(dict.values, values))), room)
-        return _unordered(b"D", self._pairs(items, sizes, keys, mapped), sizes)
+        return self._unordered(b"D", self._pairs(items, sizes, keys, mapped), sizes)
 
     # --- The second step
 
@@ -132,19 +144,50 @@ class StateHash:
         for end, size in zip(accumulate(sizes), sizes, strict=True):
             if size <= MAX_FIELDS:
                 self.summary.add_keys(items[end - size : end])
-        yield from map(add, keys, mapped)
+        for key in keys:
+            if not self.tuples:
+                yield key + next(mapped)
+                continue
+            of_key = self._take_mark().to_bytes(8)
+            pair = key + next(mapped)
+            self.tuples = _placed(self.tuples, of_key) % _MARKS
+            yield pair
 
     def _lists(self, items: list[Any], forms: Forms, sizes: list[int]) -> Forms:
         for end, size in zip(accumulate(sizes), sizes, strict=True):
             if size <= MAX_FIELDS:
                 self.summary.add_list(items[end - size : end])
-        yield from _ordered(forms, sizes)
+        yield from self._ordered(forms, sizes, is_tuple=False)
 
     def _tuples(self, forms: Forms, sizes: list[int]) -> Forms:
         self.summary.add_tuples(sizes)
-        for form in _ordered(forms, sizes):
-            self.tuples = (self.tuples + int.from_bytes(form[-8:])) % (1 << 63)
-            yield form
+        yield from self._ordered(forms, sizes, is_tuple=True)
+
+    def _ordered(self, forms: Forms, sizes: Iterable[int], is_tuple: bool) -> Forms:
+        for size in sizes:
+            hashed = blake2b(digest_size=_SIZE)
+            marks = int(is_tuple)
+            for position, form in enumerate(islice(forms, size)):
+                hashed.update(form)
+                if self.tuples:
+                    marks += _placed(self._take_mark(), b"%d" % position)
+            self.tuples = marks % _MARKS
+            yield b"\xc1L" + hashed.digest()
+
+    def _unordered(self, tag: bytes, forms: Forms, sizes: Iterable[int]) -> Forms:
+        """A sum needs no sorting, which would hold the GIL for long."""
+        for size in sizes:
+            total = marks = 0
+            for digest in map(_digest, islice(forms, size)):
+                total += int.from_bytes(digest)
+                if self.tuples:
+                    marks += _placed(self._take_mark(), digest)
+            self.tuples = marks % _MARKS
+            yield b"\xc1" + tag + (total % (1 << 8 * _SIZE)).to_bytes(_SIZE)
+
+    def _take_mark(self) -> int:
+        mark, self.tuples = self.tuples, 0
+        return mark
 
     def _scalars(self, values: list[Any]) -> Forms:
         self._pace()
@@ -190,32 +233,31 @@ class StateHash:
         names: list[str],
         columns: list[Forms],
         count: int,
-        omitted: dict[str, bytes],
+        omitted: dict[str, _Marked],
     ) -> Forms:
         encode = self._codec.encode
-        fields = [(encode(n), omitted.get(n), c) for n, c in zip(names, columns, strict=True)]
+        defaults = [omitted.get(name, _NO_DEFAULT) for name in names]
+        fields = list(zip(map(encode, names), defaults, columns, strict=True))
         head = encode(kind.__name__)
         for _ in range(count):
             parts = [head]
+            marks = 0
             for name, default, column in fields:
-                if (form := next(column)) != default:
+                form = next(column)
+                usual_mark = default.mark
+                if form != default.form:
                     parts += name, form
+                    usual_mark = 0
+                if self.tuples != usual_mark:
+                    marks += _placed(self.tuples, name)
+                self.tuples = 0
+            self.tuples = marks % _MARKS
             yield b"\xc1R" + _digest(b"".join(parts))
 
 
-def _ordered(forms: Forms, sizes: Iterable[int]) -> Forms:
-    for size in sizes:
-        hashed = blake2b(digest_size=_SIZE)
-        for form in islice(forms, size):
-            hashed.update(form)
-        yield b"\xc1L" + hashed.digest()
-
-
-def _unordered(tag: bytes, forms: Forms, sizes: Iterable[int]) -> Forms:
-    """A sum needs no sorting, which would hold the GIL for long."""
-    for size in sizes:
-        total = sum(map(int.from_bytes, map(_digest, islice(forms, size))))
-        yield b"\xc1" + tag + (total % (1 << 8 * _SIZE)).to_bytes(_SIZE)
+def _placed(mark: int, place: bytes) -> int:
+    """What an item with this mark adds to the mark of its container."""
+    return int.from_bytes(_digest(mark.to_bytes(8) + place))
 
 
 def _digest(data: bytes) -> bytes:

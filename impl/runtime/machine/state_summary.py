@@ -5,7 +5,8 @@ pickle also shows which equal strings are one object, and a new release may add 
 bug can cause each of these too, and no hash can tell which it was. So they stop no node.
 
 - `contents` covers the numbers, short strings and other single values, wherever they are. So it
-  ignores every order, even that of the characters in `",".join(a_set)`.
+  ignores every order, even that of the characters within and between strings, as in
+  `",".join(a_set)` or in the numbered items of a set.
 - `outline` covers the parts whose change may bring other contents with it: the keys that may be
   fields, the lengths of tuples and of mixed lists, and values that may be serialized, whose length
   or checksum a snapshot may hold too.
@@ -17,6 +18,7 @@ makes two states equal.
 from __future__ import annotations
 
 from collections.abc import Iterable
+from hashlib import blake2b
 from zlib import crc32
 
 MAX_FIELDS = 256
@@ -26,6 +28,8 @@ _MAX_PLAIN_TEXT = 64
 _BRACKETS = ("{", "[", "(")
 """How JSON or a `repr` begins."""
 _MODULUS = 1 << 63
+_WEIGHTS = [int.from_bytes(blake2b(bytes([byte]), digest_size=6).digest()) for byte in range(256)]
+"""A number for each byte. Equal sums of these mean the same bytes, in any order."""
 
 
 class Summary:
@@ -48,7 +52,7 @@ class Summary:
     def add_value(self, value: object, form: bytes) -> None:
         """Add a value that is no container. `form` is its encoding or its hash."""
         if type(value) is str and len(value) <= _MAX_PLAIN_TEXT and not value.startswith(_BRACKETS):
-            self._contents += crc32(bytes(sorted(form)))
+            self._contents += 1 + sum(map(_WEIGHTS.__getitem__, value.encode()))
         elif type(value) is str or type(value) is bytes:
             self.add_serialized(form)
         else:

@@ -5,6 +5,7 @@ import math
 from copy import deepcopy
 from dataclasses import dataclass, field, make_dataclass
 from decimal import Decimal
+from itertools import combinations
 
 import pytest
 from hypothesis import given, settings
@@ -103,7 +104,7 @@ def rearranged(value):
         return Row(*map(rearranged, vars(value).values()))
     if kind is set:
         return frozenset(reversed([*value]))
-    return tuple(map(rearranged, value)) if kind in (list, tuple) else value
+    return kind(map(rearranged, value)) if kind in (list, tuple) else value
 
 
 @settings(max_examples=60, deadline=None, derandomize=True)
@@ -120,6 +121,42 @@ def test_hashes_are_equal_exactly_for_equal_states(states):
 def summed(state):
     hasher = StateHash(Codec(TYPES), {}, lambda: None)
     return hasher.at_once(state), hasher.tuples, hasher.summary.outline, hasher.summary.contents
+
+
+def retyped(value, choose):
+    """The same hash, with a list or a tuple in each place of either."""
+    kind = type(value)
+    if kind is dict:
+        return {key: retyped(item, choose) for key, item in value.items()}
+    if kind is Row:
+        return Row(*(retyped(item, choose) for item in vars(value).values()))
+    if kind in (list, tuple):
+        return choose([list, tuple])(retyped(item, choose) for item in value)
+    return value
+
+
+@settings(max_examples=40, deadline=None, derandomize=True)
+@given(STATES, st.randoms(use_true_random=True))
+def test_the_mark_tells_each_tuple_from_a_list(state, random):
+    twice = [state, state]
+    for whole in (twice, {(1,): twice, (2,): twice}, Row(state, state)):
+        variants = [retyped(whole, random.choice) for _ in range(6)]
+        found = [summed(variant)[:2] for variant in variants]
+        for (one, of_one), (other, of_other) in combinations(zip(variants, found, strict=True), 2):
+            assert of_one[0] == of_other[0]
+            assert (of_one[1] == of_other[1]) == (one == other)
+        assert summed(rearranged(variants[0]))[:2] == found[0]
+
+
+def test_a_tuple_counts_in_a_field_unless_it_is_the_default():
+    def marked(state, types, defaults):
+        hasher = StateHash(Codec(types), defaults, lambda: None)
+        return hasher.at_once(state), hasher.tuples
+
+    old, defaults = make_dataclass("Key", []), {Key: {"number": ()}}
+    wanted = marked([old()], [old], {})
+    assert marked([Key(())], TYPES, defaults) == wanted
+    assert marked([Key([])], TYPES, defaults) != wanted
 
 
 def shuffled(value):
@@ -150,9 +187,9 @@ def test_the_summary_ignores_order_and_sees_any_other_number(state):
 
 def test_the_summary_stays_the_same_in_later_releases():
     assert summed([{"a": (1, "text", b"bytes", "[]")}, Level.LOW])[1:] == (
-        5824390307246740556,
+        2316008112160473372,
         7686759015,
-        6987679479,
+        751116075874358,
     )
 
 
