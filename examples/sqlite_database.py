@@ -143,7 +143,10 @@ class Database:
 
     def check_rowids(self):
         """After the largest rowid, SQLite would choose the next ones at random."""
+        hiding = "select 1 from pragma_table_xinfo(?) where lower(name) = '_rowid_'"
         for table in self.written:
+            if self.db.execute(hiding, [table]).fetchall():  # such a column would hide the rowids
+                self.refuse()
             with suppress(sqlite3.OperationalError):  # it has no rowids, or was renamed
                 largest = f"select 1 from {quoted(table)} where _rowid_ = {2**63 - 1}"
                 if self.db.execute(largest).fetchall():

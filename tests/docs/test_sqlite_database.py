@@ -85,6 +85,7 @@ SCHEMA = [
     """create table "pa""irs é" (a, b, primary key (a, b)) without rowid""",
     "insert into users (mail) values ('a'), ('b')",
     "insert into orders values (1), (2)",
+    "create table hiding (_ROWID_)",
 ]
 ALLOWED = [
     "",
@@ -140,6 +141,7 @@ REFUSED = [
     "insert into odd (a, c) values (1, 1)",
     "create index recent on users (mail) where made > date('now')",
     "insert into orders (rowid) values (9223372036854775807)",
+    "insert into hiding (rowid) values (9223372036854775807), (null)",
     "update users set id = 9223372036854775807 where id = 2",
 ]
 if sqlite3.sqlite_version_info >= (3, 42):
