@@ -85,7 +85,9 @@ class Claim:
             if self._is_sent:
                 await self._end("unused", min(_GRACE, self._left() + _GRACE))
             if isinstance(error, OutcomeUnknown):
-                raise NotApplied(f"the claim got no answer, and is withdrawn ({error})") from error
+                # No block runs, so a retry is safe, and programs expect NotApplied from a wait.
+                unused = "the claim got no answer; if it was granted, it is withdrawn or expires"
+                raise NotApplied(f"{unused} ({error})") from error
             raise
         self._is_taking = False
         self._access.close_hooks.due.pop(self._on_close, None)
