@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import re
 from collections.abc import Collection, Iterator, Sequence
 
@@ -89,23 +90,39 @@ def print_explanation(out: Console, found: Explanation) -> None:
     The text has its meaning, the failing conjunct with its place, and the values that falsify it.
     """
     put(out, f"{summary_of(found.doc) or found.property}  ({found.place})", 0, style="bold")
-    for depth, line in reason_lines(found):
+    for depth, line in reason_lines(found, width=out.width):
         put(out, line, 2 + 2 * depth)
 
 
-def reason_lines(found: Explanation, depth: int = 0) -> Iterator[tuple[int, str]]:
-    """The lines of a reason, and of those within it, each with its depth of nesting."""
+def reason_lines(
+    found: Explanation, depth: int = 0, width: float = math.inf
+) -> Iterator[tuple[int, str]]:
+    """The lines of a reason, and of those within it, each with its depth of nesting.
+
+    Short values share a line, as long as it fits into `width` with its indentation.
+    """
     lines = [f"{found.label}: {found.conjunct}  ({found.conjunct_place})"]
     if found.given:
         lines.append(f"given: {' and '.join(found.given)}")
     facts = found.facts()
-    lines.append(", ".join(text for text in facts if len(text) <= _SHORT))
+    lines += _joined([text for text in facts if len(text) <= _SHORT], width - 2 - 2 * depth)
     lines += [text for text in facts if len(text) > _SHORT]
     lines.append(_difference(found))
     yield from ((depth, line) for line in lines if line)
     for inner in found.inner:
         yield depth, f"{inner.property}:"
-        yield from reason_lines(inner, depth + 1)
+        yield from reason_lines(inner, depth + 1, width)
+
+
+def _joined(facts: Sequence[str], width: float) -> list[str]:
+    """Wrapping between words would separate a name from its value."""
+    lines: list[str] = []
+    for fact in facts:
+        if lines and len(longer := f"{lines[-1]}, {fact}") <= width:
+            lines[-1] = longer
+        else:
+            lines.append(fact)
+    return lines
 
 
 def _difference(found: Explanation) -> str:

@@ -6,6 +6,7 @@ rule, at which steps it would have made a difference.
 
 - `focus.py`: narrows a condition to the part that decides it.
 - `paths.py`: the `return` that a method with `if` and `for` reaches, and the tests on its path.
+- `helper_calls.py`: the `return` that the call of any kind of helper reaches.
 - `source_parts.py`: evaluates and quotes one part of a method.
 - `deadlock.py`: the guard that each action comes closest to passing.
 - `columns.py`: the picture of a trace, with one row for each step and one column for each node.

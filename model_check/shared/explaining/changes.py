@@ -3,8 +3,9 @@
 A table cannot hold every message and still be read. But it must show each variable that the
 violated property reads, and it must name each variable whose changes it leaves out.
 
-A spec with a `@column` and a caption for each step has chosen what to show. Then only the variables
-that a subclass has added are shown for the property, because the column cannot know them.
+A `@column` replaces the variables that it names. A caption replaces none, because nothing says
+which changes it describes. The exception is a property of a shipped spec, whose captions were
+written to explain it. There, only the variables that a subclass has added are shown.
 """
 
 from __future__ import annotations
@@ -17,6 +18,7 @@ from typing import Any
 from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT, ill_typed
 from ionian.model_check.shared.running.trace import Trace
 from ionian.spec.language import Map, Protocol, State, ir
+from ionian.spec.language.errors import is_shipped
 from ionian.spec.language.introspection.functions import names_of
 from ionian.spec.language.values import show
 
@@ -37,11 +39,20 @@ def read_by_violated(protocol: Protocol, trace: Trace) -> set[str]:
 def followed(protocol: Protocol, trace: Trace) -> set[str]:
     """The variables whose initial values and changes are all shown, for the violated property."""
     read = read_by_violated(protocol, trace) - summarized(protocol)
-    actions = (protocol.ir.action(step.action) for step, _ in trace.steps)
-    if protocol.ir.lane is None or not all(action.caption for action in actions):
+    if protocol.ir.lane is None or not _is_told_by_captions(protocol.ir, trace):
         return read
     owner = next(cls for cls in type(protocol).__mro__ if protocol.ir.lane[0] in vars(cls))
     return read.difference(*(inspect.get_annotations(cls) for cls in owner.__mro__))
+
+
+def _is_told_by_captions(spec: ir.ProtocolIR, trace: Trace) -> bool:
+    """Whether each step has a caption, and the violated property is one of Ionian's own."""
+    places = [
+        *(prop.place for prop in spec.properties if prop.name == trace.violates),
+        *(mapping.place for mapping in spec.refinements if mapping.name == trace.violates),
+    ]
+    has_captions = all(spec.action(step.action).caption for step, _ in trace.steps)
+    return has_captions and all(is_shipped(place.file) for place in places)
 
 
 def summarized(protocol: Protocol) -> set[str]:

@@ -22,8 +22,10 @@ from ionian.model_check.shared.explaining.focus import (
     reads,
     returned,
 )
+from ionian.model_check.shared.explaining.helper_calls import calls_helper, return_of_helper
 from ionian.model_check.shared.explaining.paths import Decision
 from ionian.model_check.shared.explaining.source_parts import (
+    bound_within,
     evaluate,
     parts_of,
     text_of,
@@ -107,7 +109,8 @@ def _reason(whole: Explanation, start: Focus, value: bool) -> Explanation:
     if start.decisions or not any(reads(focus.node, focus.states)):
         return _with_parts(whole, values, parts)
     values |= _read_values(focus.node, focus)
-    helpers = (_reason_of_helper(part, only_with_paths=True) for part in parts)
+    values.update(_results_of_helpers(focus))
+    helpers = (_reason_of_helper(part) for part in parts if not _calls_one_expression(part.focus))
     return replace(whole, values=tuple(values.items()), inner=tuple(filter(None, helpers)))
 
 
@@ -121,7 +124,7 @@ def _reason_for_constant(whole: Explanation, focus: Focus) -> Explanation:
         whole,
         label="reached",
         conjunct=linecache.getline(focus.file, focus.node.lineno).strip() or focus.failure,
-        given=_as_conjuncts([decision.text(focus.file) for decision in focus.decisions]),
+        given=_as_conjuncts([each.text(focus.file, focus.names) for each in focus.decisions]),
     )
     return _with_parts(whole, _local_values(focus) | _tested_values(decisions, focus), parts)
 
@@ -171,18 +174,21 @@ def _with_parts(whole: Explanation, known: dict[str, str], parts: Sequence[_Part
             continue
         values |= _local_values(focus) | _read_values(focus.node, focus)
         values.update(_results_of_helpers(focus))
-        if helper := _reason_of_helper(part, only_with_paths=False):
+        if helper := _reason_of_helper(part):
             inner.append(helper)
     return replace(whole, values=tuple(values.items()), inner=tuple(inner))
 
 
-def _reason_of_helper(part: _Part, *, only_with_paths: bool) -> Explanation | None:
-    call = call_in(part.focus)
-    if call is None or (only_with_paths and is_one_expression(call.method)):
-        return None
+def _calls_one_expression(focus: Focus) -> bool:
+    """`narrow` has already looked for a deciding part within such a method of the spec."""
+    call = call_in(focus)
+    return call is not None and is_one_expression(call.method)
+
+
+def _reason_of_helper(part: _Part) -> Explanation | None:
     with suppress(Undefined):  # as in `explain`
-        body = returned(call.cls, call.method, call.arguments)
-        return _reason(_titled(part.focus, part.value), body, part.value)
+        if body := return_of_helper(part.focus):
+            return _reason(_titled(part.focus, part.value), body, part.value)
     return None
 
 
@@ -200,18 +206,17 @@ def _local_values(focus: Focus) -> dict[str, str]:
 def _tested_values(decisions: Sequence[Decision], focus: Focus) -> dict[str, str]:
     found: dict[str, str] = {}
     for decision in decisions:
-        found |= _read_values(decision.node, replace(focus, names=decision.names))
+        read = _read_values(decision.node, replace(focus, names=decision.names))
+        found |= {decision.dated(text, focus.names): value for text, value in read.items()}
     return found
 
 
 def _results_of_helpers(focus: Focus) -> Iterator[tuple[str, str]]:
     """The values of the helpers within a condition, as in `self.votes(n) > 1`."""
     for node in parts_of(focus.node)[1:]:
-        match node:
-            case ast.Call(func=ast.Attribute(value=ast.Name(id=owner))) if owner in focus.states:
-                if focus.can_evaluate(node):
-                    with suppress(*UNDEFINED):  # in a branch that was not taken
-                        yield text_of(node, focus.file), show(evaluate(node, focus.names))
+        if isinstance(node, ast.Call) and calls_helper(focus.at(node)) and focus.can_evaluate(node):
+            with suppress(*UNDEFINED):  # in a branch that was not taken
+                yield text_of(node, focus.file), show(evaluate(node, focus.names))
 
 
 def _as_conjuncts(conditions: Sequence[str]) -> tuple[str, ...]:
@@ -253,7 +258,7 @@ def _explain_types(protocol: Protocol, state: State) -> Explanation:
 def _read_values(whole: ast.AST, focus: Focus) -> dict[str, str]:
     """The parts of the state that an expression or a loop reads, with the names of a focus."""
     found = {}
-    inner = {n.id for n in parts_of(whole) if isinstance(n, ast.Name) and type(n.ctx) is ast.Store}
+    inner = bound_within(whole)
     # Of a log, show the entry that is read, not the whole log.
     elements = {id(n.value): n for n in parts_of(whole) if isinstance(n, ast.Subscript)}
     for node in reads(whole, focus.states):

@@ -11,7 +11,7 @@ import ast
 import inspect
 import itertools
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
@@ -19,6 +19,7 @@ from typing import Any
 from ionian.model_check.shared.explaining.paths import Decision, Path
 from ionian.model_check.shared.explaining.source_parts import (
     EDITS,
+    bound_within,
     evaluate,
     in_order,
     parts_of,
@@ -52,6 +53,10 @@ class Focus:
     """The tests on the path through the method, and those of the expressions around the part."""
     enters_helpers: bool = True
     """Whether the call of a helper is narrowed to a part of the helper's body."""
+    spec: type | None = None
+    """The class whose helpers the part may call."""
+    functions: Mapping[str, Sequence[ast.stmt]] = field(default_factory=dict)
+    """The bodies of the functions that the method has defined."""
 
     @property
     def failure(self) -> str:
@@ -72,8 +77,7 @@ class Focus:
 
     @cached_property
     def _inner(self) -> set[str]:
-        loops = (node for node in parts_of(self.node) if isinstance(node, ast.comprehension))
-        return {name for loop in loops for name in _targets(loop)}
+        return bound_within(self.node)
 
 
 def body_of(cls: type, name: str, arguments: list[Any]) -> Focus | None:
@@ -138,23 +142,32 @@ def is_one_expression(method: Definition) -> bool:
 
 
 def returned(cls: type, method: Definition, arguments: list[Any]) -> Focus:
-    """Run a method. The focus is on the expression of the `return` that it reaches."""
+    """Run a function. The focus is on the expression of the `return` that it reaches."""
     source, tree = method.source, method.tree
     given = dict(zip((a.arg for a in tree.args.args), arguments, strict=True))
     states = tuple(name for name, value in given.items() if isinstance(value, cls))
-    names = with_super({**source.names, **given, EDITS: source.edits}, method.owner, arguments[0])
+    names = {**source.names, **given, EDITS: source.edits}
+    names = with_super(names, method.owner, next(iter(arguments), None))
     path = Path(names, [name for name in given if name not in states])
-    end = path.run(tree.body)
+    return replace(run_to_return(path, tree.body, states, source.file), spec=cls)
+
+
+def run_to_return(
+    path: Path, body: Sequence[ast.stmt], states: tuple[str, ...], file: str
+) -> Focus:
+    """Run the body of a function, whose parameters are the local names of `path`."""
+    end = path.run(body)
     assert isinstance(end, ast.Return), "the parser has checked that each path returns"
     return Focus(
         end.value or ast.copy_location(ast.Constant(None), end),
-        names,
-        tuple(name for name in path.locals if not inspect.isfunction(names[name])),
+        path.names,
+        tuple(name for name in path.locals if not inspect.isfunction(path.names[name])),
         states,
-        source.file,
-        tuple(decision.text(source.file) for decision in path.decisions),
+        file,
+        tuple(decision.text(file, path.names) for decision in path.decisions),
         path.defined,
         decisions=tuple(path.decisions),
+        functions=path.functions,
     )
 
 

@@ -13,6 +13,7 @@ from typing import Any
 
 from ionian.model_check.shared.explaining.source_parts import (
     EDITS,
+    bound_within,
     evaluate,
     execute,
     in_order,
@@ -23,6 +24,7 @@ from ionian.spec.language.rewriting.conversions import Conversion, Site
 from ionian.spec.language.rewriting.desugaring import free_names, stored_names
 from ionian.spec.language.rewriting.origins import copy_tree
 from ionian.spec.language.rewriting.templates import names_in
+from ionian.spec.language.values import show
 
 
 @dataclass(frozen=True)
@@ -33,8 +35,18 @@ class Decision:
     outcome: bool
     names: dict[str, Any]
 
-    def text(self, file: str) -> str:
-        """What was true on the path."""
+    def text(self, file: str, names: dict[str, Any]) -> str:
+        """What was true on the path. `names` has the values that the reader is shown."""
+        return self.dated(self._condition(file), names)
+
+    def dated(self, text: str, names: dict[str, Any]) -> str:
+        """A text about the test, with the earlier value of each name that has changed since."""
+        read = sorted(names_in(self.node) - bound_within(self.node))
+        then = ((name, self.names[name]) for name in read if name in self.names and name in names)
+        changed = [f"{name} = {show(old)}" for name, old in then if old != names[name]]
+        return f"({text}, when {' and '.join(changed)})" if changed else text
+
+    def _condition(self, file: str) -> str:
         match self.node:
             case ast.For(target=target, iter=over):
                 return f"`for {text_of(target, file)} in {text_of(over, file)}` did not return"
@@ -53,12 +65,14 @@ class Path:
         locals: The local names that have been set, in order.
         defined: For a local name, an expression that still has its value.
         decisions: The tests so far. Of a loop, only those of the current iteration are kept.
+        functions: The body of each inner `def` or named lambda.
     """
 
     names: dict[str, Any]
     locals: list[str] = field(default_factory=list)
     defined: dict[str, ast.expr] = field(default_factory=dict)
     decisions: list[Decision] = field(default_factory=list)
+    functions: dict[str, Sequence[ast.stmt]] = field(default_factory=dict)
 
     def run(self, body: Sequence[ast.stmt]) -> ast.Return | ast.Continue | None:
         """Run some statements. Returns the one that jumps out of them, if any."""
@@ -111,6 +125,8 @@ class Path:
                 old, definition = self.names.get(name), self.defined.get(name)
                 self.names[name] = evaluate(value, self.names)
                 self._note_assigned([name])
+                if isinstance(value, ast.Lambda):
+                    self.functions[name] = [ast.copy_location(ast.Return(value.body), value)]
                 if name not in names_in(value):
                     definition = value
                 elif not isinstance(old, bool):
@@ -121,6 +137,7 @@ class Path:
                     self.defined[name] = definition
             case ast.FunctionDef():
                 execute(statement, self.names)
+                self.functions[statement.name] = statement.body
             case _:
                 execute(statement, self.names)
                 self._note_assigned(stored_names(statement))

@@ -40,6 +40,13 @@ def parts_of(node: ast.AST) -> tuple[ast.AST, ...]:
     return tuple(ast.walk(node))
 
 
+def bound_within(node: ast.AST) -> set[str]:
+    """The names that a part binds itself, as a loop, a comprehension or a lambda does."""
+    parts = parts_of(node)
+    stored = {n.id for n in parts if isinstance(n, ast.Name) and type(n.ctx) is ast.Store}
+    return stored | {n.arg for n in parts if isinstance(n, ast.arg)}
+
+
 def text_of(node: ast.expr | ast.stmt, file: str) -> str:
     """A part of the source as it is written, on one line."""
     # Columns count bytes.

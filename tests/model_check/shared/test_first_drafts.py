@@ -32,6 +32,17 @@ class Vote:
     src: Node
     dst: Node
 
+    def is_own(self) -> bool:
+        return self.src == self.dst
+
+def is_idle(busy: bool, peer: Option[Node] = None) -> bool:
+    if peer is None:
+        return not busy
+    return False
+
+def number(nodes: Set[Node]) -> int:
+    return len(nodes)
+
 class Draft(Protocol):
     default_scope = Scope(node=3, term=3)
     role: Map[Node, Role]
@@ -67,6 +78,10 @@ class Draft(Protocol):
 
     def load(self) -> int:
         return sum(1 for n in Node if self.busy[n])
+
+    @property
+    def is_free(self) -> bool:
+        return self.owner is None
 """
 EFFECTS = [
     "self.role[N] = Role.UP if self.role[N] == Role.DOWN else Role.DOWN",
@@ -98,6 +113,11 @@ TESTS = {
     "self.best[a] > 0": {"best"},
     "not self.trusts(a, b)": {"peer", "busy"},
     "self.load() > 1": {"busy"},
+    "not is_idle(self.busy[a], self.peer[b])": {"busy", "peer"},
+    "number(self.winners) > 1": {"winners"},
+    "not self.is_free": {"owner"},
+    "any(v.is_own() for v in self.votes)": {"votes"},
+    "len(set(filter(lambda c: self.busy[c], Node))) > 1": {"busy"},
 }
 LOOP = "for a in Node:\n for b in Node:\n  "
 STYLES = [
@@ -265,6 +285,57 @@ REASONS = {
         " n = n1, self.winners = {n1}",
     ),
     "a helper that counts": ("return self.load() == 0", "false: self.load() == 0 self.load() = 1"),
+    "a function of the module": (
+        "return all(is_idle(self.busy[n]) for n in Node)",
+        "false: is_idle(self.busy[n]) n = n2, self.busy[n] = True is_idle(self.busy[n]) is false:"
+        " false: not busy given: peer is None busy = True, peer = None",
+    ),
+    "a function that counts": (
+        "return number(self.winners) == 0",
+        "false: number(self.winners) == 0 self.winners = {n1}, number(self.winners) = 1",
+    ),
+    "keywords": (
+        "return all(is_idle(peer=self.owner, busy=False) for n in Node)",
+        "false: is_idle(peer=self.owner, busy=False) n = n1, self.owner = n1"
+        " is_idle(peer=self.owner, busy=False) is false: reached: return False"
+        " given: not (peer is None) busy = False, peer = n1",
+    ),
+    "a method of a record": (
+        "return all(Vote(n, p).is_own() for n in Node for p in self.winners)",
+        "false: Vote(n, p).is_own() n = n2, p = n1 Vote(n, p).is_own() is false:"
+        " false: self.src == self.dst self = Vote(src=n2, dst=n1)",
+    ),
+    "a property": (
+        "return self.is_free",
+        "false: self.is_free self.is_free = False self.is_free is false:"
+        " false: self.owner is None self.owner = n1",
+    ),
+    "an inner function": (
+        "def rests(p: Node) -> bool:\n return not self.busy[p]\nreturn all(rests(n) for n in Node)",
+        "false: rests(n) n = n2 rests(n) is false: false: not self.busy[p]"
+        " p = n2, self.busy[p] = True",
+    ),
+    "a named lambda": (
+        "rests = lambda p: not self.busy[p]\nreturn all(rests(n) for n in Node)",
+        "false: rests(n) n = n2 rests(n) is false: false: not self.busy[p]"
+        " p = n2, self.busy[p] = True",
+    ),
+    "the parameter of a lambda": (
+        "return len(set(filter(lambda n: not is_idle(self.busy[n]), Node))) == 0",
+        "false: len(set(filter(lambda n: not is_idle(self.busy[n]), Node))) == 0"
+        " self.busy = {n1: False, n2: True, n3: False}",
+    ),
+    "a name that changes after a test": (
+        "count = self.load()\nif count != 1:\n return True\ncount = count + 1\nreturn count < 2",
+        "false: count < 2 given: (not (count != 1), when count = 1) count = 2",
+    ),
+    "a key that changes after a test": (
+        "def rests(n: Node, p: Node) -> bool:\n who = n\n if not self.busy[who]:\n  return True\n"
+        " who = p\n return self.busy[who]\nreturn all(rests(n, p) for n in Node for p in Node)",
+        "false: rests(n, p) n = n2, p = n1 rests(n, p) is false:"
+        " false: self.busy[who] given: (self.busy[who], when who = n2) n = n2, p = n1, who = n1,"
+        " self.busy[who] = False (self.busy[who], when who = n2) = True",
+    ),
     "a match": (
         "for n in Node:\n match self.role[n]:\n  case Role.DOWN:\n   return False\nreturn True",
         "reached: return False given: self.role[n] == Role.DOWN n = n1, self.role[n] = down",
@@ -304,20 +375,38 @@ def test_a_column_replaces_only_the_variables_that_it_names(load_spec):
     ]
 
 
-def test_columns_with_captions_win_except_for_the_variables_of_a_subclass(load_spec):
+def test_a_caption_does_not_replace_what_the_property_reads(load_spec):
     captioned = SPOIL.replace("@action", '@action("{n} spoils {p}")')
-    module = load_spec(
-        with_property(READS_HISTORY, captioned + COLUMN)
-        + "\nclass More(Draft):\n    extra: bool\n"
-        + "    def init(self) -> None:\n        super().init()\n        self.extra = False\n"
-        + "    @invariant\n    def safe(self) -> bool:\n        return self.extra\n"
-    )
+    module = load_spec(with_property(READS_HISTORY, captioned + COLUMN))
     assert printed(print_trace, spoiled(module.Draft()), 100).splitlines()[1:] == [
-        "   0  idle  idle                          idle  initial state",
-        "   1 ●│     working hard for a long time  │     n1 spoils n2",
-        "not shown: changes of winners, peer and owner",
+        "   0  idle  idle                          idle  initial state  winners = {}",
+        "   1 ●│     working hard for a long time  │     n1 spoils n2  winners: + n1",
+        "not shown: changes of peer and owner",
     ]
-    assert "initial state  extra = False" in printed(print_trace, spoiled(module.More()), 100)
+
+
+MORE_PAXOS = """
+from ionian import *
+from ionian.spec.paxos import Paxos
+
+class More(Paxos):
+    @invariant
+    def safe(self) -> bool:
+        return not self.prepares
+"""
+
+
+def test_the_captions_of_a_shipped_spec_suffice_only_for_its_own_properties(load_spec):
+    trace = spoiled(load_spec(MORE_PAXOS).More())
+    assert "prepares: + Prepare(ballot=0)" in printed(print_trace, trace)
+    assert "accept" not in printed(print_trace, replace(trace, violates="validity"))
+
+
+def test_a_name_stays_on_one_line_with_its_value(load_spec):
+    protocol = load_spec(with_property(REASONS["a helper with names of its own"][0], SPOIL)).Draft()
+    reason = explain(protocol, "safe", spoiled(protocol).states[-1])
+    for width in range(30, 60):
+        assert "self.peer[c] = n1" in printed(print_explanation, reason, width)
 
 
 def test_a_page_shows_the_same_changes(load_spec):
