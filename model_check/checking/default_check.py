@@ -13,6 +13,7 @@ from dataclasses import dataclass, field, replace
 from ionian.model_check.checking.rule_coverage import (
     UNREACHED,
     distinguishing_options,
+    reached_in,
     rule_caveats,
     untested_in_all,
 )
@@ -74,7 +75,7 @@ class DefaultCheckResult(EngineResult):
         yield from rule_caveats(self.scope_list, self.passed)
 
     def _still_true(self) -> Iterator[Caveat]:
-        reached = {name for result in self.passed for name in _reached(result)}
+        reached = {name for result in self.passed for name in reached_in(result)}
         for caveat in replace(self.first, untested_rules=()).grounds().caveats:
             if caveat.what not in UNREACHED:
                 yield caveat
@@ -93,11 +94,6 @@ class DefaultCheckResult(EngineResult):
             "further_scopes": as_json(self.further),
             "untested_in_all_scopes": list(self.untested_rules),
         }
-
-
-def _reached(result: Result) -> Iterator[str]:
-    yield from (name for name, count in result.coverage.items() if count.enabled)
-    yield from (name for name, depth in result.witnesses.items() if depth is not None)
 
 
 def with_further_scopes(

@@ -22,7 +22,7 @@ def untested_in_all(scope_list: ScopeList, passed: Sequence[Result]) -> tuple[st
 def rule_caveats(scope_list: ScopeList, passed: Sequence[Result]) -> Iterator[Caveat]:
     """The rules without evidence, and what the scopes that were meant for them never reached.
 
-    That another scope has reached those states does not help these rules.
+    That another scope has reached those states helps these rules only if it includes theirs.
     """
     untested = untested_in_all(scope_list, passed)
     if not untested or not passed:
@@ -31,9 +31,20 @@ def rule_caveats(scope_list: ScopeList, passed: Sequence[Result]) -> Iterator[Ca
     meant = [entry.scope for entry in scope_list.entries if set(entry.shows) & set(untested)]
     for result in passed:
         if result.origin.scope in meant and (options := distinguishing_options(result, passed)):
+            scope = result.origin.scope
+            larger = (other for other in passed if scope_list.includes(other.origin.scope, scope))
+            reached = {
+                name for other in larger if other is not result for name in reached_in(other)
+            }
             unreached = (c for c in result.caveats if c.what in UNREACHED)
-            names = (name for caveat in unreached for name in caveat.names)
+            names = (name for caveat in unreached for name in caveat.names if name not in reached)
             yield from naming("never_reached", f"never reached with {options}", names, routine=True)
+
+
+def reached_in(result: Result) -> Iterator[str]:
+    """The actions that a search has found enabled, and the witnesses that it has reached."""
+    yield from (name for name, count in result.coverage.items() if count.enabled)
+    yield from (name for name, depth in result.witnesses.items() if depth is not None)
 
 
 def distinguishing_options(result: Result, results: Sequence[Result]) -> str:

@@ -114,7 +114,7 @@ class ThoroughResult(EngineResult):
         """The verdict, and each scope's result as `check` writes it."""
         entries = []
         for entry, result in zip(self.scope_list.entries, self.results, strict=False):
-            shows = [rule for rule in entry.shows if rule not in result.untested_rules]
+            shows = [rule for rule in entry.shows if rule in result.tested_rules]
             entries.append({"shows": shows, **as_json(result)})
         return self.select(
             *("verdict", "certified", "stopped", "objection", "seconds", "explanation", "trace"),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import shlex
 import textwrap
 from collections.abc import Iterable
@@ -18,6 +19,7 @@ from ionian.report.shared.terminal import TextConsole
 
 _COLOURS = {0: "green", 1: "red", 3: "yellow"}
 """The colour of a verdict, by its exit status."""
+_NO_BREAK = "\N{NO-BREAK SPACE}"
 
 
 def console(
@@ -41,11 +43,12 @@ def console(
 def put(out: Console, text: str, indent: int, *, first: int | None = None, style: str = "") -> None:
     """Print indented text.
 
-    It is wrapped at the console's width, and the lines after the first are indented further.
+    It is wrapped at the console's width, and the lines after the first are indented further. An
+    option stays on one line with its number, so that it can be copied.
     """
     start = " " * (indent if first is None else first)
     wrapped = textwrap.wrap(
-        text,
+        re.sub(r"(--[a-z-]+) (?=\d)", rf"\1{_NO_BREAK}", text),
         out.width,
         initial_indent=start,
         subsequent_indent=" " * (indent + 2),
@@ -53,7 +56,8 @@ def put(out: Console, text: str, indent: int, *, first: int | None = None, style
         drop_whitespace=True,
     )
     for line in wrapped or [""]:
-        out.print(Text(line, style=style), soft_wrap=True)
+        plain = re.sub(rf"(--[a-z-]+){_NO_BREAK}", r"\1 ", line)
+        out.print(Text(plain, style=style), soft_wrap=True)
 
 
 def print_verdict_and_caveats(out: Console, result: BaseResult, found: str) -> None:

@@ -134,6 +134,15 @@ def test_a_further_scope_that_misses_its_rule_keeps_what_it_never_reached(ionian
     assert "never reached with --nodes 4: enter" in report
 
 
+def test_what_a_larger_scope_has_reached_is_not_held_against_a_rule(ionian_check):
+    text = SPEC.replace(GUARD, "        require(n in self.knocked)\n" + GUARD)
+    text = text.replace("Scope(node=1)", "Scope(node=2)")
+    witness = "\n    @witness\n    def full(self) -> bool:\n        return len(self.inside) == 3\n"
+    report = ionian_check(text + witness)[1]
+    assert 'not shown to test the rule "knock first"' in report
+    assert "never reached" not in report
+
+
 def test_an_error_in_a_further_scope_names_that_scope(ionian_check):
     status, report, _ = ionian_check(
         SPEC.replace(GUARD, f"        assert len(self.inside) < 3\n{GUARD}")

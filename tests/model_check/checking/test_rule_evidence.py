@@ -122,6 +122,13 @@ def test_thorough_counts_only_the_rules_that_it_has_shown(load_spec, capsys, tmp
     assert [entry["shows"] for entry in found["rungs"]] == [[KNOCK], [], []]
 
 
+def test_a_violated_scope_shows_no_rule(load_spec, tmp_path):
+    file = load_spec(ROOM.replace("<= 3", "<= 0")).__file__
+    options = ["--thorough", "--engine", "interpreter", "--no-deadlock"]
+    assert run(["check", f"{file}:Room", *options, "--json", f"{tmp_path}/out.json"]) == 1
+    assert [e["shows"] for e in json.loads((tmp_path / "out.json").read_text())["rungs"]] == [[]]
+
+
 def test_a_similar_run_is_a_run_of_the_spec(load_spec):
     protocol = load_spec(NO_OP).NoOp(Scope(node=3, term=2, index=1, value=1))
     found = similar_run(

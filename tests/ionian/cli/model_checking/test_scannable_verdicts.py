@@ -1,5 +1,6 @@
 """A check has one progress line, and prints each warning and caveat once, on a line of its own."""
 
+import io
 import sys
 
 import pytest
@@ -9,6 +10,7 @@ from ionian.cli.model_checking import check as command
 from ionian.model_check.explore.common.contract import Progress
 from ionian.model_check.shared.process import progress
 from ionian.report.model_checking import search_progress
+from ionian.report.shared.printing import console, put
 from tests.model_check.checking.test_default_check import CROWDED, SPEC
 
 FIGURES = Progress(3, 1_234_567, 9_999_999, 2.0, 3_000_000_000, 40_000, "", boxes=True)
@@ -24,6 +26,14 @@ def without_compiling(monkeypatch):
         return checked(protocol, **options | {"engine": "interpreter"})
 
     monkeypatch.setattr(command, "run_check", interpreted)
+
+
+def test_an_option_stays_on_one_line_with_its_number():
+    for width in range(20, 50):
+        out = console(io.StringIO(), width=width)
+        put(out, "not shown to test a rule (try --acceptors 5 --ballots 2)", 0)
+        assert "--acceptors 5" in out.file.getvalue()
+        assert "--ballots 2" in out.file.getvalue()
 
 
 def test_each_caveat_has_a_line(load_spec, capsys):
