@@ -11,6 +11,7 @@ written to explain it. There, only the variables that a subclass has added are s
 from __future__ import annotations
 
 import inspect
+import os
 from collections import Counter
 from collections.abc import Collection, Iterator
 from typing import Any
@@ -52,7 +53,7 @@ def _is_told_by_captions(spec: ir.ProtocolIR, trace: Trace) -> bool:
         *(mapping.place for mapping in spec.refinements if mapping.name == trace.violates),
     ]
     has_captions = all(spec.action(step.action).caption for step, _ in trace.steps)
-    return has_captions and all(is_shipped(place.file) for place in places)
+    return has_captions and all(is_shipped(os.path.realpath(place.file)) for place in places)
 
 
 def summarized(protocol: Protocol) -> set[str]:
