@@ -100,7 +100,7 @@ def _run(
         done = len(watch.times)
         run.run(until=run.now + 2 * rest * (operations - done))
         if options and len(watch.times) == done:
-            raise LatencyError("--set: an operation waits for a tick, so its time is unknown")
+            raise LatencyError("--set: an operation does not end; it may wait for a tick")
         assert len(watch.times) > done, "no operation waits for long: nothing is lost"
     return watch.times
 

@@ -13,7 +13,7 @@ from pathlib import PurePosixPath
 from rich.console import Console
 from rich.text import Text
 
-from ionian.conformance.campaign import NEVER_VARIED, Campaign
+from ionian.conformance.campaign import Campaign
 from ionian.conformance.refactor_check.coverage.reach import Gap
 from ionian.conformance.refactor_check.differential.behaviour import Example
 from ionian.conformance.refactor_check.proof import Proof, Status
@@ -26,8 +26,8 @@ from ionian.report.implementations.code_proof import line_ranges
 from ionian.report.implementations.conformance import SCREEN, describe_setting, print_failure
 from ionian.report.implementations.refinement_tests import (
     print_promises,
+    print_untried_options,
     promise_notice,
-    untried_options,
 )
 from ionian.report.shared.caveats import uncovered
 from ionian.report.shared.printing import console, put, verdict_line
@@ -126,6 +126,7 @@ class _Report:
         else:
             put(out, f"not covered: {'; '.join(self._not_covered())}", 0)
         out.print(verdict_line(self._refactor.verdict, self._conclusion()))
+        print_untried_options(out, self._caveats)
         if command := self._next():
             out.print(f"next: {command}", soft_wrap=True)
 
@@ -230,7 +231,7 @@ class _Report:
         if earlier := campaign.runs - self._refactor.pipeline.origins[Origin.FRESH]:
             yield f"{number(earlier)} of them were checked earlier, and are the same with this code"
         for caveat in self._caveats:
-            if caveat.kind == "assumed" or caveat.what == NEVER_VARIED:
+            if caveat.kind == "assumed":
                 yield f"note: {caveat}"
 
     # --- Coverage
@@ -310,7 +311,6 @@ class _Report:
         behaviour = "and behaves as before" if refactor.is_same else "but was not fully compared"
         if refactor.behaviour.differing or refactor.changed_defaults:
             behaviour = "but behaves differently"
-        behaviour += untried_options(self._campaign)
         return f"{place} matches the spec, {behaviour} ({duration(refactor.seconds)})"
 
     def _next(self) -> str:

@@ -28,7 +28,7 @@ from ionian.model_check.shared.words.wording import counted, duration, listed, n
 from ionian.report.implementations.conformance import print_failure
 from ionian.report.implementations.settings import set_options
 from ionian.report.shared.caveats import uncovered
-from ionian.report.shared.printing import console, put, verdict_line
+from ionian.report.shared.printing import console, print_findings, put, verdict_line
 
 _MORE = 10
 """The next command suggests this many times the number of seeds."""
@@ -62,7 +62,8 @@ def print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
         out.print(verdict_line(campaign.verdict, campaign.objection))
     else:
         matching = f"{runs} match{'es' if campaign.runs == 1 else ''} the spec"
-        out.print(verdict_line(campaign.verdict, matching + untried_options(campaign)))
+        out.print(verdict_line(campaign.verdict, matching))
+    print_untried_options(out, campaign.caveats)
     put(
         out,
         f"covered: {campaign.system.place} against {Path(campaign.spec_file).name}, "
@@ -92,15 +93,15 @@ def print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
     )
 
 
-def untried_options(campaign: Campaign) -> str:
-    """The end of a passing verdict's line, if no run has varied some options."""
-    return f"; {NEVER_VARIED}: {', '.join(campaign.never_varied)}" if campaign.never_varied else ""
+def print_untried_options(out: Console, caveats: Sequence[Caveat]) -> None:
+    """Name the options that no run has varied. This belongs directly below the verdict."""
+    print_findings(out, (caveat for caveat in caveats if caveat.what == NEVER_VARIED))
 
 
 def _print_caveats(out: Console, caveats: Sequence[Caveat]) -> None:
-    """Print the caveats that the verdict's own line does not name."""
+    """Print the caveats that were not printed with the verdict."""
     for caveat in caveats:
-        if caveat.effect == "not_green" or caveat.what == NOT_COVERED:
+        if caveat.effect == "not_green" or caveat.what in (NOT_COVERED, NEVER_VARIED):
             continue
         if caveat.what == UNSEEN_BY_MONITOR:
             put(out, f"safety monitor: no violation; {caveat}", 2)

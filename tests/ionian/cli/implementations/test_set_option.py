@@ -73,6 +73,7 @@ def test_an_option_without_values_is_named(configs, monkeypatch, capsys, tmp_pat
     monkeypatch.setitem(CONFIGS, "raft", extended)
     assert run(["refine", "impl", "raft", "--seed", "2", "--json", str(tmp_path / "r")]) == 0
     out = capsys.readouterr().out
-    assert out.startswith("CONFORMS  6 runs match the spec; never varied: max_hints\n")
+    assert out.startswith("CONFORMS  6 runs match the spec\nnever varied: max_hints")
+    assert out.count("never varied") == 1
     assert "in impl/raft/config.py, write field(" in " ".join(out.split())
     assert json.loads((tmp_path / "r").read_text())["never_varied"] == ["max_hints"]
