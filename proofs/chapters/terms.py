@@ -25,6 +25,12 @@ class Term:
 
 
 TERMS = (
+    Term("action", "One kind of step of a spec, such as `timeout`. It is atomic.", INDUCTION),
+    Term(
+        "quorum",
+        "Usually a majority of the nodes. The proofs assume only that any two quorums share a node.",
+        INDUCTION,
+    ),
     Term(
         "guard",
         "A condition that must hold for an action to happen. A spec writes it as `require(...)`.",

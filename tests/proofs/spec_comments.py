@@ -1,8 +1,8 @@
 """What the comments of `spec/raft.py` and `spec/paxos.py` assert about all runs, as formulas.
 
-Each docstring quotes the comment. `FOLLOWS_FROM` names the lemmas from which Z3 derives the
-formula; a formula that names itself is proved by induction. Comments that say what *can* happen
-without a rule are not here, because the stored run of that rule shows it.
+Each docstring quotes the comment. `test_claims.py` names the lemmas from which Z3 derives the
+formula. Comments that say what *can* happen without a rule are not here, because the stored run of
+that rule shows it.
 """
 
 from __future__ import annotations
@@ -301,48 +301,3 @@ class PaxosComments(PaxosClaims):
             for v in Value
             if c < b and self.chosen_in(c, v)
         )
-
-
-_COUNTED = ("counted_entry_is_acknowledged", "leader_has_its_log", "choosable_stays_in_logs")
-
-FOLLOWS_FROM = {
-    RaftComments: {
-        "refusal_has_no_index": ("refusal_has_no_index",),
-        "voted_for_is_the_vote": ("vote_is_remembered", "remembered_vote_was_cast"),
-        "commit_index_is_committed": ("nodes_know_commit_points", "commit_points_within_committed"),
-        "granted_votes_are_votes": ("counted_votes_were_cast", "state_matches_role"),
-        "only_leaders_send": ("state_matches_role",),
-        "match_is_acknowledged": ("matches_are_acknowledged", "state_matches_role"),
-        "denial_has_no_later_term": ("requests_within_terms",),
-        "later_term_deposes": (),
-        "one_leader": ("leader_was_elected", "leaders_were_elected", "one_vote_per_term"),
-        "guard_never_fails": ("leader_hears_no_rival",),
-        "candidate_has_lost": (
-            "append_entries_come_from_leaders",
-            "leaders_were_elected",
-            "one_vote_per_term",
-        ),
-        "match_never_falls": (),
-        "no_resending": ("state_matches_role",),
-        "majority_holds_it": _COUNTED,
-        "later_leader_has_a_holder": (*_COUNTED, "leaders_were_elected"),
-        "follower_has_nothing_to_lose": ("state_matches_role",),
-        "votes_are_current": (),
-        "lacking_log_loses": (
-            "choosable_stays_in_logs",
-            "later_entries_imply_choosable",
-            "log_terms_ordered",
-        ),
-        "equal_terms_equal_logs": ("logs_follow_leaders",),
-        "same_entries_are_applied": ("state_machine_safety", "commit_within_log"),
-        "votes_have_candidates": ("votes_have_candidates",),
-        "own_vote_was_a_candidacy": ("own_vote_was_a_candidacy",),
-    },
-    PaxosComments: {
-        "max_bal_is_the_highest": ("promises_bind", "votes_bind"),
-        "max_vote_is_the_highest": ("votes_bind", "last_vote_was_cast"),
-        "lower_ballots_are_ignored": ("promises_bind",),
-        "one_proposal": ("one_proposal_per_ballot",),
-        "chosen_value_has_a_reporter": ("promises_report_the_highest",),
-    },
-}

@@ -12,7 +12,6 @@ from ionian.cli.main import run
 from ionian.generate.chapters import FOLDER, filled
 from ionian.model_check.explain_proofs.stored_runs import take
 from ionian.proofs import shipped_proof
-from ionian.proofs.chapters import elections
 from ionian.proofs.chapters.terms import TERMS, find_term
 from ionian.proofs.raft.one_page.runs import BY_NAME
 from ionian.shipped_proofs.catalogue import anchor
@@ -88,7 +87,10 @@ def test_why_knows_exactly_the_terms_that_a_chapter_defines(page):
     assert set(map(find_term, in_italics)) == {t for t in TERMS if ROOT / t.chapter == page}
 
 
+@pytest.mark.slow
 def test_the_stages_add_the_lemmas_of_the_real_proof_in_the_order_of_the_chapter():
+    from ionian.proofs.chapters import elections
+
     stages = [getattr(elections, f"Stage{number}") for number in range(1, 9)]
     names = [{stated.name for stated in stage.ir.properties} for stage in stages]
     added = [name for before, after in pairwise(names) for name in after - before]
@@ -97,6 +99,7 @@ def test_the_stages_add_the_lemmas_of_the_real_proof_in_the_order_of_the_chapter
     assert set(added) == nx.descendants(graph_of("raft"), "election_safety")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "can_win"), [("lost", True), ("kept", False)])
 def test_n2_wins_term_4_unless_an_entry_of_term_3_is_committed(name, can_win):
     scenario = BY_NAME[name]

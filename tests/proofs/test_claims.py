@@ -1,6 +1,7 @@
 """Z3 proves the claims of the arguments, and the comments of the specs."""
 
 import inspect
+import pkgutil
 import re
 from functools import cache
 
@@ -16,23 +17,71 @@ from ionian.model_check.prove.proof_obligations.obligations import (
 from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.model_check.shared.verdicts.verdict import violation
 from ionian.proofs import shipped_proof
-from ionian.proofs.paxos.properties.claims import PaxosClaims
-from ionian.proofs.raft.properties.claims import RaftClaims
-from ionian.shipped_proofs.properties import BY_SPEC
+from ionian.shipped_proofs.properties import BY_SPEC, with_claims
 from ionian.spec import paxos, raft
 from ionian.spec.language import Scope
-from tests.proofs.spec_comments import FOLLOWS_FROM, PaxosComments, RaftComments
 
 pytestmark = pytest.mark.slow
 
-WITH_COMMENTS = {"raft": RaftComments, "paxos": PaxosComments}
+_COUNTED = ("counted_entry_is_acknowledged", "leader_has_its_log", "choosable_stays_in_logs")
+
+FOLLOWS_FROM = {
+    "raft": {
+        "refusal_has_no_index": ("refusal_has_no_index",),
+        "voted_for_is_the_vote": ("vote_is_remembered", "remembered_vote_was_cast"),
+        "commit_index_is_committed": ("nodes_know_commit_points", "commit_points_within_committed"),
+        "granted_votes_are_votes": ("counted_votes_were_cast", "state_matches_role"),
+        "only_leaders_send": ("state_matches_role",),
+        "match_is_acknowledged": ("matches_are_acknowledged", "state_matches_role"),
+        "denial_has_no_later_term": ("requests_within_terms",),
+        "later_term_deposes": (),
+        "one_leader": ("leader_was_elected", "leaders_were_elected", "one_vote_per_term"),
+        "guard_never_fails": ("leader_hears_no_rival",),
+        "candidate_has_lost": (
+            "append_entries_come_from_leaders",
+            "leaders_were_elected",
+            "one_vote_per_term",
+        ),
+        "match_never_falls": (),
+        "no_resending": ("state_matches_role",),
+        "majority_holds_it": _COUNTED,
+        "later_leader_has_a_holder": (*_COUNTED, "leaders_were_elected"),
+        "follower_has_nothing_to_lose": ("state_matches_role",),
+        "votes_are_current": (),
+        "lacking_log_loses": (
+            "choosable_stays_in_logs",
+            "later_entries_imply_choosable",
+            "log_terms_ordered",
+        ),
+        "equal_terms_equal_logs": ("logs_follow_leaders",),
+        "same_entries_are_applied": ("state_machine_safety", "commit_within_log"),
+        "votes_have_candidates": ("votes_have_candidates",),
+        "own_vote_was_a_candidacy": ("own_vote_was_a_candidacy",),
+    },
+    "paxos": {
+        "max_bal_is_the_highest": ("promises_bind", "votes_bind"),
+        "max_vote_is_the_highest": ("votes_bind", "last_vote_was_cast"),
+        "lower_ballots_are_ignored": ("promises_bind",),
+        "one_proposal": ("one_proposal_per_ballot",),
+        "chosen_value_has_a_reporter": ("promises_report_the_highest",),
+    },
+}
+"""The lemmas behind each formula of `spec_comments.py`."""
+
 CLAIMS = [
     pytest.param(spec, claim, id=f"{record.name}-{number}")
     for spec, records in BY_SPEC.items()
     for record in records
     for number, claim in enumerate(record.argument, start=1)
 ]
-COMMENTS = [pytest.param(cls, name, id=name) for cls in FOLLOWS_FROM for name in FOLLOWS_FROM[cls]]
+COMMENTS = [
+    pytest.param(spec, name, id=name) for spec in FOLLOWS_FROM for name in FOLLOWS_FROM[spec]
+]
+
+
+def with_comments(spec):
+    """Imported late, because reading these classes would slow down the first tier."""
+    return pkgutil.resolve_name(f"tests.proofs.spec_comments:{spec.capitalize()}Comments")
 
 
 @cache
@@ -75,27 +124,28 @@ def test_a_claim_follows_from_the_lemmas_that_it_names(spec, claim):
     assert set(lemmas) <= {stated.name for stated in shipped_proof(spec).ir.properties}
     assert claim.formulas
     for name in claim.formulas:
-        assert name in lemmas or follows(WITH_COMMENTS[spec], name, lemmas), name
+        assert name in lemmas or follows(with_comments(spec), name, lemmas), name
 
 
-@pytest.mark.parametrize(("spec", "claims"), [("raft", RaftClaims), ("paxos", PaxosClaims)])
-def test_each_formula_belongs_to_a_claim(spec, claims):
+@pytest.mark.parametrize("spec", BY_SPEC)
+def test_each_formula_belongs_to_a_claim(spec):
+    claims = with_claims(spec)
     own = {p.name for p in claims.ir.properties} - {p.name for p in claims.__base__.ir.properties}
     assert own <= {name for r in BY_SPEC[spec] for claim in r.argument for name in claim.formulas}
 
 
-@pytest.mark.parametrize(("protocol", "name"), COMMENTS)
-def test_a_comment_of_a_spec_is_true(protocol, name):
-    source = inspect.getsource(raft if protocol is RaftComments else paxos)
+@pytest.mark.parametrize(("spec", "name"), COMMENTS)
+def test_a_comment_of_a_spec_is_true(spec, name):
+    protocol, source = with_comments(spec), inspect.getsource(raft if spec == "raft" else paxos)
     assert getattr(protocol, name).__doc__ in re.sub(r"\s*\n\s*(# )?", " ", source)
-    assert follows(protocol, name, FOLLOWS_FROM[protocol][name])
+    assert follows(protocol, name, FOLLOWS_FROM[spec][name])
 
 
 def test_a_formula_does_not_follow_from_too_few_lemmas():
-    assert not follows(RaftComments, "leader_hears_no_rival", ("leader_was_elected",))
-    assert not follows(PaxosComments, "no_vote_below_a_promise", ())
-    assert not follows(PaxosComments, "one_proposal_per_ballot", ())
-    assert not follows(PaxosComments, "promises_report_votes", ("promises_report_votes",))
+    assert not follows(with_comments("raft"), "leader_hears_no_rival", ("leader_was_elected",))
+    assert not follows(with_comments("paxos"), "no_vote_below_a_promise", ())
+    assert not follows(with_comments("paxos"), "one_proposal_per_ballot", ())
+    assert not follows(with_comments("paxos"), "promises_report_votes", ("promises_report_votes",))
 
 
 def elected(node, term, voters):
@@ -121,7 +171,7 @@ def test_with_five_nodes_a_log_without_a_committed_entry_can_win():
         *(f"handle_append_entries(n=n4, {request}0", f"{reply}n4, success=True"),
         "advance_commit(n=n1, i=2)",
     ]
-    cluster = RaftComments(Scope(node=5, term=3, index=2, value=1))
+    cluster = with_comments("raft")(Scope(node=5, term=3, index=2, value=1))
     run = take(cluster, steps)
     assert len(run.steps) == len(steps)
     assert violation(cluster, "log_without_a_committed_entry_loses", run) is not None

@@ -103,6 +103,7 @@ def test_an_open_liveness_proof_says_so_before_the_answer_is_cut(why):
     assert len(answer.splitlines()) <= 22
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("words", "parts"),
     [
