@@ -28,7 +28,7 @@ TERMS = (
     Term("action", "One kind of step of a spec, such as `timeout`. It is atomic.", INDUCTION),
     Term(
         "quorum",
-        "Usually a majority of the nodes. The proofs assume only that any two quorums share a node.",
+        "Usually a majority. The proofs assume only that any two quorums share a node.",
         INDUCTION,
     ),
     Term(
@@ -93,15 +93,16 @@ TERMS = (
     Term(
         "choosable",
         "An entry is choosable if a majority has acknowledged it in the entry's own term, or "
-        "still can. An entry can only stop being choosable, and never does once a majority has "
-        "acknowledged it in its term. Every later leader has every choosable entry.",
+        "still can. An entry can stop being choosable, but never starts again. Once a majority "
+        "has acknowledged it in its term, it stays choosable. Every later leader has every "
+        "choosable entry.",
         ON_ONE_PAGE,
         ("choosable entry", "choosable entries"),
     ),
     Term(
         "commit point",
-        "The highest index that a leader of this or an earlier term has committed, with the entry "
-        "for which that leader counted a majority.",
+        "For each term: how far the log was committed by that term, and the entry for which a "
+        "leader counted a majority to commit it.",
         WITH_MESSAGES,
     ),
     Term(

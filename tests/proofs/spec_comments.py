@@ -10,11 +10,9 @@ from __future__ import annotations
 from ionian.proofs.paxos.properties.claims import PaxosClaims
 from ionian.proofs.raft.history import Vote
 from ionian.proofs.raft.properties.claims import RaftClaims
-from ionian.spec.abstract.consensus import Value
 from ionian.spec.abstract.replicated_log import Term
 from ionian.spec.abstract.voting import Acceptor, Ballot
 from ionian.spec.language import Set, action_property, invariant, is_quorum, quorums
-from ionian.spec.paxos import Accepted
 from ionian.spec.raft import Node, Role
 
 
@@ -286,18 +284,17 @@ class PaxosComments(PaxosClaims):
         return all(m == n for m in self.accepts for n in self.accepts if m.ballot == n.ballot)
 
     @invariant
-    def chosen_value_has_a_reporter(self) -> bool:
-        """A value that a lower ballot chooses needs a vote from q, cast before the promise."""
+    def reports_cover_lower_votes(self) -> bool:
+        """Every member of q has promised b, so its report covers all its votes below b, forever."""
         return all(
             any(
-                Accepted(m.acceptor, c, v) in self.accepteds and self.reaches(m.highest_vote, c)
+                m.acceptor == a and m.ballot == b and self.reaches(m.highest_vote, c)
                 for m in self.promises
-                if m.acceptor in q and m.ballot == b
             )
             for b in Ballot
             for q in quorums(Acceptor)
             if all(any(m.acceptor == a and m.ballot == b for m in self.promises) for a in q)
             for c in Ballot
-            for v in Value
-            if c < b and self.chosen_in(c, v)
+            for a in q
+            if c < b and self.voted_in(a, c)
         )

@@ -57,7 +57,7 @@ def test_a_chapter_ends_with_an_exercise_whose_answer_has_a_command(page):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("page", [PAGES[0], PAGES[1], PAGES[3]], ids=lambda page: page.stem)
+@pytest.mark.parametrize("page", [PAGES[0], PAGES[3]], ids=lambda page: page.stem)
 def test_the_answer_places_each_choice_as_the_run_does(page, tmp_path):
     question, answer = TEXTS[page].rpartition("\n## ")[2].split("<details>")
     first, then, never = (
@@ -69,6 +69,15 @@ def test_the_answer_places_each_choice_as_the_run_does(page, tmp_path):
     fallen = [fall["lemma"] for fall in json.loads(file.read_text())["dominoes"]]
     assert (fallen[0], fallen[-1]) == (first, then)
     assert never not in fallen
+
+
+@pytest.mark.slow
+def test_only_the_slice_stays_correct_without_the_consistency_check(tmp_path):
+    file = tmp_path / "answer.json"
+    assert run([*shlex.split(transcripts(PAGES[1])[-1][0]), "--json", str(file)]) == 0
+    steps = {fall["lemma"]: fall["step"] for fall in json.loads(file.read_text())["dominoes"]}
+    assert steps["logs_follow_leaders"] == steps["log_matching"]
+    assert "append_entries_are_slices" not in steps
 
 
 @pytest.mark.parametrize("spec", BY_SPEC)

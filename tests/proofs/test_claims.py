@@ -63,7 +63,7 @@ FOLLOWS_FROM = {
         "max_vote_is_the_highest": ("votes_bind", "last_vote_was_cast"),
         "lower_ballots_are_ignored": ("promises_bind",),
         "one_proposal": ("one_proposal_per_ballot",),
-        "chosen_value_has_a_reporter": ("promises_report_the_highest",),
+        "reports_cover_lower_votes": ("promises_report_the_highest",),
     },
 }
 """The lemmas behind each formula of `spec_comments.py`."""

@@ -10,7 +10,7 @@ from ionian.model_check.explain_proofs.broken_lemmas import BrokenLemmas, find_b
 from ionian.model_check.prove.hints.proof_hints import read_hints
 from ionian.model_check.prove.lemma_dependencies.needs import Needs
 from ionian.model_check.shared.running.trace import Trace, spec_reference
-from ionian.proofs import shipped_proof
+from ionian.proofs import SHIPPED, module_of, shipped_proof
 from ionian.shipped_proofs.properties import records_of
 from ionian.shipped_proofs.rules.excerpts import Excerpt, guards, marks
 from ionian.shipped_proofs.rules.runs import counterexample, of_scenarios
@@ -84,7 +84,7 @@ def card(needs: Needs, name: str) -> Card:
     if not breaks and stored and run:
         lemmas = [lemma for lemma in stored.broken_lemmas if lemma in needs.stated]
         breaks = {stored.breaking_action: lemmas} if lemmas else {}
-    spec = stored.spec if stored else spec_reference(protocol)
+    spec = stored.spec if stored else _reference(protocol)
     return Card(
         name,
         rules_of(protocol).get(name),
@@ -95,6 +95,12 @@ def card(needs: Needs, name: str) -> Card:
         shlex.join(["ionian", "break", spec, "--rule", rule_id(name)]),
         tuple(record.name for record in records_of(protocol) if name in record.rules),
     )
+
+
+def _reference(protocol: type[Protocol]) -> str:
+    """What a command calls the class. A shipped proof goes by the name of its spec."""
+    names = (name for name in SHIPPED if module_of(name) == protocol.__module__)
+    return next(names, None) or spec_reference(protocol)
 
 
 def _broken_without(needs: Needs, name: str) -> dict[str, list[str]]:

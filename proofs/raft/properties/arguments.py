@@ -143,7 +143,7 @@ LEADER_COMPLETENESS = Property(
     paper="Raft, Figure 3 and section 5.4.3",
     idea=(
         "A later leader may win before the old one commits. So the proof protects each choosable "
-        "entry: one that a majority stored in the entry's term, or still can."
+        "entry: one that a majority stored, or can still store, in its term."
     ),
     argument=(
         Claim(
@@ -192,8 +192,8 @@ LEADER_COMPLETENESS = Property(
             lemmas=("choosable_is_in_candidates",),
             rules=(rules.UP_TO_DATE.name,),
             detail=(
-                "If the candidate's log ends in the entry's term, it is a copy of the same log, "
-                "and at least as long. If it ends in a later term, it is a copy of the log of a "
+                "If the candidate's log ends in the entry's term, both are prefixes of one log, "
+                "and it is no shorter. If it ends in a later term, it is a prefix of the log of a "
                 "leader that was elected before this step. By the induction hypothesis (claim 4), "
                 "that leader had the entry."
             ),

@@ -56,6 +56,7 @@ KNOWN = {name for protocol in PROOFS.values() for name in known_names(protocol.i
     "pre_vote",
     "first_entry",
     "in_force",
+    "safe_by_reports",
     "commits_are_choosable",
 }
 

@@ -3,6 +3,7 @@
 import pytest
 
 from ionian import check
+from ionian.cli.main import run
 from ionian.proofs.raft.one_page.proof import OnePageRaftProof
 from ionian.spec.abstract.one_page_raft import OnePageRaft
 
@@ -22,3 +23,8 @@ def test_the_default_scope():
 def test_each_rule_is_needed(rule):
     result = check(OnePageRaft(OnePageRaft.default_scope, without=(rule,)))
     assert result.verdict == "violated"
+
+
+def test_why_leads_to_the_spec_by_its_name(capsys):
+    assert run(["why", "commit needs a majority", "--spec", "one-page-raft"]) == 0
+    assert "ionian break one-page-raft --rule" in capsys.readouterr().out
