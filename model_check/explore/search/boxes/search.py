@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-import itertools
+import math
 import time
 from collections.abc import Sequence
-from contextlib import closing, nullcontext
+from contextlib import closing, nullcontext, suppress
 from functools import partial
 
 from ionian.model_check.explore.common import memory
@@ -30,6 +30,7 @@ from ionian.model_check.explore.search.boxes.abstraction_choice import (
     small_engine_of,
     small_protocol_of,
 )
+from ionian.model_check.explore.search.boxes.alternation import Attempt, Attempts, Confirmed
 from ionian.model_check.explore.search.boxes.journal import Journal
 from ionian.model_check.explore.search.boxes.kernel.records import VIOLATION
 from ionian.model_check.explore.search.boxes.path_confirmation import PathSearch, Visit
@@ -90,12 +91,37 @@ class BoxSearch:
             if not self.sweep.is_stuck:
                 self._confirm_flags(exact)
                 return
-            if self._finds_run():
+            if self._confirms_suspicion():
                 return
             self.outcome.loose = ()
-        self._finish(exact)
-        if exact.is_stuck and not self._finds_run():
+        self._finish(self.exact)
+        if self.exact.is_stuck and not self._finds_run():
             raise NotLocal(_UNDECIDED)
+
+    def _confirms_suspicion(self) -> bool:
+        """Whether the violation of a relaxed sweep has a run. If not, the exact sweep is next."""
+        if self.journal or self.start_workers:  # these record and deal out the tasks of one pool
+            return self._finds_run()
+        attempts = self._attempts()
+        if attempts.up_to(_EFFORTS[0]):
+            return self._note_violation(attempts.run)
+        # The attempts need the worker of this pool while the exact sweep is within a round.
+        worker_pool = WorkerPool(self.engine)
+        exact = Sweep(worker_pool, EXACT)
+
+        def look(boxes: int, tasks: int) -> None:
+            self._look(exact, boxes, tasks)
+            attempts.take_turn()
+
+        with suppress(Confirmed):
+            while exact.has_work:
+                exact.round(look)
+        if exact.is_stuck:
+            attempts.up_to(math.inf)
+        if attempts.run is None:
+            self.worker_pool, self.exact = worker_pool, exact
+            self._note_real(exact)
+        return self._note_violation(attempts.run)
 
     def _finish(self, sweep: Sweep) -> None:
         self.sweep = sweep
@@ -105,8 +131,11 @@ class BoxSearch:
     def _round(self, sweep: Sweep) -> None:
         sweep.round(partial(self._look, sweep))
         if not sweep.relaxation.adds_states:
-            depths = {flag: seen[0].depth for flag, seen in sweep.flagged_boxes.items()}
-            self.real = depths | self.real
+            self._note_real(sweep)
+
+    def _note_real(self, exact: Sweep) -> None:
+        depths = {flag: seen[0].depth for flag, seen in exact.flagged_boxes.items()}
+        self.real = depths | self.real
 
     def _confirm_flags(self, exact: Sweep) -> None:
         """Confirm or refute each witness and action that an over-approximate sweep reached."""
@@ -148,11 +177,18 @@ class BoxSearch:
 
     def _finds_run(self) -> bool:
         """Whether CPython confirms a violation of the current sweep. It goes to the outcome."""
+        return self._note_violation(self._attempts().up_to(math.inf))
+
+    def _attempts(self) -> Attempts:
         worker = self.worker_pool.own
         worker.renew(worker.heap.capacity)  # so that the run does not depend on earlier tasks
-        attempts = itertools.product(_EFFORTS, self.sweep.flagged_boxes.get(VIOLATION, ()))
-        runs = (worker.with_room(partial(self._run_to, at, effort)) for effort, at in attempts)
-        run = next((run for run in runs if run is not None), None)
+        return Attempts(
+            Attempt(effort, partial(worker.with_room, partial(self._run_to, flagged, effort)))
+            for effort in _EFFORTS
+            for flagged in self.sweep.flagged_boxes.get(VIOLATION, ())
+        )
+
+    def _note_violation(self, run: Trace | None) -> bool:
         if run is not None:
             self.outcome.violation = Violation(run.violates, (), run)
         return run is not None
