@@ -61,8 +61,8 @@ class Run:
     memory: int
 
 
-def run_command(words: str, code: Path, cache: Path, checkout: Path = ROOT) -> Run:
-    """A command on the package `impl` in the folder `code`. It must end with status 0."""
+def run_command(words: str, code: Path, cache: Path, checkout: Path = ROOT, status: int = 0) -> Run:
+    """A command on the package `impl` in the folder `code`. It must end with this status."""
     environment = {"PYTHONPATH": f"{code}{os.pathsep}{checkout}", "IONIAN_CACHE_DIR": str(cache)}
     command = [sys.executable, "-m", "ionian", *words.split(), "--json", str(cache / "result.json")]
     before, began, memory = os.times(), time.perf_counter(), 0
@@ -72,7 +72,7 @@ def run_command(words: str, code: Path, cache: Path, checkout: Path = ROOT) -> R
         with suppress(psutil.Error):  # a worker may end meanwhile
             memory = max(memory, sum(p.memory_info().rss for p in [child, *child.children()]))
         time.sleep(0.1)
-    if child.returncode:
+    if child.returncode != status:
         raise BenchmarkError(f"ionian {words} ended with status {child.returncode}")
     after = os.times()
     used = after.children_user - before.children_user

@@ -42,6 +42,7 @@ _COMMANDS = {
         "check raft --terms 3 --index 3",
         "check raft --nodes 5",
         "check raft --terms 4",
+        "check raft --nodes 5 --terms 5 --index 3",
         "check deployed-raft --members 1",
         "check paxos --acceptors 5 --ballots 4",
         "check paxos --acceptors 7 --ballots 4",

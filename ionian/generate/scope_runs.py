@@ -17,19 +17,21 @@ from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.rule_removal.fewer_actions import with_actions
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.verdicts.verdict import Bounds
-from ionian.spec.language import Protocol
+from ionian.spec.language import Protocol, Scope
 
 SPECS = ("raft", "deployed-raft", "paxos", "multi-paxos")
 """The shipped specs that have a scope list."""
+_UNLISTED = {"raft": (Scope(node=5, term=4, index=2, value=1),)}
+"""Further scopes whose runs the checks in the README need."""
 
 
 def lacking(name: str) -> Iterator[Protocol]:
     """A spec without one rule, at each listed scope in which no stored run shows that rule."""
     spec = find_protocol(name)
     scope_list = ScopeList.of(spec)
-    for entry in scope_list.entries:
-        for rule in scope_list.expected_in(entry.scope):
-            broken = spec(entry.scope, without=(rule,))
+    for scope in (*(entry.scope for entry in scope_list.entries), *_UNLISTED.get(name, ())):
+        for rule in scope_list.expected_in(scope):
+            broken = spec(scope, without=(rule,))
             runs = shipped_runs().get(rule, ())
             if not any(is_evidence(steps, broken, None, Bounds()) for steps in runs):
                 yield broken

@@ -36,6 +36,7 @@ def check(
     eager: bool = False,
     cover: bool = False,
     boxes: bool = False,
+    rounds: bool | None = None,
     diagrams: bool | None = False,
     certify: bool = True,
     workers: int = 1,
@@ -69,17 +70,19 @@ def check(
     Deadlocks are then not checked. `cover` includes `eager`, and skips states that a state with
     more messages subsumes. With `save`, `on` or the interpreter, it is ignored with a warning.
     `boxes` includes `cover`, and keeps a set of local states for each node if the spec allows that,
-    also with `save` and `on`. A separate checker certifies the verdict of these three searches,
-    unless `certify=False`. `diagrams` stores the states in decision diagrams; None does so once the
-    search is large. `on="ray"` explores on the machines of a Ray cluster. `max_memory` is in bytes,
-    `max_time` in seconds. An unfinished search can be resumed from the folder of `save`. `start`
-    begins at the last state of a trace instead of the initial states. Raises IonianError for
-    options that do not fit the protocol, and SpecError if an expression of the spec is undefined. A
-    `prover` may prove properties that would otherwise disable a reduction; `assert_holds` and the
-    command pass one. With `walks`, as in the command, a long search shares its time with random
-    walks. They find deep violations sooner, but their counterexample depends on timing and may not
-    be the shortest. If a spec with `thorough_scopes` holds, a few seconds may go into finding the
-    result's `tested_rules`, unless `rule_evidence=False`.
+    also with `save` and `on`. With `symmetry`, a large search over boxes goes round by round if the
+    spec allows that; `rounds` turns this on or off for any scope. A separate checker certifies the
+    verdict of these searches, unless `certify=False`. `diagrams` stores the states in decision
+    diagrams; None does so once the search is large. `on="ray"` explores on the machines of a Ray
+    cluster. `max_memory` is in bytes, `max_time` in seconds. An unfinished search can be resumed
+    from the folder of `save`. `start` begins at the last state of a trace instead of the initial
+    states. Raises IonianError for options that do not fit the protocol, and SpecError if an
+    expression of the spec is undefined. A `prover` may prove properties that would otherwise
+    disable a reduction; `assert_holds` and the command pass one. With `walks`, as in the command, a
+    long search shares its time with random walks. They find deep violations sooner, but their
+    counterexample depends on timing and may not be the shortest. If a spec with `thorough_scopes`
+    holds, a few seconds may go into finding the result's `tested_rules`, unless
+    `rule_evidence=False`.
     """
     protocol, cover = searchable(protocol), cover or boxes
     chosen = (
@@ -98,6 +101,7 @@ def check(
         eager=eager or cover,
         cover=cover,
         boxes=boxes,
+        rounds=rounds,
         diagrams=diagrams,
         certify=certify,
         workers=workers,

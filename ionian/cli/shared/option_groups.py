@@ -62,7 +62,7 @@ GROUPS = {
         """,
     "Long searches": "estimate save resume on",
     "Engine": """
-        workers seed no-cache engine symmetry eager cover boxes diagrams certify
+        workers seed no-cache engine symmetry eager cover boxes no-rounds diagrams certify
         no-walks uniform print-code
         """,
 }

@@ -90,6 +90,12 @@ search_options = together(
     ),
     boxes_option,
     click.option(
+        # There is no positive form, because --rounds is the size of a spec's sort `Round`.
+        "--no-rounds",
+        is_flag=True,
+        help="Do not search a large scope round by round (in Raft, term by term).",
+    ),
+    click.option(
         "--certify/--no-certify",
         default=True,
         help="Verify a search that drops messages with an independent checker (default: on).",
@@ -146,6 +152,9 @@ def settings_of(protocol: Protocol, asked: dict[str, Any]) -> dict[str, Any]:
         eager = is_eager_by_default(protocol) and asked["max_depth"] is None
     cover = eager if cover is None else cover
     boxes = cover if boxes is None else boxes
+    if asked.get("no_rounds"):
+        asked = asked | {"rounds": False}
+    asked = {name: value for name, value in asked.items() if name != "no_rounds"}
     return asked | {"symmetry": symmetry, "eager": eager, "cover": cover, "boxes": boxes}
 
 

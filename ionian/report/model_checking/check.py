@@ -142,6 +142,7 @@ def reductions(result: Result) -> list[str]:
         *["partial-order reduction, dead messages dropped"] * result.eager,
         *["covering (depths leave out steps that only send)"] * (result.cover and not result.boxes),
         *["covering, boxes (depths count only the steps between boxes)"] * result.boxes,
+        *["round by round"] * result.rounds,
         *history,
     ]
 
@@ -159,6 +160,8 @@ def _print_reductions(out: Console, result: Result) -> None:
             0,
             style="dim",
         )
+    if result.no_rounds:
+        put(out, f"no rounds: {result.no_rounds}", 0, style="dim")
     if result.no_boxes:
         put(out, f"no boxes: {result.no_boxes}", 0, style="dim")
     if result.no_diagrams not in ("", ONE_PROCESS):

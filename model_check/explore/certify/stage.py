@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 import time
+from collections.abc import Callable
 from contextlib import suppress
 
-from ionian.model_check.explore.certify.checker.claim import Rejected
+from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
 from ionian.model_check.explore.certify.obligations import Obligations
 from ionian.model_check.explore.common import memory
-from ionian.model_check.explore.common.certificate import TooLarge
+from ionian.model_check.explore.common.certificate import Certificate, TooLarge
 from ionian.model_check.explore.common.contract import (
     AuditError,
     NotCompilable,
     auditing,
     end_after,
 )
+from ionian.model_check.explore.common.round_certificate import RoundCertificate
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.common.stages import (
     Cause,
@@ -35,7 +37,12 @@ from ionian.spec.language import Protocol
 def expect_certificate(protocol: Protocol, entry: Entry) -> None:
     """Let an idle core compile the checker, if a search that is about to begin may need it."""
     options = entry.options
-    if options.eager and options.certify and options.engine == "native":
+    if options.rounds and options.certify:
+        from ionian.model_check.explore.certify.checker.rounds.checking import compile_loops  # noqa: PLC0415  # it loads Z3
+
+        with suppress(Exception):  # as below
+            compile_loops()
+    elif options.eager and options.certify and options.engine == "native":
         from ionian.model_check.explore.certify.checker import checking  # noqa: PLC0415  # it loads LLVM
 
         default = protocol.default_scope or protocol.scope
@@ -74,9 +81,6 @@ def _check_certificate(
     obligations: Obligations, entry: Entry, closed: ClosedSet
 ) -> StepsAgree | None:
     """The checker's steps, for the audit, once it has accepted. None if it cannot decide."""
-    from ionian.model_check.explore.certify.checker.checking import Checker  # noqa: PLC0415  # it loads LLVM
-    from ionian.model_check.explore.certify.compiled_steps import CompiledSteps  # noqa: PLC0415  # so does this
-
     outcome, options = closed.outcome, entry.options
     began, limit = time.perf_counter(), memory.limit_of(options.max_memory)
 
@@ -87,11 +91,33 @@ def _check_certificate(
 
     try:
         with doing("checking the certificate"):
-            checker = Checker(obligations.claim_for(entry), closed.certificate())
-            checker.run(options.workers, poll)
+            claim, certificate = obligations.claim_for(entry), closed.certificate()
+            if isinstance(certificate, RoundCertificate):
+                return _check_rounds(claim, certificate, poll)
+            return _check_invariant(claim, certificate, options.workers, poll)
     except (TooLarge, NotCompilable) as limit:
         outcome.not_certified = limit.args[0]
         return None
     finally:
         outcome.certify_seconds = time.perf_counter() - began
+
+
+def _check_invariant(
+    claim: Claim, certificate: Certificate, workers: int, poll: Callable[[], None]
+) -> StepsAgree:
+    from ionian.model_check.explore.certify.checker.checking import Checker  # noqa: PLC0415  # it loads LLVM
+    from ionian.model_check.explore.certify.compiled_steps import CompiledSteps  # noqa: PLC0415  # so does this
+
+    checker = Checker(claim, certificate)
+    checker.run(workers, poll)
     return CompiledSteps(checker).are_exactly
+
+
+def _check_rounds(
+    claim: Claim, certificate: RoundCertificate, poll: Callable[[], None]
+) -> StepsAgree:
+    from ionian.model_check.explore.certify.checker.rounds import checking, node_steps  # noqa: PLC0415  # they load Z3
+
+    checker = checking.RoundChecker(claim, certificate)
+    checker.run(poll)
+    return node_steps.NodeSteps(checker.graph).are_exactly

@@ -14,6 +14,7 @@ from ionian.model_check.explore.choose.entries import (
     why_no_diagrams,
     with_all_messages,
 )
+from ionian.model_check.explore.choose.rounds import after_rounds
 from ionian.model_check.explore.common.contract import NotCompilable, Options
 from ionian.model_check.explore.common.stages import Cause, Entry
 from ionian.model_check.explore.prepare.reduction import locality
@@ -28,7 +29,8 @@ from ionian.spec.language.errors import is_shipped
 
 def compiled_entries(prepared: Prepared) -> list[Entry]:
     """The compiled searches, each with fewer reductions than the one before."""
-    entries, request = _searches(prepared), prepared.request
+    without = replace(prepared, options=replace(prepared.options, rounds=False))
+    entries, request = after_rounds(prepared, _searches(without)), prepared.request
     if not request.walks or request.on:  # a whole cluster would wait for this machine's walks
         return entries
     walks = WalksBesideSearch(prepared.protocol, prepared.options)

@@ -26,7 +26,7 @@ def choose(prepared: Prepared) -> list[Entry]:
 
 def _interpreted_entries(prepared: Prepared) -> list[Entry]:
     asked, search = prepared.options, prepared.request.search or interpreted
-    options = replace(asked, engine="interpreter", boxes=False, diagrams=False)
+    options = replace(asked, engine="interpreter", boxes=False, diagrams=False, rounds=False)
     no_boxes = "only the native engine supports them" if asked.boxes else ""
     no_diagrams = why_no_diagrams(prepared, options) if asked.diagrams else ""
     entries = state_by_state(prepared, "interpreter", search, options)

@@ -144,12 +144,14 @@ class Options:
     """For the search that follows a rejected certificate."""
     with_counts: bool = True
     """Whether guards may count messages. They may not in a search that version 0.4 has saved."""
+    rounds: bool | None = False
+    """With `boxes`: go round by round (`explore/search/rounds/`); None means at large scopes."""
 
 
 def unreduced(options: Options) -> Options:
     """The same search in memory, without reductions."""
     plain = replace(options, symmetry=False, eager=False, cover=False, boxes=False)
-    return replace(plain, diagrams=False, save=None)
+    return replace(plain, diagrams=False, rounds=False, save=None)
 
 
 @dataclass
@@ -248,6 +250,8 @@ class Outcome(Figures):
     not_certified: str = field(default="", kw_only=True)
     """Why a finished search that drops messages has no accepted certificate."""
     certify_seconds: float = field(default=0.0, kw_only=True)
+    rounds: bool = field(default=False, kw_only=True)
+    """Whether the search went round by round. It then cannot rule out a witness."""
 
     @property
     def found_nothing(self) -> bool:

@@ -9,6 +9,7 @@ from typing import TypeAlias
 
 from ionian.model_check.explore.common.certificate import Certificate
 from ionian.model_check.explore.common.contract import AuditError, Options, Outcome
+from ionian.model_check.explore.common.round_certificate import RoundCertificate
 from ionian.model_check.explore.common.time_limit import TimeLimit
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.verdicts.verdict import EngineError
@@ -51,7 +52,7 @@ class ClosedSet:
     outcome: Outcome
     audit: Callable[[StepsAgree | None], None]
     """Repeats a sample under CPython. Raises AuditError if that disagrees."""
-    certificate: Callable[[], Certificate]
+    certificate: Callable[[], Certificate | RoundCertificate]
     """Makes an inductive invariant, once, if the search drops messages."""
 
 
@@ -121,6 +122,7 @@ class Entry:
     no_boxes: str = ""
     """Why this search has no boxes, although the request asks for them."""
     no_diagrams: str = ""
+    no_rounds: str = ""
 
     def may_follow(self, failures: Sequence[Failure]) -> bool:
         """Whether this search can succeed where the earlier ones have failed."""
@@ -163,5 +165,6 @@ def error_after(failures: Sequence[Failure]) -> IonianError:
 
 def _reductions(options: Options) -> set[str]:
     used = {"eager": options.eager, "cover": options.cover, "boxes": options.boxes}
+    used["rounds"] = bool(options.rounds)
     used["dead messages"] = options.eager and not options.keeps_dead_messages
     return {name for name in used if used[name]}

@@ -26,6 +26,8 @@ from ionian.spec.language.declarations.scope_sizes import sort_option
 from ionian.spec.language.errors import shown_place
 
 UNAUDITED = Caveat("skipped", "no audit: one state would take CPython too long")
+_NO_RUN = "no run was found that reaches"
+_TO_DECIDE = "--no-rounds decides whether there is one, but may take far longer"
 _LIVENESS_NEEDS = "liveness needs a search without --max-depth, --constraint and --from"
 
 
@@ -82,6 +84,8 @@ class Result(EngineResult, Outcome, Shown):
     """Whether the audit was left out, because one state would take CPython too long."""
     no_boxes: str = ""
     """Why the search went state by state, although boxes were asked for."""
+    no_rounds: str = ""
+    """Why a large search over boxes did not go round by round."""
     proved: tuple[str, ...] = ()
     """The properties that Z3 has proved from the invariants, so that the search left them out."""
     certified_properties: tuple[str, ...] = ()
@@ -183,6 +187,8 @@ class Result(EngineResult, Outcome, Shown):
             "boxes",
             "loose",
             "no_boxes",
+            "rounds",
+            "no_rounds",
             "diagrams",
             "no_diagrams",
             "fallbacks",
@@ -246,6 +252,9 @@ def unreached(result: Result) -> Iterator[Caveat]:
     blocked = _blocked(result)
     witnesses = [name for name, depth in result.witnesses.items() if depth is None]
     larger = _larger_scope(result)
+    if result.rounds:
+        yield from naming("never_reached", _NO_RUN, witnesses, _TO_DECIDE, "fails_assertion")
+        return
     for what, names, fix in (
         ("never possible in this scope", blocked, _raising(result, set(blocked))),
         ("never reached", witnesses, larger),
@@ -290,6 +299,8 @@ def runs_beyond(result: Result) -> Iterator[Caveat]:
 def never_taken(result: Result) -> tuple[Caveat, ...]:
     """The actions whose guards were never true."""
     idle = (name for name, count in result.coverage.items() if not count.enabled)
+    if result.rounds:
+        return naming("never_reached", "no run was found that takes", idle, _TO_DECIDE)
     return naming(
         "never_reached", "never taken", (name for name in idle if name not in result.left_scope)
     )

@@ -51,6 +51,7 @@ def confirm(
         untested_rules=prepared.untested_rules,
         is_unaudited=not prepared.options.audit,
         no_boxes=entry.no_boxes or _why_not("boxes", entry, failures),
+        no_rounds=entry.no_rounds or _why_not("rounds", entry, failures),
         unused_reductions=unused_reductions(prepared) if isinstance(ending, LimitReached) else (),
         fallbacks=tuple(Fallback(f.entry.name, f.ending.cause, f.ending.reason) for f in failures),
     )

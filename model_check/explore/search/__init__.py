@@ -9,6 +9,7 @@
 | `breadth_first/` | a fingerprint of each state, in memory or on disk |
 | `covering/` | only the states that no state with more messages subsumes |
 | `boxes/` | a set of local states for each node |
+| `rounds/` | such sets, for one round of the protocol at a time |
 | `decision_diagrams/` | sets of states, as decision diagrams |
 | `distributed/` | fingerprints or boxes, on many machines |
 

@@ -5,7 +5,9 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import partial
 
-from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.explore.certify.checker.claim import Rejected
+from ionian.model_check.explore.common.certificate import TooLarge
+from ionian.model_check.explore.common.contract import NotCompilable, Options
 from ionian.model_check.explore.common.stages import Cause, Ending, Search, Unsuited
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
 from ionian.model_check.explore.search.boxes.certificate import certificate_of_boxes
@@ -19,6 +21,7 @@ from ionian.model_check.explore.search.covering.search import CoveringSearch
 from ionian.model_check.explore.search.decision_diagrams import split
 from ionian.model_check.explore.search.decision_diagrams.search import DiagramSearch
 from ionian.model_check.explore.search.endings import ending_of
+from ionian.model_check.explore.search.rounds.suspicions import Suspicions
 from ionian.spec.language import Protocol
 from ionian.spec.language.errors import is_shipped
 
@@ -46,6 +49,18 @@ def boxes(protocol: Protocol, options: Options) -> Ending:
         return _without_boxes(protocol, reason)
     certificate = partial(certificate_of_boxes, search)
     return ending_of(protocol, options, outcome, sample_of(search.sweep), certificate)
+
+
+def rounds(suspicions: Suspicions, protocol: Protocol, options: Options) -> Ending:
+    """Keep boxes, and take the rounds of the protocol one after the other."""
+    from ionian.model_check.explore.search.rounds.search import RoundSearch  # noqa: PLC0415  # it loads Z3
+
+    search = RoundSearch(protocol, options, suspicions)
+    try:
+        outcome = search.run()
+    except (Rejected, TooLarge, NotCompilable) as reason:
+        return Unsuited(Cause.METHOD, reason.args[0])
+    return ending_of(protocol, options, outcome, search.sample, search.certificate)
 
 
 def after_boxes(search: Search, protocol: Protocol, options: Options) -> Ending:

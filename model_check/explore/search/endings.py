@@ -7,6 +7,7 @@ from functools import partial
 
 from ionian.model_check.explore.common.certificate import Certificate
 from ionian.model_check.explore.common.contract import BY_STUTTER, Options, Outcome
+from ionian.model_check.explore.common.round_certificate import RoundCertificate
 from ionian.model_check.explore.common.stages import (
     Cause,
     ClosedSet,
@@ -24,7 +25,7 @@ def ending_of(
     options: Options,
     outcome: Outcome,
     picks: Iterable[State] = (),
-    certificate: Callable[[], Certificate] | None = None,
+    certificate: Callable[[], Certificate | RoundCertificate] | None = None,
 ) -> Ending:
     """The ending of a search that has run until it could do no more."""
     violated = "" if outcome.violation is None else outcome.violation.property

@@ -88,4 +88,5 @@ Read in this order:
 - `program.py`: generates the code of the spec.
 - `kernel/`: the compiled loops.
 - `worker.py`, `checking.py`: prepare the memory of the loops, and run them on all cores.
+- `rounds/`: the certificates of a search by rounds, which have an argument of their own.
 """

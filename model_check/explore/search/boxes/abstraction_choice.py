@@ -38,7 +38,7 @@ def relaxation_of(program: BoxProgram, names: Collection[str]) -> Relaxation:
 def small_protocol_of(protocol: Protocol, options: Options) -> Protocol | None:
     """The spec at a small scope. None if the search is small itself, or has no such scope."""
     spec = type(protocol)
-    default, sizes = _small_scope(spec), dict(protocol.scope.sizes)
+    default, sizes = small_scope_of(spec), dict(protocol.scope.sizes)
     if options.start or (default and ScopeList(spec, ()).includes(default, protocol.scope)):
         return None
     for name, sort in protocol.sort_names().items():
@@ -63,7 +63,7 @@ def small_engine_of(small: Protocol, options: Options) -> BoxEngine | None:
     return engine
 
 
-def _small_scope(spec: type[Protocol]) -> Scope | None:
+def small_scope_of(spec: type[Protocol]) -> Scope | None:
     """The default scope. A variant that raises that of a shipped spec does not make it small."""
     own = spec.default_scope
     shipped = next(base for base in spec.__mro__ if base.__module__.startswith("ionian.spec."))

@@ -1,0 +1,88 @@
+"""Evaluates the invariants in all states of a box, without listing these.
+
+A conjunct reads at most two nodes. They are renamed to 0 and 1, and the rest of the row is filled
+from the initial state. If the whole invariant holds there, so does each conjunct for these nodes.
+"""
+
+from __future__ import annotations
+
+import functools
+import itertools
+from dataclasses import dataclass
+
+from ionian.model_check.explore.certify.checker.rounds.boxes import Boxes
+from ionian.model_check.explore.certify.checker.rounds.graph import as_number
+from ionian.model_check.explore.certify.checker.rounds.kernel.commands import Command
+from ionian.model_check.explore.common.round_certificate import Box
+
+
+@dataclass(frozen=True)
+class Suspect:
+    """Where an invariant fails in a box: the values of some bits of some nodes."""
+
+    mask: int
+    views: dict[int, int]
+
+
+@dataclass(frozen=True, eq=False)
+class _Group:
+    record: int
+    nodes: int
+    local_mask: int
+    shared_mask: int
+
+
+class Invariants:
+    """The invariants of one spec."""
+
+    def __init__(self, boxes: Boxes) -> None:
+        self.boxes, self.graph = boxes, boxes.graph
+        graph, self._groups = self.graph, list[_Group]()
+        for number, group in enumerate(graph.structure.groups):
+            shared_mask = as_number(graph.layout.mask_of(group.shared))
+            read = shared_mask + sum(graph.mask_of(group.local, n) for n in range(group.nodes))
+            record = graph.address_of([number, graph.row(graph.initial & ~read)])
+            local_mask = graph.mask_of(group.local, 0)
+            self._groups.append(_Group(record, group.nodes, local_mask, shared_mask))
+        self._no_view = graph.address_of([graph.row(0)])
+        self._passed: set[tuple[object, ...]] = set()
+        self._seen_by = functools.cache(self._shared_values)
+
+    def suspect_in(self, box: Box) -> Suspect | None:
+        """None if all invariants hold."""
+        for group in self._groups:
+            shared = box.shared & group.shared_mask
+            views = [self.boxes.views(each.members, group.local_mask) for each in box.sets]
+            if (whole := (group, shared, *views)) in self._passed:
+                continue
+            for nodes in itertools.combinations(range(len(views)), group.nodes):
+                chosen = [views[node] for node in nodes]
+                for seen in self._seen_by(shared, nodes):
+                    if not self._hold(group, seen, chosen):
+                        return self._suspect(group, nodes)
+            self._passed.add(whole)
+        return None
+
+    def _shared_values(self, shared: int, nodes: tuple[int, ...]) -> list[int]:
+        """A shared value in which some nodes are named 0 and 1.
+
+        The view of a single node may name its peers, so all their renamings count.
+        """
+        order = [*nodes, *(node for node in range(self.graph.nodes) if node not in nodes)]
+        seen = self.graph.renamed(shared, tuple(map(order.index, range(len(order)))))
+        return self.boxes.renamings(seen) if len(nodes) == 1 else [seen]
+
+    def _hold(self, group: _Group, shared: int, views: list[int]) -> bool:
+        if (key := (group, shared, *views, None)) in self._passed:
+            return True
+        first, second, *_ = *views, self._no_view, self._no_view
+        row = self.graph.row(shared)
+        if not self.graph.run(Command.INVARIANTS_HOLD, group.record, row, first, second):
+            return False
+        self._passed.add(key)
+        return True
+
+    def _suspect(self, group: _Group, nodes: tuple[int, ...]) -> Suspect:
+        memory = self.graph.memory
+        views = map(self.graph.number, (memory.first_view.address, memory.second_view.address))
+        return Suspect(group.local_mask, dict(zip(nodes, views, strict=False)))

@@ -1,0 +1,68 @@
+"""The steps of single states by the generated code. The audit compares them with CPython."""
+
+from __future__ import annotations
+
+import functools
+import itertools
+from dataclasses import dataclass
+
+from ionian.model_check.explore.certify.checker.rounds.graph import Graph, as_number
+from ionian.model_check.explore.certify.checker.rounds.kernel.commands import Command
+from ionian.model_check.explore.certify.checker.rounds.kernel.records import Question
+from ionian.model_check.explore.native.compiling.kernel import MAX_ACTIONS
+from ionian.spec.language import State
+
+
+@dataclass(frozen=True)
+class NodeStep:
+    """A step of one node: the number of its action, the row after it, and what it sends."""
+
+    action: int
+    row: int
+    sent: frozenset[int]
+
+
+@dataclass(frozen=True)
+class Packed:
+    """A state as its row and the words of its messages."""
+
+    row: int
+    messages: frozenset[int]
+
+
+class NodeSteps:
+    """Asks the program of a graph."""
+
+    def __init__(self, graph: Graph) -> None:
+        self.graph = graph
+        self.of_node_zero = functools.cache(self._of_node_zero)
+
+    def _of_node_zero(self, row: int, group: int, message: int) -> list[NodeStep]:
+        """The steps of a group of actions on receipt of a message, or of none if that is 0."""
+        graph, steps = self.graph, []
+        count = graph.run(Command.ASK, Question.STEPS, graph.row(row), group, message)
+        if count:
+            memory = graph.memory
+            for k, (low, high) in enumerate(itertools.pairwise(memory.offsets[: count + 1])):
+                words = list(map(int, memory.successors[low:high]))
+                row, sent = as_number(words[: graph.fixed]), frozenset(words[graph.fixed :])
+                steps.append(NodeStep(int(memory.origins[k]) % MAX_ACTIONS, row, sent))
+        return steps
+
+    def packed(self, state: State) -> Packed:
+        """A state in the form that the program reads."""
+        words, fixed = self.graph.layout.pack(state), self.graph.fixed
+        return Packed(as_number(words[:fixed]), frozenset(words[fixed:]))
+
+    def are_exactly(self, state: State, successors: set[State]) -> bool:
+        """Whether the code finds these successors of a state, and no others."""
+        graph, before, found = self.graph, self.packed(state), set[Packed]()
+        groups = range(len(graph.program.exit_actions) + 1)
+        for node in range(graph.nodes):
+            swap = graph.swap(0, node)
+            for group, word in itertools.product(groups, (0, *before.messages)):
+                row, message = graph.renamed(before.row, swap), graph.renamed_message(word, swap)
+                for step in self.of_node_zero(row, group, message):
+                    sent = {graph.renamed_message(each, swap) for each in step.sent}
+                    found.add(Packed(graph.renamed(step.row, swap), before.messages | sent))
+        return found == set(map(self.packed, successors))

@@ -1,0 +1,21 @@
+"""The search over boxes that takes the rounds of a protocol one after the other.
+
+Plain boxes (`../boxes/`) have an exit for each vote, and keep every term in view. So they list all
+elections that nobody wins, in all orders. Here a box belongs to one round, and only a step that
+records something in a shared variable is an exit. Between two rounds, the nodes forget what no
+later round can use. In Raft, that leaves a log and a commit index. These name no node, so most
+boxes of a round end alike, and more nodes cost little.
+
+`certify/checker/rounds/` explains the method and why it is sound, and computes the steps and exits
+of a box. This package makes the choices, and finds the fixpoints. None of that is trusted.
+
+The boxes may contain unreachable states, so they can only establish HOLDS. A violated invariant in
+a box is an *alarm*. Like a witness, it counts only with a real run, which CPython replays.
+
+- `search.py`: runs sweeps until one has no alarm, and builds the outcome.
+- `applicability.py`, `planning.py`: whether the spec has rounds, and what they may forget.
+- `sweep.py`: the boxes of all rounds. `kernel.py` closes their sets.
+- `boundary.py`: the boxes with which a round begins.
+- `route.py`, `runs.py`: turn a path of boxes into a real run.
+- `suspicions.py`, `witnesses.py`: look for such runs to alarms, and to witnesses.
+"""

@@ -1,0 +1,183 @@
+"""Finds the rank of a spec, and what a round may forget, by asking Z3 about candidates.
+
+Nothing here is trusted: the checker establishes all conditions again for the plan that is chosen.
+"""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import replace
+from typing import TypeVar
+
+from ionian.model_check.explore.certify.checker.claim import Rejected
+from ionian.model_check.explore.certify.checker.rounds.conditions import Conditions, has_order
+from ionian.model_check.explore.certify.checker.rounds.messages import can_be_listed
+from ionian.model_check.explore.certify.checker.rounds.structure import Structure
+from ionian.model_check.explore.common.round_certificate import DatedSet, Delivery, MessageSet, Plan
+from ionian.model_check.explore.search.rounds.applicability import rank_candidates
+from ionian.spec.language import ir
+from ionian.spec.language.types import BOOL, RecordType, SeqType, SetType, Type, sorts_of
+
+T = TypeVar("T")
+R = TypeVar("R")
+_MAX_ORDERS = 27
+
+
+def plan_for(structure: Structure) -> Plan:
+    """A plan that meets all conditions. Raises Rejected with the reason of the first candidate."""
+    return _first(rank_candidates(structure), _Planner(structure).plan_with)
+
+
+class _Planner:
+    def __init__(self, structure: Structure) -> None:
+        self.structure, self.spec = structure, structure.protocol.ir
+        self.conditions = Conditions(structure)
+
+    def plan_with(self, rank: ir.Variable) -> Plan:
+        conditions, plan = self.conditions, Plan(rank.name)
+        conditions.rank_never_falls(plan)
+        sets = (self._messages(plan, name, rank) for name in sorted(self.structure.messages))
+        plan = replace(plan, messages=tuple(sets), equally_long=tuple(self._equally_long(plan)))
+        plan = self._with_deliveries(plan)
+        conditions.history_decides_nothing(plan)
+        plan = _first(self._orders(plan), _tested(conditions.steps_can_be_sorted))
+        plan = self._with_forgetting(plan, rank)
+        conditions.steps_are_allowed(plan)
+        return replace(plan, splitting=frozenset(self._choosing_values()))
+
+    def _messages(self, plan: Plan, name: str, rank: ir.Variable) -> MessageSet:
+        record, conditions = self.structure.record_of(name), self.conditions
+        flag = next(iter(_fields(record, BOOL)), "")
+        candidates = (MessageSet(name, x, flag=flag) for x in _fields(record, rank.value_type))
+        found = _first(candidates, _tested(lambda x: conditions.messages_have_rank(plan, x)))
+        senders = itertools.product((True, False), _fields(record, self.structure.node))
+        named = (replace(found, sender=x, ignored_by_sender=ignored) for ignored, x in senders)
+        return next((x for x in named if _passes(conditions.messages_name_sender, x)), found)
+
+    def _equally_long(self, plan: Plan) -> Iterator[tuple[str, str]]:
+        shared = sorted(self.structure.shared)
+        sequences = [name for name in shared if isinstance(self.spec.variable(name).type, SeqType)]
+        for pair in itertools.combinations(sequences, 2):
+            if _passes(self.conditions.lengths_stay_equal, replace(plan, equally_long=(pair,))):
+                yield pair
+
+    def _with_deliveries(self, plan: Plan) -> Plan:
+        """Assume the kinds that an old message can cause. Owe the others, where possible."""
+        structure, is_inert = self.structure, self.conditions.old_messages_are_inert
+        listed = [x for x in plan.messages if can_be_listed(structure, x)]
+        for messages, flag in itertools.product(listed, (False, True)):
+            plan = _delivered(plan, messages, flag, Delivery.ASSUMED)
+        is_inert(plan)
+        for messages, flag in itertools.product(listed, (False, True)):
+            delivery = Delivery.OWED if messages.sender else Delivery.RELAXED
+            stricter = _delivered(plan, messages, flag, delivery)
+            plan = stricter if _passes(is_inert, stricter) else plan
+        return plan
+
+    def _orders(self, plan: Plan) -> Iterator[Plan]:
+        """Each shared variable with an order is the same in the sorted run, lower, or higher."""
+        names = [x for x in sorted(self.structure.shared) if has_order(self.spec.variable(x).type)]
+        choices = itertools.product("=<>", repeat=len(names))
+        for signs in itertools.islice(choices, _MAX_ORDERS):
+            lower = frozenset(x for x, sign in zip(names, signs, strict=True) if sign == "<")
+            higher = frozenset(x for x, sign in zip(names, signs, strict=True) if sign == ">")
+            yield replace(plan, lower_is_worse=lower, higher_is_worse=higher)
+
+    def _with_forgetting(self, plan: Plan, rank: ir.Variable) -> Plan:
+        """Forget as much as possible. Most often, that is what is written along with the rank."""
+        names = _written_with(rank.name, self.spec) & self.structure.local - {rank.name}
+        dated = {each.name: each for each in self._dated_candidates(rank.value_type)}
+        likely = replace(plan, forgotten=frozenset(names), dated=tuple(dated.values()))
+        if _passes(self._may_forget, likely):
+            return likely
+        self._may_forget(plan)
+        for name in sorted(self.structure.local - {rank.name}):
+            more = replace(plan, forgotten=plan.forgotten | {name})
+            plan = more if _passes(self._may_forget, more) else plan
+        for each in dated.values():
+            more = replace(plan, dated=(*plan.dated, each))
+            plan = more if _passes(self._may_forget, more) else plan
+        return plan
+
+    def _may_forget(self, plan: Plan) -> None:
+        self.conditions.forgetting_keeps_steps(plan)
+        self.conditions.forgetting_hides_no_violation(plan)
+
+    def _dated_candidates(self, sort: Type) -> Iterator[DatedSet]:
+        """An invariant that relates a set to other variables would miss its old members."""
+        for name in sorted(self.structure.shared):
+            reads = (ir.reads(each.body) for each in self.structure.invariants)
+            is_read_alone = all(names == {name} for names in reads if name in names)
+            match self.spec.variable(name).type:
+                case SetType(of=RecordType() as record) if is_read_alone:
+                    yield from (DatedSet(name, field) for field in _fields(record, sort)[:1])
+
+    def _choosing_values(self) -> Iterator[str]:
+        """The actions that choose among interchangeable values.
+
+        A box that had all their outcomes would let a node send one value, and keep another.
+        """
+        sizes, node = self.structure.protocol.context.sizes, self.structure.node
+        for each in self.structure.actions:
+            free = (p for p in each.action.parameters if p is not each.receipt)
+            sorts = {sort for parameter in free for sort in sorts_of(parameter.type)} - {node}
+            if any(not sort.ordered and sizes[sort.cls] > 1 for sort in sorts):
+                yield each.action.name
+
+
+def _written_with(variable: str, spec: ir.ProtocolIR) -> set[str]:
+    """The variables that are written in the same block as one variable."""
+    blocks = [action.body for action in spec.actions]
+    for item in ir.walk_once(spec.actions):
+        if isinstance(item, ir.If):
+            blocks += item.then, item.otherwise
+        elif isinstance(item, ir.Perform):
+            blocks.append(item.procedure.body)
+    found: set[str] = set()
+    for block in blocks:
+        if any(isinstance(each, ir.Store) and each.variable == variable for each in block):
+            found = found.union(*map(ir.written, block))
+    return found
+
+
+def _fields(record: RecordType, type_: Type) -> list[str]:
+    return [name for name, each in record.fields if each == type_]
+
+
+def _delivered(plan: Plan, messages: MessageSet, flag: bool, delivery: Delivery) -> Plan:
+    """The plan with another delivery for one kind of message."""
+
+    def changed(each: MessageSet) -> MessageSet:
+        without, with_flag = each.delivery
+        return replace(each, delivery=(without, delivery) if flag else (delivery, with_flag))
+
+    sets = (changed(each) if each.name == messages.name else each for each in plan.messages)
+    return replace(plan, messages=tuple(sets))
+
+
+def _passes(condition: Callable[[T], None], candidate: T) -> bool:
+    try:
+        condition(candidate)
+    except Rejected:
+        return False
+    return True
+
+
+def _tested(condition: Callable[[T], None]) -> Callable[[T], T]:
+    def tested(candidate: T) -> T:
+        condition(candidate)
+        return candidate
+
+    return tested
+
+
+def _first(candidates: Iterable[T], attempt: Callable[[T], R]) -> R:
+    """The result of the first attempt that succeeds. Else raises the reason of the first one."""
+    reasons = []
+    for candidate in candidates:
+        try:
+            return attempt(candidate)
+        except Rejected as reason:
+            reasons.append(reason)
+    raise reasons[0]

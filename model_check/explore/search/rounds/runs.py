@@ -1,0 +1,223 @@
+"""Looks for a real run along a route through the boxes.
+
+The run has real local states and only messages that were sent. Each node may take any step that
+keeps it on the route, and mostly takes one that brings it closer to its goal. The boxes do not
+say which other steps make a needed message appear, so those are random. An attempt may fail.
+"""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+
+from ionian.model_check.explore.certify.checker.rounds.node_steps import NodeSteps
+from ionian.model_check.explore.certify.checker.rounds.program import CODE_MASK
+from ionian.model_check.explore.search.rounds.route import Routes, Stage
+from ionian.model_check.shared.running.evaluation import guarded, outcome
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.spec.language import State, Step, ir
+from ionian.spec.language.types import elements_of
+
+_STEPS_PER_NODE = 25
+"""A stage is given up after this many steps for each node."""
+_RETRIES = 6
+"""How often an attempt goes back to the beginning of a round."""
+
+
+@dataclass(frozen=True)
+class Move:
+    """A real step. `local` is the node's new state, with the node named 0."""
+
+    node: int
+    action: int
+    message: int
+    local: int
+    shared: int
+    sent: frozenset[int]
+    only_sends: bool
+
+
+@dataclass(frozen=True)
+class _Cluster:
+    locals: tuple[int, ...]
+    shared: int
+    network: tuple[int, ...] = (0,)
+    """0 for no message, and then the words of all that were sent."""
+    moves: tuple[Move, ...] = ()
+
+    def after(self, move: Move) -> _Cluster:
+        own = (*self.locals[: move.node], move.local, *self.locals[move.node + 1 :])
+        new = sorted(move.sent.difference(self.network))
+        return _Cluster(own, move.shared, (*self.network, *new), (*self.moves, move))
+
+
+class Runner:
+    """Makes attempts. `detours` is the share of steps that are random although a goal is near."""
+
+    def __init__(self, routes: Routes, chance: random.Random) -> None:
+        self.routes, self.boxes, self.graph = routes, routes.boxes, routes.graph
+        self.chance, self.detours = chance, 0.0
+        self.steps = NodeSteps(self.graph)
+
+    def attempt(self, stages: Sequence[Stage]) -> tuple[Sequence[Move], bool]:
+        """The moves of a run, and whether it has reached the end of the route."""
+        graph = self.graph
+        first = _Cluster(
+            (graph.initial & graph.local_mask,) * graph.nodes, stages[0].visit.box.shared
+        )
+        entered, retries = [first], _RETRIES
+        while len(entered) <= len(stages):
+            number = len(entered) - 1
+            following = stages[number + 1] if number + 1 < len(stages) else None
+            cluster, has_passed = self._through(entered[-1], stages[number], following)
+            if has_passed:
+                entered.append(cluster)
+            elif retries:
+                retries -= 1
+                while stages[len(entered) - 1].visit.exit:
+                    entered.pop()
+            else:
+                return cluster.moves, False
+        return entered[-1].moves, True
+
+    def _through(
+        self, cluster: _Cluster, stage: Stage, following: Stage | None
+    ) -> tuple[_Cluster, bool]:
+        """Run within one box until the next can be entered, or all goals of the last are met."""
+        for _ in range(_STEPS_PER_NODE * self.graph.nodes):
+            cluster, moves = self._with_all_sent(cluster, stage)
+            wanders = self.chance.random() < self.detours
+            if not wanders and (passed := self._passed(cluster, moves, stage, following)):
+                return passed, True
+            gains = {}
+            for move in (move for move in moves if move.shared == cluster.shared):
+                if (cost := self._cost(stage, move.node, move.local)) is not None:
+                    before = self._cost(stage, move.node, cluster.locals[move.node])
+                    gains[move] = (before or 0) - cost
+            better = [move for move, gain in gains.items() if gain > 0]
+            if gains:
+                choices = list(gains) if wanders else better or list(gains)
+                cluster = cluster.after(self._any_of(choices))
+            elif not wanders:
+                break
+        return cluster, False
+
+    def _any_of(self, moves: Sequence[Move]) -> Move:
+        """Each action of each node is as likely as another, however many messages it has."""
+        kind = self.chance.choice(sorted({(move.node, move.action) for move in moves}))
+        return self.chance.choice([move for move in moves if (move.node, move.action) == kind])
+
+    def _passed(
+        self, cluster: _Cluster, moves: Sequence[Move], stage: Stage, following: Stage | None
+    ) -> _Cluster | None:
+        """The cluster at the beginning of the next stage, if it can be there now."""
+        if following is None:
+            costs = (self._cost(stage, node, row) for node, row in enumerate(cluster.locals))
+            return None if any(costs) else cluster
+        candidates = [cluster]
+        if step := following.visit.exit:
+            actions = self.graph.structure.actions
+            own = (move for move in moves if following.names[move.node] == step.node)
+            exits = (move for move in own if actions[move.action].action.name == step.action)
+            candidates = list(map(cluster.after, exits))
+        return next((each for each in candidates if self._is_within(each, following)), None)
+
+    def _is_within(self, cluster: _Cluster, stage: Stage) -> bool:
+        seen = self.boxes.without_old(cluster.shared, stage.visit.rank)
+        if self.graph.renamed(seen, stage.names) != stage.visit.box.shared:
+            return False
+        return all(self._cost(stage, *each) is not None for each in enumerate(cluster.locals))
+
+    def _cost(self, stage: Stage, node: int, row: int) -> int | None:
+        """The distance to the goal. A node that must act has to catch up with the round first."""
+        lag = stage.visit.rank - self.graph.rank_in(row)
+        distance = None if lag < 0 else self.routes.distance(stage, node, row)
+        return distance and distance + lag
+
+    def _with_all_sent(self, cluster: _Cluster, stage: Stage) -> tuple[_Cluster, list[Move]]:
+        """Take the steps that only send, and list the others."""
+        moves, tried = [], 0
+        while tried < len(cluster.network):
+            messages, tried = cluster.network[tried:], len(cluster.network)
+            for node in range(self.graph.nodes):
+                for move in self._moves(cluster, node, messages):
+                    if not move.only_sends:
+                        moves.append(move)
+                    elif self._is_news(move, cluster, stage):
+                        cluster = cluster.after(move)
+        return cluster, moves
+
+    def _is_news(self, move: Move, cluster: _Cluster, stage: Stage) -> bool:
+        is_current = self.graph.rank_in(move.local) == stage.visit.rank
+        return is_current and not move.sent.issubset(cluster.network)
+
+    def _moves(self, cluster: _Cluster, node: int, messages: Sequence[int]) -> Iterator[Move]:
+        graph, swap, local = self.graph, self.graph.swap(0, node), cluster.locals[node]
+        shared = graph.renamed(cluster.shared, swap)
+        for group, action in enumerate([None, *graph.program.exit_actions]):
+            row = local | shared if action else local
+            for message in messages if not action or action.receipt else {0} & set(messages):
+                for step in self.steps.of_node_zero(
+                    row, group, graph.renamed_message(message, swap)
+                ):
+                    after = (
+                        graph.renamed(step.row & graph.shared_mask, swap)
+                        if action
+                        else cluster.shared
+                    )
+                    sent = frozenset(graph.renamed_message(word, swap) for word in step.sent)
+                    own = step.row & graph.local_mask
+                    yield Move(node, step.action, message, own, after, sent, step.row == row)
+
+    # --- From moves to the steps of the spec
+
+    def replayed(self, moves: Sequence[Move]) -> Trace:
+        """The run of some moves under CPython, without needless sends.
+
+        It ends early if CPython has no such step, so it is always a run of the spec.
+        """
+        protocol = self.graph.structure.protocol
+        state, steps = self.graph.structure.initial, []
+        for move in _without_needless_sends(moves):
+            if (found := self._step_of(state, move)) is None:
+                break
+            steps.append(found)
+            state = found[1]
+        return replace(Trace(Origin.of(protocol), self.graph.structure.initial), steps=tuple(steps))
+
+    def _step_of(self, state: State, move: Move) -> tuple[Step, State] | None:
+        graph, structure = self.graph, self.graph.structure
+        protocol, each, given = structure.protocol, structure.actions[move.action], {}
+        if isinstance(each.owner, ir.Name):
+            given[each.owner.name] = [
+                elements_of(structure.node, protocol.context.sizes)[move.node]
+            ]
+        if each.receipt:
+            given[each.receipt.name] = [
+                graph.layout.decode(each.receipt.type, move.message & CODE_MASK)
+            ]
+        with guarded(protocol, f"a parameter of `{each.action.name}`", state):
+            candidates = protocol.choices(each.action, state, given)
+        for step in candidates:
+            if isinstance(after := outcome(protocol, state, step), State):
+                packed = self.steps.packed(after)
+                local = graph.renamed(packed.row, graph.swap(0, move.node)) & graph.local_mask
+                has_values = (local, packed.row & graph.shared_mask) == (move.local, move.shared)
+                if has_values and move.sent <= packed.messages:
+                    return step, after
+        return None
+
+
+def _without_needless_sends(moves: Sequence[Move]) -> list[Move]:
+    """The moves that change something, or are the first to send what a later one receives."""
+    first_sender: dict[int, int] = {}
+    for number, move in enumerate(moves):
+        for word in move.sent:
+            first_sender.setdefault(word, number)
+    needed, kept = set[int](), []
+    for number, move in reversed(list(enumerate(moves))):
+        if not move.only_sends or number in needed:
+            kept.append(move)
+            needed.add(first_sender.get(move.message, -1))
+    return kept[::-1]

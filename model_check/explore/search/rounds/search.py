@@ -1,0 +1,169 @@
+"""Runs a search by rounds: plans it, chooses a sweep, and builds the outcome."""
+
+from __future__ import annotations
+
+import itertools
+import random
+import time
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+
+from ionian.model_check.explore.certify.checker.claim import Rejected
+from ionian.model_check.explore.certify.checker.rounds.boxes import Boxes
+from ionian.model_check.explore.certify.checker.rounds.graph import Graph
+from ionian.model_check.explore.certify.checker.rounds.invariants import Invariants
+from ionian.model_check.explore.certify.checker.rounds.program import Program
+from ionian.model_check.explore.common import memory
+from ionian.model_check.explore.common.contract import (
+    ActionCoverage,
+    AuditError,
+    Options,
+    Outcome,
+    Progress,
+    end_after,
+    ending_in_order,
+)
+from ionian.model_check.explore.common.round_certificate import RoundCertificate
+from ionian.model_check.explore.interpreted.checks import Checks
+from ionian.model_check.explore.native.compiling import compiler
+from ionian.model_check.explore.search.audit.sample import SEED
+from ionian.model_check.explore.search.program.engine import PROGRESS_SECONDS
+from ionian.model_check.explore.search.rounds.applicability import structure_of
+from ionian.model_check.explore.search.rounds.kernel import explore
+from ionian.model_check.explore.search.rounds.planning import plan_for
+from ionian.model_check.explore.search.rounds.route import Routes
+from ionian.model_check.explore.search.rounds.runs import Runner
+from ionian.model_check.explore.search.rounds.suspicions import (
+    Suspicions,
+    attempts_at,
+    violation_in,
+)
+from ionian.model_check.explore.search.rounds.sweep import Alarm, Sweep
+from ionian.model_check.explore.search.rounds.witnesses import WitnessSearch
+from ionian.model_check.shared.process.progress import doing
+from ionian.spec.language import Protocol, State
+
+_MAX_SWEEPS = 16
+_LOOK_SECONDS = 0.02
+FIRST_ATTEMPTS = 150
+"""How many attempts the alarms get before an exact search begins beside them."""
+
+
+@dataclass(frozen=True)
+class _Halted:
+    """A sweep that has raised an alarm, and can raise more."""
+
+    first: Alarm
+    rest: Iterator[Alarm]
+
+
+class RoundSearch:
+    """One search. `run` raises Rejected or TooLarge if another search must decide."""
+
+    def __init__(self, protocol: Protocol, options: Options, suspicions: Suspicions) -> None:
+        self.protocol, self.options, self.suspicions = protocol, options, suspicions
+        self.checks = Checks(protocol, options.properties, (), options.refinement)
+        self.outcome = Outcome(exact=True, boxes=True, rounds=True)
+        self.sample: list[State] = []
+        """Reachable states, for the audit."""
+        self._limit = memory.limit_of(options.max_memory)
+        self._began = self._reported_at = time.perf_counter()
+        self._sweep: Sweep | None = None
+
+    def run(self) -> Outcome:
+        """Search until a verdict or a limit."""
+        with ending_in_order(self.outcome):
+            self._decide(self._prepare())
+        self._note_costs()
+        return self.outcome
+
+    def _prepare(self) -> Boxes:
+        loop = compiler.shared_loops(explore)
+        compiler.compile_ahead(loop, (compiler.WORDS, *[compiler.NUMBER] * 5), compiler.Level.CHEAP)
+        structure = structure_of(self.protocol, self.options)
+        with doing("looking for rounds"):
+            plan = plan_for(structure)
+        boxes = Boxes(Graph(Program(structure, plan), explore))
+        self.outcome.loose = tuple(each.name for each in plan.messages)
+        self.outcome.compile_seconds = time.perf_counter() - self._began
+        self._began = time.perf_counter()
+        return boxes
+
+    def _decide(self, boxes: Boxes) -> None:
+        invariants, halted = Invariants(boxes), list[_Halted]()
+        runner = Runner(Routes(boxes), random.Random(SEED))
+        for joined in itertools.islice(_choices_of_joined(boxes), _MAX_SWEEPS):
+            self._sweep = sweep = Sweep(boxes, invariants, joined)
+            alarms = sweep.alarms(self._look)
+            if (alarm := next(alarms, None)) is None:
+                self._find_witnesses(sweep, runner)
+                return
+            halted.append(_Halted(alarm, alarms))
+        self._confirm(halted, runner)
+
+    def _confirm(self, halted: list[_Halted], runner: Runner) -> None:
+        """The later a sweep raises its first alarm, the likelier that is real."""
+        halted.sort(key=lambda each: (each.first.visit.rank, each.first.visit.depth), reverse=True)
+        alarms = [itertools.chain([each.first], each.rest) for each in halted]
+        attempts, began = attempts_at(alarms, runner, self.checks), time.perf_counter()
+        for run in itertools.islice(attempts, FIRST_ATTEMPTS):
+            self._look()
+            if run is not None:
+                self.outcome.violation = violation_in(run, self.checks)
+                return
+        self.options = replace(
+            self.options, progress=None, max_time=None
+        )  # the next search has them
+        self.suspicions.keep(attempts, self.checks, time.perf_counter() - began)
+        raise Rejected("an invariant fails in a box, but no run has confirmed that")
+
+    def _find_witnesses(self, sweep: Sweep, runner: Runner) -> None:
+        out, found = self.outcome, WitnessSearch(runner, sweep.visits, self.checks)
+        found.run(self._look)
+        out.witnesses, out.depth = found.depths, sweep.depth
+        out.generated_states = sweep.offers + len(sweep.rounds) - 1
+        for action in self.protocol.ir.actions:
+            out.coverage[action.name] = ActionCoverage(sweep.count, found.taken[action.name])
+        for run in found.runs:
+            if name := self.checks.state(run.states[-1]):
+                raise AuditError.at(run.states[-1], f"the boxes miss a violation of `{name}`")
+        self.sample = list(dict.fromkeys(state for run in found.runs for state in run.states))
+        random.Random(SEED).shuffle(self.sample)
+
+    def certificate(self) -> RoundCertificate:
+        """The boxes of a search that has found no violation."""
+        assert self._sweep
+        graph = self._sweep.graph
+        structure, data = graph.structure, graph.words[: graph.memory.top]
+        invariants = tuple(each.name for each in structure.invariants)
+        return RoundCertificate(
+            structure.node, structure.messages, invariants, graph.plan, self._sweep.rounds, data
+        )
+
+    def _note_costs(self) -> None:
+        out = self.outcome
+        out.seconds = time.perf_counter() - self._began
+        out.memory = max(out.memory, memory.held())
+        out.distinct_states = self._sweep.count if self._sweep else 0
+
+    def _look(self) -> None:
+        """Report progress, and end the search at a time or memory limit."""
+        if time.perf_counter() - self._began - self.outcome.seconds < _LOOK_SECONDS:
+            return
+        out = self.outcome
+        self._note_costs()
+        memory.end_above(self._limit, memory.held())
+        end_after(self.options.max_time, out.seconds)
+        if self.options.progress and time.perf_counter() - self._reported_at > PROGRESS_SECONDS:
+            assert self._sweep
+            self._reported_at = time.perf_counter()
+            figures = self._sweep.depth, out.distinct_states, self._sweep.offers, out.seconds
+            self.options.progress(Progress(*figures, out.memory, 0, "", cover=True, boxes=True))
+
+
+def _choices_of_joined(boxes: Boxes) -> Iterator[tuple[str, ...]]:
+    """The actions whose exits lead to one box each: first all, which gives the fewest boxes."""
+    names = [each.action.name for each in boxes.graph.program.exit_actions]
+    names = [name for name in names if name not in boxes.plan.splitting]
+    for count in reversed(range(len(names) + 1)):
+        yield from itertools.combinations(names, count)

@@ -1,0 +1,213 @@
+"""One pass through all rounds."""
+
+from __future__ import annotations
+
+import functools
+from collections import defaultdict
+from collections.abc import Callable, Collection, Iterator
+from dataclasses import dataclass, field
+
+from ionian.model_check.explore.certify.checker.rounds.boxes import Boxes, Exit
+from ionian.model_check.explore.certify.checker.rounds.graph import Names
+from ionian.model_check.explore.certify.checker.rounds.invariants import Invariants, Suspect
+from ionian.model_check.explore.certify.checker.rounds.kernel.commands import Command
+from ionian.model_check.explore.common.round_certificate import Box, Link, NodeSet, Round
+from ionian.model_check.explore.search.rounds.boundary import Boundary
+
+
+@dataclass(frozen=True, eq=False)
+class Visit:
+    """A closed box, and how the search has come to it."""
+
+    rank: int
+    box: Box
+    seed: Box
+    """The box before its sets were closed."""
+    before: Visit | None = None
+    exit: Exit | None = None
+    names: Names = ()
+    """If the box begins a round: the name that each node of `before` has here."""
+    depth: int = 0
+
+
+@dataclass(frozen=True)
+class Alarm:
+    """An invariant fails in a box. No run need lead there."""
+
+    visit: Visit
+    suspect: Suspect
+
+
+@dataclass
+class _Round:
+    visits: list[Visit] = field(default_factory=list)
+    exits: list[list[int]] = field(default_factory=list)
+    numbers: dict[Box, int] = field(default_factory=dict)
+    """The box that contains each seed so far."""
+
+
+@dataclass(frozen=True)
+class _Offer:
+    seed: Box
+    source: int
+    exit: Exit
+
+
+class Sweep:
+    """The boxes of all rounds.
+
+    The exits of the `joined` actions lead to one box each, which only notes their debts. Those of
+    other actions lead to one box for each way to pay, so later rounds know who has paid.
+    """
+
+    def __init__(self, boxes: Boxes, invariants: Invariants, joined: Collection[str]) -> None:
+        self.boxes, self.graph, self.invariants, self.joined = (
+            boxes,
+            boxes.graph,
+            invariants,
+            joined,
+        )
+        self.rounds: list[Round] = []
+        self.visits: list[Visit] = []
+        self.offers = self.depth = 0
+        self._round = _Round()
+        self._closed = functools.cache(self._closure)
+        self._saturated = functools.cache(self._saturation)
+
+    @property
+    def count(self) -> int:
+        """The number of boxes so far."""
+        return len(self.visits) + len(self._round.visits)
+
+    def alarms(self, look: Callable[[], None]) -> Iterator[Alarm]:
+        """Search, and pause at each alarm. `look` is called often, and may end the search."""
+        boxes = self.boxes
+        boxes.enter(boxes.ranks[0])
+        starts = [Visit(boxes.rank, boxes.first_box(), boxes.first_box())]
+        for rank in boxes.ranks:
+            self.graph.memory.has_lowered_debts = True
+            while self.graph.memory.has_lowered_debts:
+                self._begin(starts)
+                for number in range(len(starts)):
+                    for alarm in self._below(number, look):
+                        yield alarm
+                        boxes.enter(rank)
+            done, self._round = self._round, _Round()
+            self.visits += done.visits
+            onward: list[Link] = []
+            if rank + 1 in boxes.ranks:
+                boxes.enter(rank + 1)
+                starts, onward = self._next_starts(done.visits, look)
+            self.rounds.append(Round([visit.box for visit in done.visits], done.exits, onward))
+
+    def _begin(self, starts: list[Visit]) -> None:
+        """Begin a round. It begins again if an exit turns out to owe less than it seemed to."""
+        self._round = _Round()
+        for members in {each.members for start in starts for each in start.seed.sets}:
+            self.graph.run(Command.BEGIN, members)
+        self.boxes.steps.cache_clear()
+        self.graph.memory.has_lowered_debts = False
+        for start in starts:
+            self._add(start.seed, start.before, None, start.names)
+
+    def _next_starts(
+        self, visits: list[Visit], look: Callable[[], None]
+    ) -> tuple[list[Visit], list[Link]]:
+        boundary = Boundary(self.boxes, [self.boxes.carried_over(x.box) for x in visits], look)
+        starts = [
+            Visit(self.boxes.rank, start.box, start.box, visits[start.source], None, start.names)
+            for start in boundary.starts
+        ]
+        return starts, boundary.links
+
+    def _add(self, seed: Box, before: Visit | None, step: Exit | None, names: Names = ()) -> int:
+        depth, now = before.depth + 1 if before else 0, self._round
+        box = self._close(seed, step.node if step else 0)
+        now.visits.append(Visit(self.boxes.rank, box, seed, before, step, names, depth))
+        now.exits.append([])
+        self.depth = max(self.depth, depth)
+        return len(now.visits) - 1
+
+    def _below(self, start: int, look: Callable[[], None]) -> Iterator[Alarm]:
+        """Follow all exits from the first box of a round, level by level."""
+        now, level = self._round, [start]
+        alike = defaultdict[tuple[int, int], list[int]](list)
+        while level:
+            offers: list[_Offer] = []
+            for number in level:
+                look()
+                visit = now.visits[number]
+                if suspect := self.invariants.suspect_in(visit.box):
+                    yield Alarm(visit, suspect)
+                else:
+                    offers += self._offers(number)
+            self.offers += len(offers)
+            first_new = len(now.visits)
+            # A larger box may contain a smaller one, which then need not be searched.
+            for offer in sorted(offers, key=self._size, reverse=True):
+                seed = offer.seed
+                if seed not in now.numbers:
+                    rivals = alike[seed.shared, offer.exit.targets.members]
+                    now.numbers[seed] = self._place(offer, rivals)
+                now.exits[offer.source].append(now.numbers[seed])
+            level = list(range(first_new, len(now.visits)))
+
+    def _place(self, offer: _Offer, rivals: list[int]) -> int:
+        visits = self._round.visits
+        for number in rivals:
+            if self.boxes.contains(visits[number].box, offer.seed):
+                return number
+        rivals.append(self._add(offer.seed, visits[offer.source], offer.exit))
+        return rivals[-1]
+
+    def _size(self, offer: _Offer) -> int:
+        return sum(self.graph.words.item(each.members - 1) for each in offer.seed.sets)
+
+    def _offers(self, number: int) -> Iterator[_Offer]:
+        boxes, box = self.boxes, self._round.visits[number].box
+        for node in boxes.representatives(box):
+            for step in boxes.exits(box, node):
+                if not step.sent or boxes.is_refuted(box, step):
+                    continue
+                results = boxes.after_each_payment(box, step)
+                if step.action not in self.joined:
+                    for result in results:
+                        yield _Offer(result._replace(payments=box.payments), number, step)
+                elif next(results, None):
+                    yield _Offer(boxes.after(box, step), number, step)
+
+    # --- Closing the sets
+
+    def _close(self, box: Box, first: int) -> Box:
+        """Add the results of all silent steps. What one node then sends, the others may receive."""
+        sets, inboxes, is_closed = list(box.sets), [0] * len(box.sets), False
+        # The node of the exit first: the others would otherwise be closed twice.
+        nodes = sorted(range(len(sets)), key=lambda node: node != first)
+        while not is_closed:
+            is_closed = True
+            for node in nodes:
+                inbox = self.boxes.messages.inbox(self.boxes.rank, sets, node)
+                if inbox != inboxes[node]:
+                    inboxes[node], is_closed = inbox, False
+                    sets[node] = self._with_silent_exits(box, sets, node, inbox)
+        return box._replace(sets=tuple(sets))
+
+    def _with_silent_exits(self, box: Box, sets: list[NodeSet], node: int, inbox: int) -> NodeSet:
+        own, before = self._closed(sets[node], sets[node].members, inbox), None
+        while own != before:
+            sets[node] = before = own
+            for step in self.boxes.exits(Box(box.shared, tuple(sets)), node):
+                if not step.sent and not self.boxes.includes(own, step.targets):
+                    more = NodeSet(own.members, own.outbox | step.targets.outbox)
+                    own = self._closed(more, step.targets.members, inbox)
+        return own
+
+    def _closure(self, node_set: NodeSet, more: int, inbox: int) -> NodeSet:
+        members, sent = self._saturated(node_set.members, more, inbox)
+        return NodeSet(
+            members, node_set.outbox if sent <= node_set.outbox else node_set.outbox | sent
+        )
+
+    def _saturation(self, members: int, more: int, inbox: int) -> NodeSet:
+        closed = self.graph.run(Command.CLOSE, members, more, inbox)
+        return NodeSet(closed, self.boxes.messages.outbox_of(self.graph.memory.relaxed.address))
