@@ -59,7 +59,7 @@ def test_the_trusted_lines_are_counted():
     rows = re.findall(
         r"^\| (.*) \| ([\d,]+) \|$", EVIDENCE.partition("# Certified verdicts")[2], re.M
     )
-    assert len(rows) == 7
+    assert len(rows) == 8
     for parts, stated in rows:
         paths = [ROOT / "docs/explanation" / link for link in re.findall(r"\]\((.*?)\)", parts)]
         files = [f for path in paths for f in (path.rglob("*.py") if path.is_dir() else [path])]

@@ -73,6 +73,7 @@ def progress_line(now: Progress, seconds: float | None = None, *, is_brief: bool
     if now.boxes or now.diagrams:
         unit = ("box", "boxes") if now.boxes else ("state", "states")
         tasks = "" if is_brief else f"  {counted(now.frontier, 'task')} left in this round"
+        tasks = tasks if now.rank is None else f"  round {now.rank}"
         found = counted(now.distinct_states, *unit)
         return Text(f"{found}{tasks}  {clock}  memory {in_bytes(now.memory)}", style="dim")
     rate = now.distinct_states / now.seconds if now.seconds else 0

@@ -69,6 +69,8 @@ class Progress:
     cover: bool = False
     boxes: bool = False
     diagrams: bool = False
+    rank: int | None = None
+    """The round that a search by rounds has reached."""
 
 
 @dataclass(frozen=True)

@@ -158,7 +158,8 @@ class RoundSearch:
             assert self._sweep
             self._reported_at = time.perf_counter()
             figures = self._sweep.depth, out.distinct_states, self._sweep.offers, out.seconds
-            self.options.progress(Progress(*figures, out.memory, 0, "", cover=True, boxes=True))
+            now = Progress(*figures, out.memory, 0, "", cover=True, boxes=True)
+            self.options.progress(replace(now, rank=self._sweep.boxes.rank))
 
 
 def _choices_of_joined(boxes: Boxes) -> Iterator[tuple[str, ...]]:
