@@ -17,6 +17,7 @@ from ionian.model_check.shared.words.caveats import Caveat
 from ionian.spec.language import IonianError, Protocol, Scope, ScopeError, SpecError, ThoroughScope
 from ionian.spec.language.declarations.optional_parts import not_taken_over
 from ionian.spec.language.declarations.scope_lists import scope_list_name
+from ionian.spec.language.errors import is_shipped
 
 EXAMPLE = 'thorough_scopes = (ThoroughScope(Scope(node=3), shows=("a rule",)),)'
 NOT_SHOWN = "not shown to test"
@@ -132,6 +133,9 @@ class ScopeList:
             if is_new and rule in self.expected_in(entry.scope):
                 return entry.scope
         showing = self.showing([rule])
+        # A shipped spec is searched for evidence only in its listed scopes, so more may not help.
+        if showing and showing.scope not in checked and is_shipped(self.spec.ir.place.file):
+            return showing.scope
         start = checked[-1] if showing is None else showing.scope
         larger = {
             name: max(scope.sizes.get(name, 0) for scope in checked) + 1
