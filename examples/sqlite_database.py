@@ -10,7 +10,6 @@ import re
 import sqlite3
 import sys
 import time
-from contextlib import suppress
 from functools import partial
 
 from ionian import BlockingReplica, CommandFailed, Copy
@@ -22,7 +21,7 @@ REFUSAL = "this may differ between nodes or after a restart; use only tables and
 # in the snapshot. They are refused because they are missing here.
 ALLOWED = """
     SELECT READ RECURSIVE INSERT UPDATE DELETE ALTER_TABLE REINDEX CREATE_TABLE CREATE_INDEX
-    CREATE_VIEW CREATE_TRIGGER DROP_TABLE DROP_INDEX DROP_VIEW DROP_TRIGGER
+    CREATE_VIEW CREATE_TRIGGER DROP_TABLE DROP_INDEX DROP_VIEW DROP_TRIGGER DROP_TEMP_TRIGGER
 """
 ACTIONS = {getattr(sqlite3, f"SQLITE_{name}") for name in ALLOWED.split()}
 PURE = """
@@ -36,6 +35,9 @@ PURE = """
     json_set json_type json_valid
 """
 CLOCKS = ["date", "time", "datetime", "julianday", "unixepoch", "strftime", "timediff"]
+TABLES = """
+    select name, not wr from pragma_table_list where schema = 'main' and type = 'table' order by 1
+"""
 # The authorizer sees neither `explain`, which shows the connection's internals, nor arguments.
 UNSEEN = re.compile(
     r"(?:[\s;\ufeff]|--[^\n]*|/\*.*?\*/)*+(?:explain|create\s+(?:unique\s+)?index\b.*'now')",
@@ -57,7 +59,7 @@ class Database:
         self.db.execute("pragma temp_store = memory")
         self.scratch = sqlite3.connect(":memory:", check_same_thread=False, isolation_level=None)
         self.random, self.now = random.Random(), None
-        self.is_refused, self.written = False, set()
+        self.is_refused = self.touches_schema = False
         functions = {name for name, *_ in self.db.execute("pragma function_list")}
         modules = {name for (name,) in self.db.execute("pragma module_list")}
         self.impure_tables = modules - {"json_each", "json_tree"}  # such as `dbstat`
@@ -74,6 +76,8 @@ class Database:
             clock = partial(self.at_time_of_command, name)
             self.define(name, -1, clock, deterministic=True)  # as in an index on `date(made)`
             self.define(name, int(name == "strftime"), partial(self.without_time, name))
+        self.define("refuse", 0, self.refuse)
+        self.guard_rowids()
 
     def define(self, name, arguments, function, deterministic=False):
         self.impure.discard(name)
@@ -102,14 +106,15 @@ class Database:
         raise ValueError(REFUSAL)
 
     def authorize(self, action, table, detail, schema, _trigger):
-        if action in (sqlite3.SQLITE_INSERT, sqlite3.SQLITE_UPDATE) and schema == "main":
-            self.written.add(table)
+        self.touches_schema |= table in ("sqlite_master", "sqlite_temp_master")
         if action == sqlite3.SQLITE_FUNCTION:
             is_safe = detail.lower() not in self.impure
         elif action == sqlite3.SQLITE_PRAGMA:
             is_safe = table == "quick_check"  # `alter table` runs it, and it only reads the file
         elif action == sqlite3.SQLITE_INSERT and schema != "main":  # as in `create table temp.t`
             is_safe = False
+        elif table == "sqlite_sequence":  # no trigger can guard its rowids
+            is_safe = action != sqlite3.SQLITE_INSERT and detail != "ROWID"
         else:
             is_safe = action in ACTIONS and str(table).lower() not in self.impure_tables
         self.is_refused |= not is_safe
@@ -118,12 +123,13 @@ class Database:
     def apply(self, command):
         statement, parameters, self.now, seed = command
         self.random.seed(seed)
-        self.is_refused, self.written = False, set()
+        self.is_refused = self.touches_schema = False
         try:
             with self.db:
                 self.db.execute("begin")
                 rows = self.run_authorized(statement, parameters)
-                self.check_rowids()
+                if self.touches_schema:
+                    self.guard_rowids()
                 return rows
         finally:
             self.now = None
@@ -141,16 +147,19 @@ class Database:
         finally:
             self.db.set_authorizer(None)
 
-    def check_rowids(self):
-        """After the largest rowid, SQLite would choose the next ones at random."""
-        hiding = "select 1 from pragma_table_xinfo(?) where lower(name) = '_rowid_'"
-        for table in self.written:
-            if self.db.execute(hiding, [table]).fetchall():  # such a column would hide the rowids
-                self.refuse()
-            with suppress(sqlite3.OperationalError):  # it has no rowids, or was renamed
-                largest = f"select 1 from {quoted(table)} where _rowid_ = {2**63 - 1}"
-                if self.db.execute(largest).fetchall():
-                    self.refuse()
+    def guard_rowids(self):
+        """Refuse the largest rowid as it is written: SQLite would pick the next ones at random."""
+        for (trigger,) in self.db.execute("select name from sqlite_temp_master").fetchall():
+            self.db.execute(f"drop trigger temp.{quoted(trigger)}")
+        hiding = "select count(*) from pragma_table_xinfo(?) where lower(name) = '_rowid_'"
+        for table, has_rowid in self.db.execute(TABLES).fetchall():
+            if has_rowid and not table.startswith("sqlite_"):
+                (is_hidden,) = self.db.execute(hiding, [table]).fetchone()
+                for event in ("after insert", "before update"):  # these precede the user's triggers
+                    self.db.execute(
+                        f"create temp trigger {quoted(event + table)} {event} on {quoted(table)} "
+                        f"when {is_hidden} or new._rowid_ = {2**63 - 1} begin select refuse(); end"
+                    )
 
     def snapshot(self):
         return Copy(self.db.serialize())
@@ -158,10 +167,9 @@ class Database:
     def comparable_state(self):
         """The rows of all tables, including the schema. The files differ in their unused bytes."""
         queries = {}
-        tables = "select name, wr from pragma_table_list where schema = 'main' and type = 'table'"
-        for table, has_no_rowid in self.db.execute(tables).fetchall():
+        for table, has_rowid in self.db.execute(TABLES).fetchall():
             names = self.db.execute("select name from pragma_table_info(?)", [table])
-            columns = [quoted(name) for (name,) in names] + ([] if has_no_rowid else ["_rowid_"])
+            columns = [quoted(name) for (name,) in names] + (["_rowid_"] if has_rowid else [])
             queries[table] = f"select {', '.join(columns)} from {quoted(table)} not indexed"
         self.db.text_factory = partial(str, encoding="latin-1")  # a text need not be valid UTF-8
         try:

@@ -76,6 +76,7 @@ def prepared():
     # Only later versions of SQLite would let the example refuse this table itself.
     defaults = "b default (last_insert_rowid()), c default (date('now', 'localtime'))"
     database.db.execute(f"create table odd (a, {defaults})")
+    database.guard_rowids()
     return database
 
 
@@ -86,7 +87,16 @@ SCHEMA = [
     "insert into users (mail) values ('a'), ('b')",
     "insert into orders values (1), (2)",
     "create table hiding (_ROWID_)",
+    "create table slots (id integer primary key check (id < 9 or id % 5), u unique)",
+    "insert into slots values (1, 0)",
+    """create trigger move after insert on slots when new.u = 'moves' begin
+        insert into slots (u) values (2); delete from slots where u = 'moves'; select raise(ignore);
+    end""",
+    "create table uses (slot references slots on update cascade)",
+    "insert into uses values (1)",
+    "create trigger follow after update on uses begin insert into slots (u) values (3); end",
 ]
+LARGEST = 2**63 - 1
 ALLOWED = [
     "",
     "create index by_day on users (date(made))",
@@ -111,6 +121,13 @@ ALLOWED = [
     "drop view mails",
     "drop index by_day",
     "drop table renamed",
+    "create table counted (id integer primary key autoincrement)",
+    "insert into counted values (null)",
+    "alter table counted rename column id to number",
+    "alter table counted rename to numbered",
+    "select rowid, * from sqlite_temp_master",
+    "drop table numbered",
+    'drop trigger "after insertslots"',
 ]
 REFUSED = [
     "pragma foreign_keys = off",
@@ -143,6 +160,13 @@ REFUSED = [
     "insert into orders (rowid) values (9223372036854775807)",
     "insert into hiding (rowid) values (9223372036854775807), (null)",
     "update users set id = 9223372036854775807 where id = 2",
+    f"replace into slots (rowid, u) values ({LARGEST}, 1), (null, 1)",
+    f"replace into slots values ({LARGEST - 1}, 1), (null, 1), (null, 1)",
+    f"insert or ignore into slots values ({LARGEST}, 'moves')",
+    f"insert into slots values (5, 0) on conflict do update set id = {LARGEST}",
+    f"update slots set id = {LARGEST}",
+    f"insert into sqlite_sequence (rowid) values ({LARGEST}), (null)",
+    f"update sqlite_sequence set oid = {LARGEST}",
 ]
 if sqlite3.sqlite_version_info >= (3, 42):
     REFUSED.append("select unixepoch('subsec')")
@@ -174,6 +198,25 @@ def test_the_rest_is_refused_with_one_message_and_has_no_effect(statement):
         assert outcome(each, statement) == EXAMPLE["REFUSAL"]
         assert each.comparable_state() == before
         assert "FOREIGN KEY" in outcome(each, "insert into orders values (9)")
+
+
+@pytest.mark.parametrize(
+    "changes",
+    [
+        ["create table t (u unique)"],
+        ["create table s (u unique)", "alter table s rename to t"],
+        ["create table t (u unique)", "drop table t", "create table t (u unique)"],
+        ["create table t (u unique)", 'drop trigger "after insertt"'],
+        ["create table t as select 1 as u", "create unique index i on t (u)"],
+        ["create table t (u unique)", "alter table t add column _rowid_"],
+    ],
+)
+def test_no_change_of_the_schema_lets_the_largest_rowid_in(changes):
+    database = EXAMPLE["Database"]()
+    for change in changes:
+        assert outcome(database, change) == []
+    passing = f"replace into t (rowid, u) values ({LARGEST}, 1), (null, 1)"
+    assert outcome(database, passing) == EXAMPLE["REFUSAL"]
 
 
 def test_restores_change_no_outcome_of_random_statements():
