@@ -15,7 +15,7 @@ from ionian.model_check.shared.running.trace import Origin
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, BaseResult
 from ionian.model_check.shared.words.caveats import Caveat
 from ionian.report.shared.caveats import finding_lines, meaning, routine_lines
-from ionian.report.shared.terminal import TextConsole
+from ionian.report.shared.terminal import TextConsole, visible
 
 _COLOURS = {0: "green", 1: "red", 3: "yellow"}
 """The colour of a verdict, by its exit status."""
@@ -48,7 +48,7 @@ def put(out: Console, text: str, indent: int, *, first: int | None = None, style
     """
     start = " " * (indent if first is None else first)
     wrapped = textwrap.wrap(
-        re.sub(r"(--[a-z-]+) (?=\d)", rf"\1{_NO_BREAK}", text),
+        re.sub(r"(--[a-z-]+) (?=\d)", rf"\1{_NO_BREAK}", _as_shown(text)),
         out.width,
         initial_indent=start,
         subsequent_indent=" " * (indent + 2),
@@ -58,6 +58,11 @@ def put(out: Console, text: str, indent: int, *, first: int | None = None, style
     for line in wrapped or [""]:
         plain = re.sub(rf"(--[a-z-]+){_NO_BREAK}", r"\1 ", line)
         out.print(Text(plain, style=style), soft_wrap=True)
+
+
+def _as_shown(text: str) -> str:
+    """The console would escape control characters only after wrapping, and so lengthen lines."""
+    return visible(re.sub(r"[\v\f\r]", " ", text))
 
 
 def print_verdict_and_caveats(out: Console, result: BaseResult, found: str) -> None:
@@ -81,7 +86,7 @@ def print_findings(out: Console, caveats: Iterable[Caveat]) -> None:
 
 def print_verdict(out: Console, verdict: str, where: str) -> None:
     """Print a verdict with its meaning, wrapped between words."""
-    for line in verdict_line(verdict, where).wrap(out, out.width):
+    for line in verdict_line(verdict, _as_shown(where)).wrap(out, out.width):
         line.rstrip()
         out.print(line)
 
@@ -94,7 +99,7 @@ def print_origin(out: Console, origin: Origin) -> None:
 def _print_command(out: Console, command: str, style: str) -> None:
     """Print a command so that it can be copied: a long one continues after a backslash."""
     lines = textwrap.wrap(
-        command,
+        _as_shown(command),
         out.width - 2,
         subsequent_indent="  ",
         break_on_hyphens=False,
