@@ -6,7 +6,11 @@ class ReplicaError(Exception):
 
 
 class NotApplied(ReplicaError):
-    """The call had no effect, and never will. It is safe to repeat."""
+    """The call had no effect, and never will. It is safe to repeat.
+
+    A wait for a lock or an item is the exception, since it must end in time even if no member
+    answers. Its claim may still be granted. Nobody uses that claim, and it is withdrawn or expires.
+    """
 
 
 class Overloaded(NotApplied):

@@ -1,6 +1,7 @@
 """Each claim has an owner, and waiters are served in order."""
 
 import asyncio
+from functools import partial
 
 import pytest
 
@@ -80,6 +81,34 @@ async def test_a_claim_that_arrives_after_its_timeout_is_withdrawn(virtual):
     await asyncio.sleep(0.1)
     assert await virtual[1].read(lambda objects: objects._last_token) == 1
     assert await virtual[1].run(lambda home: take(home, 0)) == "a"
+
+
+@pytest.mark.parametrize("kind", [LOCK, "queue"])
+@in_virtual_time
+async def test_a_late_claim_that_nobody_can_withdraw_expires(virtual, kind):
+    async def take(home, timeout):
+        lock, queue = Lock(home, "name", seconds=5), Queue(home, "name")
+        held = lock.hold if kind == LOCK else partial(queue.take, seconds=5)
+        async with held(timeout=timeout) as got:
+            return got
+
+    await virtual.found(1, machine=Objects)
+    client = virtual.client()
+    await client.run(lambda home: Queue(home, "name").put("a"))
+    virtual.node(1).computer.disk.hung = []
+    with pytest.raises(NotApplied, match="if it was granted, it is withdrawn or expires"):
+        await client.run(lambda home: take(home, 0.2))
+    with pytest.MonkeyPatch.context() as patch:  # the withdrawal never arrives
+        patch.setattr(Objects, "apply", ignoring_withdrawals)
+        virtual.node(1).computer.disk.recover()
+        await asyncio.sleep(0.5)
+    taking = virtual[1].run(lambda home: take(home, 10))
+    assert 4 < await virtual.timed(taking) < 6
+    assert taking.result() == (2 if kind == LOCK else "a")
+
+
+def ignoring_withdrawals(objects, command, apply=Objects.apply):
+    return False if command[0] == "leave" else apply(objects, command)
 
 
 @pytest.mark.parametrize("waiters", [6, 60])
