@@ -39,6 +39,8 @@ _SUFFIX = "="
 """Distinguishes a recorded default from the other keys of the baseline."""
 _LOST = "-"
 """Ends the key that marks a field as lost."""
+REMOVED = "~"
+"""Follows the key of a record whose field the node lacked when it wrote a backup."""
 _losses = ContextVar[dict[str, bytes] | None]("ionian.losses", default=None)
 
 Encoded: TypeAlias = dict[str, bytes]
@@ -84,6 +86,14 @@ def check_losses(baseline: Iterable[str], declared: Declared) -> None:
             if lost.field in declared.fields_of(lost.owner):
                 fix = "start the node without that field, or give the field another name"
                 raise Unreadable(f"values that have lost {lost} to its removal", fix)
+
+
+def for_backup(baseline: Mapping[str, bytes], declared: Declared) -> dict[str, bytes]:
+    """A baseline that marks the removed fields, since a new cluster has no members that know."""
+    kept = {key: data for key, data in baseline.items() if not key.endswith(REMOVED)}
+    recorded = [field_of(key) for key in kept if key.endswith(_SUFFIX)]
+    removed = [name for name in recorded if name.field not in declared.fields_of(name.owner)]
+    return kept | {key_of(*name) + REMOVED: b"" for name in removed}
 
 
 class Defaults:

@@ -24,7 +24,7 @@ from ionian.impl.runtime.formats import SECOND, SECOND_ENTRY, SECOND_SNAPSHOT
 from ionian.impl.runtime.machine import chunking, clients, entries, outcomes, values
 from ionian.impl.runtime.machine.clients import Clients, Ticket
 from ionian.impl.runtime.machine.default_overrides import Overrides
-from ionian.impl.runtime.machine.defaults import allowing_losses, check_losses
+from ionian.impl.runtime.machine.defaults import allowing_losses, check_losses, for_backup
 from ionian.impl.runtime.machine.digests import Digests, Mark
 from ionian.impl.runtime.machine.entries import UNVERSIONED, Batch, decode_batch
 from ionian.impl.runtime.machine.log_format import LogFormat
@@ -365,11 +365,12 @@ class Sessions:
         sessions = {node: [s.life, s.next, dict(s.kept)] for node, s in self._sessions.items()}
         mark = self.digests.last
         sessions[_MARK] = [mark.origin, mark.index, mark.digest]
-        return self._parts(sessions, self._clients)
+        return self._parts(sessions, self._clients, self.reading.named_forms.baseline)
 
     def backup(self) -> Parts:
         """The parts of a snapshot for a new cluster, which has no sessions and no digest."""
-        return self._parts({}, Clients())
+        baseline = for_backup(self.reading.named_forms.baseline, self.codec.declared)
+        return self._parts({}, Clients(), baseline)
 
     def timed_snapshot(self) -> object:
         """What the object's `snapshot` returns."""
@@ -379,14 +380,14 @@ class Sessions:
         finally:
             self.snapshot_seconds = system().monotonic() - began
 
-    def _parts(self, sessions: object, of_clients: Clients) -> Parts:
+    def _parts(self, sessions: object, of_clients: Clients, baseline: Baseline) -> Parts:
         snapshot = self.timed_snapshot()
         whole = [sessions, state_of(snapshot)]
         head = [SECOND_SNAPSHOT] if self.reading.format == SECOND else []
         if head or self.version_in_use != UNVERSIONED:
             whole += [self.version_in_use, of_clients.snapshot()]
         if head:
-            whole.append(self.reading.named_forms.baseline)
+            whole.append(baseline)
         return Parts(chain(head, chunking.split(whole, self.codec)), type(snapshot) is Copy)
 
     def restore(self, snapshot: Iterable[bytes], index: int = 0) -> None:

@@ -254,7 +254,7 @@ class Driver:
         self.applier.then(self._is_opened.set)
         await self._is_opened.wait()
         self.check_running()
-        check_new_fields(self.node, self.admission.roster, self.log, self._defaults)
+        check_new_fields(self.node, self.admission.roster, self.log, self.applier.sessions.reading)
         addresses = self.settings.dialing.addresses
         if addresses:
             self._has_connected = True

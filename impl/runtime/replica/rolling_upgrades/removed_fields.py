@@ -10,17 +10,19 @@ from ionian.impl.raft import Raft
 from ionian.impl.runtime.disk.log import Log
 from ionian.impl.runtime.errors import Outdated
 from ionian.impl.runtime.machine import class_schemas, entries
-from ionian.impl.runtime.machine.defaults import Defaults, Encoded, field_of
+from ionian.impl.runtime.machine.defaults import REMOVED, Encoded, field_of
+from ionian.impl.runtime.machine.log_format import LogFormat
 from ionian.impl.runtime.roster import Roster
 
 
-def check_new_fields(node: Raft, roster: Roster, log: Log, defaults: Defaults) -> None:
+def check_new_fields(node: Raft, roster: Roster, log: Log, reading: LogFormat) -> None:
     """Raise Outdated if a field that no member has had lately comes back with another default.
 
-    Call this at the start, when `defaults` has the records of the snapshot. Only what the folder
+    Call this at the start, when `reading` has the records of the snapshot. Only what the folder
     holds counts: a record that arrives later may be one for this very release.
     """
-    keys = _new_fields(node, roster, defaults)
+    defaults = reading.defaults
+    keys = _new_fields(node, roster, reading)
     recorded = _stored_records(log) | defaults.recorded if keys else {}
     for key in keys:
         if key in recorded and not defaults.is_same(defaults.own[key], recorded[key]):
@@ -29,9 +31,12 @@ def check_new_fields(node: Raft, roster: Roster, log: Log, defaults: Defaults) -
             raise Outdated(f"{found}, which old data would get; {fix}")
 
 
-def _new_fields(node: Raft, roster: Roster, defaults: Defaults) -> list[str]:
+def _new_fields(node: Raft, roster: Roster, reading: LogFormat) -> list[str]:
     """The keys of this node's defaults whose field no member's confirmed classes have."""
+    own = reading.defaults.own
     readers = [roster.readers[member] for member in node.members.nodes if member in roster.readers]
+    if not any(reader.is_binding or reader.ends_defaults for reader in readers):  # a new cluster
+        return [key for key in own if key + REMOVED in reading.named_forms.baseline]
     if not all(reader.is_binding and reader.shapes for reader in readers):
         return []  # some member's classes are unknown
     if not any(reader.ends_defaults for reader in readers):
@@ -42,7 +47,7 @@ def _new_fields(node: Raft, roster: Roster, defaults: Defaults) -> list[str]:
         for owner, shape in class_schemas.announced(reader.shapes).items()
         for field in shape.names
     }
-    return [key for key in defaults.own if field_of(key) not in known]
+    return [key for key in own if field_of(key) not in known]
 
 
 def _stored_records(log: Log) -> Encoded:

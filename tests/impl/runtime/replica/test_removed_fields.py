@@ -85,3 +85,34 @@ def test_a_backup_remembers_the_loss(tmp_path):
         BlockingReplica(journal_of(Thousand)(), **options),
     ):
         pass
+
+
+def test_a_backup_remembers_the_removal(tmp_path):
+    for kind in (Hundred, Old):
+        with BlockingReplica(journal_of(kind)(), folder=tmp_path / "node") as replica:
+            replica.submit(kind(text="a"))
+            replica.backup(tmp_path / "backup")
+
+    def restored(kind):
+        options = {"folder": tmp_path / "new", "from_backup": tmp_path / "backup"}
+        with BlockingReplica(journal_of(kind)(), **options) as replica:
+            replica.submit(kind(text="b"))
+            replica.backup(tmp_path / "second")
+            return [note.limit for note in replica.read(items)]
+
+    for _ in range(2):
+        with pytest.raises(Outdated, match=r"an earlier field Note\.limit was removed"):
+            restored(Thousand)
+    assert restored(Hundred) == [100] * 3
+    assert restored(Thousand) == [100] * 3 + [1000]  # now it is only a changed default
+    options = {"folder": tmp_path / "third", "from_backup": tmp_path / "second"}
+    with BlockingReplica(journal_of(Thousand)(), **options) as replica:
+        assert len(replica.read(items)) == 4
+
+
+def test_a_field_with_another_value_than_a_default_cannot_be_removed(tmp_path):
+    with BlockingReplica(journal_of(Hundred)(), folder=tmp_path) as replica:
+        replica.submit(Hundred(text="a", limit=7))
+        replica.snapshot()
+    with pytest.raises(Outdated), BlockingReplica(journal_of(Old)(), folder=tmp_path):
+        pass
