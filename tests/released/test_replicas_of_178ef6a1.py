@@ -135,8 +135,11 @@ async def test_a_cluster_upgrades_and_rolls_back_one_node_at_a_time(cluster, cap
             for n in ALL:
                 await step(n)
                 await mixed.use()
-                for asked in ALL:
+                for asked in mixed.released:
                     assert await mixed.compared(asked) == ((ALL,), {})
+                unknown = dict.fromkeys(mixed.released, MIXED_RELEASES)
+                for asked in cluster:
+                    assert await mixed.compared(asked) == ((tuple(sorted(cluster)),), unknown)
         assert await mixed.ask(1, "replica.read(lambda journal: len(journal.items))") == 21
     assert "differ" not in caplog.text
     assert "closed a connection" not in caplog.text
@@ -147,8 +150,13 @@ async def test_a_cluster_upgrades_and_rolls_back_one_node_at_a_time(cluster, cap
 async def test_a_difference_between_the_releases_is_unknown(cluster, capsys):
     async with Mixed(cluster) as mixed:
         await mixed.upgrade(3)
-        await cluster[3].read(lambda journal: journal.items.append("stray"))
-        assert await mixed.compared(3) == (((1, 2),), {3: MIXED_RELEASES})
+        unknown = (((3,),), {1: MIXED_RELEASES, 2: MIXED_RELEASES})
+        for n in (1, 2):
+            await mixed.ask(n, "replica.read(lambda journal: journal.items.append((1, 2)))")
+        await cluster[3].read(lambda journal: journal.items.append([1, 2]))
+        assert await mixed.compared(3) == unknown
+        await cluster[3].read(lambda journal: journal.items.__setitem__(0, "stray"))
+        assert await mixed.compared(3) == unknown
         groups, skipped = await mixed.compared(1)
         assert (groups, list(skipped)) == (((1, 2),), [3])
 
@@ -168,23 +176,20 @@ async def test_a_difference_between_the_releases_is_unknown(cluster, capsys):
 
 @pytest.mark.long
 @with_cluster
-async def test_the_release_can_end_a_quarantine_but_counts_no_vote_from_it(cluster):
+async def test_the_release_neither_ends_a_quarantine_nor_counts_a_vote_from_it(cluster):
     async with Mixed(cluster) as mixed:
         await mixed.use()
         await mixed.stop(3)
         with closing(Folder(cluster.folder(3))) as folder:
             markers.write(folder, quarantine.NAME, 1)
         await mixed.upgrade(3)
-        found = await cluster[3].compare_states()
-        while found.answer != "equal":  # a member may not be connected yet
-            found = await cluster[3].compare_states()
-        assert len(await cluster[3].read(items)) == 3
-        await mixed.stop(3)
-        with closing(Folder(cluster.folder(3))) as folder:
-            markers.write(folder, quarantine.NAME, 1 << 60)  # no comparison is later than that
-        await mixed.upgrade(3)
-        await cluster[3].compare_states()
+        await mixed.compared(3)
         groups, skipped = await mixed.ask(1, "compared()")
         assert (groups, quarantine.QUARANTINED in skipped[3]) == (((1, 2),), True)
+        assert quarantine.NAME in os.listdir(cluster.folder(3))
+        for n in (1, 2):
+            await mixed.upgrade(n)
+        assert await mixed.compared(3) == ((ALL,), {})
+        assert len(await cluster[3].read(items)) == 3
         await mixed.run_release(3)
         await mixed.use()

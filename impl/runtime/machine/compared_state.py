@@ -29,6 +29,12 @@ def method_of(machine: object) -> str:
     return METHOD if getattr(type(machine), METHOD, None) is not None else "snapshot"
 
 
+def compares_snapshot(machine: object) -> bool:
+    """Whether that method is `snapshot`, under either name."""
+    kind = type(machine)
+    return getattr(kind, method_of(machine), None) is getattr(kind, "snapshot", None)
+
+
 @dataclass(frozen=True)
 class InitialState:
     """What a new object has returned for the comparison."""
@@ -38,17 +44,16 @@ class InitialState:
     """The type of that value, and for a list its length. An upgrade may change these."""
 
     @classmethod
-    def of(cls, machine: StateMachine, codec: Codec) -> InitialState:
+    def of(cls, machine: StateMachine, codec: Codec, method: str) -> InitialState:
         """Raises TypeError if the state cannot be stored, which should not show only after days."""
-        for method in dict.fromkeys(["snapshot", method_of(machine)]):
-            began = system().monotonic()
-            try:
-                state = state_of(getattr(machine, method)())
-                seconds = system().monotonic() - began
-                for _ in chunking.split(state, codec):
-                    pass
-            except TypeError as error:
-                raise TypeError(f"{type(machine).__name__}.{method}(): {error}") from error
+        began = system().monotonic()
+        try:
+            state = state_of(getattr(machine, method)())
+            seconds = system().monotonic() - began
+            for _ in chunking.split(state, codec):
+                pass
+        except TypeError as error:
+            raise TypeError(f"{type(machine).__name__}.{method}(): {error}") from error
         return cls(
             seconds, f"list of {len(state)}" if type(state) is list else type(state).__name__
         )
@@ -64,9 +69,7 @@ class ComparedState:
         self.shape = initial.shape
         self._seconds = max(initial.seconds, slow.get(self.method, 0))
         sessions.snapshot_seconds = self._seconds
-        kind = type(sessions.machine)
-        is_alias = getattr(kind, METHOD, None) is getattr(kind, "snapshot", None)
-        self._is_snapshot = self.method != METHOD or is_alias
+        self._is_snapshot = compares_snapshot(sessions.machine)
 
     @property
     def seconds(self) -> float:

@@ -23,7 +23,7 @@ from ionian.impl.runtime.errors import (
     Stopped,
 )
 from ionian.impl.runtime.machine import class_schemas, entries, single_use, values
-from ionian.impl.runtime.machine.compared_state import InitialState
+from ionian.impl.runtime.machine.compared_state import METHOD, InitialState, compares_snapshot
 from ionian.impl.runtime.machine.long_work import LongWork
 from ionian.impl.runtime.machine.sessions import StateMachine, version_of
 from ionian.impl.runtime.network.peers import Visitors
@@ -111,13 +111,16 @@ class Replica(Generic[M]):
             raise
 
     async def _open(self) -> None:
-        initial = await in_thread(partial(InitialState.of, self._machine, self._codec))
+        examine = partial(InitialState.of, self._machine, self._codec)
+        initial = await in_thread(partial(examine, "snapshot"))
         announced = await in_thread(partial(class_schemas.announce, self._codec.declared))
         visitors = Visitors(self._describe, lambda asked: answer_visitor(self._started(), asked))
         opened = ExitStack()
         try:
             log = await open_log(self._settings, self._version, announced, opened)
             markers = await in_thread(partial(Markers.of, log))
+            if not compares_snapshot(self._machine) and METHOD not in markers.slow_methods:
+                initial = await in_thread(partial(examine, METHOD))
             driver = Driver(self._machine, self._settings, log, markers, opened, initial, visitors)
             self._driver = driver
         except BaseException:

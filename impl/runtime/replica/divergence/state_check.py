@@ -31,6 +31,7 @@ from ionian.impl.runtime.replica.divergence.state_comparison import (
     EARLIER_RELEASE,
     IGNORES,
     LATE,
+    MIXED_RELEASES,
     SLOW,
     UNREACHABLE,
     StateComparison,
@@ -134,6 +135,8 @@ class StateCheck:
         if answer.problem == QUARANTINED:
             each.quarantined.add(node)
             answer = structs.replace(answer, problem="")
+        elif answer.tuples is None and not answer.problem:  # its hash takes a tuple for a list
+            answer = structs.replace(answer, problem=MIXED_RELEASES)
         each.answers[node] = answer
         each.heard_at = self._now()
         each.has_news = True

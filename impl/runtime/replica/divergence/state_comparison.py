@@ -1,7 +1,7 @@
 """The result of comparing the members' whole states, and how it follows from their hashes.
 
 Two members are equal if their hashes are. Otherwise they differ, unless they declare different
-releases or one runs Ionian 0.6.0; then the answer is unknown.
+releases; then the answer is unknown. So it is for a member that runs Ionian 0.6.0.
 """
 
 from __future__ import annotations
@@ -24,7 +24,7 @@ SLOW = "it takes too long to return its state"
 FAILED = "its snapshot failed"
 IGNORES = 'it has on_difference="ignore"'
 EARLIER_RELEASE = "it runs an earlier release of Ionian"
-MIXED_RELEASES = "its hash differs, which proves nothing while a member runs Ionian 0.6.0"
+MIXED_RELEASES = "Ionian 0.6.0 takes part, which calls some different states equal"
 OTHER_LAYOUT = "its release declares other fields, another apply_version or another method"
 
 _REMEDIES = {
@@ -116,7 +116,7 @@ def compare(index: int, answers: Mapping[int, Hashed], silent: dict[int, str]) -
     kept = [group for group in groups if group == first or differ(first, group)]
     for group in groups:
         if group not in kept:
-            skipped |= dict.fromkeys(group, _why_unknown(*pairs(first, group)[0]))
+            skipped |= dict.fromkeys(group, OTHER_LAYOUT)
     opposed = [pair for a, b in combinations(kept, 2) for pair in pairs(a, b) if _differs(*pair)]
     return StateComparison(index, tuple(kept), dict(sorted(skipped.items())), _caveat(opposed))
 
@@ -128,33 +128,17 @@ def really_differs(one: Hashed, other: Hashed) -> bool:
 
 
 def _groups(hashed: Mapping[int, Hashed]) -> list[tuple[int, ...]]:
-    groups: list[list[int]] = []
+    groups: dict[object, list[int]] = {}
     for node, answer in hashed.items():
-        for group in groups:
-            if all(_is_equal(answer, hashed[member]) for member in group):
-                group.append(node)
-                break
-        else:
-            groups.append([node])
-    return sorted(map(tuple, groups), key=lambda group: (-len(group), group))
-
-
-def _is_equal(one: Hashed, other: Hashed) -> bool:
-    has_same_tuples = one.tuples == other.tuples or None in (one.tuples, other.tuples)
-    return one.state == other.state and has_same_tuples
+        groups.setdefault((answer.state, answer.tuples), []).append(node)
+    return sorted(map(tuple, groups.values()), key=lambda group: (-len(group), group))
 
 
 def _differs(one: Hashed, other: Hashed) -> bool:
-    return not (_is_equal(one, other) or _why_unknown(one, other))
-
-
-def _why_unknown(one: Hashed, other: Hashed) -> str:
-    """Why different hashes prove nothing; empty if they prove a difference."""
-    if None in (one.tuples, other.tuples):
-        return MIXED_RELEASES
-    if any(one.classes.get(name) != other.classes.get(name) for name in one.used | other.used):
-        return OTHER_LAYOUT
-    return ""
+    is_equal = (one.state, one.tuples) == (other.state, other.tuples)
+    names = one.used | other.used
+    is_upgrade = any(one.classes.get(name) != other.classes.get(name) for name in names)
+    return not (is_equal or is_upgrade)
 
 
 def _caveat(opposed: list[tuple[Hashed, Hashed]]) -> str:

@@ -28,7 +28,13 @@ from ionian.impl.runtime.machine.entries import Reason
 from ionian.impl.runtime.machine.long_work import Copy, LongWork, state_of
 from ionian.impl.runtime.machine.state_hash import StateHash
 from ionian.impl.runtime.network.frames import Hashed
-from ionian.impl.runtime.replica.divergence.state_comparison import BUSY, CHANGING, FAILED, SLOW
+from ionian.impl.runtime.replica.divergence.state_comparison import (
+    BUSY,
+    CHANGING,
+    FAILED,
+    LATE,
+    SLOW,
+)
 from ionian.impl.runtime.system.current import system
 from ionian.impl.runtime.tasks import Tasks, in_thread
 
@@ -181,7 +187,7 @@ class _Work:
 
     compared: ComparedState
     tasks: Tasks
-    answer: Hashed = field(default_factory=lambda: Hashed(0))
+    answer: Hashed = field(default_factory=lambda: Hashed(0, problem=LATE))
     seconds: float = 0
     """The processor time so far."""
     is_given_up: bool = False

@@ -1,14 +1,17 @@
 """The members compare their whole states: on request, after a start, and while they change."""
 
 import asyncio
+from contextlib import closing
 from itertools import combinations
 
 import pytest
 from msgspec.structs import replace
 
-from ionian import Copy, Diverged, Replica
+from ionian import BlockingReplica, Copy, Diverged, Replica
+from ionian.impl.runtime.disk import markers
+from ionian.impl.runtime.disk.files import Folder
 from ionian.impl.runtime.machine.sessions import Sessions
-from ionian.impl.runtime.replica.divergence import state_hasher
+from ionian.impl.runtime.replica.divergence import slow_marker, state_hasher
 from ionian.impl.runtime.replica.divergence.state_comparison import CHANGING, OTHER_LAYOUT, SLOW
 from ionian.impl.runtime.system.current import system
 from ionian.impl.runtime.testing.virtual.process import _Worker
@@ -321,6 +324,23 @@ async def test_a_slow_snapshot_is_not_called_unasked_even_after_a_restart(virtua
     assert (await virtual[1].compare_states()).answer == "equal"
 
 
+@pytest.mark.parametrize("is_alias", [False, True])
+def test_a_start_calls_nothing_slow_for_the_comparison(tmp_path, is_alias):
+    calls = []
+
+    class Counted(Journal):
+        def snapshot(self):
+            calls.append("snapshot")  # this checks that the state can be stored
+            return []
+
+        comparable_state = snapshot if is_alias else lambda _: calls.append("comparable_state")
+
+    with closing(Folder(tmp_path)) as folder:
+        markers.write(folder, slow_marker.NAME, {"comparable_state": 2.5})
+    with BlockingReplica(Counted(), folder=tmp_path):
+        assert calls == ["snapshot"]
+
+
 @in_virtual_time
 async def test_a_fast_method_is_called_in_place_of_a_slow_snapshot(virtual, slow):
     class WithMethod(slow[0]):
@@ -343,7 +363,7 @@ async def test_a_state_that_takes_long_to_collect_is_given_up(virtual, monkeypat
             return Copy(self.items[:]) if is_copy else self.items
 
     await virtual.found(machine=Large)
-    monkeypatch.setattr(state_hasher, "_timer", lambda _: lambda: True)
+    monkeypatch.setattr(state_hasher, "_timer", lambda seconds: lambda: seconds is not None)
     writing = asyncio.gather(*(keep_writing(virtual, n) for n in ALL))
     found = await virtual[1].compare_states()
     await virtual[1].compare_states()
