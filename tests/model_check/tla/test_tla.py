@@ -198,9 +198,7 @@ def rules_in_force(protocol):
     return {node.rule for node in ir.walk_all(protocol.ir.actions) if getattr(node, "rule", "")}
 
 
-@pytest.mark.parametrize(
-    "name", [n for n in SHIPPED if n not in ("any-raft", "durable-raft", "one-page-raft")]
-)
+@pytest.mark.parametrize("name", [n for n in SHIPPED if n not in ("any-raft", "durable-raft")])
 def test_tlc_has_checked_every_rule(name):
     """At one scope at least, and the whole protocol at two; each of its refinement
     mappings, too.
