@@ -12,8 +12,6 @@ from ionian.model_check.explore.common.stages import Entry
 from ionian.model_check.explore.prepare.stage import Prepared, evaluated
 from ionian.model_check.explore.search import compiled_searches as searches
 from ionian.model_check.explore.search.boxes.abstraction_choice import small_scope_of
-from ionian.model_check.explore.search.rounds.applicability import structure_of
-from ionian.model_check.explore.search.rounds.suspicions import Suspicions
 from ionian.model_check.shared.running.history import unread_history
 from ionian.spec.language import Protocol
 
@@ -23,6 +21,9 @@ def after_rounds(prepared: Prepared, later: list[Entry]) -> list[Entry]:
     protocol, asked = prepared.protocol, prepared.options
     if asked.rounds is False or not asked.boxes or (asked.rounds is None and _is_small(protocol)):
         return later
+    from ionian.model_check.explore.search.rounds.applicability import structure_of  # noqa: PLC0415  # a small check need not wait for it
+    from ionian.model_check.explore.search.rounds.suspicions import Suspicions  # noqa: PLC0415  # nor for this
+
     reason, suspicions = _obstacle(prepared), Suspicions()
     if not reason:
         needed = (*protocol.ir.of_kind("invariant"), *evaluated(protocol, asked))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 from functools import partial
+from typing import TYPE_CHECKING
 
 from ionian.model_check.explore.certify.checker.claim import Rejected
 from ionian.model_check.explore.common.certificate import TooLarge
@@ -21,9 +22,11 @@ from ionian.model_check.explore.search.covering.search import CoveringSearch
 from ionian.model_check.explore.search.decision_diagrams import split
 from ionian.model_check.explore.search.decision_diagrams.search import DiagramSearch
 from ionian.model_check.explore.search.endings import ending_of
-from ionian.model_check.explore.search.rounds.suspicions import Suspicions
 from ionian.spec.language import Protocol
 from ionian.spec.language.errors import is_shipped
+
+if TYPE_CHECKING:
+    from ionian.model_check.explore.search.rounds.suspicions import Suspicions
 
 
 def breadth_first(protocol: Protocol, options: Options) -> Ending:

@@ -3,10 +3,14 @@
 import ast
 from pathlib import Path
 
-from ionian.model_check.explore.certify.checker.kernel import records
+import pytest
+
+from ionian.model_check.explore.certify.checker.kernel import records as of_boxes
+from ionian.model_check.explore.certify.checker.rounds.kernel import records as of_rounds
 
 
-def test_each_list_has_one_owner():
+@pytest.mark.parametrize("records", [of_boxes, of_rounds], ids=["boxes", "rounds"])
+def test_each_list_has_one_owner(records):
     uses = []
     for path in Path(records.__file__).parent.glob("*.py"):
         nodes = ast.walk(ast.parse(path.read_text(encoding="utf-8")))
