@@ -39,11 +39,14 @@ def assert_holds(
     result = replace(result, asked_scope=None if isinstance(spec, type) else scope)
     failing = (caveat for caveat in result.caveats if caveat.effect == "fails_assertion")
     missed = [name for caveat in failing for name in caveat.names if name not in unreached]
+    if missed and result.rounds and options.get("rounds") is None:
+        # Only a search without rounds can show that they are out of reach.
+        return assert_holds(spec, scope, unreached=unreached, **options | {"rounds": False})
     if not result or missed:
         found = (
             result.verdict
             if not result
-            else f"never reached {', '.join(missed)}. "
+            else f"{'found no run to' if result.rounds else 'never reached'} {', '.join(missed)}. "
             f"Raise the scope, or allow it: unreached={missed}"
         )
         text = io.StringIO()

@@ -207,15 +207,19 @@ def _print_coverage(out: Console, result: Figures) -> None:
     in_boxes = isinstance(result, Result) and result.boxes
     in_sets = in_boxes or (isinstance(result, Result) and result.diagrams)
     only = "enabled in boxes" if in_boxes else "enabled"
+    in_runs = isinstance(result, Result) and result.rounds
+    only = "taken in sampled runs" if in_runs else only
     for heading in (only,) if in_sets else ("evaluated", "enabled", "new states"):
         table.add_column(heading, justify="right")
     for name, count in result.coverage.items():
         counts = [count.enabled] if in_sets else [count.evaluated, count.enabled, count.new]
         table.add_row(Text(name), *map(number, counts))
-    out.print()
-    out.print(table)
+    if result.coverage or not in_runs:
+        out.print()
+        out.print(table)
+    unit = "step" if in_runs else "depth"
     if reached := [
-        f"{name} (depth {depth})" for name, depth in result.witnesses.items() if depth is not None
+        f"{name} ({unit} {depth})" for name, depth in result.witnesses.items() if depth is not None
     ]:
         put(out, f"witnesses reached: {', '.join(reached)}", 0)
 
@@ -338,6 +342,7 @@ def print_refinement(out: Console, result: RefinementResult, *, full: bool, stat
         "" if result.bounds.max_depth is None else f", at most {result.bounds.max_depth} steps deep"
     )
     steps = "all their steps" if result.boxes else counted(result.transitions, "step")
+    steps = "and by Z3, all steps from safe states" if result.rounds else steps
     compared = f"{steps} compared with {result.abstract}"
     put(out, f"{_states(result)}, {compared}, {duration(result.seconds)}{depth}", 0, style="dim")
     print_warnings(out, result)

@@ -13,7 +13,10 @@ from ionian.model_check.explore.prepare.stage import Prepared, evaluated
 from ionian.model_check.explore.search import compiled_searches as searches
 from ionian.model_check.explore.search.boxes.abstraction_choice import small_scope_of
 from ionian.model_check.shared.running.history import unread_history
-from ionian.spec.language import Protocol
+from ionian.spec.language import Protocol, Scope
+
+_FEW_BOXES = 20_000
+"""So many plain boxes take about as long as Z3 and the compiler need before the first round."""
 
 
 def after_rounds(prepared: Prepared, later: list[Entry]) -> list[Entry]:
@@ -21,33 +24,39 @@ def after_rounds(prepared: Prepared, later: list[Entry]) -> list[Entry]:
     protocol, asked = prepared.protocol, prepared.options
     if asked.rounds is False or not asked.boxes or (asked.rounds is None and _is_small(protocol)):
         return later
+    try:
+        entries = _with_rounds(prepared, later)
+    except Rejected as reason:
+        return [replace(entry, no_rounds=str(reason)) for entry in later]
+    # Without a list of scopes, only a trial can show that this one is large.
+    if asked.rounds is None and not _quick_scopes(protocol) and later[0].name == "boxes":
+        search = partial(searches.few_boxes, _FEW_BOXES)
+        return [replace(later[0], name="boxes, briefly", search=search), *entries]
+    return entries
+
+
+def _with_rounds(prepared: Prepared, later: list[Entry]) -> list[Entry]:
     from ionian.model_check.explore.search.rounds.applicability import structure_of  # noqa: PLC0415  # a small check need not wait for it
     from ionian.model_check.explore.search.rounds.suspicions import Suspicions  # noqa: PLC0415  # nor for this
 
-    reason, suspicions = _obstacle(prepared), Suspicions()
-    if not reason:
-        needed = (*protocol.ir.of_kind("invariant"), *evaluated(protocol, asked))
-        options = replace(asked, rounds=True, ignored=unread_history(protocol.ir, *needed))
-        first = entry_of(prepared, "rounds", partial(searches.rounds, suspicions), options)
-        try:
-            structure_of(first.protocol(), options)
-        except Rejected as unmet:
-            reason = str(unmet)
-        else:
-            return [
-                first,
-                *(replace(x, search=partial(suspicions.around, x.search)) for x in later),
-            ]
-    return [replace(entry, no_rounds=reason) for entry in later]
+    if reason := _obstacle(prepared):
+        raise Rejected(reason)
+    protocol, asked, suspicions = prepared.protocol, prepared.options, Suspicions()
+    needed = (*protocol.ir.of_kind("invariant"), *evaluated(protocol, asked))
+    options = replace(asked, rounds=True, ignored=unread_history(protocol.ir, *needed))
+    may_yield = asked.rounds is None and later[0].name == "boxes"
+    first = entry_of(prepared, "rounds", partial(searches.rounds, suspicions, may_yield), options)
+    structure_of(first.protocol(), options)
+    return [first, *(replace(x, search=partial(suspicions.around, x.search)) for x in later)]
 
 
 def _obstacle(prepared: Prepared) -> str:
     """The option that rules out rounds; empty if there is none."""
     options, request = prepared.options, prepared.request
     reasons = (
-        (not options.symmetry, "they need --symmetry"),
-        (options.save or request.on, "--save, --resume and --on ray cannot use them"),
-        (options.start, "--from cannot use them"),
+        (not options.symmetry, "they need symmetry"),
+        (options.save or request.on, "a saved or distributed search cannot use them"),
+        (options.start, "they begin in the initial state"),
         (options.constraints, "a constraint may hold in only part of a box"),
         (prepared.decided.proved, "they cannot assume a property that reads messages"),
     )
@@ -55,11 +64,12 @@ def _obstacle(prepared: Prepared) -> str:
 
 
 def _is_small(protocol: Protocol) -> bool:
-    """Whether plain boxes are likely to finish before Z3 has established the conditions.
+    """Whether plain boxes are known to be quick, as in the default scope."""
+    includes = ScopeList(type(protocol), ()).includes
+    known = filter(None, [small_scope_of(type(protocol)), *_quick_scopes(protocol)])
+    return any(includes(scope, protocol.scope) for scope in known)
 
-    That is so in the default scope, and in those that the spec lists without a time.
-    """
-    scopes = ScopeList.of(type(protocol))
-    quick = [entry.scope for entry in scopes.entries if not entry.seconds]
-    known = filter(None, [small_scope_of(type(protocol)), *quick])
-    return any(scopes.includes(scope, protocol.scope) for scope in known)
+
+def _quick_scopes(protocol: Protocol) -> list[Scope]:
+    """The scopes that a spec lists without a time."""
+    return [entry.scope for entry in ScopeList.of(type(protocol)).entries if not entry.seconds]

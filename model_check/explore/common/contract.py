@@ -148,6 +148,8 @@ class Options:
     """Whether guards may count messages. They may not in a search that version 0.4 has saved."""
     rounds: bool | None = False
     """With `boxes`: go round by round (`explore/search/rounds/`); None means at large scopes."""
+    max_boxes: int | None = None
+    """A search over plain boxes gives way to the next search beyond this number."""
 
 
 def unreduced(options: Options) -> Options:

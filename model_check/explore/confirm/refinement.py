@@ -66,7 +66,7 @@ class RefinementResult(Result):
         )
         return self.select(
             *asked,
-            *("boxes", "loose", "no_boxes", "fallbacks"),
+            *("boxes", "loose", "no_boxes", "rounds", "no_rounds", "fallbacks"),
             "verdict",
             "stopped",
             *figures,

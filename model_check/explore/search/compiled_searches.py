@@ -54,13 +54,25 @@ def boxes(protocol: Protocol, options: Options) -> Ending:
     return ending_of(protocol, options, outcome, sample_of(search.sweep), certificate)
 
 
-def rounds(suspicions: Suspicions, protocol: Protocol, options: Options) -> Ending:
-    """Keep boxes, and take the rounds of the protocol one after the other."""
-    from ionian.model_check.explore.search.rounds.search import RoundSearch  # noqa: PLC0415  # it loads Z3
+def few_boxes(limit: int, protocol: Protocol, options: Options) -> Ending:
+    """Try whether a limited number of plain boxes is enough. If not, nobody is warned."""
+    ending = boxes(protocol, replace(options, rounds=False, max_boxes=limit))
+    return replace(ending, warning="") if isinstance(ending, Unsuited) else ending
 
-    search = RoundSearch(protocol, options, suspicions)
+
+def rounds(suspicions: Suspicions, may_yield: bool, protocol: Protocol, options: Options) -> Ending:
+    """Keep boxes, and take the rounds of the protocol one after the other.
+
+    With `may_yield`, plain boxes get a turn whenever these have become many.
+    """
+    from ionian.model_check.explore.search.rounds.search import Overtaken, RoundSearch  # noqa: PLC0415  # it loads Z3
+
+    rival = partial(few_boxes, protocol=protocol, options=replace(options, progress=None))
+    search = RoundSearch(protocol, options, suspicions, rival if may_yield else None)
     try:
         outcome = search.run()
+    except Overtaken as overtaken:
+        return overtaken.ending
     except (Rejected, TooLarge, NotCompilable) as reason:
         return Unsuited(Cause.METHOD, reason.args[0])
     return ending_of(protocol, options, outcome, search.sample, search.certificate)

@@ -13,6 +13,8 @@ from ionian.spec.language import Protocol, State
 
 _STEPS_PER_BOX = 200
 """For the budget: a box takes about as long as this many steps of a search over states."""
+_SHARE_FOR_ROUNDS = 5
+"""A search by rounds takes seconds in any case, and its states have many nodes and messages."""
 
 
 def audit_search(
@@ -50,7 +52,8 @@ def audit_sample(
 ) -> None:
     """Repeat the properties and the steps of some states, until the budget ends."""
     steps = outcome.generated_states * (_STEPS_PER_BOX if outcome.boxes else 1)
-    reference = Reference(protocol, options, Budget(steps))
+    share = _SHARE_FOR_ROUNDS if outcome.rounds else 1
+    reference = Reference(protocol, options, Budget(steps, share))
     audited: dict[State, None] = {}
     for state in states:
         reference.budget.spend(100 + 4 * weight(state))

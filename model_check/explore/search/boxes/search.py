@@ -230,6 +230,8 @@ class BoxSearch:
         """Save, report progress, and end the search at a time or memory limit."""
         out, seconds = self.outcome, self._note_costs()
         out.distinct_states = sweep.boxes + boxes
+        if out.distinct_states > (self.options.max_boxes or math.inf):
+            raise NotLocal(f"they are more than {self.options.max_boxes:,}")
         if self.journal and self.journal.is_due:
             self.journal.seal(sweep.depth, out.seconds)
         memory.end_above(self.engine.memory_limit, memory.held())

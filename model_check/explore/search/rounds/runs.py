@@ -33,7 +33,8 @@ class Move:
     action: int
     message: int
     local: int
-    shared: int
+    shared: int | None
+    """None if the step has been moved, so that it may record something else."""
     sent: frozenset[int]
     only_sends: bool
 
@@ -49,6 +50,7 @@ class _Cluster:
     def after(self, move: Move) -> _Cluster:
         own = (*self.locals[: move.node], move.local, *self.locals[move.node + 1 :])
         new = sorted(move.sent.difference(self.network))
+        assert move.shared is not None
         return _Cluster(own, move.shared, (*self.network, *new), (*self.moves, move))
 
 
@@ -172,6 +174,19 @@ class Runner:
 
     # --- From moves to the steps of the spec
 
+    def delayed(self, moves: Sequence[Move]) -> list[Move]:
+        """The same moves in another order, in which those of earlier rounds tend to come late."""
+        left, done, network = _without_needless_sends(moves), [], {0}
+        while left:
+            firsts = {move.node: move for move in reversed(left)}
+            ready = [move for move in firsts.values() if move.message in network]
+            weights = [4.0 ** self.graph.rank_in(move.local) for move in ready]
+            (move,) = self.chance.choices(ready, weights)
+            left.remove(move)
+            done.append(replace(move, shared=None))
+            network |= move.sent
+        return done
+
     def replayed(self, moves: Sequence[Move]) -> Trace:
         """The run of some moves under CPython, without needless sends.
 
@@ -203,8 +218,8 @@ class Runner:
             if isinstance(after := outcome(protocol, state, step), State):
                 packed = self.steps.packed(after)
                 local = graph.renamed(packed.row, graph.swap(0, move.node)) & graph.local_mask
-                has_values = (local, packed.row & graph.shared_mask) == (move.local, move.shared)
-                if has_values and move.sent <= packed.messages:
+                has_shared = move.shared in (None, packed.row & graph.shared_mask)
+                if local == move.local and has_shared and move.sent <= packed.messages:
                     return step, after
         return None
 

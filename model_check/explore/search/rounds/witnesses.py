@@ -37,9 +37,9 @@ class WitnessSearch:
     def run(self, look: Callable[[], None]) -> None:
         """Make attempts until all is found, or they are used up."""
         for number in range(ATTEMPTS):
-            missing = [p for p in self.checks.witnesses if self.depths[p.name] is None]
-            if not missing and len(self.taken) == len(self.graph.structure.actions):
+            if self.is_complete:
                 return
+            missing = [p for p in self.checks.witnesses if self.depths[p.name] is None]
             look()
             # The early rounds have smaller sets and shorter runs.
             last_rank = self.visits[0].rank + 2 + number // 4
@@ -48,7 +48,16 @@ class WitnessSearch:
             aim = self._aim_at(states[number % len(states)], visits) if states else None
             self.runner.detours = 0.0 if aim and number % 2 == 0 else _DETOURS
             if stages := self.runner.routes.route(*(aim or self._any_aim(visits)), self.chance):
-                self._note(self.runner.replayed(self.runner.attempt(stages)[0]))
+                moves, _ = self.runner.attempt(stages)
+                self._note(self.runner.replayed(moves))
+                if not self.is_complete:
+                    self._note(self.runner.replayed(self.runner.delayed(moves)))
+
+    @property
+    def is_complete(self) -> bool:
+        """Whether the runs have reached every witness, and taken every action."""
+        has_taken_all = len(self.taken) == len(self.graph.structure.actions)
+        return has_taken_all and None not in self.depths.values()
 
     def _note(self, run: Trace) -> None:
         self.runs.append(run)

@@ -23,7 +23,8 @@ satisfies the invariants. The certificate's `Plan` only says what to try.
    before, and some variables have their initial values. Shared sets may lose old members too.
 7. If the invariants hold before a step, and afterwards with all nodes that are behind forgotten,
    then they hold afterwards.
-8. Each step satisfies the action properties and the refinement mapping.
+8. Each step satisfies the action properties and the refinement mapping. (As with every search,
+   CPython checks the image of the initial state.)
 
 **Only sorted runs matter.** Suppose that some run ends in a violated invariant, or before an
 undefined step. Take a shortest one, and among these one with the fewest pairs of steps out of

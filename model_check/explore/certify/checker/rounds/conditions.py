@@ -232,7 +232,7 @@ class Conditions(Circuits):
         structure, before, after = self.structure, self.state, self.taken.after
         given = self.taken.is_taken, self._lengths_agree(plan, before), self._is_safe(plan, after)
         for each in structure.on_steps:
-            found = f"satisfies `{each.name}`, if at all, not by the invariants alone"
+            found = f"may violate `{each.name}`, as far as the invariants show"
             self._refute(found, self.any, *given, -self.hold([each], before, after))
         if structure.refinement:
             abstract, mapping = abstraction(structure.protocol, structure.refinement.name)
@@ -242,7 +242,7 @@ class Conditions(Circuits):
                 for _, value in mapping.assignments:
                     image.value(value)
                 faults += image.undefined
-            found = f"satisfies `{mapping.name}`, if at all, not by the invariants alone"
+            found = f"may violate `{mapping.name}`, as far as the invariants show"
             self._refute(found, self.any, *given, self.circuit.any_of(faults))
 
     # --- Parts of the queries

@@ -22,6 +22,7 @@ from ionian.model_check.explore.certify.checker.rounds.kernel.records import (
     Question,
 )
 from ionian.model_check.explore.certify.checker.rounds.program import Program
+from ionian.model_check.explore.certify.checker.rounds.structure import Unmet
 from ionian.model_check.explore.common.certificate import TooLarge
 from ionian.model_check.explore.common.round_certificate import Delivery
 from ionian.model_check.explore.native.compiling import compiler
@@ -35,7 +36,6 @@ Names: TypeAlias = tuple[int, ...]
 _REASONS = {
     Failure.MALFORMED: "it is malformed",
     Failure.NOT_CONTAINED: "a step leaves the set of its node",
-    Failure.UNDEFINED: "an expression is undefined in one of its states",
     Failure.EFFECTS: "a local state owes a message that it need not have received",
 }
 ANSWER_TYPES = (compiler.WORDS, *[compiler.NUMBER] * 4)
@@ -44,6 +44,10 @@ _RESERVED = 3 * MAX_WORDS // 2
 _SECONDS_PER_ANSWER = 0.1e-6
 _ANSWERS_PER_UPDATE = 100_000
 _QUESTIONS = Memory.LAYOUT["questions"].offset
+
+
+class UndefinedInBox(Unmet):
+    """The generated code has met an undefined expression. The heap is of no further use."""
 
 
 class Graph:
@@ -123,6 +127,9 @@ class Graph:
         if result < 0:
             if self.memory.failure == Failure.TOO_LARGE:
                 raise TooLarge("the local states and their steps are too many")
+            if self.memory.failure == Failure.UNDEFINED:
+                place = self.program.places[self.memory.notes.undefined - 1]
+                raise UndefinedInBox("this is undefined in a box, perhaps in no real run", place)
             raise Rejected(_REASONS[self.memory.failure])
         if self.words.item(_QUESTIONS) > _ANSWERS_PER_UPDATE:
             self._update_program()

@@ -22,6 +22,8 @@ class Suspect:
 
     mask: int
     views: dict[int, int]
+    row: int = 0
+    """The row in which it was evaluated."""
 
 
 @dataclass(frozen=True, eq=False)
@@ -85,4 +87,5 @@ class Invariants:
     def _suspect(self, group: _Group, nodes: tuple[int, ...]) -> Suspect:
         memory = self.graph.memory
         views = map(self.graph.number, (memory.first_view.address, memory.second_view.address))
-        return Suspect(group.local_mask, dict(zip(nodes, views, strict=False)))
+        row = self.graph.number_at(memory.row.address)
+        return Suspect(group.local_mask, dict(zip(nodes, views, strict=False)), row)

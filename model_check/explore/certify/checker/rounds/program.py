@@ -86,6 +86,8 @@ class Program:
         self._write_invariants()
         self._write_renamings()
         self.code = Compiled(self._source())
+        self.places = self._writer.places
+        """The places of the expressions that may be undefined."""
 
     def _source(self) -> str:
         writer = self._writer

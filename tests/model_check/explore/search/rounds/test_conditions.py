@@ -55,7 +55,7 @@ CASES = {
     "a step breaks an action property": (
         election(NOTES_RISE, nodes=2, restarts=3),
         "steps_are_allowed",
-        "satisfies `safe`, if at all, not by the invariants alone",
+        "may violate `safe`, as far as the invariants show",
     ),
 }
 QUICK = ["a late step overwrites history", "a node is two rounds behind", "an old message acts"]

@@ -1,13 +1,16 @@
 """Raft and its variants, at scopes beyond the plain boxes."""
 
 import json
+import re
 
 import pytest
 
-from ionian import check, refine
+from ionian import assert_holds, check, refine
 from ionian.cli.main import run
+from ionian.model_check.explore.choose import rounds as choice
+from ionian.model_check.explore.search.rounds import search, witnesses
 from ionian.spec.abstract.replicated_log import ReplicatedLog
-from ionian.spec.language import Scope
+from ionian.spec.language import Scope, SpecError
 from ionian.spec.raft import Raft
 from tests.model_check.explore.search.rounds.elections import by_rounds, election
 
@@ -36,6 +39,13 @@ STARTS_LATER = """
     def init(self) -> None:
         super().init()
         self.current_term = Map({n: Term(1) for n in Node})
+"""
+ASSERTS = """
+    def store(self, n: Node, m: AppendEntries) -> None:
+        assert self.commit_index[n] == 0 or all(
+            m.entries[i] == self.log[n][i] for i in m.entries.indices()
+        )
+        super().store(n, m)
 """
 FIGURE_8 = "commit only entries of the current term"
 
@@ -72,7 +82,7 @@ def test_the_bug_of_figure_8_gets_a_real_run():
 
 @pytest.mark.parametrize(
     ("options", "reason"),
-    [({"symmetry": False}, "they need --symmetry"), ({"rounds": False}, "")],
+    [({"symmetry": False}, "they need symmetry"), ({"rounds": False}, "")],
 )
 def test_rounds_can_be_ruled_out(options, reason, load_spec):
     protocol = load_spec(election(nodes=2)).Election()
@@ -84,7 +94,22 @@ def test_a_default_scope_keeps_plain_boxes(load_spec):
     assert not searched(load_spec(election(nodes=2)).Election()).rounds
 
 
-def test_the_command_can_turn_rounds_off(load_spec, tmp_path):
+def test_plain_boxes_answer_if_they_are_few(load_spec):
+    result = searched(load_spec(election(nodes=2)).Election(Scope(node=2, round=3, place=2)))
+    assert (result.rounds, result.certified, result.fallbacks) == (False, True, ())
+
+
+def test_plain_boxes_can_overtake_the_rounds(load_spec, monkeypatch):
+    monkeypatch.setattr(choice, "_FEW_BOXES", 1)
+    monkeypatch.setattr(search, "FIRST_TURN", 1)
+    monkeypatch.setattr(search, "_RIVALS_SHARE", 100_000)
+    result = searched(load_spec(election(nodes=2)).Election(Scope(node=2, round=3, place=2)))
+    assert (result.rounds, result.certified) == (False, True)
+    assert [each.search for each in result.fallbacks] == ["boxes, briefly"]
+
+
+def test_the_command_can_turn_rounds_off(load_spec, tmp_path, monkeypatch):
+    monkeypatch.setattr(choice, "_FEW_BOXES", 1)
     file, found = load_spec(election(nodes=2)).__file__, tmp_path / "found.json"
     command = ["check", file, "--symmetry", "--boxes", "--rounds", "3", "--json", str(found)]
     for more, expected in (([], True), (["--no-rounds"], False)):
@@ -99,6 +124,54 @@ def test_a_witness_without_a_run_is_not_called_unreachable(load_spec):
     said = [caveat.what for caveat in result.notes()]
     assert "no run was found that reaches" in said
     assert "never reached" not in said
+
+
+def test_a_late_step_is_found_in_a_delayed_run(load_spec):
+    witness = """
+    @witness
+    def late(self, after: Election) -> bool:
+        return any(w.round > v.round for w in self.wins for v in after.wins if v not in self.wins)
+"""
+    result = by_rounds(load_spec(election() + witness).Election())
+    assert result.rounds
+    assert result.witnesses["late"] is not None
+
+
+def test_assert_holds_lets_plain_boxes_decide_a_witness(load_spec, monkeypatch):
+    monkeypatch.setattr(choice, "_FEW_BOXES", 1)
+    monkeypatch.setattr(search, "_BOXES_FOR_WITNESSES", 1)
+    monkeypatch.setattr(witnesses, "ATTEMPTS", 0)
+    witness = "\n    @witness\n    def won(self) -> bool:\n        return len(self.wins) > 0\n"
+    spec, larger = load_spec(election(nodes=2) + witness).Election, Scope(node=2, round=3, place=2)
+    assert searched(spec(larger)).witnesses == {"won": None}
+    assert assert_holds(spec, larger, symmetry=True, boxes=True).witnesses["won"] is not None
+
+
+def test_a_true_assertion_survives_a_sweep_that_is_too_coarse(load_spec):
+    assert_certified_by_rounds(by_rounds(load_spec(VARIANT + ASSERTS).Variant(scope(3, 2, 1))))
+
+
+def test_a_false_invariant_that_was_not_requested_gets_no_attempts(load_spec):
+    other = "\n    @invariant\n    def other(self) -> bool:\n        return len(self.wins) < 9\n"
+    result = by_rounds(
+        load_spec(election(rounds=1, grants=2) + other).Election(), properties=("other",)
+    )
+    assert (result.verdict, result.rounds) == ("holds", False)
+    assert "`safe`, which was not requested" in result.no_rounds
+
+
+def test_a_false_assertion_is_reported(load_spec):
+    text = election(nodes=2, start="assert self.round[n] == 0")
+    with pytest.raises(SpecError, match="this assertion fails"):
+        by_rounds(load_spec(text).Election())
+
+
+def test_an_alarm_without_a_run_names_its_invariant(load_spec):
+    # A follower's note is at most its leader's, but the sets of a box are independent.
+    safe = "all(self.note[n] <= self.note[p] for n in Node for p in Node if self.leads[p])"
+    result = by_rounds(load_spec(election(safe, nodes=2, rounds=1)).Election())
+    assert (result.verdict, result.rounds) == ("holds", False)
+    assert re.search(r"\.py:\d+: `safe` fails in a box, but no run", result.no_rounds)
 
 
 @pytest.mark.long
