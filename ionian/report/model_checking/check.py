@@ -342,8 +342,9 @@ def print_refinement(out: Console, result: RefinementResult, *, full: bool, stat
         "" if result.bounds.max_depth is None else f", at most {result.bounds.max_depth} steps deep"
     )
     steps = "all their steps" if result.boxes else counted(result.transitions, "step")
-    steps = "and by Z3, all steps from safe states" if result.rounds else steps
     compared = f"{steps} compared with {result.abstract}"
+    if result.rounds:  # the boxes establish the invariants that this proof assumes
+        compared = f"every step compared with {result.abstract} by Z3"
     put(out, f"{_states(result)}, {compared}, {duration(result.seconds)}{depth}", 0, style="dim")
     print_warnings(out, result)
     if stats:

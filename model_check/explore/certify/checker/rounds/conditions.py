@@ -44,6 +44,10 @@ class Conditions(Circuits):
         """All conditions. Some may assume others, so only this method establishes anything."""
         if sorted(each.name for each in plan.messages) != sorted(self.structure.messages):
             raise Rejected("its plan does not describe the sets of messages")
+        named = {plan.rank, *plan.lower_is_worse, *plan.higher_is_worse}
+        named = named.union(*plan.equally_long, (each.name for each in plan.dated))
+        if not named <= self.state.keys():
+            raise Rejected("its plan names a variable that the spec lacks")
         self.rank_never_falls(plan)
         self.lengths_stay_equal(plan)
         for messages in plan.messages:
