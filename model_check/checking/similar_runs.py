@@ -16,6 +16,7 @@ from ionian.spec.language import Protocol, State, Step, ir
 
 _ARGUMENT = re.compile(r"(?:\w+=)?\w+")
 """An argument, a field or a member in the text of a step, such as `term=2`."""
+_NUMBER = re.compile(r"\w+=\d+")
 
 
 def similar_run(protocol: Protocol, stored: Sequence[str], familiar: Collection[str] = ()) -> Trace:
@@ -29,19 +30,40 @@ def similar_run(protocol: Protocol, stored: Sequence[str], familiar: Collection[
     new = [action for action in protocol.ir.actions if action.name not in old]
     with guarded(protocol, "init", None):
         initial = protocol.initial_states()[0]
-    state, steps = initial, []
+    state, steps, shifted = initial, [], dict[str, str]()
     for text in stored:
         name = action_of(text)
         actions = [by_name[name]] if name in by_name else new
-        if found := _most_similar(protocol, state, actions, text):
+        if found := _most_similar(protocol, state, actions, _with_shifts(text, shifted)):
             steps.append(found)
             state = found[1]
+            shifted = _shifts(text, str(found[0])) | shifted
     return Trace(Origin.of(protocol), initial, tuple(steps))
 
 
 def action_of(text: str) -> str:
     """The action in the text of a step."""
     return text.partition("(")[0]
+
+
+def _shifts(stored: str, taken: str) -> dict[str, str]:
+    """The numeric fields of a stored step, each with what the step that was taken has there."""
+    old, new = _NUMBER.findall(stored), _NUMBER.findall(taken)
+    if [field.partition("=")[0] for field in old] != [field.partition("=")[0] for field in new]:
+        return {}
+    return dict(zip(old, new, strict=True))
+
+
+def _with_shifts(text: str, shifted: dict[str, str]) -> str:
+    """A stored step with the numbers of this run, as in a variant whose terms begin later.
+
+    A number that has not occurred yet is left open, if another one has already become it.
+    """
+
+    def replaced(field: re.Match[str]) -> str:
+        return shifted.get(field[0], "" if field[0] in shifted.values() else field[0])
+
+    return _NUMBER.sub(replaced, text)
 
 
 def _most_similar(

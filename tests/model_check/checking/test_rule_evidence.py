@@ -13,9 +13,11 @@ from ionian.model_check.checking import rule_evidence
 from ionian.model_check.checking.similar_runs import similar_run
 from ionian.model_check.shared.process import progress
 from ionian.model_check.shared.running.evaluation import successors
+from ionian.model_check.shared.verdicts.verdict import Bounds
 from ionian.spec import raft
 from ionian.spec.language import Scope
 from ionian.spec.paxos import Paxos
+from ionian.spec.raft import Node, Raft, Term
 from tests.model_check.checking.test_thorough import FIGURE_8, ROOM
 
 KNOCK, THREE = "knock-first", "three-at-most"
@@ -169,3 +171,16 @@ def test_a_no_op_entry_keeps_four_terms_from_testing_figure_8(load_spec, capsys,
     assert "test all" not in report
     assert '"commit only entries of the current term" (try --index 2 --terms 4)' in report
     assert "never reached with --index 1 --terms 4: client_request" in report
+
+
+class StartsInTermOne(Raft, variant=True):
+    def init(self) -> None:
+        super().init()
+        self.current_term = {n: Term(1) for n in Node}
+
+
+def test_a_stored_run_is_followed_although_all_its_terms_are_later():
+    rule = "truncate-on-conflict"
+    broken = StartsInTermOne(Scope(node=3, term=3, index=1, value=1), without=(rule,))
+    runs = rule_evidence.shipped_runs()[rule]
+    assert any(rule_evidence.is_evidence(steps, broken, None, Bounds()) for steps in runs)
