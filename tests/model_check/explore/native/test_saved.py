@@ -205,7 +205,7 @@ def test_what_changes_the_answer_is_refused_by_name(tmp_path: Path) -> None:
     search finds.
     """
     explore(PAXOS, Options(save=Save(tmp_path), max_depth=3))
-    # A saved search goes without covering and without diagrams.
+    # A saved search goes without covering, diagrams and rounds, to which `max_boxes` gives way.
     limits = {
         "engine",
         "workers",
@@ -221,6 +221,8 @@ def test_what_changes_the_answer_is_refused_by_name(tmp_path: Path) -> None:
         "keeps_dead_messages",
         "cover",
         "diagrams",
+        "rounds",
+        "max_boxes",
     }
     # A search over boxes has a format of its own: see `boxes/test_division.py`.
     assert {f.name for f in fields(Options)} == {
