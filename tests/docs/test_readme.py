@@ -219,7 +219,7 @@ def test_a_long_command_in_a_small_scope(ionian, command: str) -> None:
 @pytest.mark.parametrize(
     ("in_readme", "measured"),
     [
-        (r"entries in about (\d+) s", r"--terms 3 --index 3` \| ([\d.]+)"),
+        (r"entries\) in about (\d+) s", r"--terms 5 --index 3` \| ([\d.]+)"),
         (r"ballots in about (\d+) s", r"--acceptors 5 --ballots 4` \| ([\d.]+)"),
         (r"about ([\d,]+) commands", r"\| 64 outstanding \| ([\d,]+)"),
     ],
