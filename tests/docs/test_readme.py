@@ -220,11 +220,11 @@ def test_a_long_command_in_a_small_scope(ionian, command: str) -> None:
     ("in_readme", "measured"),
     [
         (r"entries\) in about (\d+) s", r"--terms 5 --index 3` \| ([\d.]+)"),
-        (r"ballots in about (\d+) s", r"--acceptors 5 --ballots 4` \| ([\d.]+)"),
+        (r"ballots in about ([\d.]+) s", r"--acceptors 5 --ballots 4` \| ([\d.]+)"),
         (r"about ([\d,]+) commands", r"\| 64 outstanding \| ([\d,]+)"),
     ],
 )
 def test_a_headline_figure_is_the_measured_one(in_readme: str, measured: str) -> None:
     performance = (ROOT / "docs" / "reference" / "performance.md").read_text(encoding="utf-8")
     (rounded,), (exact,) = re.findall(in_readme, README), re.findall(measured, performance)
-    assert int(rounded.replace(",", "")) == pytest.approx(float(exact.replace(",", "")), rel=0.15)
+    assert float(rounded.replace(",", "")) == pytest.approx(float(exact.replace(",", "")), rel=0.15)
