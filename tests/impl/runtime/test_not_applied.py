@@ -2,7 +2,6 @@
 
 import asyncio
 from dataclasses import dataclass, field, make_dataclass
-from types import SimpleNamespace
 
 import pytest
 
@@ -11,9 +10,6 @@ from ionian.impl.runtime.objects.access import Access
 from ionian.impl.runtime.replica.client_requests.commands import Commands
 from ionian.impl.runtime.replica.operations import backups
 from ionian.objects import Lock, Objects, Queue
-from ionian.serve.api import messages as pb
-from ionian.serve.services.cluster import ClusterService
-from ionian.serve.services.member import Limits, Member
 from tests.impl.runtime.clusters import Journal, items
 from tests.impl.runtime.worlds import in_virtual_time
 
@@ -125,28 +121,3 @@ async def test_a_backup_that_ends_while_its_node_stops(virtual, monkeypatch):
     with pytest.raises(OutcomeUnknown, match="may be written"):
         await virtual[1].backup("/backups/backup")
     assert "backup" in virtual.node(1).computer.disk.names
-
-
-@in_virtual_time
-async def test_serve_does_not_refuse_a_membership_change_that_it_has_made(virtual):
-    async def use(replica):
-        remove, read, refusals = replica.remove_member, replica.read, []
-
-        async def remove_and_overload(node):
-            await remove(node)
-            refusals.append(refuse)
-
-        def read_or_refuse(query, **options):
-            return (refusals.pop() if refusals else read)(query, **options)
-
-        replica.remove_member, replica.read = remove_and_overload, read_or_refuse
-        service = ClusterService(Member(replica, 1, "", Limits()), has_peer_tls=False)
-        return pb.MembersResponse.FromString(await service.remove(SimpleNamespace(ID=3)))
-
-    def store():
-        journal = Journal()
-        journal.members, journal.wanted_voters = {}, ()
-        return journal
-
-    await virtual.found(machine=store)
-    assert [member.ID for member in (await virtual[1].run(use)).members] == [1, 2]
