@@ -34,7 +34,7 @@ class LongWait:
         fail_promise(cluster, bound, late)
 
     def tick(self) -> None:
-        """The client still waits. In the end, this raises `late` as a failure of liveness."""
+        """The client still waits. Eventually, this raises `late` as a failure of liveness."""
         cluster = self._cluster
         if self._ticks < _FACTOR * cluster.patience and cluster.calls < self._last_event:
             self._ticks += 1

@@ -92,7 +92,7 @@ class Objects:
         # The snapshot of a subclass may hold a pickle, so only that class can make this promise.
         is_inherited = cls.comparable_state is Objects.comparable_state
         if is_inherited and cls.snapshot is not Objects.snapshot:
-            cls.comparable_state = None  # type: ignore[assignment]
+            cls.comparable_state = None  # type: ignore[assignment]  # None withdraws it
 
     def restore(self, state: list[Any]) -> None:
         """Restore all objects. The timer of each claim restarts."""
