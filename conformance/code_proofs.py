@@ -60,7 +60,8 @@ def _unreadable(name: str, nodes: int, doubt: Undecided) -> ProofTarget:
     def prepare() -> NoReturn:
         raise doubt
 
-    return ProofTarget(name, f"ionian.impl.{name}", nodes, [Obligation("the import", 1, prepare)])
+    obligations = [Obligation("the import", 1, prepare)]
+    return ProofTarget(name, f"ionian.impl.{name}", nodes, obligations, is_unreadable=True)
 
 
 def prove_code(
@@ -89,7 +90,8 @@ def repeat(name: str, nodes: int, node: int, call: str, inputs: Inputs) -> None:
         obligations = {o.name: o for o in subject_of(name, nodes, members=True).obligations}
     if call not in obligations or node not in range(nodes + 1):
         raise IonianError(f"the proof of {name} has no call {call!r} at node {node} of {nodes}")
-    found = replay(obligations[call], inputs if node == ANY_NODE else _at_node(node, inputs))
+    given = inputs if node == ANY_NODE else _at_node(node, inputs)
+    found = replay(obligations[call], given, is_reported=True)
     if found.broken is not None:
         story = [f"{label}: {text}" for label, text in found.run.lines]
         raise AssertionError("\n".join([f"This claim fails: {found.broken.sentence}", *story]))

@@ -56,6 +56,15 @@ class _Name(click.Choice[str]):
     help="Prove raft with membership changes among only --nodes ids (default: 3).",
 )
 @click.option(
+    "--call",
+    "calls",
+    cls=NewerOption,
+    multiple=True,
+    metavar="NAME",
+    help="Prove only this call (repeatable), such as tick, AppendEntries or 'ready, leading'. "
+    "The exit status is then never 0.",
+)
+@click.option(
     "--workers",
     "--jobs",
     "jobs",
@@ -99,6 +108,7 @@ def prove_impl(
     name: str,
     nodes: int | None,
     members: bool,
+    calls: tuple[str, ...],
     jobs: int | None,
     fresh: bool,
     timeout: float,
@@ -116,10 +126,11 @@ def prove_impl(
     --membership-changes. A second run repeats only what a change can affect. proofs/code/README.md
     has the argument.
 
-    Exit status: 0 proved, 1 refuted, 2 usage error, 3 inconclusive.
+    Exit status: 0 proved, 1 refuted, 2 usage error, 3 inconclusive, or proved only for some calls
+    (--call).
     """
     workers = jobs or min(default_workers(SOLVER_BYTES), _USUAL_JOBS)
-    settings = Settings(timeout=timeout, seed=seed, jobs=workers, fresh=fresh)
+    settings = Settings(timeout=timeout, seed=seed, jobs=workers, fresh=fresh, calls=calls)
     errors = console(stderr=True)
     with live(errors, bars if errors.is_terminal else count_of, "reading the code") as progress:
         proof = prove_code(name, nodes or DEFAULT_NODES, settings, progress, members=members)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 import time
 from collections import Counter
 
@@ -25,17 +26,21 @@ _FEW_IDS = 4
 
 
 def bars(proof: CodeProof) -> Text:
-    """A progress bar, with the first call that is not done."""
-    done, count, waiting = len(proof.outcomes), len(proof.subject.obligations), proof.unfinished
+    """A progress bar, with the calls that are running."""
+    done, count = len(proof.outcomes), len(proof.selected)
     bar = ("#" * (_BAR * done // count)).ljust(_BAR, ".")
-    next_call = f"; next: {waiting[0].name}" if waiting else ""
     seconds = time.perf_counter() - proof.began
-    return Text(f"[{bar}] {done} of {count}{next_call}\n{seconds:.0f} s so far", style="dim")
+    return Text(f"[{bar}] {done} of {count}; {seconds:.0f} s so far{_running(proof)}", style="dim")
 
 
 def count_of(proof: CodeProof) -> Text:
-    """The progress in one line, for an output that is not a terminal."""
-    return Text(f"{len(proof.outcomes)} of {len(proof.subject.obligations)} obligations done")
+    """The progress for an output that is not a terminal."""
+    return Text(f"{len(proof.outcomes)} of {len(proof.selected)} obligations done{_running(proof)}")
+
+
+def _running(proof: CodeProof) -> str:
+    names = "; ".join(each.name for each in proof.running)
+    return names and f"\nrunning: {names}"
 
 
 def print_code_proof(out: Console, proof: CodeProof, *, full: bool = False) -> None:
@@ -44,6 +49,8 @@ def print_code_proof(out: Console, proof: CodeProof, *, full: bool = False) -> N
         _print_counterexample(out, proof, proof.refuted, full)
     elif proof:
         _print_scope(out, proof, full)
+    elif proof.verdict == "partly_proved":
+        _print_calls(out, proof)
     else:
         _print_doubts(out, proof, full)
 
@@ -54,6 +61,11 @@ def _place(proof: CodeProof) -> str:
 
 def _command(proof: CodeProof) -> str:
     """With the options that a later run needs to reuse this one."""
+    calls = [f"--call {shlex.quote(call)}" for call in proof.settings.calls]
+    return " ".join([_whole_command(proof), *calls])
+
+
+def _whole_command(proof: CodeProof) -> str:
     words = ["ionian prove impl", proof.subject.name]
     if proof.subject.nodes != DEFAULT_NODES:
         words.append(f"--nodes {proof.subject.nodes}")
@@ -133,6 +145,15 @@ def line_ranges(lines: list[int]) -> str:
         start = runs.pop().start if runs and runs[-1].stop == line else line
         runs.append(range(start, line + 1))
     return ", ".join(f"{run[0]}-{run[-1]}" if len(run) > 1 else str(run[0]) for run in runs)
+
+
+def _print_calls(out: Console, proof: CodeProof) -> None:
+    for outcome in proof.outcomes:
+        effort = "from an earlier run" if outcome.is_reused else counted(outcome.paths, "path")
+        put(out, f"proved: {outcome.name} ({effort})", 2, first=0)
+    put(out, "These calls assume an invariant that only the whole proof establishes.", 0)
+    out.print(verdict_line(proof.verdict, f"{_place(proof)}: {proof.objection}"))
+    print_next(out, f"next: {_whole_command(proof)} (the whole proof)")
 
 
 # --- Refuted

@@ -3,7 +3,9 @@
 - `obligations.py`: the classes and helpers with which a proof is written.
 - `scope.py`: what a proof covers, assumes and excludes.
 - `runner.py`: runs all obligations. `prover.py`: explores all paths of one obligation.
+- `selection.py`: the obligations that `--call` names.
 - `replays.py`: cross-checks paths against CPython.
+- `clause_fields.py`: the fields that a broken clause reads.
 - `unreachable.py`: recognizes counterexamples that only show a weak invariant.
 - `results.py`: the outcomes. `cache.py`: caches the proved ones.
 """

@@ -15,6 +15,7 @@ from typing import Any, cast
 
 from ionian.model_check.symbolic.code.hooks import Trusted
 from ionian.model_check.symbolic.paths.replay import Inputs, Replay
+from ionian.model_check.symbolic.proving.clause_fields import ReportedReplay
 from ionian.model_check.symbolic.proving.obligations import Obligation
 from ionian.model_check.symbolic.proving.results import Counterexample
 from ionian.model_check.symbolic.shapes.possible import Impossible, impossible_in
@@ -95,12 +96,14 @@ def replay(
     inputs: Inputs,
     without: str = "",
     owns: Callable[[str], bool] | None = None,
+    is_reported: bool = False,
 ) -> Replayed:
     """Run an obligation on plain inputs. The code must have its own bodies.
 
-    If `owns` says which files are the code's, a replay gives up when they loop too long.
+    If `owns` says which files are the code's, a replay gives up when they loop too long. If it
+    `is_reported`, its lines include the fields that a broken clause reads.
     """
-    run = Replay(inputs, without)
+    run = (ReportedReplay if is_reported else Replay)(inputs, without)
     faults: list[Impossible | None] = []
     run.inspect = lambda thing: faults.append(impossible_in(thing))
     with running(run), _with_few_lines(owns) if owns else nullcontext():
@@ -162,7 +165,7 @@ def explained(
     if not claim.rule:
         excuses = [rule for rule in rules if again(inputs, rule).broken != claim]
         claim = replace(claim, rule=excuses[0] if excuses else "")
-    return Counterexample(claim, inputs, found.run.lines)
+    return Counterexample(claim, inputs, again(inputs, is_reported=True).run.lines)
 
 
 def _with_shorter(name: str, again: Callable[..., Replayed], found: Replayed) -> Replayed:

@@ -33,16 +33,17 @@ def prove_all(
     """Prove a package. Ctrl-C ends the proof early, with the outcomes so far."""
     began = time.perf_counter()
     target = load()
-    program = Program(target.package)
     proof = CodeProof(target, settings=settings, began=began)
+    selected = proof.selected
+    program = Program(target.package)
     names = _names_in(program)  # now, because the user may edit the files while the proof runs
     cache = Cache(program, target, settings.seed, names.functions if names else ())
     may_reuse = names is not None and program.is_transparent and not settings.fresh
     due = []
-    for number, obligation in enumerate(target.obligations):
+    for obligation in selected:
         kept = cache.find(obligation) if may_reuse else None
         if kept is None:
-            due.append(number)
+            due.append(target.obligations.index(obligation))
         else:
             proof.outcomes.append(kept)
     try:
@@ -60,7 +61,7 @@ def prove_all(
     except KeyboardInterrupt:
         proof.stopped = "interrupted"
     proof.outcomes.sort(key=lambda outcome: (outcome.node, outcome.name))
-    if proof.proved and names is not None:
+    if proof.proved and names is not None and not settings.calls:
         _note_lines(proof, names)
     proof.seconds = time.perf_counter() - began
     return proof

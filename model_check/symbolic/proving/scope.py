@@ -11,7 +11,7 @@ import importlib
 import inspect
 import re
 from collections.abc import Callable, Collection, Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from functools import partial
 from types import FunctionType
@@ -120,17 +120,22 @@ class Scope:
     def subject(self, nodes: int, bodies_of: Callable[[str], Mapping[str, Body]]) -> ProofTarget:
         """The proof. `bodies_of` gives the obligations of a kind, by their names."""
         bodies: dict[str, Body] = {"interface": lambda _: self.check_interface()}
-        for kind in self.proved:
+        methods: dict[str, tuple[str, ...]] = {}
+        for kind, parts in self.proved.items():
             if not bodies_of(kind):
                 raise NameError(f"the scope names the obligation `{kind}`, but there is none")
             bodies |= bodies_of(kind)
+            methods |= dict.fromkeys(bodies_of(kind), _methods_in(parts))
         excluded = {x.words: x.code for x in (*self.assumptions, *self.exclusions) if x.code}
         is_large = nodes == ANY_SIZE or nodes >= WATCHED  # some code needs a third node
         return ProofTarget(
             self.package.rpartition(".")[2],
             self.package,
             nodes,
-            [_obligation(name, body, nodes) for name, body in bodies.items()],
+            [
+                replace(_obligation(name, body, nodes), methods=methods.get(name, ()))
+                for name, body in bodies.items()
+            ],
             covers=self.covers,
             assumptions=tuple(limit.words for limit in self.assumptions),
             leaves_out=tuple(limit.words for limit in self.exclusions),
@@ -189,6 +194,12 @@ def _is_harmless(source: object, inner_class: str) -> bool:
         return is_pure
     is_called = any(map(names.is_called, names.uses_of(source.__name__, function)))
     return is_called and (is_pure or path_of(function)[0] == inner_class)
+
+
+def _methods_in(parts: str) -> tuple[str, ...]:
+    """Each member of a class among these parts of an interface, with and without its class."""
+    members = re.findall(r"\b\w+\.\w+", parts)
+    return (*members, *[member.partition(".")[2] for member in members])
 
 
 def _obligation(name: str, body: Body, nodes: int) -> Obligation:

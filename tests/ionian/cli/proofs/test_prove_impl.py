@@ -17,11 +17,13 @@ import pytest
 import ionian
 import ionian.impl.paxos
 from ionian.cli.main import run
-from ionian.conformance.code_proofs import prove_code, repeat
+from ionian.conformance.code_proofs import prove_code, repeat, subject_of
 from ionian.model_check.symbolic.code.loaded_code import Program
 from ionian.model_check.symbolic.proving.obligations import Settings
+from ionian.model_check.symbolic.proving.results import CodeProof
+from ionian.model_check.symbolic.proving.selection import selected
 from ionian.report.assertions.code_proof_result import CodeProofResult
-from ionian.report.implementations.code_proof import bars, line_ranges
+from ionian.report.implementations.code_proof import bars, count_of, line_ranges
 from ionian.spec.language.introspection.bytecode import refuse_stale_bytecode
 
 ROOT = Path(__file__).parents[4]
@@ -173,12 +175,68 @@ def test_the_bars_and_the_report_of_an_interrupted_proof():
             raise KeyboardInterrupt
 
     result = CodeProofResult(prove_code("paxos", 2, Settings(seed=7), note))
-    assert shown[-1][0] == f"[{'.' * 20}] 1 of 23; next: config"
+    assert shown[-1][0].startswith(f"[{'.' * 20}] 1 of 23; ")
+    assert shown[-1][1] == "running: config"
     assert str(result).startswith(
         "INCONCLUSIVE  impl/paxos: interrupted; 22 of 23 obligations are open\n"
     )
     assert "next: ionian prove impl paxos --nodes 2 --seed 7 (" in str(result)
     assert result.to_json()["unfinished"][0] == {"call": "config", "node": 0}
+
+
+def test_the_progress_names_the_obligation_of_each_worker():
+    proof = CodeProof(
+        subject_of("paxos", 2), settings=Settings(jobs=2, calls=("Prepare", "config"))
+    )
+    assert count_of(proof).plain == "0 of 2 obligations done\nrunning: config; acceptor, Prepare"
+
+
+@pytest.mark.parametrize(
+    ("name", "nodes", "calls", "obligations"),
+    [
+        ("paxos", 0, ["tick"], ["proposer, tick"]),
+        ("paxos", 0, ["Accept", "acceptor,Accept"], ["acceptor, Accept"]),
+        ("paxos", 2, ["restart, learner"], ["learner, restart"]),
+        *[
+            pytest.param("raft", *case, marks=pytest.mark.slow)
+            for case in [
+                (0, ["tick"], ["tick, not leading", "tick, leading"]),
+                (0, ["Raft.tick", "start"], ["start", "tick, not leading", "tick, leading"]),
+                (3, ["read, leading"], ["read, leading"]),
+                (3, ["propose_batch"], ["propose, not leading", "propose, leading"]),
+            ]
+        ],
+    ],
+)
+def test_a_call_selects_its_obligations(name, nodes, calls, obligations):
+    assert [each.name for each in selected(subject_of(name, nodes), calls)] == obligations
+
+
+@pytest.mark.parametrize("call", ["tik", "", "tick, acceptor"])
+def test_a_call_that_selects_nothing_is_refused_with_the_names(call, capsys):
+    assert run(["prove", "impl", "paxos", "--call", "tick", "--call", call]) == 2
+    error = " ".join(capsys.readouterr().err.split())
+    assert f"the proof of paxos has no call {call!r}" in error
+    assert "; Prepare; Accept; " in error
+
+
+@pytest.mark.slow
+def test_some_calls_never_have_status_0_and_the_whole_proof_reuses_them(tmp_path, capsys):
+    file = tmp_path / "result.json"
+    command = ["prove", "impl", "paxos", "--nodes", "1", "--json", str(file)]
+    assert run([*command, "--call", "tick"]) == 3
+    assert capsys.readouterr().out.endswith(
+        "PARTLY PROVED  impl/paxos: --call selects 1 of 23 obligations\n"
+        "next: ionian prove impl paxos --nodes 1 (the whole proof)\n"
+    )
+    result = json.loads(file.read_text())
+    assert (result["verdict"], result["calls"]) == ("partly_proved", ["tick"])
+    assert [each["call"] for each in result["obligations"]] == ["proposer, tick"]
+
+    assert run(command) == 0
+    obligations = json.loads(file.read_text())["obligations"]
+    assert [each["call"] for each in obligations if each["reused"]] == ["proposer, tick"]
+    assert run([*command, *[f"--call={each['call']}" for each in obligations]]) == 3
 
 
 @pytest.mark.slow
