@@ -23,7 +23,7 @@ from __future__ import annotations
 import importlib
 
 from ionian.former.names import yield_name
-from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.shared.loading.specs import find_protocol, split_base
 from ionian.spec.language import Protocol, SpecError
 
 yield_name(__name__)
@@ -68,8 +68,9 @@ def find_proof(reference: str) -> type[Protocol]:
     """The protocol with its lemmas that SPEC names."""
     if (name := reference.replace("_", "-")) in SHIPPED:
         return shipped_proof(name)
-    if reference.rpartition(":")[0].endswith(".py") or reference.endswith(".py"):
-        return find_protocol(reference)
+    written, _ = split_base(reference)
+    if written.rpartition(":")[0].endswith(".py") or written.endswith(".py"):
+        return find_protocol(reference, prefers_proof=True)
     raise SpecError(
         f"unknown proof `{reference}`: write {', '.join(SHIPPED)}, or path/to/file.py:ClassName"
     )

@@ -30,6 +30,7 @@ from ionian.spec.language import (
     constraint,
     first,
     in_force,
+    inline,
     invariant,
     is_quorum,
     record,
@@ -383,6 +384,15 @@ class Raft(Protocol):
             self.log[n][i].term == self.current_term[n],
             rule="commit only entries of the current term",
         )
+        self.commit_next_entry(n, i)
+
+    @inline
+    def commit_next_entry(self, n: Node, i: Index) -> None:
+        """Node n commits its next entry, because a majority holds entry i of the node's term.
+
+        The history records the commit. A variant in which a node commits in another way calls
+        this method, too. A node that only learns of a commit just raises its `commit_index`.
+        """
         self.commit_index[n] = self.commit_index[n] + 1
         if self.committed.last < self.commit_index[n]:
             self.committed = self.committed.append(self.log[n][self.commit_index[n]])

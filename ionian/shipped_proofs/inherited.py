@@ -19,6 +19,7 @@ from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.preparation.provable import check_provable
 from ionian.model_check.prove.proof import prove
 from ionian.model_check.prove.result import Proof
+from ionian.model_check.shared.loading.other_bases import extends_a_proof
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.process.progress import announce
 from ionian.model_check.shared.running.trace import Trace, shipped_name, spec_reference
@@ -85,10 +86,7 @@ def _dispensable(proof: Proof, inherited: Inheritance) -> tuple[str, ...]:
 
 def shipped_base(spec: type[Protocol]) -> str | None:
     """The name of the nearest base with a shipped proof. None if the class has its lemmas."""
-    modules = [base.__module__ for base in spec.__mro__]
-    if is_shipped(spec.ir.place.file) or any(
-        module.startswith("ionian.proofs.") for module in modules
-    ):
+    if is_shipped(spec.ir.place.file) or extends_a_proof(spec):
         return None
     if spec.ir is not reading_of(spec).ir:
         return None  # a program has changed the IR, and a new class would lose that change

@@ -5,6 +5,7 @@ from __future__ import annotations
 from pathlib import Path
 
 from ionian.folders import folder_of
+from ionian.model_check.shared.running.trace import base_suffix
 from ionian.spec.language import Protocol
 from ionian.spec.language.introspection.lazy_parsing import is_unread
 from ionian.spec.language.source import class_text
@@ -17,7 +18,7 @@ def record_of(protocol: type[Protocol], ending: str) -> Path:
     """A file of a proof. A user's is next to the source: `lock.hints.json` for `lock.py`."""
     file = Path(class_text(protocol).source.file if is_unread(protocol) else protocol.ir.place.file)
     if not file.resolve().is_relative_to(RECORDS.parent):
-        return file.with_suffix(ending)
+        return file.with_name(f"{file.stem}{base_suffix(protocol)}{ending}")
     parts = file.resolve().relative_to(RECORDS.parent).with_suffix("").parts
     if parts[0] not in ("raft", "paxos"):
         return file.with_suffix(ending)

@@ -2,6 +2,7 @@
 
 - `history.py`: all votes, the log of each term's leader, acknowledgements and commitments. No guard
   may read them, and the parser checks this. So the protocol is still that of `spec/raft.py`.
+- `copied_commit.py`: the same history for a variant that has copied `advance_commit`.
 - `log_matching.py`: the lemmas of election safety and log matching.
 - `proof.py`: the lemmas of leader completeness and state machine safety, in the class `RaftProof`.
 - `properties/`: the argument for each property, and runs that break it.

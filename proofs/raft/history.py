@@ -9,7 +9,8 @@ still that of `spec/raft.py`.
 from __future__ import annotations
 
 from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
-from ionian.spec.language import History, Map, Quorum, Seq, Set, action, record
+from ionian.spec.language import History, Map, Quorum, Seq, Set, action, inline, record
+from ionian.spec.language.declarations.copied_actions import HistoryOfCopies
 from ionian.spec.raft import AppendEntries, Node, Raft, RequestVote
 
 
@@ -37,6 +38,10 @@ class CommitPoint:
 
 class RaftHistory(Raft):
     """Raft with the history variables of its proof, and the definitions that its lemmas use."""
+
+    history_of_copies = HistoryOfCopies(
+        "advance_commit", "commit_next_entry", "ionian.proofs.raft.copied_commit:CopiedCommit"
+    )
 
     votes: History[Set[Vote]]
     """Every vote ever cast."""
@@ -91,10 +96,15 @@ class RaftHistory(Raft):
         if accepts:
             self.acked[n, m.term] = max(self.acked[n, m.term], m.entries.last)
 
-    @action
-    def advance_commit(self, n: Node, i: Index) -> None:
+    @inline
+    def commit_next_entry(self, n: Node, i: Index) -> None:
         """A commitment counts for this and all later terms."""
-        super().advance_commit(n, i)
+        super().commit_next_entry(n, i)
+        self.raise_commit_points(n, i)
+
+    @inline
+    def raise_commit_points(self, n: Node, i: Index) -> None:
+        """Record that node n has reached its commit index because a quorum holds entry i."""
         for t in Term:
             if self.current_term[n] <= t and self.commit_point[t].index < self.commit_index[n]:
                 self.commit_point[t] = CommitPoint(self.current_term[n], self.commit_index[n], i)

@@ -12,6 +12,7 @@ from dataclasses import replace
 from typing import Any, ClassVar, Self, cast
 
 from ionian.spec.language import ir as tree
+from ionian.spec.language.declarations.copied_actions import HistoryOfCopies, extend_copies
 from ionian.spec.language.declarations.omissions import without_parts
 from ionian.spec.language.declarations.optional_parts import (
     not_taken_over,
@@ -112,6 +113,8 @@ class Protocol:
 
     The prover shows them by counting.
     """
+    history_of_copies: ClassVar[HistoryOfCopies]
+    """For a shipped proof: how its history reaches a variant that has copied an action."""
 
     is_variant: ClassVar[bool] = False
     """Whether the class may replace the actions of its base class.
@@ -124,6 +127,7 @@ class Protocol:
             return  # derived from a spec by a program
         cls.is_variant = variant
         type.__setattr__(cls, "__line__", running_line(cls.__module__))
+        extend_copies(cls)
         avoid_clashes(cls, _read)
         if chapter and cls.__module__.startswith("ionian.proofs."):
             read_on_request(cls, _read)
@@ -445,6 +449,7 @@ def joined_class(
     empty = copy_node(text.tree)
     empty.body = [ast.Pass()]
     type.__setattr__(made, "__text__", replace(text, cls=made, tree=empty))
+    extend_copies(made)
     avoid_clashes(made, _read)
     _read(made)
     return made

@@ -25,6 +25,7 @@ from ionian.spec.language import (
     Volatile,
     action,
     action_property,
+    inline,
     invariant,
     require,
     witness,
@@ -304,6 +305,16 @@ class DeployedRaft(RaftWithReads):
         )
 
     # --- Helpers
+
+    @inline
+    def rely_on_disk(self, n: Node, i: Index) -> None:
+        """For a variant: this step happens only after node n has written its entry i.
+
+        This spec has no disks. A follower has written its whole log, and a leader has written
+        whatever it will not lose in `lose_unwritten`. `durable_raft.py` looks at the disk instead,
+        so an action that calls this method serves both specs.
+        """
+        self.counted[n] = max(self.counted[n], i if self.role[n] == Role.LEADER else Index(0))
 
     def cut(self, n: Node, last: Index) -> None:
         """Keep the log up to a position."""

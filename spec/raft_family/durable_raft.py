@@ -34,6 +34,7 @@ from ionian.spec.language import (
     action_property,
     constraint,
     first,
+    inline,
     invariant,
     record,
     require,
@@ -548,6 +549,11 @@ class DurableRaft(DeployedRaft, variant=True):
         )
 
     # --- Helpers
+
+    @inline
+    def rely_on_disk(self, n: Node, i: Index) -> None:
+        """For a variant: this step happens only after node n has written its entry i."""
+        require(self.is_on_disk(n, i))
 
     def is_on_disk(self, n: Node, i: Index) -> bool:
         """Whether the disk of node n has the entry that its memory has at index i."""

@@ -18,6 +18,7 @@ from ionian.spec.language import (
     Switch,
     Volatile,
     action,
+    inline,
     invariant,
     require,
     witness,
@@ -71,12 +72,21 @@ class RaftWithReads(RaftWithMembers, variant=True):
         require(self.reads)
         require(self.role[n] == Role.LEADER)
         require(i <= self.log[n].last)
-        require(self.commit_index[n] <= i, rule="read at the commit index or later")
+        require(self.commit_bound(n) <= i, rule="read at the commit index or later")
         # A new leader has all committed entries, but does not know which they are.
         require(self.term_at(n, i) == self.current_term[n], rule="read at an entry of the term")
         self.reading[n] = True
         self.confirmed[n] = Set()
         self.read_is_behind[n] = i < self.committed.last
+
+    @inline
+    def commit_bound(self, n: Node) -> Index:
+        """The highest index that any node may have committed in the term of leader n.
+
+        A read must not be below it. Here only the leader commits, so it is the leader's commit
+        index. A variant in which other nodes commit first overrides this method.
+        """
+        return self.commit_index[n]
 
     @action("{p} confirms that {n} leads")
     def confirm_read(self, n: Node, p: Node) -> None:

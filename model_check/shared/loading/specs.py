@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import importlib
 import os
+import re
 import traceback
 from contextlib import nullcontext
 from pathlib import Path
@@ -11,6 +12,7 @@ from typing import Any
 
 from ionian.folders import FOLDERS, PACKAGE, source_of
 from ionian.former.names.modules import RENAMED, SPLIT, present_module
+from ionian.model_check.shared.loading.other_bases import extends_a_proof, over
 from ionian.model_check.shared.loading.spec_modules import import_file
 from ionian.spec.language import IonianError, Protocol, SpecError
 from ionian.spec.language.errors import did_you_mean, nearest_or
@@ -60,25 +62,41 @@ _MODULES = (
 )
 
 
-def find_protocol(reference: str) -> type[Protocol]:
+def find_protocol(reference: str, *, prefers_proof: bool = False) -> type[Protocol]:
     """The protocol that SPEC names: a shipped one, or `path/to/file.py:Class`.
 
-    `:Class` may be left out if the file has only one.
+    `:Class` may be left out if the file has only one, or only a variant and its proof. A final
+    `@durable-raft` applies the class to that shipped spec (`other_bases.py`).
     """
+    reference, base = split_base(reference)
     where, name = _located(reference)
     if isinstance(where, Path):
         with refusing_on_use() if name else nullcontext():
             module = _load(where)
-        found = _only(module, name, str(where))
+        found = _only(module, name, str(where), prefers_proof)
     else:
         found = _only(importlib.import_module(where), "", reference)
     refresh(found)
+    if base:
+        found = over(found, find_protocol(base), base)
+        refresh(found)
     return found
+
+
+def split_base(reference: str) -> tuple[str, str]:
+    """SPEC without its `@BASE`, and that name or nothing. Raises SpecError for an unknown one."""
+    parts = re.fullmatch(r"(.*\.py(?::\w+)?)@([\w-]*)", reference)
+    if parts is None:
+        return reference, ""
+    if parts[2].replace("_", "-") not in SHIPPED:
+        instead = nearest_or(parts[2], SHIPPED, f"write a shipped spec: {parts[1]}@durable-raft")
+        raise SpecError(f"unknown spec `{parts[2]}` after the `@`; {instead}")
+    return parts[1], parts[2].replace("_", "-")
 
 
 def file_of(reference: str) -> Path:
     """The file of SPEC. It is not read, so it may have errors."""
-    where, _ = _located(reference)
+    where, _ = _located(split_base(reference)[0])
     file = where.resolve() if isinstance(where, Path) else source_of(where)
     assert file is not None
     return file
@@ -176,8 +194,8 @@ def _taken_name(error: BaseException) -> str:
     return f"; if you mean Ionian's module, import `{present_module(name)}`"
 
 
-def _only(module: Any, name: str, where: str) -> type[Protocol]:
-    """The protocol of this name in a module. Without a name, its only one."""
+def _only(module: Any, name: str, where: str, prefers_proof: bool = False) -> type[Protocol]:
+    """The protocol of this name in a module. Without a name: its only one, or that one's proof."""
     bound = {
         key: c
         for key, c in vars(module).items()
@@ -195,6 +213,10 @@ def _only(module: Any, name: str, where: str) -> type[Protocol]:
         raise SpecError(
             f"{where} has no protocol `{name}`; {nearest_or(name, classes, f'it has {names}')}"
         )
+    if not name and len(classes) == 2:
+        spec, proof = classes.values()
+        if issubclass(proof, spec) and extends_a_proof(proof) and not extends_a_proof(spec):
+            return proof if prefers_proof else spec
     if not name and len(classes) > 1:
         raise SpecError(
             f"{where} has {len(classes)} protocols: {names}; name one: "

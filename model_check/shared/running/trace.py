@@ -155,8 +155,14 @@ def spec_reference(cls: type[Protocol]) -> str:
     whole, here = Path(os.path.normpath(file.absolute())), Path.cwd()
     return (
         f"{whole.relative_to(here).as_posix() if whole.is_relative_to(here) else file}"
-        f":{cls.__name__}"
+        f":{cls.__name__}{base_suffix(cls)}"
     )
+
+
+def base_suffix(cls: type[Protocol]) -> str:
+    """`@durable-raft` for a variant that is applied to that spec. Empty for any other class."""
+    base = getattr(cls, "__over__", "")
+    return f"@{base}" if base else ""
 
 
 def quorum_texts(protocol: Protocol) -> tuple[tuple[str, str], ...]:

@@ -16,9 +16,10 @@ from ionian.spec.language import Protocol, ir
 from ionian.spec.language.introspection.clashes import calls_super
 from ionian.spec.language.introspection.functions import Definition
 from ionian.spec.language.introspection.lazy_parsing import is_unread
+from ionian.spec.language.introspection.marks import STEP_KINDS
 from ionian.spec.language.introspection.parse_record import reading_of, until_read_again
 
-_NO_CLAIMS = ("init", "action", "column", "lemma", "stage", "meanwhile", "witness", "constraint")
+_NO_CLAIMS = (*STEP_KINDS, "column", "lemma", "stage", "meanwhile", "witness", "constraint")
 
 
 @dataclass(frozen=True)
@@ -148,7 +149,7 @@ def _used_by_properties(methods: Mapping[str, Definition], classes: list[type]) 
 
 def _replacement(method: Definition) -> Iterator[tuple[Definition, Definition]]:
     """The first method of a chain that does not only extend an action, and the one above it."""
-    is_step = method.kind in ("action", "init")
+    is_step = method.kind in STEP_KINDS
     last = next((each for each in method.chain() if not (is_step and calls_super(each))), None)
     if last is not None and last.above is not None:
         yield last, last.above
@@ -172,6 +173,7 @@ def _replaced(spec: type[Protocol], cls: type) -> list[str]:
     # Unless the class is a variant, the parser has checked that its actions change nothing.
     if vars(cls).get("is_variant"):
         parts |= {"init", *(action.name for action in spec.ir.actions)}
+        parts |= {name for name, each in reading_of(spec).methods.items() if each.kind == "inline"}
     if "__copy_of__" in vars(cls) or ("ir" in vars(cls) and "__reading__" not in vars(cls)):
         return []  # derived from a spec by a program
     others = [name for name, value in vars(cls).items() if getattr(spec, name, value) != value]

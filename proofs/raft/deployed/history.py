@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from ionian.proofs.raft.proof import RaftProof
 from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
-from ionian.spec.language import History, Map, Option, Seq, Set, action, record
+from ionian.spec.language import History, Map, Option, Seq, Set, action, inline, record
+from ionian.spec.language.declarations.copied_actions import HistoryOfCopies
 from ionian.spec.raft import Node, RequestVote, Role
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
 from ionian.spec.raft_family.members import Configuration, all_nodes
@@ -32,6 +33,11 @@ class DeployedHistory(RaftProof, DeployedRaft, chapter=True):
         "remembered_vote_was_cast",
         "append_entries_come_from_leaders",
         "winner_has_choosable",
+    )
+    history_of_copies = HistoryOfCopies(
+        "advance_commit",
+        "commit_next_entry",
+        "ionian.proofs.raft.deployed.copied_commit:CopiedDeployedCommit",
     )
 
     electors: History[Map[Term, Set[Node]]]
@@ -105,12 +111,17 @@ class DeployedHistory(RaftProof, DeployedRaft, chapter=True):
             if choice != before and self.commit_index[n] <= i <= end and self.chosen[u, i] is None:
                 self.chosen[u, i] = choice
 
-    @action
-    def advance_commit(self, n: Node, i: Index) -> None:
+    @inline
+    def commit_next_entry(self, n: Node, i: Index) -> None:
         """Add a commit record, and note which logs have the newly committed entry."""
         point = self.commit_point[self.current_term[n]].index
         length = self.committed.last
-        super().advance_commit(n, i)
+        super().commit_next_entry(n, i)
+        self.add_commit_record(n, i, point, length)
+
+    @inline
+    def add_commit_record(self, n: Node, i: Index, point: Index, length: Index) -> None:
+        """Record a commit of node n. The commit point and the committed log's length were these."""
         if point < self.commit_index[n]:
             self.counts |= {Count(self.current_term[n], point, i, self.log[n].last)}
             self.reason[point] = Count(self.current_term[n], point, i, self.log[n].last)

@@ -10,6 +10,7 @@
 - `switches.py`: parts that a scope turns on.
 - `optional_parts.py`, `plain_bases.py`: switches that scopes and subclasses can ignore.
 - `omissions.py`: the actions, refinements and switches that a variant leaves out.
+- `copied_actions.py`: a proof's history for a variant that has copied an action.
 - `scope_sizes.py`: checks a scope against a protocol.
 - `scope_lists.py`: the scopes of `check --thorough`.
 """

@@ -31,6 +31,16 @@ def action(method: F | str, /) -> F | Callable[[F], F]:
     return cast(F, Mark("action")(method)) if is_method else Mark("action", method)
 
 
+def inline(method: F) -> F:
+    """Mark a helper that is a part of the actions that call it.
+
+    The parser reads its body in place of each call, so moving lines into such a helper changes
+    nothing for any engine. A subclass extends it as it extends an action: a proof may add history,
+    and only a variant may change what it does or returns.
+    """
+    return Mark("inline")(method)
+
+
 def column(method: F) -> F:
     """Mark a plain Python method that summarizes one node's state in a few characters.
 

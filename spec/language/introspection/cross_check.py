@@ -86,7 +86,8 @@ class _CrossCheck:
         kinds |= _kinds(self.reading.whole)
         kinds |= dict.fromkeys(getattr(self.cls, "dropped_actions", ()), "action")
         kinds |= dict.fromkeys(getattr(self.cls, "dropped_refinements", ()), "refines")
-        kinds |= {n: m.kind for n, m in self.reading.methods.items() if m.kind in LIVENESS_KINDS}
+        helpers = (*LIVENESS_KINDS, "inline")
+        kinds |= {n: m.kind for n, m in self.reading.methods.items() if m.kind in helpers}
         for name, members in self.live.items():
             mark = next(filter(None, map(mark_within, members)), None)
             if mark and mark.kind != "column" and name != "init" and kinds.get(name) != mark.kind:

@@ -53,6 +53,11 @@ class Definition:
         return "init" if self.tree.name == "init" else ""
 
     @property
+    def has_result(self) -> bool:
+        """Whether the function is declared to return a value."""
+        return self.tree.returns is not None and ast.unparse(self.tree.returns) != "None"
+
+    @property
     def place(self) -> Place:
         """The location of the `def`."""
         return self.source.place(self.tree)

@@ -22,9 +22,13 @@ PROPERTY_KINDS = (
     "constraint",
     "lemma",
 )
-KINDS = ("action", "refines", *PROPERTY_KINDS, "column")
+KINDS = ("action", "refines", *PROPERTY_KINDS, "column", "inline")
 """The names of the decorators whose methods are in the IR."""
+STEP_KINDS = ("action", "init", "inline")
+"""The kinds of the methods that a subclass may extend, and only a variant may change."""
 MARKED_HELPERS = ("steps_of", "stage", "meanwhile")
+HELPERS = ("", "inline", *MARKED_HELPERS)
+"""The kinds of the methods that other methods may call."""
 LIVENESS_KINDS = ("liveness", *MARKED_HELPERS)
 """The names of the decorators in `declarations/liveness_decorators.py`."""
 

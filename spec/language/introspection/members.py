@@ -270,6 +270,13 @@ def _kind_of(source: Source, decorator: ast.expr) -> str:
 def _check_replacement(method: Definition) -> None:
     name = method.tree.name
     refuse_other_kind(method)
+    above = method.above
+    # The parser checks that added statements change nothing. It cannot check that of a result.
+    if above and above.kind == "inline" and above.has_result and not method.may_replace:
+        raise method.place.error(
+            f"`{name}` would replace the method of the base class; "
+            "choose another name, or declare a variant: `class Name(Base, variant=True)`"
+        )
     cells = method.function.__closure__ or ()
     if cells and cells[0].cell_contents is not method.owner:
         raise method.place.error(

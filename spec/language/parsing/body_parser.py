@@ -118,7 +118,7 @@ class BodyParser(Parser):
                 return closures.called(self, node, self.env.closures[name])
         if name_after_super(node):
             return self.inherited.result(node)
-        return self.calls.call(node, expected)
+        return self.inherited.inline_result(node) or self.calls.call(node, expected)
 
     def _with_notes(self, node: ast.expr, value: ir.Expr) -> ir.Expr:
         """The value with a note for `sharing/`: whether Python makes a new collection here."""

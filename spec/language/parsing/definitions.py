@@ -14,7 +14,7 @@ from ionian.spec.language.declarations.omissions import dropped_actions, rules_l
 from ionian.spec.language.declarations.quorum_kinds import DeclaredQuorums
 from ionian.spec.language.errors import SpecError, is_shipped, nearest_or
 from ionian.spec.language.introspection.functions import Definition, read_function
-from ionian.spec.language.introspection.marks import MARKED_HELPERS
+from ionian.spec.language.introspection.marks import HELPERS
 from ionian.spec.language.introspection.members import Members
 from ionian.spec.language.introspection.snapshots import Snapshot, is_fixed
 from ionian.spec.language.source import Source
@@ -175,7 +175,7 @@ class Definitions:
             )
             source.error(node, f"unknown method `{name}`", nearest_or(name, callable_, instead))
         method = self.methods[name]
-        if method.kind not in ("", *MARKED_HELPERS):
+        if method.kind not in HELPERS:
             kind = "sets the initial state" if name == "init" else f"is marked @{method.kind}"
             instead = "move the shared part to a method without a decorator"
             if is_shipped(method.source.file):
@@ -225,14 +225,19 @@ class Definitions:
     def _helper(
         self, key: Definition, method: bool, receiver: Type | None = None
     ) -> ir.Helper | ir.Procedure:
-        source, tree = key.source, key.tree
-        if key in self._open:
-            instead = "use all(...), any(...), sum(...), min(...) or max(...) instead of recursion"
-            source.error(tree, f"`{tree.name}` calls itself", instead)
-        if key not in self._parsed:
-            self._open.append(key)
-            try:
+        with self.within(key):
+            if key not in self._parsed:
                 self._parsed[key] = self._parse_helper(self, key, method, receiver)
-            finally:
-                self._open.pop()
         return self._parsed[key]
+
+    @contextmanager
+    def within(self, helper: Definition) -> Iterator[None]:
+        """Read the body of a helper. Raises SpecError if that body is being read already."""
+        if helper in self._open:
+            instead = "use all(...), any(...), sum(...), min(...) or max(...) instead of recursion"
+            helper.source.error(helper.tree, f"`{helper.tree.name}` calls itself", instead)
+        self._open.append(helper)
+        try:
+            yield
+        finally:
+            self._open.pop()

@@ -26,7 +26,7 @@ from ionian.spec.language.declarations.omissions import (
 )
 from ionian.spec.language.errors import SpecError
 from ionian.spec.language.introspection.functions import Definition
-from ionian.spec.language.introspection.marks import MARKED_HELPERS, PROPERTY_KINDS
+from ionian.spec.language.introspection.marks import HELPERS, PROPERTY_KINDS
 from ionian.spec.language.introspection.members import Declaration, Members
 from ionian.spec.language.introspection.parse_record import Reading
 from ionian.spec.language.parsing.action_parser import parse_action
@@ -235,7 +235,7 @@ def _parse_marked(cls: type, definitions: Definitions) -> _Marked:
                     marked.properties.append(parse_property(definitions, method))
                 case "liveness":
                     definitions.theorems.append(parse_temporal(definitions, method))
-                case kind if kind in ("", *MARKED_HELPERS) and name in definitions.members.roots:
+                case kind if kind in HELPERS and name in definitions.members.roots:
                     definitions.method(method.source, method.tree, name)
     return marked
 

@@ -130,6 +130,8 @@ class Statements(Part):
             ) if self._on_channels(call):
                 return self._send_or_receive(node, call)
             case ast.Expr(value=ast.Call() as call):
+                if (inlined := self.inherited.inline_statements(call)) is not None:
+                    return inlined
                 return self.stores.change_in_place(node, call) or [self._call_statement(call)]
             case _ if self.local_names.only_sets_names(node):
                 return [*self.local_names.lets(node)]

@@ -1,7 +1,8 @@
-"""Parses the uses of `super()`.
+"""Parses the uses of `super()`, and the calls of `@inline` helpers.
 
 An inherited helper becomes an ordinary helper of the IR. The body of an inherited action or
-property is inlined where it is called. So no engine knows about `super()`.
+property is inlined where it is called, like that of an `@inline` helper. So no engine knows about
+either.
 """
 
 from __future__ import annotations
@@ -9,8 +10,9 @@ from __future__ import annotations
 import ast
 
 from ionian.spec.language import ir
+from ionian.spec.language.declarations.annotations import read_value_type
 from ionian.spec.language.introspection.functions import Definition, name_after_super
-from ionian.spec.language.introspection.marks import MARKED_HELPERS
+from ionian.spec.language.introspection.marks import MARKED_HELPERS, STEP_KINDS
 from ionian.spec.language.introspection.members import Members
 from ionian.spec.language.parsing.context import Parser, Part
 from ionian.spec.language.parsing.definitions import Definitions
@@ -45,15 +47,57 @@ class Inherited(Part):
         method = inherited_method(self.definitions.members, self.source, self.env.method, call)
         if not method.kind:
             return [procedure_call(self.parser, call, self.definitions.inherited(method))]
+        if method.kind == "inline":
+            return self._inline_statements(method, call)
         if method.kind not in ("action", "init"):
             refuse_unused_result(self.source, call)
         parser, named = self._enter(method, call)
         return [*named, *action_body(method, parser)]
 
+    def inline_statements(self, call: ast.Call) -> list[ir.Statement] | None:
+        """The statements that replace `self.name(...)`. None unless the helper is `@inline`."""
+        method = self._inline_helper(call)
+        return None if method is None else self._inline_statements(method, call)
+
+    def inline_result(self, call: ast.Call) -> ir.Expr | None:
+        """The value of `self.name(...)`. None unless the helper is `@inline`."""
+        method = self._inline_helper(call)
+        return None if method is None else self._inline_result(method, call)
+
+    def _inline_helper(self, call: ast.Call) -> Definition | None:
+        # `after.name(...)` reads the next state, which only a call in the IR can express.
+        match call.func:
+            case ast.Attribute(value=ast.Name(id=state), attr=name) if (
+                self.env.states.get(state) is False and state not in self.env.locals
+            ):
+                method = self.definitions.methods.get(name)
+                return method if method is not None and method.kind == "inline" else None
+        return None
+
+    def _inline_statements(self, method: Definition, call: ast.Call) -> list[ir.Statement]:
+        if method.has_result:
+            refuse_unused_result(self.source, call)
+        parser, named = self._enter(method, call)
+        with self.definitions.within(method):
+            return [*named, *action_body(method, parser)]
+
+    def _inline_result(self, method: Definition, call: ast.Call) -> ir.Expr:
+        tree = method.tree
+        if not method.has_result:
+            instead = "call it on a line of its own, in an action"
+            self.source.error(call, f"`{tree.name}` returns no value", instead)
+        assert tree.returns is not None
+        parser, named = self._enter(method, call)
+        with self.definitions.within(method):
+            body = parser.value_body(tree.body, read_value_type(method.source, tree.returns), tree)
+        return ir.below(named, body)
+
     def result(self, node: ast.Call) -> ir.Expr:
         """The value of a `super().name(...)` within an expression."""
         method = inherited_method(self.definitions.members, self.source, self.env.method, node)
         name = name_after_super(node)
+        if method.kind == "inline":
+            return self._inline_result(method, node)
         if method.kind in ("", *MARKED_HELPERS):
             return helper_call(self.parser, node, self.definitions.inherited(method), primed=False)
         if method.kind in ("action", "init"):
@@ -160,7 +204,7 @@ def action_body(method: Definition, parser: Parser) -> list[ir.Statement]:
     calls = [_plain_call(method, statement) for statement in statements]
     call = next(filter(None, calls), None)
     if call is None:
-        if above is not None and above.kind in ("action", "init") and not method.may_replace:
+        if above is not None and above.kind in STEP_KINDS and not method.may_replace:
             form = f"super().{tree.name}({', '.join(parameter_names(method)[1:])})"
             instead = (
                 f"begin with `{form}`, then set only history variables and variables of this "

@@ -261,7 +261,7 @@ MEMBERS = [
     ),
     (
         "@action\n@«invariant\ndef other(self) -> bool:\n    return True",
-        "`@invariant` is not allowed on `other`; a method has at most one of @action, @refines, @invariant, @action_property, @witness, @may_end, @eventually, @leads_to, @infinitely_often, @eventually_always, @constraint, @lemma, @column",
+        "`@invariant` is not allowed on `other`; a method has at most one of @action, @refines, @invariant, @action_property, @witness, @may_end, @eventually, @leads_to, @infinitely_often, @eventually_always, @constraint, @lemma, @column, @inline",
         INVARIANT,
     ),
     (

@@ -1,0 +1,67 @@
+"""Follower commit: a follower that is a quorum with its leader commits without waiting for it.
+
+The leader announces how far it has written its log. A follower that has written the same entry
+then knows that a quorum has it, one round trip before the leader could say so.
+"""
+
+from ionian import Map, Set, Volatile, action, inline, record, require
+from ionian.spec.raft import Index, Node, Role, Term
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
+
+
+@record
+class Stored:
+    """A leader has written its log up to an index. This is a part of an AppendEntries."""
+
+    term: Term
+    leader: Node
+    index: Index
+
+
+class FollowerCommit(DeployedRaft, variant=True):
+    """Raft in which followers commit, too."""
+
+    notices: Set[Stored]
+    """All that leaders have said about their disks."""
+    announced: Volatile[Map[Node, Index]]
+    """On leaders: the highest index in a notice of its term."""
+
+    def init(self) -> None:
+        """No leader has announced anything."""
+        super().init()
+        self.notices = Set()
+        self.announced = Map({n: Index(0) for n in Node})
+
+    @action
+    def become_leader(self, n: Node) -> None:
+        """Candidate n wins the election. It has announced nothing in this term."""
+        super().become_leader(n)
+        self.announced[n] = Index(0)
+
+    @action("{n} announces that it has written entry {i}")
+    def announce_write(self, n: Node, i: Index) -> None:
+        """Leader n lets its followers count its copy of the entries up to i."""
+        # A lease read is answered at the leader's commit index, which a follower could pass.
+        require(not self.members and not self.leases)
+        require(self.role[n] == Role.LEADER)
+        require(self.announced[n] < i <= self.log[n].last)
+        self.rely_on_disk(n, i)
+        self.announced[n] = i
+        self.notices |= {Stored(self.current_term[n], n, i)}
+
+    @action("{n} COMMITS entry {self.commit_index[n]} by itself")
+    def follower_commit(self, n: Node, m: Stored, i: Index) -> None:
+        """Follower n commits its next entry, because it and its leader have written entry i."""
+        require(m in self.notices)
+        require(self.role[n] == Role.FOLLOWER and m.term == self.current_term[n])
+        require(self.commit_index[n] < i <= m.index and i <= self.log[n].last)
+        # As for a leader, an entry of an earlier term may be overwritten although a quorum has it.
+        require(self.log[n][i].term == m.term)
+        require(self.has_quorum(n, Set({n, m.leader})))
+        self.rely_on_disk(n, i)
+        self.commit_next_entry(n, i)
+
+    @inline
+    def commit_bound(self, n: Node) -> Index:
+        """A follower may have committed all that leader n has announced, so a read waits for it."""
+        return max(super().commit_bound(n), self.announced[n])
