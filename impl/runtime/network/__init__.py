@@ -9,7 +9,7 @@ An open socket proves nothing. The dialer sends pings, and replaces a connection
 Timeouts count silence, never the size of a transfer: a large frame is answered while it is still
 arriving.
 
-- `frames.py`: the frame types. `connection.py`: framing and size limits.
+- `frames.py`, `message_frames.py`: the frame types. `connection.py`: framing and size limits.
 - `endpoints.py`: addresses. `certificates.py`: TLS. `admission.py`: which peers are accepted.
 - `listener.py`: incoming sockets. `peers.py`: dialing, handshakes and reconnecting.
 - `discovery.py`: lets a non-member ask who the members are.

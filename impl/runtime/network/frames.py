@@ -1,19 +1,21 @@
 """The frames of version 1. Each is a MessagePack array: its tag, then its fields.
 
-Raft's messages have classes of their own here, so that no change of the core changes the format. A
-later release may add fields with defaults at the end. The handshake names sender and receiver.
+A later release may add fields with defaults at the end. `message_frames.py` has the frames of
+Raft's messages, with the tags 2, 16 to 23, and those from 65,536 on.
 """
 
 from __future__ import annotations
 
-from operator import attrgetter
+from functools import reduce
+from operator import or_
 from typing import Annotated, Literal, TypeAlias
 
 from msgspec import Meta, Struct, field, msgpack
-from msgspec.structs import asdict
 
-from ionian.impl.raft import Entries
-from ionian.impl.raft import messages as raft
+from ionian.impl.runtime.network.message_frames import FRAMES, MessageFrame
+from ionian.impl.runtime.network.message_frames import Offer as Offer  # noqa: PLC0414  # exported
+from ionian.impl.runtime.network.message_frames import from_message as from_message  # noqa: PLC0414  # exported
+from ionian.impl.runtime.network.message_frames import to_message as to_message  # noqa: PLC0414  # exported
 from ionian.impl.runtime.roster import NodeId, Roster
 
 _Number: TypeAlias = Annotated[int, Meta(ge=0, le=2**63 - 1)]
@@ -32,16 +34,6 @@ class Handshake(_Frame, tag=1):
     receiver: int
     has_log: bool
     for_snapshot: bool = False
-
-
-class Offer(_Frame, tag=2):
-    """InstallSnapshot. The parts of the file that `data` names follow."""
-
-    term: int
-    last_index: int
-    last_term: int
-    data: bytes
-    read_round: int
 
 
 class Part(_Frame, tag=3):
@@ -245,100 +237,13 @@ class Answer(_Frame, tag=36):
     """The encoded result, or the text of the error."""
 
 
-class _AppendEntries(_Frame, tag=16):
-    term: int
-    prev_log_index: int
-    prev_log_term: int
-    terms: list[int]
-    commands: list[bytes]
-    leader_commit: int
-    read_round: int
-
-
-class _AppendReply(_Frame, tag=17):
-    term: int
-    success: bool
-    match_index: int
-    read_round: int
-    prev_log_index: int
-    hint_index: int
-    hint_term: int
-
-
-class _RequestVote(_Frame, tag=18):
-    term: int
-    last_log_index: int
-    last_log_term: int
-    pre_vote: bool
-    transfer: bool
-
-
-class _VoteReply(_Frame, tag=19):
-    term: int
-    vote_granted: bool
-    pre_vote: bool
-
-
-class _Proposal(_Frame, tag=20):
-    term: int
-    commands: list[bytes]
-
-
-class _ReadRequest(_Frame, tag=21):
-    term: int
-    context: bytes
-
-
-class _ReadReply(_Frame, tag=22):
-    term: int
-    context: bytes
-    read_index: int
-
-
-class _TimeoutNow(_Frame, tag=23):
-    term: int
-
-
-_Replication: TypeAlias = _AppendEntries | _AppendReply | _Proposal | _ReadRequest | _ReadReply
-_Election: TypeAlias = _RequestVote | _VoteReply | _TimeoutNow
 _Comparing: TypeAlias = Report | Appeal | AskState | State | Hashed
 _Operation: TypeAlias = Change | TransferLeadership | LogLost | _Comparing | Inquiry | Receipt
-_Snapshots: TypeAlias = Offer | Part | Stored | AskTurn | GiveTurn
+_Snapshots: TypeAlias = Part | Stored | AskTurn | GiveTurn
 _Connecting: TypeAlias = Handshake | Description | AskComparison | Compared | Ping | Pong
 _Clients: TypeAlias = Hello | Submit | Query | Cancel | Answer
-Frame: TypeAlias = _Connecting | _Snapshots | _Operation | _Replication | _Election | _Clients
-
-_FRAMES: dict[type[raft.Message], type[Frame]] = {
-    raft.AppendReply: _AppendReply,
-    raft.RequestVote: _RequestVote,
-    raft.VoteReply: _VoteReply,
-    raft.Proposal: _Proposal,
-    raft.ReadRequest: _ReadRequest,
-    raft.ReadReply: _ReadReply,
-    raft.TimeoutNow: _TimeoutNow,
-}
-_MESSAGES = {frame: message for message, frame in _FRAMES.items()}
-_FIELDS = {message: attrgetter(*frame.__struct_fields__) for message, frame in _FRAMES.items()}
+_Own: TypeAlias = _Connecting | _Snapshots | _Operation | _Clients
+Frame: TypeAlias = _Own | MessageFrame
 
 encode = msgpack.Encoder().encode
-decode = msgpack.Decoder(Frame).decode
-
-
-def from_message(m: raft.Message) -> Frame:
-    """The frame of any message but InstallSnapshot."""
-    if type(m) is raft.AppendEntries:
-        run = (m.prev_log_index, m.prev_log_term, m.entries.terms, m.entries.commands)
-        return _AppendEntries(m.term, *run, m.leader_commit, m.read_round)
-    if type(m) is raft.TimeoutNow:
-        return _TimeoutNow(m.term)
-    return _FRAMES[type(m)](*_FIELDS[type(m)](m))
-
-
-def to_message(f: Frame, sender: int, receiver: int) -> raft.Message | None:
-    """The message in a frame; None if the frame is the runtime's own."""
-    if type(f) is _AppendEntries:
-        entries = Entries(f.prev_log_index + 1, f.terms, f.commands)
-        run = (f.prev_log_index, f.prev_log_term, entries)
-        return raft.AppendEntries(f.term, sender, receiver, *run, f.leader_commit, f.read_round)
-    kind = _MESSAGES.get(type(f))
-    return None if kind is None else kind(sender=sender, receiver=receiver, **asdict(f))
+decode = msgpack.Decoder(reduce(or_, FRAMES.values(), _Own)).decode

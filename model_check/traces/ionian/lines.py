@@ -42,7 +42,7 @@ STATE_FIELDS = (
 NO_HEADER = f"""the first line must be a header. Copy this one, and put in the names of your nodes:
   {{"format": "{NAME}", "version": {VERSION}, "nodes": ["a", "b", "c"]}}"""
 NOTE = "note"
-"""A field for the user's own data."""
+"""A field of an event or a message for the user's own data. Validation ignores it."""
 HEADER_FIELDS = frozenset(
     ("format", "version", "nodes", "voters", "commit_quorum", "own_vote", "appends", "writes", NOTE)
 )
@@ -334,7 +334,8 @@ def _is_name(found: object) -> bool:
 def _known(line: int, found: Mapping[str, Any], fields: frozenset[str], where: str = "") -> None:
     if not fields.issuperset(found):
         name = next(name for name in found if name not in fields)
-        nearest = did_you_mean(name, fields)
+        # In a message, "vote" means `vote_granted` rather than `note`.
+        nearest = did_you_mean(name, fields - {NOTE} if where else fields)
         raise BadLine(
             line,
             "unknown field "
@@ -409,7 +410,8 @@ its fields besides `from`, `to` and `term`, with their decoders.
 
 _KINDS: Final = tuple(MESSAGES)
 MESSAGE_FIELDS: Final = {
-    kind: frozenset(("kind", "from", "to", "term", *fields)) for kind, fields in MESSAGES.items()
+    kind: frozenset(("kind", "from", "to", "term", NOTE, *fields))
+    for kind, fields in MESSAGES.items()
 }
 FIELDS: Final = {
     event: frozenset(("event", "node", NOTE))

@@ -50,7 +50,7 @@ def _is_record(found: Fields) -> bool:
     message = lower.get("message")
     if (
         isinstance(message, dict)
-        and len(_OF_MESSAGES.intersection(map(str.lower, message))) > _MAX_CONTEXT
+        and len(_OF_MESSAGES.intersection(map(str.lower, message)) - {lines.NOTE}) > _MAX_CONTEXT
     ):
         return True
     if len(lower.keys() & STATE_FIELDS) > _MAX_CONTEXT or _is_header(found):

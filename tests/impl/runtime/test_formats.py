@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from ionian.impl.raft import Entries, messages
+from ionian.impl.raft.new_fields import RELEASED, new_fields
 from ionian.impl.runtime.machine.digests import Mark
 from ionian.impl.runtime.machine.entries import UNVERSIONED, Batch, decode_batch, encode_batch
 from ionian.impl.runtime.machine.sessions import Sessions
@@ -50,12 +51,20 @@ def encoded(sent):
     return frames.encode(frames.from_message(sent) if isinstance(sent, messages.Message) else sent)
 
 
+def new_fields_of(name):
+    name = "InstallSnapshot" if name == "Offer" else name
+    return name in RELEASED and new_fields(getattr(messages, name))
+
+
 @pytest.mark.parametrize("sent", FRAMES, ids=lambda sent: type(sent).__name__)
 def test_a_frame_keeps_its_bytes(sent):
     name = type(sent).__name__
     names_in_samples = {"Handshake": "Greeting", "TransferLeadership": "HandOver"}
     data = samples("frames")[names_in_samples.get(name, name)]
-    assert encoded(sent) == data
+    if new_fields_of(name):  # a feature may append fields, which a release ignores
+        assert encoded(sent)[1:].startswith(data[1:])
+    else:
+        assert encoded(sent) == data
     frame = frames.decode(data)
     assert (frames.to_message(frame, 1, 2) or frame) == sent
 

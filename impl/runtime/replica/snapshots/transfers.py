@@ -26,7 +26,8 @@ from ionian.impl.runtime.disk.snapshots import (
 )
 from ionian.impl.runtime.errors import DamagedFile, NoDescriptor
 from ionian.impl.runtime.network.connection import BadPeer, Connection
-from ionian.impl.runtime.network.frames import Offer, Part, Stored
+from ionian.impl.runtime.network.frames import Part, Stored
+from ionian.impl.runtime.network.message_frames import Offer, from_message, offered
 from ionian.impl.runtime.tasks import Tasks, closed_in_thread, in_thread, logger
 
 
@@ -92,8 +93,7 @@ class Transfers:
         return opened.enter_context(closing(reader))
 
     async def _stream(self, to: Connection, m: InstallSnapshot, reader: SnapshotReader) -> None:
-        snapshot = m.snapshot
-        to.send(Offer(m.term, snapshot.last_index, snapshot.last_term, snapshot.data, m.read_round))
+        to.send(from_message(m))
         parts = iter(reader)
         for number in count():
             data = await in_thread(lambda: next(parts, b""))
@@ -104,8 +104,8 @@ class Transfers:
 
     async def receive(self, peer: int, connection: Connection) -> None:
         """Store a snapshot. Raft hears of it only when its file is whole and durable."""
-        offer = await connection.receive(Offer, self._patience)
-        snapshot = Snapshot(offer.last_index, offer.last_term, offer.data)
+        message = offered(await connection.receive(Offer, self._patience), peer, self._id)
+        snapshot = message.snapshot
         name = snapshot.state.decode("latin-1")
         if index_in(name) != snapshot.last_index:
             raise BadPeer(f"a snapshot has the invalid name {name!a:.80}")
@@ -115,7 +115,7 @@ class Transfers:
                 await self._store(connection, writer)
         except NoDescriptor as error:
             raise ConnectionError(str(error)) from error
-        self._deliver(InstallSnapshot(offer.term, peer, self._id, snapshot, offer.read_round))
+        self._deliver(message)
         connection.send(Stored())
 
     async def _store(self, connection: Connection, writer: SnapshotWriter) -> None:
