@@ -1,9 +1,13 @@
-"""The memory that this process holds, and the most that it may hold."""
+"""The memory that this process holds, the most that it may hold, and how many workers fit."""
 
 from __future__ import annotations
 
 import functools
+import mmap
 import os
+import sys
+from collections.abc import Callable
+from typing import TypeVar
 
 import psutil
 
@@ -11,6 +15,10 @@ from ionian.model_check.explore.common.contract import Stopped
 from ionian.model_check.shared.process.resources import usable_memory
 from ionian.model_check.shared.words.wording import in_bytes
 
+T = TypeVar("T")
+
+HEADROOM = 1 << 30
+"""The bytes that a further worker must leave for the states, the compiler and Python."""
 _SHARE = 0.8
 """The part of the available memory that a search takes if it has no limit of its own."""
 
@@ -31,6 +39,34 @@ def limit_of(max_memory: int | None) -> int:
     Without `max_memory`, it is four fifths of what the machine or the container has.
     """
     return max_memory or int(usable_memory() * _SHARE)
+
+
+def as_many_as_fit(most: int, make: Callable[[], T]) -> list[T]:
+    """The memory of at least one worker. Raises MemoryError if there is none for the first."""
+    made = [make()]
+    while len(made) < most and (further := if_it_fits(make)) is not None:
+        made.append(further)
+    return made
+
+
+def if_it_fits(make: Callable[[], T]) -> T | None:
+    """The memory of a further worker, or None if the system would then refuse `HEADROOM`."""
+    try:
+        made = make()
+        committed(HEADROOM).close()  # no one figure tells all the limits of a process
+    except MemoryError:
+        return None
+    return made
+
+
+def committed(size: int) -> mmap.mmap:
+    """Some bytes of zeros. Raises MemoryError if the system refuses them."""
+    try:
+        if sys.platform == "win32":
+            return mmap.mmap(-1, size)
+        return mmap.mmap(-1, size, flags=mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS)
+    except OSError as error:
+        raise MemoryError from error
 
 
 def end_above(limit: int, needed: int) -> None:

@@ -77,7 +77,8 @@ def _completed(
     """The outcome of a search, with what the other stages have found."""
     no_diagrams = entry.no_diagrams or _why_not("diagrams", entry, failures)
     warnings = list(outcome.warnings)
-    if no_diagrams and prepared.options.diagrams:
+    is_told = any(f.entry.name == "diagrams" and f.ending.warning for f in failures)
+    if no_diagrams and prepared.options.diagrams and not is_told:
         warnings.append(f"searched without decision diagrams: {no_diagrams}")
     warnings += (*prepared.warnings, *entry.warnings)
     warnings += (failure.ending.warning for failure in failures if failure.ending.warning)

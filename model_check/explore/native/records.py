@@ -255,6 +255,18 @@ class PackedList(List[T]):
     IS_PACKED = True
 
 
+class RaisingHeap(Heap):
+    """A heap whose methods may `raise MemoryError`.
+
+    Machine code cannot raise it in Python. It returns at once, with a result that means nothing.
+    So its caller must test `has_raised`, and must not use the heap again.
+    """
+
+    words: Items[Word] = inline(8)
+    """The first words belong to no field, so that a field of `NULL` can be read."""
+    has_raised: Word
+
+
 def array_of(items: Items[Word], count: Word) -> Array[Word]:
     """Some words as an array that shares their memory."""
     array: Array[Word] = items._words[items.address : items.address + count]

@@ -20,6 +20,7 @@ from ionian.model_check.explore.search.breadth_first.on_disk import SavedExplore
 from ionian.model_check.explore.search.covering.certificate import certificate_of_covering
 from ionian.model_check.explore.search.covering.search import CoveringSearch
 from ionian.model_check.explore.search.decision_diagrams import split
+from ionian.model_check.explore.search.decision_diagrams.handover import without_diagrams
 from ionian.model_check.explore.search.decision_diagrams.search import DiagramSearch
 from ionian.model_check.explore.search.endings import ending_of
 from ionian.spec.language import Protocol
@@ -88,7 +89,7 @@ def diagrams(protocol: Protocol, options: Options) -> Ending:
     try:
         return ending_of(protocol, options, DiagramSearch(protocol, options).run())
     except split.Unsuited as reason:
-        return Unsuited(Cause.METHOD, str(reason))
+        return without_diagrams(reason)
 
 
 def on_ray(protocol: Protocol, options: Options) -> Ending:

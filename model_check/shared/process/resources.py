@@ -48,6 +48,8 @@ def usable_memory() -> int:
 def _memory_limits() -> Iterator[int]:
     for group in _control_groups("memory"):
         yield from _numbers(group / "memory.max") or _numbers(group / "memory.limit_in_bytes")
+        # Above this one, the kernel kills nothing, but slows the group to a crawl.
+        yield from _numbers(group / "memory.high")
 
 
 def _core_quotas() -> Iterator[int]:

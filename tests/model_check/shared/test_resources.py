@@ -37,6 +37,8 @@ def machine(tmp_path, monkeypatch):
     [
         ("0::/\n", {"memory.max": "2000000000\n"}, [2_000 * MB]),
         ("0::/\n", {"memory.max": "max\n"}, []),
+        ("0::/\n", {"memory.max": "max\n", "memory.high": "800\n"}, [800]),
+        ("0::/job\n", {"job/memory.max": "700", "memory.high": "600"}, [700, 600]),
         (
             "0::/batch/job\n",
             {"batch/job/memory.max": "max", "batch/memory.max": "700", "memory.max": "900"},
@@ -44,7 +46,7 @@ def machine(tmp_path, monkeypatch):
         ),
         ("5:cpu:/a\n4:memory:/docker/4f\n0::/\n", {"memory/memory.limit_in_bytes": "800"}, [800]),
     ],
-    ids=["container", "no limit", "batch system", "version 1, path of the host"],
+    ids=["container", "no limit", "throttled", "throttled above", "batch system", "version 1, path of the host"],
 )
 def test_the_memory_limit_of_a_container_counts(groups, files, limits, machine):
     machine(groups, files)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gc
 import threading
 import time
 from collections.abc import Callable
@@ -18,6 +19,7 @@ from ionian.model_check.explore.certify.checker.program import Program
 from ionian.model_check.explore.certify.checker.symmetry import demand_symmetric
 from ionian.model_check.explore.certify.checker.worker import Worker
 from ionian.model_check.explore.common.certificate import Certificate, TooLarge
+from ionian.model_check.explore.common.memory import as_many_as_fit
 from ionian.model_check.explore.native.compiling import compiler
 
 _REASONS = {
@@ -72,17 +74,37 @@ class Checker:
         if not self.certificate.node:
             self._index = np.zeros(8 * self._count + 4, np.int64)
             self._for_all_entries(index_states, 1, poll)
-        worker = Worker(self.program, self.certificate)
+        self._check_initial_states(loop)
+        self._for_all_entries(loop, min(workers, 1 + self._count // ENTRIES_PER_WORKER), poll)
+
+    def _new_worker(self) -> Worker:
+        return Worker(self.program, self.certificate)
+
+    def _check_initial_states(self, loop: Loop) -> None:
+        worker = self._new_worker()
         for state in self.claim.initial_states:
             worker.put_row(state)
             self._call(loop, worker, range(0))
-        self._for_all_entries(loop, min(workers, 1 + self._count // ENTRIES_PER_WORKER), poll)
 
     def _for_all_entries(self, loop: Loop, workers: int, poll: Callable[[], None]) -> None:
+        """If a worker runs out of memory, all begin again, and they are half as many."""
+        while True:
+            idle = as_many_as_fit(workers, self._new_worker)
+            workers = len(idle)
+            try:
+                return self._side_by_side(loop, idle, poll)
+            except MemoryError:
+                if workers == 1:
+                    raise
+                workers //= 2
+            gc.collect()  # the exception and its frames, which hold the heaps, form a cycle
+
+    def _side_by_side(self, loop: Loop, idle: list[Worker], poll: Callable[[], None]) -> None:
+        workers = len(idle)
         self._left = [range(self._count), *[range(0)] * (workers - 1)]
         with ThreadPoolExecutor(workers) as pool:
             try:
-                running = {pool.submit(self._work, loop, own) for own in range(workers)}
+                running = {pool.submit(self._work, loop, own, idle) for own in range(workers)}
                 while running:
                     poll()
                     ended, running = wait(running, _SLICE_SECONDS, FIRST_EXCEPTION)
@@ -106,11 +128,12 @@ class Checker:
             taken, left[own] = left[own][:limit], left[own][limit:]
         return taken
 
-    def _work(self, loop: Loop, own: int) -> None:
-        worker, size = Worker(self.program, self.certificate), 1
+    def _work(self, loop: Loop, own: int, idle: list[Worker]) -> None:
+        worker, size = idle.pop(), 1
         while numbers := self._take(own, size):
             if worker.used_words > CACHE_WORDS:
-                worker = Worker(self.program, self.certificate)
+                del worker  # its memory is freed first
+                worker = self._new_worker()
             began = time.thread_time()
             self._call(loop, worker, numbers)
             is_quick = time.thread_time() - began < _SLICE_SECONDS / 2
@@ -124,6 +147,8 @@ class Checker:
         positions = certificate.entries[numbers.start : numbers.stop]
         others = certificate.entries if certificate.node else self._index
         compiler.shared_loops(loop)(worker.words, certificate.data, positions, others)
+        if memory.has_raised:
+            raise MemoryError
         if memory.failure == Failure.TOO_LARGE:
             raise TooLarge("a state or a box has too many steps for the checker")
         if memory.failure:

@@ -16,7 +16,7 @@ from ionian.model_check.explore.certify.checker.locality import Footprint, Local
 from ionian.model_check.explore.certify.checker.program import Program
 from ionian.model_check.explore.certify.checker.symmetry import renamings
 from ionian.model_check.explore.common.certificate import Certificate, TooLarge
-from ionian.model_check.explore.native.compiling.pages import reserved
+from ionian.model_check.explore.native.compiling.pages import new_heap
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
 from ionian.model_check.explore.native.generating.emitter import SWITCHES
 from ionian.model_check.explore.native.records import List, array_of
@@ -33,9 +33,8 @@ class Worker:
         if max(self.layout.fixed_words, len(certificate.messages) // 64, *sizes) >= MAX_SHORT:
             raise TooLarge("a state is too large for the checker")
         self._lists: dict[tuple[object, ...], List[Any]] = {}
-        self.words = reserved(MAX_WORDS, Memory.SIZE)
-        self.memory = memory = Memory(self.words)
-        memory.size, memory.top = self.words.size, Memory.SIZE
+        self.words, memory = new_heap(Memory, MAX_WORDS)
+        self.memory, memory.top = memory, Memory.SIZE
         for field in (getattr(memory, name) for name in Memory.LAYOUT):
             if isinstance(field, Values):
                 field.header = field.ELEMENT.HEADER

@@ -13,6 +13,7 @@ import numpy as np
 from ionian.model_check.explore.native import records
 from ionian.model_check.explore.native.compiling import runtime
 from ionian.model_check.explore.native.compiling.addresses import INLINE, Addresses, is_kind, passed
+from ionian.model_check.explore.native.compiling.exceptions import ANOTHER_PROGRAM
 from ionian.model_check.explore.native.compiling.instructions import (
     ELEMENTS,
     ZERO,
@@ -212,7 +213,9 @@ class Expressions(Addresses):
             return [Value(self.emit(f"call i64 @llvm.cttz.i64(i64 {first.code}, i1 false)"))]
         if function is runtime.count_bits:
             return [Value(self.emit(f"call i64 @llvm.ctpop.i64(i64 {first.code})"))]
-        if function is runtime.call_at:
+        if function in (runtime.call_at, runtime.call_system):
+            if function is runtime.call_at:
+                self.callees.append(ANOTHER_PROGRAM)
             callee = self.emit(f"inttoptr i64 {first.code} to ptr")
             return [Value(self.emit(f"call i64 {callee}({operands_of(rest)})"))]
         if function is records.array_of:
@@ -263,7 +266,7 @@ class Expressions(Addresses):
         on_bits = runtime.lowest_bit, runtime.count_bits
         on_arrays = runtime.prefetch, runtime.volatile_read, runtime.copy_words, runtime.part_of
         on_records = records.array_of, records.copy_items
-        if function in (*on_bits, *on_arrays, *on_records, runtime.call_at):
+        if function in (*on_bits, *on_arrays, *on_records, runtime.call_at, runtime.call_system):
             self.module.annotations.check_arguments(function, signature_of(given))
             results = self._built_in(function, *given)
             self.module.annotations.check_results(function, signature_of(results))

@@ -17,6 +17,7 @@ import numpy as np
 from ionian.model_check.explore.native import kernel_types, records
 from ionian.model_check.explore.native.compiling import (
     addresses,
+    exceptions,
     expressions,
     instructions,
     lowering,
@@ -95,7 +96,7 @@ def _translator() -> Iterator[str]:
     """The types of kernels, and the functions, methods and constants of the lowering."""
     yield _digest(instructions.text_of(kernel_types.__file__))
     yield _digest(instructions.text_of(records.__file__))
-    for module in (lowering, expressions, addresses, instructions, signatures):
+    for module in (lowering, exceptions, expressions, addresses, instructions, signatures):
         yield from _members(module)
 
 

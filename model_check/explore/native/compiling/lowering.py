@@ -11,6 +11,7 @@ A compiled function may use:
   such an array may have rows. So are those of its classes, such as `Box.SIZE`.
 - statements: assignments, `if`, `while`, `break`, `continue`, `return`, and `for` over a `range`,
   a list, a slice or the call of a generator. A generator has no `return`.
+  A method of a `RaisingHeap` may `raise MemoryError`; see `exceptions.py`.
 - calls: `min`, `max`, `int`, `Word`, `Hash`, and other such functions or methods, which may return
   several numbers. A recursive function returns one signed number.
 - annotations: those of `kernel_types.py`. They are checked.
@@ -28,6 +29,7 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from ionian.model_check.explore.native.compiling.addresses import INLINE, is_kind, passed
+from ionian.model_check.explore.native.compiling.exceptions import Definition, lines_of
 from ionian.model_check.explore.native.compiling.expressions import (
     INTRINSICS,
     Expressions,
@@ -41,7 +43,7 @@ from ionian.model_check.explore.native.compiling.instructions import (
     result_type,
 )
 from ionian.model_check.explore.native.compiling.signatures import Annotations, Signature
-from ionian.model_check.explore.native.records import Heap
+from ionian.model_check.explore.native.records import Heap, RaisingHeap
 
 ENTRY = "entry"
 _CALLERS_HEAP = "%heap"
@@ -62,7 +64,7 @@ def lower(function: Callable[..., Any], signature: Signature) -> tuple[str, tupl
     """
     module = Module()
     results = _Function(module, function).define(f"@{ENTRY}", signature, "")
-    return "\n".join(module.lines), results
+    return "\n".join([*module.lines, *lines_of(module.definitions)]), results
 
 
 class Module:
@@ -70,6 +72,7 @@ class Module:
 
     def __init__(self) -> None:
         self.lines = ["declare void @llvm.memset.p0.i64(ptr, i8, i64, i1)", *INTRINSICS]
+        self.definitions: list[Definition] = []
         self._functions: dict[tuple[object, Signature], tuple[str, tuple[str, ...]]] = {}
         self._unfinished: dict[tuple[object, Signature], str] = {}
         self._recursive: set[str] = set()
@@ -85,7 +88,7 @@ class Module:
             self._recursive.add(name)
             return name, ("int64",)
         if (function, signature) not in self._functions:
-            name = f'@"{function.__name__}.{len(self._functions)}"'
+            name = f'@"{function.__name__}.{len(self._functions) + len(self._unfinished)}"'
             self._unfinished[function, signature] = name
             results = _Function(self, function).define(name, signature, "internal")
             del self._unfinished[function, signature]
@@ -116,6 +119,7 @@ class _Function(Expressions):
         self.on_yield: Callable[[Value], None] | None = None
         """For a generator: writes the body of the loop that calls it."""
         self.results: tuple[str, ...] | None = None
+        self.raises = False
         self.loops: list[tuple[str, str]] = []
         """The blocks that `continue` and `break` go to, for each enclosing loop."""
 
@@ -131,7 +135,10 @@ class _Function(Expressions):
         result, inline = result_type(len(results)), self._inlining(name)
         head = f"define {linkage} {result} {name}({parameters}) nounwind {inline} {{"
         end = f"ret {result} zeroinitializer" if results else "ret void"
-        self.module.lines += [head, *self.slots, *self.lines, end, "}"]
+        heap = self.heap or next((local.code for local in self.locals.values() if local.size), "")
+        body = [*self.slots, *self.lines]
+        definition = Definition(name, head, body, end, heap, self.callees, self.raises)
+        self.module.definitions.append(definition)
         return results
 
     def _parameters(self, signature: Signature) -> str:
@@ -189,12 +196,22 @@ class _Function(Expressions):
                 self._return([] if result is None else self.values(result))
             case ast.Expr(value=ast.Yield(value=ast.expr() as element)) if self.on_yield:
                 self.on_yield(self.value(element))
+            case ast.Raise(exc=ast.Name(id="MemoryError"), cause=None) if not self.on_yield:
+                self._raise()
             case ast.Expr(value=ast.Call() as call):
                 self.values(call)
             case ast.Pass() | ast.Expr(value=ast.Constant()):
                 pass
             case _:
                 self.refuse("unknown statement")
+
+    def _raise(self) -> None:
+        heap = self.locals.get("self")
+        if heap is None or not is_kind(heap.kind, RaisingHeap):
+            self.refuse("only a method of a RaisingHeap can raise")
+        self.write(self.field(self.read(heap), "has_raised"), Value("1"))
+        self.end_block("br label %raised")
+        self.raises = True
 
     def _assign(self, target: ast.expr, value: Value) -> None:
         match target:

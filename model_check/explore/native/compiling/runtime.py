@@ -87,6 +87,12 @@ def call_at(address: Word, *arguments: Word | Array[Word]) -> Word:
     return function(*arguments)
 
 
+def call_system(address: Word, first: Word, second: Word, third: Word, fourth: Word) -> Word:
+    """Call a C function that takes at most four numbers."""
+    function = ctypes.CFUNCTYPE(*[ctypes.c_int64] * 5)(int(address))
+    return int(function(int(first), int(second), int(third), int(fourth)))
+
+
 def stir(word: Hash) -> Hash:
     """A quick hash, for signatures: there, a collision costs only time."""
     h = (word ^ (word >> _S32)) * _K1

@@ -20,7 +20,7 @@ from ionian.model_check.explore.native.compiling.compiler import (
     shared_loops,
 )
 from ionian.model_check.explore.native.compiling.kernel import Notes
-from ionian.model_check.explore.native.compiling.pages import reserved
+from ionian.model_check.explore.native.compiling.pages import new_heap
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import Items, List
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
@@ -101,11 +101,11 @@ class Heap:
 
     def __init__(self, engine: BoxEngine, catalog_id: int, capacity: int) -> None:
         self.engine, self.nodes, self.capacity = engine, engine.program.nodes, capacity
-        self.words = reserved(MAX_HEAP, Memory.SIZE)
-        self.memory = memory = Memory(self.words)
-        memory.size, size = len(self.words), (len(self.words) - Memory.SIZE) // 2
+        self.words, self.memory = new_heap(Memory, MAX_HEAP)
+        memory, size = self.memory, (len(self.words) - Memory.SIZE) // 2
         for arena, start in (memory.permanent, Memory.SIZE), (memory.per_task, Memory.SIZE + size):
             arena.start, arena.next, arena.limit = start, start, start + size // 3
+            arena.checked = memory.commit(start - Task.SIZE, start)
         memory.task = Task(memory, memory.per_task.start - Task.SIZE)
         memory.nodes, memory.fixed = self.nodes, engine.layout.fixed_words
         memory.capacity, memory.width, memory.permits = capacity, 1, 1
@@ -129,6 +129,8 @@ class Heap:
     ) -> int:
         """Run a `Command`. After an exception, the heap is unusable."""
         result = self.engine.loops(self.words, rows.ravel(), command, first, second, third)
+        if self.memory.has_raised:
+            raise MemoryError
         match self.memory.failure:
             case 0:
                 return int(result)

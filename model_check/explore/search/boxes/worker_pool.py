@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import time
+import traceback
 from collections import deque
 from collections.abc import Callable, Generator, Iterator, Sequence
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
@@ -10,6 +11,7 @@ from contextlib import closing, suppress
 from dataclasses import dataclass, field
 
 from ionian.model_check.explore.common.contract import Stopped, WorkerLost
+from ionian.model_check.explore.common.memory import if_it_fits
 from ionian.model_check.explore.search.boxes.journal import Journal
 from ionian.model_check.explore.search.boxes.kernel.records import MAX_CATALOGS
 from ionian.model_check.explore.search.boxes.store import BoxEngine
@@ -40,6 +42,8 @@ class _Member:
     tasks: deque[Task] = field(default_factory=deque)
     boxes: int = 0
     memory: int = 0
+    worker: BoxWorker | None = None
+    """Only in this process."""
 
 
 class WorkerPool:
@@ -55,7 +59,8 @@ class WorkerPool:
         self.pages = list(journal.pages) if journal else []
         catalog_id = max((page.catalog_id for page in self.pages), default=-1) + 1
         self._own = BoxWorker(engine, catalog_id)
-        self._at_home = _Member(self._own.work, catalog_id)
+        self._at_home = _Member(self._own.work, catalog_id, worker=self._own)
+        self._max_threads = engine.options.workers
         self.members = [] if start_workers else [self._at_home]
         self._next_catalog_id, self._starts = catalog_id + 1, 0
         self.start_seconds = 0.0
@@ -99,13 +104,13 @@ class WorkerPool:
 
     def _reports(self, waiting: deque[Task]) -> Generator[tuple[_Member, Report]]:
         rows = sum(len(task.rows) for task in waiting)
-        workers = min(self.engine.options.workers, len(waiting))
+        workers = min(self._max_threads, len(waiting))
         if not self.start_workers and (workers <= 1 or rows < FEW_ROWS):
             member = self._at_home
             while waiting or member.tasks:
                 yield member, member.work(self._unseen(member), _dealt(member, waiting, rows))
         while waiting:
-            self._add_workers(workers)
+            self._add_workers(min(workers, self._max_threads))
             yield from self._side_by_side(waiting)
 
     def _side_by_side(self, waiting: deque[Task]) -> Iterator[tuple[_Member, Report]]:
@@ -124,18 +129,35 @@ class WorkerPool:
                 if not running:
                     return
                 for ended in wait(running, SLICE_SECONDS, FIRST_COMPLETED).done:
-                    member = running.pop(ended)
-                    if isinstance(ended.exception(), WorkerLost):
+                    member, error = running.pop(ended), ended.exception()
+                    if isinstance(error, WorkerLost):
                         self.members.remove(member)
                         waiting.extendleft(member.tasks)
+                    elif isinstance(error, MemoryError) and self._dismiss(member):
+                        waiting.extendleft(member.tasks)
+                        traceback.clear_frames(error.__traceback__)  # they hold its heap
                     else:
                         yield member, ended.result()
         finally:
             pool.shutdown(wait=not self.start_workers)  # a worker elsewhere may hang
 
+    def _dismiss(self, member: _Member) -> bool:
+        """Leave the memory of a thread to the others. Returns whether there are any."""
+        others = [other for other in self.members if other is not member]
+        if member.worker is None or not others or others[0].worker is None:
+            return False
+        self.members, self._max_threads = others, len(others)
+        self._at_home, self._own = others[0], others[0].worker
+        del member.worker.heap
+        return True
+
     def _add_workers(self, threads: int) -> None:
         while not self.start_workers and len(self.members) < threads:
-            self._add(BoxWorker(self.engine, self._next_catalog_id).work)
+            worker = if_it_fits(lambda: BoxWorker(self.engine, self._next_catalog_id))
+            if worker is None:
+                self._max_threads = len(self.members)
+                return
+            self._add(worker.work, worker)
         while self.start_workers and not self.members:
             if self._starts == _MAX_STARTS:
                 raise Stopped(f"all workers were lost, {_MAX_STARTS} times")
@@ -146,10 +168,10 @@ class WorkerPool:
                     self._add(work)
             self.start_seconds += time.perf_counter() - began
 
-    def _add(self, work: Work) -> None:
+    def _add(self, work: Work, worker: BoxWorker | None = None) -> None:
         if self._next_catalog_id >= MAX_CATALOGS:
             raise Stopped(f"a search can have {MAX_CATALOGS:,} workers in all")
-        self.members.append(_Member(work, self._next_catalog_id))
+        self.members.append(_Member(work, self._next_catalog_id, worker=worker))
         self._next_catalog_id += 1
 
     def _unseen(self, member: _Member) -> list[Page]:

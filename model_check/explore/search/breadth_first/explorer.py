@@ -24,6 +24,7 @@ from ionian.model_check.explore.common.contract import (
     end_after,
     ending_in_order,
 )
+from ionian.model_check.explore.common.memory import as_many_as_fit
 from ionian.model_check.explore.native.compiling.kernel import FIRST_DEADLOCK, SCOPE_ENDS
 from ionian.model_check.explore.search.audit.sample import Sample
 from ionian.model_check.explore.search.breadth_first.buffers import RECENT, Buffers
@@ -53,7 +54,8 @@ class Explorer(ParallelSearch):
         self, protocol: Protocol, options: Options, fairness: Fairness | None = None
     ) -> None:
         super().__init__(protocol, options, fairness)
-        self.buffers = [Buffers(self) for _ in range(self.worker_count)]
+        self.buffers = as_many_as_fit(self.worker_count, lambda: Buffers(self))
+        self.worker_count = len(self.buffers)
         self.compile(self._compile)
         self.links = Links()
         self.sample = Sample[Words]()

@@ -16,7 +16,7 @@ from ionian.model_check.explore.search.breadth_first.explorer import Explorer
 from ionian.model_check.explore.search.decision_diagrams import split
 from ionian.model_check.explore.search.decision_diagrams.search import DiagramSearch
 from ionian.model_check.explore.search.decision_diagrams.sweep import WORK_PER_STATE
-from ionian.model_check.explore.search.decision_diagrams.task import SLOWER
+from ionian.model_check.explore.search.decision_diagrams.task import NO_HEAP, SLOWER
 from ionian.model_check.explore.search.endings import ending_of
 from ionian.spec.language import Protocol
 
@@ -28,6 +28,12 @@ _AGAIN_AT = 16
 """If diagrams were slower, they are retried once the search has grown by this factor."""
 MAX_TURNS = 4
 """How often diagrams are tried. The last turn comes after billions of states."""
+
+
+def without_diagrams(reason: split.Unsuited) -> Unsuited:
+    """The ending of diagrams that gave up. A lack of memory is one that the user can remedy."""
+    warning = f"the search continues without decision diagrams, which is slower: {reason}"
+    return Unsuited(Cause.METHOD, str(reason), warning if str(reason) == NO_HEAP else "")
 
 
 class Handover:
@@ -56,7 +62,7 @@ class Handover:
         except split.Unsuited as reason:
             is_worth_a_turn = str(reason) == SLOWER and self._turns < MAX_TURNS
             self._explorer.next_pause = _AGAIN_AT * states if is_worth_a_turn else math.inf
-            return Unsuited(Cause.METHOD, str(reason))
+            return without_diagrams(reason)
         if so_far.stopped:
             return LimitReached(so_far)
         if ended.stopped and ended.distinct_states < so_far.distinct_states and not ended.warnings:

@@ -3,16 +3,19 @@
 from __future__ import annotations
 
 import queue
+import threading
 from collections import Counter, defaultdict
 from collections.abc import Callable, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor, wait
 from dataclasses import dataclass
 from typing import TypeVar
 
+from ionian.model_check.explore.common.memory import as_many_as_fit
 from ionian.model_check.explore.search.decision_diagrams.program import Kind
 from ionian.model_check.explore.search.decision_diagrams.split import Unsuited
 from ionian.model_check.explore.search.decision_diagrams.state_set import States
 from ionian.model_check.explore.search.decision_diagrams.task import (
+    NO_HEAP,
     SLOWER,
     UNLIMITED,
     DiagramEngine,
@@ -35,22 +38,35 @@ class WorkerPool:
 
     def __init__(self, engine: DiagramEngine, workers: int, look: Callable[[], None]) -> None:
         self.program, self._look = engine.program, look
-        self._heaps = [Heap(engine) for _ in range(workers)]
+        try:
+            self._heaps = as_many_as_fit(workers, lambda: Heap(engine))
+        except MemoryError as error:
+            raise Unsuited(NO_HEAP) from error
+        self._lock = threading.Lock()
         self._idle = queue.LifoQueue[Heap]()
         for heap in self._heaps:
             self._idle.put(heap)
-        self._pool = ThreadPoolExecutor(workers, "diagrams")
+        self._pool = ThreadPoolExecutor(len(self._heaps), "diagrams")
 
     def submit(self, work: Callable[[Heap], T]) -> Future[T]:
         """Let a thread do some work."""
         return self._pool.submit(self._with_heap, work)
 
     def _with_heap(self, work: Callable[[Heap], T]) -> T:
-        heap = self._idle.get()
-        try:
-            return work(heap)
-        finally:
-            self._idle.put(heap)
+        """If memory runs out, free the heap for the others, and repeat the work in one of them."""
+        while True:
+            heap = self._idle.get()
+            try:
+                return work(heap)
+            except MemoryError:
+                with self._lock:
+                    if len(self._heaps) == 1:
+                        raise
+                    self._heaps = [other for other in self._heaps if other is not heap]
+            finally:
+                if heap in self._heaps:
+                    self._idle.put(heap)
+                del heap
 
     def results(self, futures: Sequence[Future[T]]) -> list[T]:
         """Wait for some work."""

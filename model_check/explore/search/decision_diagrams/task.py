@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 
 from ionian.model_check.explore.native.compiling.compiler import Compiled, shared_loops, with_arrays
 from ionian.model_check.explore.native.compiling.kernel import STOPPED
-from ionian.model_check.explore.native.compiling.pages import reserved
+from ionian.model_check.explore.native.compiling.pages import new_heap
 from ionian.model_check.explore.search.decision_diagrams.kernel import commands
 from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
     ADDRESS_BITS,
@@ -35,6 +35,7 @@ from ionian.model_check.explore.search.storing.heap import Failure, as_array
 from ionian.spec.language import Protocol
 
 UNLIMITED = 1 << 62
+NO_HEAP = "there is not enough memory for them"
 SLOWER = "they were slower than the explicit-state search"
 _SPARE_WORDS = 1 << 24
 _WORK_OF_PYTHON = 50_000
@@ -89,11 +90,8 @@ class Heap:
     def __init__(self, engine: DiagramEngine) -> None:
         self.engine, self.split = engine, engine.program.split
         self.notes = engine.program.new_notes()
-        try:
-            self.words = words = reserved(3 << ADDRESS_BITS - 1, Memory.SIZE)
-        except MemoryError as error:
-            raise Unsuited("this process cannot reserve enough address space") from error
-        self.memory = memory = Memory(words)
+        words, memory = new_heap(Memory, 3 << ADDRESS_BITS - 1)
+        self.words, self.memory = words, memory
         Vertex(memory, EMPTY).level = Vertex(memory, FULL).level = MAX_LEVELS
         memory.levels, memory.width = self.split.levels, self.split.layout.fixed_words
         # The last third has room for a table that grows beyond the limit.
@@ -149,6 +147,8 @@ class Heap:
             start, end = end, end + packed_set.words.size
             if end > memory.per_task.limit:
                 raise MemoryError
+            if end > memory.per_task.checked:
+                memory.per_task.commit(end)
             self.words[start:end] = packed_set.words
         memory.max_work = orders.most_work
         self.obey(Command.OPEN, end)
@@ -173,7 +173,7 @@ class Heap:
         failure = self.memory.failure
         if failure == Failure.STOPPED:
             raise KeyboardInterrupt
-        if failure == Failure.NO_MEMORY:
+        if failure == Failure.NO_MEMORY or self.memory.has_raised:
             raise MemoryError
         if failure == Failure.TOO_SLOW:
             raise Unsuited(SLOWER)

@@ -14,10 +14,10 @@ from typing import Any, Generic
 import numpy as np
 import numpy.typing as npt
 
+from ionian.model_check.explore.native.compiling.pages import GrowingHeap
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import (
     Container,
-    Heap,
     Items,
     List,
     Record,
@@ -60,13 +60,21 @@ class Arena(Record):
     start: Word
     next: Word
     limit: Word
+    checked: Word
+    """Up to this address, all words are committed and within the limit."""
 
     def reserve(self, count: Word) -> Word:
         """The address of some words, which may hold the contents of an earlier task."""
         self.next += count
-        if self.next > self.limit:
-            Store(self).failure = Failure.NO_MEMORY
+        if self.next > self.checked:
+            self.commit(self.next)
         return self.next - count
+
+    def commit(self, end: Word) -> None:
+        """Make the words before an address usable. Raises MemoryError if the system has none."""
+        self.checked = min(Store(self).commit(min(self.checked, end), end), self.limit)
+        if end > self.limit:
+            Store(self).failure = Failure.NO_MEMORY
 
     def zeros(self, count: Word) -> Items[Any]:
         """Some new zeros."""
@@ -84,10 +92,9 @@ class Arena(Record):
         return new.address
 
 
-class Store(Heap):
+class Store(GrowingHeap):
     """The fields that all these heaps have. `key` is where the key of a table is put together."""
 
-    words: Words = inline(8)
     failure: Word
     stamp: Word
     permanent: Arena = inline()

@@ -11,6 +11,8 @@ from typing import Any
 import numpy as np
 import numpy.typing as npt
 
+from ionian.model_check.explore.common.memory import committed
+
 Words = npt.NDArray[np.int64]
 Hashes = npt.NDArray[np.unsignedinteger[Any]]
 
@@ -122,9 +124,7 @@ class Table:
 
 def _pages(size: int) -> mmap.mmap:
     """Zeroed memory. Huge pages speed up the search's random accesses."""
-    if sys.platform == "win32":
-        return mmap.mmap(-1, size)
-    pages = mmap.mmap(-1, size, flags=mmap.MAP_PRIVATE | mmap.MAP_ANONYMOUS)
+    pages = committed(size)
     if sys.platform == "linux":
         with suppress(OSError):  # a kernel without large pages
             pages.madvise(mmap.MADV_HUGEPAGE)

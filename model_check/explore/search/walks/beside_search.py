@@ -101,7 +101,8 @@ class WalksBesideSearch:
         if not count or is_costly(protocol):  # a single walk could then outlast the search
             return []
         engine = CorpusEngine(protocol, self._options)
-        return [CorpusWalker(engine, seed) for seed in range(count)]
+        walkers = (memory.if_it_fits(partial(CorpusWalker, engine, seed)) for seed in range(count))
+        return list(filter(None, walkers))
 
     def _walk(self, until: float, walker: CorpusWalker) -> None:
         walks = 1

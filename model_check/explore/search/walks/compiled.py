@@ -8,14 +8,16 @@ from __future__ import annotations
 import itertools
 import time
 from collections import deque
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
 from contextvars import copy_context
+from functools import partial
 
 import numpy as np
 
 from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.contract import Progress, end_after, ending_in_order
+from ionian.model_check.explore.common.memory import if_it_fits
 from ionian.model_check.explore.interpreted.random_walks import Task, Walked
 from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.search.program.engine import PROGRESS_SECONDS
@@ -50,8 +52,9 @@ class CompiledWalks:
     ) -> None:
         began = time.perf_counter()
         self.task, self.engine = task, WalkEngine(protocol, task)
-        self._waiting = task.batches()
+        self._waiting: Iterator[Task] = task.batches()
         self.first_batch = first_batch(self.engine, next(self._waiting), SLICE)
+        self._max_open = 2 * task.workers
         self._open = deque([self.first_batch])
         """The batches that have begun, and are not yet counted."""
         self._table, actions = Table(1, self.engine.code), len(self.engine.actions)
@@ -93,10 +96,16 @@ class CompiledWalks:
         needed = list(itertools.takewhile(lambda batch: batch.violation is None, self._open))
         ready = [batch for batch in needed if batch not in running and not batch.has_ended]
         if len(needed) == len(self._open):
-            room = min(idle - len(ready), 2 * self.task.workers - len(self._open))
+            room = min(idle - len(ready), self._max_open - len(self._open))
             for task in itertools.islice(self._waiting, max(0, room)):
-                self._open.append(WalkBatch(self.engine, task, SLICE))
-                ready.append(self._open[-1])
+                make = partial(WalkBatch, self.engine, task, SLICE)
+                batch = if_it_fits(make) if self._open else make()
+                if batch is None:  # it waits until another one has ended
+                    self._waiting = itertools.chain([task], self._waiting)
+                    self._max_open = len(self._open)
+                    break
+                self._open.append(batch)
+                ready.append(batch)
         return ready[:idle]
 
     def _count_ended(self, running: Collection[WalkBatch]) -> None:

@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any, Generic, Self
 
+from ionian.model_check.explore.native.compiling.pages import GrowingHeap
 from ionian.model_check.explore.native.compiling.runtime import mix, numbers_in, stir
 from ionian.model_check.explore.native.kernel_types import Array, Hash, Word
 from ionian.model_check.explore.native.records import (
     Container,
-    Heap,
     Items,
     List,
     Packed,
@@ -32,12 +32,12 @@ class Failure:
     TOO_LARGE, MALFORMED, NOT_CONTAINED, STATE, STEP, UNDEFINED, MESSAGE, EFFECTS = range(1, 9)
 
 
-class Allocator(Heap):
+class Allocator(GrowingHeap):
     """The start of the heap. Its first words stay 0, so a table without slots reads as empty."""
 
-    words: Items[Word] = inline(8)
-    size: Word
     top: Word
+    checked: Word
+    """Up to this address, all words are committed, and the heap is not too full."""
     failure: Word
 
     def fail(self, failure: Word) -> None:
@@ -48,9 +48,15 @@ class Allocator(Heap):
     def allocate(self, count: Word) -> Word:
         """The address of new zeros. After a failure, there is room to finish the current box."""
         self.top += count
+        if self.top > self.checked:
+            self.grow()
+        return self.top - count
+
+    def grow(self) -> None:
+        """Commit the words up to `top`. Raises MemoryError if the system has none."""
+        self.checked = min(self.commit(self.checked, self.top), self.size // 3)
         if self.top > self.size // 3:
             self.fail(Failure.TOO_LARGE)
-        return self.top - count
 
     def new_list(self, header: Word, count: Word) -> Word:
         """The address of a new list of zeros, whose class has a `HEADER` of some words."""

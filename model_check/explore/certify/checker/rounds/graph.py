@@ -26,7 +26,7 @@ from ionian.model_check.explore.certify.checker.rounds.structure import Unmet
 from ionian.model_check.explore.common.certificate import TooLarge
 from ionian.model_check.explore.common.round_certificate import Delivery
 from ionian.model_check.explore.native.compiling import compiler
-from ionian.model_check.explore.native.compiling.pages import reserved
+from ionian.model_check.explore.native.compiling.pages import new_heap
 from ionian.model_check.explore.native.generating.emitter import SWITCHES
 from ionian.model_check.explore.native.records import List, array_of
 
@@ -44,6 +44,7 @@ _RESERVED = 3 * MAX_WORDS // 2
 _SECONDS_PER_ANSWER = 0.1e-6
 _ANSWERS_PER_UPDATE = 100_000
 _QUESTIONS = Memory.LAYOUT["questions"].offset
+_HAS_RAISED = Memory.LAYOUT["has_raised"].offset
 
 
 class UndefinedInBox(Unmet):
@@ -51,7 +52,10 @@ class UndefinedInBox(Unmet):
 
 
 class Graph:
-    """The local states of one spec, and their steps. Its methods raise Rejected or TooLarge."""
+    """The local states of one spec, and their steps.
+
+    Its methods raise Rejected, TooLarge or MemoryError.
+    """
 
     def __init__(
         self, program: Program, loop: Callable[..., Any], *arrays: npt.NDArray[np.int64]
@@ -61,9 +65,8 @@ class Graph:
         self.nodes, self.fixed = self.structure.nodes, self.layout.fixed_words
         if self.fixed >= MAX_FIXED:
             raise TooLarge("a single state is too large")
-        self.words = reserved(_RESERVED, Memory.SIZE)
-        self.memory = memory = Memory(self.words)
-        memory.size, memory.top = self.words.size, Memory.SIZE
+        self.words, memory = new_heap(Memory, _RESERVED)
+        self.memory, memory.top = memory, Memory.SIZE
         memory.lists.header, memory.locals.header = List.HEADER, Local.HEADER
         self._call = compiler.with_arrays(compiler.shared_loops(loop), self.words, *arrays)
         self._given = np.asarray(array_of(memory.given, ROOM))
@@ -124,7 +127,11 @@ class Graph:
     def run(self, command: int, a: int = 0, b: int = 0, c: int = 0, d: int = 0) -> int:
         """Execute a command."""
         result = int(self._call(command, a, b, c, d))
+        if self.words.item(_HAS_RAISED):
+            raise MemoryError
         if result < 0:
+            if self.memory.top > self.memory.size // 3 and self.memory.size < _RESERVED:
+                raise MemoryError  # the system has granted only some of the addresses
             if self.memory.failure == Failure.TOO_LARGE:
                 raise TooLarge("the local states and their steps are too many")
             if self.memory.failure == Failure.UNDEFINED:

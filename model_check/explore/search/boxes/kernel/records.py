@@ -331,7 +331,6 @@ class Task(Record):
 class Memory(Store):
     """The heap of one worker. `../store.py` fills in the description of the spec."""
 
-    size: Word
     nodes: Word
     fixed: Word
     capacity: Word
