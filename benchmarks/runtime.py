@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import asyncio
 import math
-import os
 import socket
 import sys
 import time
@@ -44,6 +43,7 @@ from benchmarks.replicas import (
 )
 from benchmarks.slow_links import SlowLinks
 from benchmarks.waiters import commands_for_each
+from ionian.platforms.syncing import sync_file
 
 _PAGE = """\
 ## Replicas
@@ -149,7 +149,7 @@ def latency(found: Found) -> None:
             used += cluster.processor_seconds()
             released += release.ask(release.leader(), "latencies", 200)
             trips += _times(lambda: (link.send(COMMAND), link.recv(100)))
-            syncs += _times(lambda: (file.write(COMMAND), os.fsync(file.fileno())))
+            syncs += _times(lambda: (file.write(COMMAND), sync_file(file.fileno())))
     cost = used / len(commands) * 1e3
     ours, trip, sync = (1e3 * median(times) for times in (commands, trips, syncs))
     ratio = ours / (trip + sync)

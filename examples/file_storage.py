@@ -4,7 +4,6 @@ The journal is one file. Each record has its length and checksum, and names a me
 MemoryStorage with its arguments. It uses pickle, so open only journals that you wrote.
 """
 
-import fcntl
 import os
 import pickle
 import struct
@@ -12,6 +11,7 @@ import zlib
 from contextlib import contextmanager
 
 from ionian.impl.raft import Entries, MemoryStorage, StorageError
+from ionian.platforms.syncing import sync_file, sync_folder
 
 VERSION = 1
 
@@ -28,13 +28,13 @@ class FileStorage(MemoryStorage):
         if not new and not self.path.exists():
             raise StorageError(f"{self.path} is missing; this node needs a new id")
         self.lock = (folder / "lock").open("ab")
-        fcntl.lockf(self.lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        os.lockf(self.lock.fileno(), os.F_TLOCK, 0)  # Windows has no such lock; use WSL
         if not self.path.exists():
             self.replace([])
         end = self.replay(self.path.read_bytes())
         self.file = self.path.open("a+b", buffering=0)
         self.file.truncate(end)
-        os.fsync(self.file.fileno())  # a killed process may have left records that are not synced
+        sync_file(self.file.fileno())  # a killed process may have left records that are not synced
 
     def replay(self, journal):
         """Returns where the last whole record ends."""
@@ -78,13 +78,9 @@ class FileStorage(MemoryStorage):
         with self.disk(), self.path.with_suffix(".new").open("wb") as file:
             file.writelines([record("header", VERSION, self.owner), *records])
             file.flush()
-            os.fsync(file.fileno())
+            sync_file(file.fileno())
             os.replace(file.name, self.path)
-            folder = os.open(self.path.parent, os.O_RDONLY)
-            try:
-                os.fsync(folder)
-            finally:
-                os.close(folder)
+            sync_folder(self.path.parent)
 
     def set_hard_state(self, hard_state):
         self.write("set_hard_state", hard_state)
@@ -111,7 +107,7 @@ class FileStorage(MemoryStorage):
 
     def sync(self):
         with self.disk():
-            os.fsync(self.file.fileno())
+            sync_file(self.file.fileno())  # unlike os.fsync, this is also durable on macOS
 
     def close(self):
         self.file.close()

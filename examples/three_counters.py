@@ -7,7 +7,7 @@ import asyncio
 import contextlib
 import sys
 
-from ionian import Replica
+from ionian import DiskError, Replica
 
 
 class Counter:
@@ -42,5 +42,8 @@ async def main(n: int) -> None:
 
 
 if __name__ == "__main__":
-    with contextlib.suppress(KeyboardInterrupt):
-        asyncio.run(main(int(sys.argv[1])))
+    try:
+        with contextlib.suppress(KeyboardInterrupt):
+            asyncio.run(main(int(sys.argv[1])))
+    except DiskError as error:  # as on Windows, where a replica needs WSL
+        sys.exit(f"error: {error}")

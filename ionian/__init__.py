@@ -15,6 +15,7 @@ In this folder:
 - `strategies.py`: runs of a faulty cluster, for Hypothesis.
 - `shipped_proofs/`: what commands and pages need to find, show and inherit the proofs.
 - `generate/`: the programs that write pages and proof hints.
+- `platforms/`: what differs between Linux, macOS and Windows.
 - `folders.py`: finds `spec/` and the other four folders, as `ionian.spec` and so on.
 - `former/`: the commands, options and names of earlier releases.
 """

@@ -17,6 +17,7 @@ from hypothesis import settings
 
 from ionian.model_check.explore.search.walks import time_share
 from ionian.model_check.shared.loading import spec_modules
+from tests import needs
 from tests.spec_files import load
 from tests.tiers import is_all_slow, knows_the_inside, looks_inside, may_depend_on_the_inside
 
@@ -64,7 +65,19 @@ def pytest_ignore_collect(collection_path, config):
     return is_all_slow(collection_path) or knows_the_inside(collection_path) or None
 
 
+@pytest.hookimpl(tryfirst=True)
+def pytest_make_collect_report(collector):
+    """A file or a folder that needs more than the system has is not even imported."""
+    is_whole = isinstance(collector, pytest.Module | pytest.Directory)
+    if is_whole and (reason := needs.why_skipped(needs.of_path(collector.path))):
+        place = str(collector.path), 1, f"Skipped: {reason}"
+        return pytest.CollectReport(collector.nodeid, "skipped", place, [])
+    return None
+
+
 def pytest_itemcollected(item):
+    if reason := needs.why_skipped(n for mark in item.iter_markers("needs") for n in mark.args):
+        item.add_marker(pytest.mark.skip(reason=reason))
     patches = "monkeypatch" in item.fixturenames
     if may_depend_on_the_inside(item.path, patches) or looks_inside(item.path, item.function):
         item.add_marker("slow")

@@ -32,8 +32,10 @@ Hypothesis, if it is installed, draws sequences of up to sixty (`storage_tests/w
 **How a crash is simulated.** The checks make random writes, and copy the folder after each. A crash
 leaves one of these copies, in which a file of the next write ends anywhere. What should be there is
 what `ionian.impl.raft.MemoryStorage` holds after the same writes. A copy does not show whether
-`sync` reached the disk. So each file that has changed must be handed to `os.fsync` or
-`os.fdatasync`. A storage that syncs outside Python, such as SQLite, cannot be checked.
+`sync` reached the disk. So each file that has changed must be handed to `os.fsync`,
+`os.fdatasync`, or `fcntl.fcntl` with `F_FULLFSYNC`, which alone is durable on macOS.
+`ionian.platforms.syncing.sync_file` chooses the right one. A storage that syncs outside Python,
+such as SQLite, cannot be checked.
 """
 
 from __future__ import annotations

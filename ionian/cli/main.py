@@ -8,11 +8,10 @@ from __future__ import annotations
 import ast
 import errno
 import importlib
-import os
-import shlex
 import sys
 import traceback
 from collections.abc import Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import cast
 
@@ -24,6 +23,8 @@ from ionian.cli.shared.internal_error import report_internal_error
 from ionian.cli.shared.size_synonyms import same_size
 from ionian.model_check import __version__
 from ionian.model_check.shared.process.progress import live_line
+from ionian.platforms.shell import quoted
+from ionian.platforms.standard_output import OutputFailed, guarded_output
 from ionian.report.shared.sources import check_sources, elsewhere
 from ionian.spec.language import IonianError
 from ionian.spec.language.errors import InternalError, did_you_mean, short_path
@@ -152,6 +153,20 @@ def run(arguments: Sequence[str] | None = None) -> int:
     if words[:1] == ["help"]:  # as in git: `ionian help check` is `ionian check --help`
         words = [*words[1:], "--help"]
     try:
+        with guarded_output():
+            return _status_of(words)
+    except OutputFailed as failure:
+        if failure.is_closed:
+            return INCONCLUSIVE
+        is_full = failure.error.errno == errno.ENOSPC
+        reason = "the disk is full" if is_full else failure.error.strerror
+        with suppress(OutputFailed), guarded_output():  # standard error may fail, too
+            report_error(f"the output cannot be written: {reason}")
+        return USAGE_ERROR
+
+
+def _status_of(words: Sequence[str]) -> int:
+    try:
         status = ionian.main(args=words, prog_name="ionian", standalone_mode=False)
         if status != USAGE_ERROR and (sources := elsewhere(words)):
             click.echo(
@@ -180,17 +195,16 @@ def run(arguments: Sequence[str] | None = None) -> int:
             err=True,
         )
         return INCONCLUSIVE
+    except OutputFailed:
+        raise
     except (BrokenPipeError, SystemExit) as error:
-        # At a closed pipe, click and rich exit with status 1, which would mean "violated".
+        # A file that the user has named may be a pipe, too. If its reader ends, click exits with
+        # status 1, which would mean "violated".
         if isinstance(error, SystemExit) and not isinstance(error.__context__, BrokenPipeError):
             raise
-        # The reader (`| head`) has closed the pipe. Discard the rest of the output, also when
-        # Python exits.
-        os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         return INCONCLUSIVE
     except Exception as error:
         if isinstance(error, OSError) and error.errno == errno.ENOSPC:
-            os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
             return report_error(
                 f"{error.filename or 'the output'} cannot be written: the disk is full"
             )
@@ -232,5 +246,5 @@ def _with_advice(error: click.ClickException, words: Sequence[str]) -> str:
         command = ["ionian", *(w for w in words[: 1 + has_two_words] if not w.startswith("-"))]
     else:
         # Only the help for a spec lists the options of its scope.
-        command = [error.ctx.command_path, *map(shlex.quote, error.ctx.meta.get("spec_named", ()))]
+        command = [error.ctx.command_path, *map(quoted, error.ctx.meta.get("spec_named", ()))]
     return f"{message} (see `{' '.join(command)} --help`)"

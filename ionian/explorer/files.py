@@ -25,6 +25,7 @@ from ionian.model_check.shared.inputs.input_lines import at_its_place
 from ionian.model_check.shared.running import itf
 from ionian.model_check.shared.running.trace import Origin, spec_reference
 from ionian.model_check.traces.validate import check_trace
+from ionian.platforms.shell import joined, quoted
 from ionian.report.counterexamples.page import write_page, write_recording
 from ionian.report.counterexamples.recording import SHOWN_STEPS, Recording
 from ionian.report.implementations.traces import recording_of
@@ -140,7 +141,7 @@ def _run(behaviours: Behaviours, document: itf.Document) -> Address:
     if origin.spec != own:
         raise IonianError(
             f"the file has a run of {origin.spec}, and this server shows {own}; start another one: "
-            f"ionian explore {origin.spec}"
+            f"ionian explore {quoted(origin.spec)}"
         )
     off = {name: 0 for name, _ in usual.ir.switches if name in usual.scope.sizes}
     root = read_address(
@@ -151,7 +152,7 @@ def _run(behaviours: Behaviours, document: itf.Document) -> Address:
     if origin.quorums != Origin.of(behaviours.protocol(root)).quorums:
         raise IonianError(
             "the run has other quorums than this server; start another one: "
-            f"ionian explore {' '.join(origin.arguments())}"
+            f"ionian explore {joined(origin.arguments())}"
         )
     if len(document.states) > MAX_STEPS + 1:
         raise IonianError(

@@ -15,6 +15,7 @@ from ionian.model_check.explain_proofs.broken_lemmas import (
 from ionian.model_check.prove.lemma_dependencies.needs import Needs
 from ionian.model_check.shared.running.trace import Origin, Trace, spec_reference
 from ionian.model_check.shared.words.wording import summary_of
+from ionian.platforms.shell import quoted
 from ionian.proofs import SHIPPED
 from ionian.report.explanations.lemma import where_false
 from ionian.shipped_proofs.catalogue import PROVED, Related, entry, topics
@@ -77,7 +78,7 @@ class Lemmas:
             "entries": {found.name: found for each in by_topic.values() for found in each},
             "others": [found for found in by_topic.get(PROVED, ()) if found.name not in cards],
             "topics": {topic: each for topic, each in by_topic.items() if topic != PROVED},
-            "reference": self.shipped or spec_reference(self.proof),
+            "reference": self.shipped or quoted(spec_reference(self.proof)),
             "has_hints": bool(self.needs.outcomes),
         }
 

@@ -23,6 +23,7 @@ from ionian.generate.clone import require_clone
 from ionian.generate.lemma_pages import supports
 from ionian.model_check.prove.proof_obligations.obligations import UNTOUCHED, Obligation, Query
 from ionian.model_check.prove.solving.prover import Discharge, Limits, Prover, Support
+from ionian.model_check.shared.process.extras import install_command
 from ionian.model_check.shared.process.files import write_file
 from ionian.proofs import shipped_proof
 from ionian.spec.language import IonianError, Protocol
@@ -76,7 +77,7 @@ def ask(text: str, options: tuple[str, ...], seconds: float) -> str:
         import cvc5  # noqa: PLC0415  # an optional extra
     except ImportError:
         raise IonianError(
-            "cvc5 is not installed; write: pip install -e '.[second-solver]'"
+            f"cvc5 is not installed; write: {install_command('second-solver')}"
         ) from None
     terms = cvc5.TermManager()
     solver = cvc5.Solver(terms)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial
@@ -14,6 +13,7 @@ from ionian.model_check.prove.proof import prove
 from ionian.model_check.prove.proof_obligations.selection import Selection
 from ionian.model_check.prove.result import Proof
 from ionian.model_check.shared.running.trace import spec_reference
+from ionian.platforms.shell import joined
 from ionian.shipped_proofs.inherited import Load, prove_with_inherited, with_all_lemmas
 from ionian.shipped_proofs.properties import names_of
 from ionian.spec.language import Protocol, SpecError
@@ -45,9 +45,9 @@ def rule_for_search(spec: type[Protocol], text: str) -> str | None:
         case [Meaning("rule", name)]:
             return name
         case [Meaning("lemma", name)]:
-            command = shlex.join(["ionian", "prove", spec_reference(spec), "--without", name])
+            command = joined(["ionian", "prove", spec_reference(spec), "--without", name])
             found = f"`{name}` is a lemma, so its removal changes no run"
-            why = shlex.join(["ionian", "why", name, "--spec", spec_reference(spec)])
+            why = joined(["ionian", "why", name, "--spec", spec_reference(spec)])
             raise SpecError(f"{found}; write `{command}`, or `{why}`")
     return None
 

@@ -6,7 +6,6 @@ of the default scope still holds, and says what is missing.
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
 
@@ -24,6 +23,7 @@ from ionian.model_check.shared.running.trace import Origin
 from ionian.model_check.shared.verdicts.gate import Grounds
 from ionian.model_check.shared.verdicts.verdict import EngineResult, as_json
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, naming
+from ionian.platforms.shell import joined
 from ionian.spec.language import IonianError, Protocol, Scope
 
 MAX_SECONDS = 30.0
@@ -121,5 +121,5 @@ def _naming_the_scope(protocol: Protocol, search: Callable[[Protocol, float], Re
     try:
         return search(protocol, MAX_SECONDS)
     except IonianError as error:
-        error.args = (f"{error}\nin the scope of: {shlex.join(Origin.of(protocol).arguments())}",)
+        error.args = (f"{error}\nin the scope of: {joined(Origin.of(protocol).arguments())}",)
         raise

@@ -14,7 +14,6 @@ serial numbers as keys, nor the levels, threads and source lines of a prefix.
 from __future__ import annotations
 
 import re
-import shlex
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -24,6 +23,7 @@ from ionian.model_check.shared.inputs.extra_fields import ENCLOSING, WORD
 from ionian.model_check.shared.inputs.input_lines import BadLine, quoted
 from ionian.model_check.shared.words.caveats import Caveat
 from ionian.model_check.shared.words.wording import abridged, listed, number
+from ionian.platforms import shell
 
 NO_KEY = "none"
 """As the name of the key's field: the history has one object."""
@@ -216,4 +216,4 @@ def _is_named(name: str, names: re.Pattern[str]) -> bool:
 
 def _choice(names: Sequence[str]) -> str:
     is_plain = names[0].isprintable() and len(names) == 1
-    return shlex.quote(names[0][:40]) if is_plain else "FIELD"
+    return shell.quoted(names[0][:40]) if is_plain else "FIELD"

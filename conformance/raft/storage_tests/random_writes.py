@@ -9,14 +9,14 @@ import errno
 import os
 import tempfile
 from collections.abc import Callable, Iterator
-from contextlib import AbstractContextManager, contextmanager
+from contextlib import contextmanager
 from copy import deepcopy
 from pathlib import Path
 from random import Random
 from typing import Any, Protocol, TypeAlias
-from unittest.mock import patch
 
 from ionian.impl.raft import Entries, HardState, MemoryStorage, Snapshot, Storage
+from ionian.platforms.syncing import syncs_replaced_by
 
 RUNS, _WRITES, _CUTS = 8, 12, 2
 """Random runs, the writes in each, and how often a crash cuts a file that a write changes."""
@@ -98,7 +98,7 @@ class Run:
         getattr(storage, method)(*arguments)
 
     def note_sync(self, file: int) -> None:
-        """Replaces `os.fsync`."""
+        """Replaces the system calls that sync a file."""
         if self.sync_fails:
             raise OSError(errno.EIO, os.strerror(errno.EIO))
         inode = os.fstat(file).st_ino
@@ -224,16 +224,15 @@ def new_run(seed: int) -> Iterator[Run]:
     """A run in an empty folder. It sees all syncs."""
     with new_folder() as parent:
         run = Run(parent / "storage", Random(seed))
-        with _syncing_by(run.note_sync):
+        with syncs_replaced_by(run.note_sync):
             yield run
 
 
 @contextmanager
 def new_folder() -> Iterator[Path]:
     """An empty folder. Syncs do nothing meanwhile, because thousands would take minutes."""
-    with tempfile.TemporaryDirectory(prefix="ionian-storage-") as name, _syncing_by(lambda _: None):
+    with (
+        tempfile.TemporaryDirectory(prefix="ionian-storage-") as name,
+        syncs_replaced_by(lambda _: None),
+    ):
         yield Path(name)
-
-
-def _syncing_by(sync: Callable[[int], None]) -> AbstractContextManager[object]:
-    return patch.multiple(os, fsync=sync, fdatasync=sync, create=True)  # macOS has no fdatasync

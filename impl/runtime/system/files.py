@@ -13,6 +13,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from ionian.impl.runtime.system import deleted_files, forks
+from ionian.platforms.syncing import sync_file
 
 try:
     import fcntl
@@ -25,7 +26,6 @@ NO_FOLDERS = "this Python has no `fcntl` to lock and sync a replica's folder; us
 
 _MAX_AT_ONCE = 1 << 30
 """Systems read and write less than 2 GiB in one call."""
-_UNSUPPORTED = (errno.ENOTSUP, errno.EOPNOTSUPP, errno.EINVAL, errno.ENOTTY)
 
 
 class Files:
@@ -43,7 +43,7 @@ class Files:
         with suppress(PermissionError):
             parent = self.open(None, str(path.parent), os.O_RDONLY)
             try:
-                _sync(parent, data_only=False)
+                sync_file(parent)
             finally:
                 self.close(parent)
 
@@ -85,7 +85,7 @@ class Files:
 
     def sync_folder(self, folder: int) -> None:
         """Make the names of the files durable."""
-        _sync(folder, data_only=False)
+        sync_file(folder)
 
     def free_bytes(self, folder: int) -> float:
         """The free space on a folder's disk; infinite if the file system does not report it."""
@@ -123,7 +123,7 @@ class Files:
 
     def sync(self, descriptor: int) -> None:
         """Make the content durable. Raises OSError if the file was deleted."""
-        _sync(descriptor, data_only=True)
+        sync_file(descriptor, data_only=True)
         if deleted_files.is_deleted(descriptor):
             raise OSError(errno.ENOENT, "it was deleted or replaced while the node ran")
 
@@ -131,17 +131,3 @@ class Files:
 def _require_folders() -> None:
     if not HAS_FOLDERS:
         raise OSError(errno.ENOTSUP, NO_FOLDERS)
-
-
-def _sync(descriptor: int, *, data_only: bool) -> None:
-    if hasattr(fcntl, "F_FULLFSYNC"):  # on macOS, fsync leaves the data in the drive's cache
-        try:
-            fcntl.fcntl(descriptor, fcntl.F_FULLFSYNC)
-        except OSError as error:
-            if error.errno not in _UNSUPPORTED:
-                raise
-            os.fsync(descriptor)  # such a volume offers nothing better
-    elif data_only:
-        os.fdatasync(descriptor)
-    else:
-        os.fsync(descriptor)

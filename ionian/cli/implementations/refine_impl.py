@@ -6,7 +6,6 @@ The two are compared event by event, in many seeded runs.
 from __future__ import annotations
 
 import gc
-import shlex
 import sys
 from collections.abc import Callable, Sequence
 from dataclasses import replace
@@ -38,6 +37,7 @@ from ionian.model_check.shared.process.progress import live
 from ionian.model_check.shared.process.resources import default_workers
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.model_check.shared.words.wording import number
+from ionian.platforms.shell import quoted
 from ionian.report.counterexamples.page import write_recording
 from ionian.report.counterexamples.recording import Recording
 from ionian.report.implementations.conformance import recording_of
@@ -180,7 +180,7 @@ def refine_impl(
     _check_options(against, same, seeds, seed)
     if skeleton:
         click.echo(f"wrote {write_skeleton(name)}; adapt it to your Raft")
-        click.echo(f"next: ionian refine impl {shlex.quote(name)} --seeds 2")
+        click.echo(f"next: ionian refine impl {quoted(name)} --seeds 2")
         return 0
     if watch:
         return _watch(name)

@@ -5,7 +5,6 @@ The command checks that the histories of their clients are linearizable.
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
@@ -30,6 +29,7 @@ from ionian.model_check.histories import MODELS
 from ionian.model_check.shared.process.files import write_file
 from ionian.model_check.shared.process.progress import live
 from ionian.model_check.shared.words.wording import number
+from ionian.platforms.shell import quoted
 from ionian.report.implementations.settings import set_options
 from ionian.report.implementations.simulated_runs import Run, print_runs
 from ionian.report.shared.printing import console
@@ -372,8 +372,8 @@ def _next_command(done: Sequence[Run], history_file: Path | None, trace_file: Pa
             "rest)"
         )
     if trace_file is not None:
-        return f"ionian trace validate {shlex.quote(str(trace_file))} (checks its nodes)"
+        return f"ionian trace validate {quoted(str(trace_file))} (checks its nodes)"
     if history_file is not None:
-        file, model = shlex.quote(str(history_file)), context.params["model"]
+        file, model = quoted(str(history_file)), context.params["model"]
         return f"ionian linearize {file} --model {model} --format ionian"
     return f"{' '.join(again)} --seed {last + 1} --runs {_MORE * len(done)}"

@@ -28,6 +28,7 @@ from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.process.interrupts import report
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.model_check.shared.words.wording import counted, duration, summary_of
+from ionian.platforms.shell import quoted
 from ionian.report.counterexamples.counterexample import print_end
 from ionian.report.model_checking.check import kept, print_result
 from ionian.report.model_checking.search_progress import live_progress
@@ -188,10 +189,11 @@ def _print(spec: str, removal: RemovalResult, stats: bool, engine: str, cover: b
     out.print(Text(f"{removal.rule}: ", style="bold") + what)
     same_cover = {None: "", True: " --cover", False: " --no-cover"}[cover]
     same_cover += "" if removal.experiment.boxes else " --no-boxes"
+    rule = rule_id(removal.experiment.rule)
     same_engine = "" if engine == "native" else f" --engine {engine}"
     put(
         out,
-        f"ionian break {spec} --rule {rule_id(removal.experiment.rule)}{same_engine}{same_cover}",
+        f"ionian break {quoted(spec)} --rule {rule}{same_engine}{same_cover}",
         2,
         style="dim",
     )

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Mapping
 from dataclasses import replace
 from functools import partial
@@ -42,6 +41,7 @@ from ionian.model_check.prove.on_demand import prover
 from ionian.model_check.shared.process.progress import display
 from ionian.model_check.shared.running.evaluation import DEADLOCK
 from ionian.model_check.shared.verdicts.verdict import words_of_start
+from ionian.platforms.shell import joined
 from ionian.proofs import SHIPPED
 from ionian.report.model_checking.check import print_result
 from ionian.report.model_checking.default_check import print_default_check
@@ -271,7 +271,7 @@ def _how_to_finish(result: Result, saved: Save | None) -> str:
         return more * lacks_memory + resume_command(saved)
     is_native_by_states = result.engine == "native" and not (result.boxes or result.diagrams)
     if not (lacks_memory and is_native_by_states):
-        larger = f"sample long runs: ionian simulate {shlex.join(result.origin.arguments())}"
+        larger = f"sample long runs: ionian simulate {joined(result.origin.arguments())}"
     elif result.distinct_states < _WORTH_SAVING:
         return "next: raise --max-memory; it also counts Python and the compiler"
     else:

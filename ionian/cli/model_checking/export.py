@@ -13,6 +13,7 @@ from ionian.model_check.shared.loading.nesting import blaming_nesting
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.process.files import check_writable, write_file
 from ionian.model_check.shared.running.evaluation import abstraction
+from ionian.platforms.shell import in_folder
 from ionian.spec.language import IonianError, Protocol
 
 
@@ -64,7 +65,7 @@ def export_tla(*, protocol: Protocol, symmetry: bool, refines: str | None, outpu
     for file, text in contents.items():
         write_file(output / file, text)
     click.echo(f"Wrote {', '.join(str(output / file) for file in contents)}")
-    click.echo(
-        f"To check {name} with TLC:\n"
-        f"  cd {output}; java -cp /path/to/tla2tools.jar tlc2.TLC -config {name}.cfg {name}"
-    )
+    click.echo(f"To check {name} with TLC:")
+    tlc = f"java -cp /path/to/tla2tools.jar tlc2.TLC -config {name}.cfg {name}"
+    for line in in_folder(output, tlc):
+        click.echo(f"  {line}")

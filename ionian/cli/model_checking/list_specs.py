@@ -10,6 +10,7 @@ from ionian.model_check.shared.loading.specs import GROUPS, find_protocol
 from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT
 from ionian.model_check.shared.running.trace import scope_option, spec_reference, switch_option
 from ionian.model_check.shared.words.wording import summary_of
+from ionian.platforms.shell import joined, quoted
 from ionian.proofs import SHIPPED as PROVED
 from ionian.report.shared.printing import console, put
 from ionian.spec.language import Protocol, Scope
@@ -108,11 +109,11 @@ def _show_one(out: Console, name: str, protocol: type[Protocol]) -> None:
     names = {**sizes, **protocol.scope_names()}
     options = [f"{scope_option(name, protocol)} {sizes.get(name, 'N')}" for name in names]
     put(out, f"Default scope: {' '.join(options)}", 0)
-    following = {f"ionian check {name}": "check it"}
+    following = {f"ionian check {quoted(name)}": "check it"}
     if found.rules:
-        following[f"ionian break {name}"] = "see what each rule prevents"
+        following[f"ionian break {quoted(name)}"] = "see what each rule prevents"
     for refinement in found.refinements:
-        following[f"ionian refine {name} {spec_reference(refinement.target)}"] = (
+        following[joined(["ionian", "refine", name, spec_reference(refinement.target)])] = (
             f"check that it refines {refinement.target.__name__}"
         )
     if name in PROVED:

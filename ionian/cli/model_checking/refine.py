@@ -24,6 +24,7 @@ from ionian.conformance.campaign import IMPLEMENTATIONS
 from ionian.model_check.checking.refine import refine as run_refine
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running.trace import shipped_name
+from ionian.platforms.shell import quoted
 from ionian.report.model_checking.check import print_refinement
 from ionian.report.model_checking.search_progress import live_progress
 from ionian.report.shared.printing import console
@@ -61,7 +62,7 @@ class RefineCommand(SpecCommand):
             if error.param is None or error.param.name != "abstract":
                 raise
             names = [shipped_name(one.target) for one in find_protocol(spec).ir.refinements]
-            commands = [f"`ionian refine {spec} {name}`" for name in names if name]
+            commands = [f"`ionian refine {quoted(spec)} {name}`" for name in names if name]
             if (name := spec.replace("-", "_")) in IMPLEMENTATIONS:
                 commands.append(
                     f"`ionian refine impl {spec}` to check impl/{name} against its spec"

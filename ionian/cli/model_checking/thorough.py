@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import math
-import shlex
 from dataclasses import fields
 
 import click
@@ -13,6 +12,7 @@ from ionian.cli.shared.output import Output
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.shared.running.trace import Origin
 from ionian.model_check.shared.words.wording import counted
+from ionian.platforms.shell import quoted
 from ionian.spec.language import Protocol, Scope
 
 _OF_ONE_SCOPE = ("quorum_texts", "from_file", "at", "save", "resume")
@@ -41,7 +41,7 @@ def thorough_suggestion(origin: Origin, scope_list: ScopeList) -> str:
         cost = "the larger ones may take minutes"
     if scope_list.seconds and scope_list.author is not scope_list.spec:
         cost += f" for {scope_list.author.__name__} itself"
-    command = f"ionian check {shlex.quote(origin.spec)} --thorough{removed}"
+    command = f"ionian check {quoted(origin.spec)} --thorough{removed}"
     return f"next: {command}\n  ({scopes}; {cost})"
 
 

@@ -19,6 +19,7 @@ from ionian.model_check.shared.running.trace import (
     scope_option,
     switch_option,
 )
+from ionian.platforms.shell import quoted
 from ionian.report.shared.size_labels import size_label
 from ionian.spec.language import Protocol, Scope, ScopeError
 from ionian.spec.language.declarations.scope_sizes import kind_names
@@ -41,7 +42,8 @@ class UsualCommand(click.Group):
             usual = next(iter(self.commands))
             options = (p for p in self.commands[usual].params if isinstance(p, click.Option))
             needed = "".join(f" {p.opts[0]} {p.metavar or '...'}" for p in options if p.required)
-            ctx.fail(f"`{usual}` is missing; write `{ctx.command_path} {usual} {args[0]}{needed}`")
+            command = f"{ctx.command_path} {usual} {quoted(args[0])}{needed}"
+            ctx.fail(f"`{usual}` is missing; write `{command}`")
         return super().resolve_command(ctx, args)
 
 
@@ -164,7 +166,7 @@ def _refuse_idle_rules(protocol: Protocol) -> None:
     for rule in sorted(protocol.without):
         if needed := switches_for(type(protocol).ir, rule, protocol.scope):
             options = " ".join(f"{switch_option(name)} {value}" for name, value in needed.items())
-            command = f"ionian break {Origin.of(protocol).spec} --rule {rule}"
+            command = f"ionian break {quoted(Origin.of(protocol).spec)} --rule {rule}"
             raise ScopeError(
                 f"--without {rule}: this part of the spec is switched off; "
                 f"add {options}, or run: {command}"

@@ -6,7 +6,6 @@ The user gets one message, the traceback in a file, and a status that no verdict
 from __future__ import annotations
 
 import platform
-import shlex
 import sys
 import tempfile
 import textwrap
@@ -15,6 +14,7 @@ import traceback
 import click
 
 from ionian.cli import INTERNAL_ERROR
+from ionian.platforms.shell import joined
 from ionian.spec.language.errors import InternalError
 
 _LONGEST = 600
@@ -37,7 +37,7 @@ def report_internal_error(error: Exception) -> int:
 
 
 def _details(error: Exception) -> str:
-    command = shlex.join(["ionian", *sys.argv[1:]])
+    command = joined(["ionian", *sys.argv[1:]])
     system = f"Python {platform.python_version()}, {platform.platform()}"
     return "\n".join([command, system, "", "".join(traceback.format_exception(error))])
 

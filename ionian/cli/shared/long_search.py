@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -12,6 +11,7 @@ import click
 from ionian.cli.shared.files import together
 from ionian.cli.shared.seconds import Seconds
 from ionian.model_check.explore.common.contract import BACKENDS, NotCompilable, Save
+from ionian.platforms.shell import joined
 from ionian.spec.language import IonianError
 
 _ONLY_NATIVE = ("--save", "--resume", "--on", "--print-code")
@@ -89,7 +89,7 @@ def resume_command(saved: Save) -> str:
     for option in ("--save", "--resume"):
         if option in words:
             del words[words.index(option) : words.index(option) + 2]
-    return "next: " + shlex.join(
+    return "next: " + joined(
         [
             "ionian",
             str(context.command.name),

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shlex
 import time
 from collections import Counter
 
@@ -14,6 +13,7 @@ from ionian.folders import path_of
 from ionian.model_check.shared.words.wording import abridged, counted, duration, number
 from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
 from ionian.model_check.symbolic.proving.results import CodeProof, Outcome
+from ionian.platforms.shell import quoted
 from ionian.report.shared.printing import print_next, put, verdict_line
 
 _BAR = 20
@@ -61,7 +61,7 @@ def _place(proof: CodeProof) -> str:
 
 def _command(proof: CodeProof) -> str:
     """With the options that a later run needs to reuse this one."""
-    calls = [f"--call {shlex.quote(call)}" for call in proof.settings.calls]
+    calls = [f"--call {quoted(call)}" for call in proof.settings.calls]
     return " ".join([_whole_command(proof), *calls])
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import io
-import shlex
 from collections.abc import Sequence
 from pathlib import Path
 
@@ -25,6 +24,7 @@ from ionian.conformance.oracles.promises import BrokenPromise
 from ionian.conformance.scenarios.runs import MODEL_BASED, SCRIPTED, WITH_OUTAGE
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat
 from ionian.model_check.shared.words.wording import counted, duration, listed, number
+from ionian.platforms.shell import quoted
 from ionian.report.implementations.conformance import print_failure
 from ionian.report.implementations.settings import set_options
 from ionian.report.shared.caveats import uncovered
@@ -155,7 +155,7 @@ def command_for(campaign: Campaign) -> str:
     if ":" not in name:
         return f"ionian refine impl {name.replace('_', '-')}{options}"
     liveness = " --liveness" if campaign.system.outage_runs else ""
-    return f"ionian refine impl {shlex.quote(name)}{options}{liveness}"
+    return f"ionian refine impl {quoted(name)}{options}{liveness}"
 
 
 def print_divergence(out: Console, campaign: Campaign, full: bool) -> None:

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Mapping
 from enum import Enum
+
+from ionian.platforms.shell import quoted
 
 
 def assignments(fixed: Mapping[str, object]) -> list[str]:
@@ -14,7 +15,7 @@ def assignments(fixed: Mapping[str, object]) -> list[str]:
 
 def set_options(fixed: Mapping[str, object]) -> str:
     """The end of a command line that sets these options again."""
-    return "".join(f" --set {shlex.quote(assignment)}" for assignment in assignments(fixed))
+    return "".join(f" --set {quoted(assignment)}" for assignment in assignments(fixed))
 
 
 def _typed(value: object) -> str:

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import json
 import re
-import shlex
 from collections.abc import Sequence
 from functools import partial
 from typing import Any
@@ -30,6 +29,7 @@ from ionian.model_check.traces.verdict import (
     Result,
     by_kind,
 )
+from ionian.platforms.shell import last_lines_with, line_of
 from ionian.report.counterexamples.recording import Divergence, Event, Recording
 from ionian.report.implementations.files import labelled, print_file_caveats
 from ionian.report.shared.printing import print_verdict_on_file, put
@@ -120,20 +120,9 @@ def _print_kinds(out: Console, result: Result, took: str) -> None:
     )
     print_verdict_on_file(out, result.verdict, found)
     print_file_caveats(out, result.caveats)
-    if not result.is_document:
-        command = _piped(result.file, f"sed -n {result.invalid_lines[0].line}p")
+    command = line_of(result.file, result.invalid_lines[0].line)
+    if command and not result.is_document:
         _print_next(out, ("see the first one", command))
-
-
-def _piped(file: str, command: str) -> str:
-    """A shell command that reads a trace, compressed or not."""
-    if file == "-":
-        return f"... | {command}"
-    return (
-        f"gzip -dc {shlex.quote(file)} | {command}"
-        if file.endswith(".gz")
-        else f"{command} {shlex.quote(file)}"
-    )
 
 
 def _print_rule(out: Console, rule: str) -> None:
@@ -187,11 +176,8 @@ def _next_command(result: Result, at: InvalidLine) -> tuple[str, str] | None:
     if result.is_document:
         return None  # tools for lines would not show whole events
     node = re.search(r'"(?:node|nid)": ?(?:"[^"]*"|\d+[,}])', result.text)
-    lines = _piped(result.file, f"head -n {at.line}")
-    return (
-        f"see what {at.node} did just before",
-        f"{lines} | grep -F {shlex.quote(node[0] if node else '')} | tail -n {_LINES_SHOWN}",
-    )
+    command = last_lines_with(node[0] if node else "", _LINES_SHOWN, result.file, at.line)
+    return (f"see what {at.node} did just before", command) if command else None
 
 
 def recording_of(result: Result) -> Recording:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Iterable
 from functools import partial
 
@@ -12,6 +11,7 @@ from rich.text import Text
 from ionian.model_check.checking.thorough import ThoroughResult
 from ionian.model_check.shared.running.trace import scope_option
 from ionian.model_check.shared.words.wording import counted, duration, number
+from ionian.platforms.shell import joined
 from ionian.report.model_checking.check import (
     BOX,
     evidence,
@@ -36,7 +36,7 @@ def print_scope_row(out: Console, thorough: ThoroughResult, entry: ThoroughScope
     unit = "boxes" if result.boxes else "states"
     if len(thorough.results) == 1:
         removed = [word for rule in thorough.origin.without for word in ("--without", rule)]
-        put(out, shlex.join([thorough.origin.spec, "--thorough", *removed]), 0, style="bold")
+        put(out, joined([thorough.origin.spec, "--thorough", *removed]), 0, style="bold")
         out.print(row(headings.values(), unit, "time", "verdict"), style="dim", soft_wrap=True)
     sizes = (f"{entry.scope.sizes.get(name, 0):>{len(text)}}" for name, text in headings.items())
     tested = len(thorough.newly_tested(result))

@@ -5,8 +5,6 @@ For an open obligation, a counterexample to induction shows why it is open.
 
 from __future__ import annotations
 
-import shlex
-
 from rich.console import Console
 from rich.text import Text
 
@@ -26,6 +24,7 @@ from ionian.model_check.prove.solving.prover import Discharge
 from ionian.model_check.shared.process.workers import MEMORY_ADVICE, lacked_memory
 from ionian.model_check.shared.running.trace import scope_option, spec_reference
 from ionian.model_check.shared.words.wording import counted, duration, number, summary_of
+from ionian.platforms.shell import quoted
 from ionian.proofs import SHIPPED, module_of
 from ionian.report.model_checking.bounded import print_counterexample_to_induction
 from ionian.report.model_checking.cross_check import (
@@ -130,7 +129,7 @@ def _find_lemmas(proof: Proof) -> str:
 
 def _reference(protocol: type[Protocol]) -> str:
     """A proof's class, as a command names it."""
-    return shlex.quote(spec_reference(protocol))
+    return quoted(spec_reference(protocol))
 
 
 def _shipped_name(protocol: type[Protocol]) -> str:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shlex
 from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING
 
@@ -12,6 +11,7 @@ from ionian.model_check.prove_liveness.semantics import Lasso
 from ionian.model_check.prove_liveness.theorems import Assumption, Theorem
 from ionian.model_check.shared.running.trace import Origin
 from ionian.model_check.shared.words.wording import counted, duration, number, summary_of
+from ionian.platforms.shell import joined
 from ionian.report.counterexamples.counterexample import print_trace
 from ionian.report.shared.printing import print_origin, print_verdict_and_caveats, put
 from ionian.shipped_proofs.catalogue import formula
@@ -94,4 +94,4 @@ def print_checked(out: Console, result: Checked, full: bool = False) -> None:
 def command_for(lasso: Lasso) -> str:
     """The command that searches the scope of a random lasso for a short one."""
     arguments = [*lasso.trace.origin.arguments(), "--liveness", "--property", lasso.trace.violates]
-    return f"ionian check {shlex.join(arguments)}"
+    return f"ionian check {joined(arguments)}"

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-import shlex
 import textwrap
 from collections.abc import Iterable
 from typing import IO
@@ -14,6 +13,7 @@ from rich.text import Text
 from ionian.model_check.shared.running.trace import Origin
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, BaseResult
 from ionian.model_check.shared.words.caveats import Caveat
+from ionian.platforms.shell import joined, wrapped
 from ionian.report.shared.caveats import finding_lines, meaning, routine_lines
 from ionian.report.shared.terminal import TextConsole, visible
 
@@ -93,19 +93,12 @@ def print_verdict(out: Console, verdict: str, where: str) -> None:
 
 def print_origin(out: Console, origin: Origin) -> None:
     """Print what was checked, as arguments for a command."""
-    _print_command(out, shlex.join(origin.arguments()), "bold")
+    _print_command(out, joined(origin.arguments()), "bold")
 
 
 def _print_command(out: Console, command: str, style: str) -> None:
-    """Print a command so that it can be copied: a long one continues after a backslash."""
-    lines = textwrap.wrap(
-        _as_shown(command),
-        out.width - 2,
-        subsequent_indent="  ",
-        break_on_hyphens=False,
-        break_long_words=False,
-    )
-    out.print(Text(" \\\n".join(lines), style=style), soft_wrap=True)
+    """Print a command so that it can be copied, even if it is long."""
+    out.print(Text(wrapped(_as_shown(command), out.width), style=style), soft_wrap=True)
 
 
 def print_next(out: Console, text: str) -> None:
@@ -136,4 +129,4 @@ def print_verdict_on_file(out: Console, verdict: str, where: str) -> None:
 def print_next_why(out: Console, spec: str, name: str, *flags: str) -> None:
     """Print the command that explains a name. `why` looks in Raft's proof first."""
     options = [] if spec == "raft" else ["--spec", spec]
-    print_next(out, f"next: {shlex.join(['ionian', 'why', name, *options, *flags])}")
+    print_next(out, f"next: {joined(['ionian', 'why', name, *options, *flags])}")

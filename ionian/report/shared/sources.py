@@ -9,6 +9,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from ionian.folders import folder_of
+from ionian.platforms.shell import quoted
 from ionian.spec.language import IonianError
 
 _MARKS = {"spec": "language/protocol.py", "impl": "simulation/nemesis.py"}
@@ -33,7 +34,7 @@ def check_sources() -> None:
                     f"this `ionian` checks the files in {checked[package].parent}, "
                     f"not the {package}/ of {folder};"
                     " install the latter with "
-                    f"`pip install -e {'.' if folder == here else folder}`, "
+                    f"`pip install -e {quoted('.' if folder == here else folder)}`, "
                     "or run `python -m ionian` there; both need a whole clone"
                 )
 

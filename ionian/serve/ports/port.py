@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import resource
 import socket
 from collections.abc import AsyncIterator, Sequence
 from contextlib import asynccontextmanager, suppress
@@ -11,13 +10,14 @@ from time import monotonic
 
 from starlette.types import ASGIApp
 
+from ionian.platforms import open_files
 from ionian.serve.ports.certificates import ClientTLS, Handshakes
 from ionian.serve.ports.http.connection import PREFACE, Connection, Session
 from ionian.serve.ports.http.http1 import Http1
 from ionian.serve.ports.http.http2 import Http2
 from ionian.serve.ports.http.site import Site
 from ionian.serve.ports.rpc import Rpc
-from ionian.serve.services.member import Limits
+from ionian.serve.services.member import Limits, logger
 from ionian.serve.services.task_helpers import Turn
 from ionian.serve.services.urls import Url
 
@@ -28,11 +28,16 @@ _CHECKS = 60
 
 
 def connections_per_port(limits: Limits, urls: Sequence[Url]) -> int:
-    """The limit, or a port's share of the files that the process may open."""
-    descriptors, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
-    if descriptors == resource.RLIM_INFINITY:
-        return limits.connections
-    return max(min(limits.connections, (descriptors - _OWN_DESCRIPTORS) // len(urls)), 1)
+    """The limit, or a port's share of the open files if the system grants too few for it."""
+    needed = limits.connections * len(urls) + _OWN_DESCRIPTORS
+    granted = open_files.request(needed)
+    share = max((granted - _OWN_DESCRIPTORS) // len(urls), 1)
+    if granted < needed:
+        logger.warning(
+            f"each port accepts {share:,} connections instead of {limits.connections:,}, "
+            f"because the system allows only {granted:,} open files"
+        )
+    return share
 
 
 @asynccontextmanager

@@ -7,7 +7,6 @@ what they have decided; the replica has the folder `raft` beside it.
 from __future__ import annotations
 
 import asyncio
-import os
 from contextlib import suppress
 from pathlib import Path
 from time import monotonic
@@ -16,6 +15,7 @@ from msgspec import DecodeError, Struct, json
 from msgspec.structs import replace
 
 from ionian import NotApplied, discover
+from ionian.platforms.syncing import sync_file, sync_folder
 from ionian.serve.ports.listening import StartError
 from ionian.serve.services.member import hashed, logger
 from ionian.serve.start.flags import ANY_HOST, IDENTITY_FILE, Config
@@ -119,18 +119,10 @@ def store(identity: Identity, data_dir: Path) -> None:
         with unfinished.open("wb") as file:
             file.write(json.encode(identity) + b"\n")
             file.flush()
-            os.fsync(file.fileno())
+            sync_file(file.fileno())
         unfinished.replace(data_dir / IDENTITY_FILE)
-        _sync_folder(data_dir)
+        sync_folder(data_dir)
         with suppress(PermissionError):  # a service may own its folder, but not read the parent
-            _sync_folder(data_dir.resolve().parent)
+            sync_folder(data_dir.resolve().parent)
     except OSError as error:
         raise StartError(f"cannot write to --data-dir {data_dir}: {error.strerror}") from None
-
-
-def _sync_folder(folder: Path) -> None:
-    descriptor = os.open(folder, os.O_RDONLY)
-    try:
-        os.fsync(descriptor)
-    finally:
-        os.close(descriptor)

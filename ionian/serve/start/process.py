@@ -6,11 +6,9 @@ import asyncio
 import gc
 import logging
 import re
-import resource
 import signal
 import sys
 from collections.abc import Callable
-from contextlib import suppress
 
 import uvloop
 
@@ -63,9 +61,6 @@ def run(
     sys.setswitchinterval(0.001)
     # Calls leave few cycles. By default, each batch of them would be searched while it waits.
     gc.set_threshold(20_000)
-    _, most = resource.getrlimit(resource.RLIMIT_NOFILE)
-    with suppress(ValueError, OSError):  # many shells allow only 1,024 files unless one asks
-        resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
     try:
         uvloop.run(_until_stopped(config, on_ready, lifeline))
     except ReplicaError as error:

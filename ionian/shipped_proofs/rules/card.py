@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import shlex
 from dataclasses import dataclass
 from typing import Any
 
@@ -10,6 +9,7 @@ from ionian.model_check.explain_proofs.broken_lemmas import BrokenLemmas, find_b
 from ionian.model_check.prove.hints.proof_hints import read_hints
 from ionian.model_check.prove.lemma_dependencies.needs import Needs
 from ionian.model_check.shared.running.trace import Trace, spec_reference
+from ionian.platforms.shell import joined
 from ionian.proofs import SHIPPED, module_of, shipped_proof
 from ionian.shipped_proofs.properties import records_of
 from ionian.shipped_proofs.rules.excerpts import Excerpt, guards, marks
@@ -92,7 +92,7 @@ def card(needs: Needs, name: str) -> Card:
         code_of(protocol, name),
         breaks,
         run,
-        shlex.join(["ionian", "break", spec, "--rule", rule_id(name)]),
+        joined(["ionian", "break", spec, "--rule", rule_id(name)]),
         tuple(record.name for record in records_of(protocol) if name in record.rules),
     )
 

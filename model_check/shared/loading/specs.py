@@ -14,6 +14,7 @@ from ionian.folders import FOLDERS, PACKAGE, source_of
 from ionian.former.names.modules import RENAMED, SPLIT, present_module
 from ionian.model_check.shared.loading.other_bases import extends_a_proof, over
 from ionian.model_check.shared.loading.spec_modules import import_file
+from ionian.platforms.shell import quoted
 from ionian.spec.language import IonianError, Protocol, SpecError
 from ionian.spec.language.errors import did_you_mean, nearest_or
 from ionian.spec.language.parsing.parser import refusing_on_use
@@ -114,7 +115,7 @@ def _located(reference: str) -> tuple[Path | str, str]:
         if Path(path).is_dir() and Path(path).parts[-2:] in _IMPLEMENTATIONS:
             raise SpecError(
                 f"{path} is an implementation, not a spec; "
-                f"check it with `ionian refine impl {Path(path).name}`"
+                f"check it with `ionian refine impl {quoted(Path(path).name)}`"
             )
         if Path(path).is_dir():
             raise SpecError(

@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import importlib.util
-import shlex
 import shutil
 import sys
 from pathlib import Path
 
 from ionian.folders import PACKAGE
+from ionian.platforms.shell import command_line
 
 _ROOT = PACKAGE.parent
 
@@ -17,9 +17,9 @@ def install_command(extra: str) -> str:
     """The command that adds an extra, such as `explorer`, to the Ionian that is running."""
     if not (_ROOT / "pyproject.toml").is_file():
         # Ionian is installed, so the installer keeps it, and fetches only what the extra needs.
-        return shlex.join([*_installer(), f"ionian[{extra}]"])
+        return command_line(*_installer(), f"ionian[{extra}]")
     clone = "." if _ROOT.samefile(".") else _ROOT
-    return shlex.join([*_installer(), "-e", f"{clone}[{extra}]"])
+    return command_line(*_installer(), "-e", f"{clone}[{extra}]")
 
 
 def _installer() -> list[str]:

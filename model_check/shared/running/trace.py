@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import re
-import shlex
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
@@ -13,6 +12,7 @@ from typing import Any
 
 from ionian.model_check.shared.running.evaluation import guarded, successors
 from ionian.model_check.shared.words.shown import Shown
+from ionian.platforms.shell import joined
 from ionian.spec.language import IonianError, Protocol, Scope, State, Step
 from ionian.spec.language.declarations.scope_sizes import kind_names
 from ionian.spec.language.errors import InternalError
@@ -92,7 +92,7 @@ class Trace(Shown):
     """For the run of an implementation, the line of its record that caused each step."""
 
     def __repr__(self) -> str:
-        return f"Trace({shlex.join(self.origin.arguments())}: {len(self.steps)} steps)"
+        return f"Trace({joined(self.origin.arguments())}: {len(self.steps)} steps)"
 
     @cached_property
     def states(self) -> tuple[State, ...]:
@@ -116,7 +116,7 @@ def short(result: Any) -> str:
         if getattr(result, "property", "")
         else result.verdict
     )
-    return f"{type(result).__name__}({shlex.join(result.origin.arguments())}: {found})"
+    return f"{type(result).__name__}({joined(result.origin.arguments())}: {found})"
 
 
 def switch_option(name: str) -> str:

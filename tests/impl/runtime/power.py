@@ -12,6 +12,9 @@ import threading
 from dataclasses import dataclass
 from pathlib import Path
 
+from ionian.impl.runtime.system import files as runtime_files
+from ionian.platforms import syncing
+
 SECTOR = 512
 
 
@@ -119,6 +122,11 @@ class Power:
                 self.note("truncate")
                 inode.cached = inode.cached[:size]
             os.ftruncate(descriptor, size)
+
+    def install(self, patch):
+        patch.setattr(runtime_files, "os", self)
+        patch.setattr(syncing, "os", self)
+        patch.setattr(syncing, "fcntl", None)  # so that macOS calls `fsync`, too
 
     def fsync(self, descriptor):
         with self.lock:

@@ -19,6 +19,7 @@ from h2 import events
 from h2.settings import SettingCodes
 
 from benchmarks.serve.clusters import IONIAN, PATIENCE, Cluster, environment, until
+from ionian.platforms import open_files
 from ionian.serve.ports import port
 from ionian.serve.ports.http.connection import PREFACE
 from ionian.serve.services.member import Limits
@@ -183,10 +184,11 @@ def test_the_limit_on_connections(node):
         assert b"200 OK" in waiting.recv(1000)
 
 
-def test_clients_leave_descriptors_to_the_replica(monkeypatch):
-    monkeypatch.setattr(port.resource, "getrlimit", lambda _: (1024, 1024))
+def test_clients_leave_descriptors_to_the_replica(monkeypatch, caplog):
+    monkeypatch.setattr(open_files.resource, "getrlimit", lambda _: (1024, 1024))
     urls = [Url.parse("http://127.0.0.1:1"), Url.parse("https://127.0.0.1:2")]
     assert port.connections_per_port(Limits(), urls) == (1024 - 128) // 2
+    assert "448 connections instead of 10,000" in caplog.text
 
 
 @pytest.mark.parametrize(("size", "status"), [(65_536, 200), (65_537, 431), (3_000_000, 431)])

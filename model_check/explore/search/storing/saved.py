@@ -50,6 +50,8 @@ from ionian.model_check.explore.search.storing.chunks import (
     Spilled,
 )
 from ionian.model_check.shared.process.progress import doing
+from ionian.platforms.shell import quoted
+from ionian.platforms.syncing import sync_file, sync_folder
 from ionian.spec.language import IonianError
 
 FORMAT = 3
@@ -146,7 +148,7 @@ class Draft:
             draft = draft.extended(rows=[chunk.rows], lengths=[np.diff(chunk.offsets)])
         for file in draft.files:
             with writing(self.checkpoint.parent), file.path.open("ab") as opened:
-                os.fsync(opened.fileno())
+                sync_file(opened.fileno())
         return draft.files
 
 
@@ -164,7 +166,7 @@ class Checkpoints:
         about, asked = save.about, {"format": FORMAT, **asked}
         if save.resume and not about.exists():
             raise IonianError(
-                f"{self.folder} has no saved search; start one with --save {self.folder}"
+                f"{self.folder} has no saved search; start one with --save {quoted(self.folder)}"
             )
         # A search that was killed before it wrote `search.json` has left nothing of value.
         if (
@@ -174,7 +176,7 @@ class Checkpoints:
         ):
             raise IonianError(
                 f"{self.folder} is not empty; if it has this search, continue with --resume "
-                f"{self.folder}, or else name another folder"
+                f"{quoted(self.folder)}, or else name another folder"
             )
         _require_locks()
         self.folder.mkdir(parents=True, exist_ok=True)
@@ -215,7 +217,7 @@ class Checkpoints:
                     "figures": figures,
                 },
             )
-            _sync(self.folder)
+            sync_folder(self.folder)
             self.sealed.append(files)
             self.figures = figures
             for kind in _FRONTIER:
@@ -328,17 +330,9 @@ def _write(path: Path, value: Mapping[str, Any]) -> None:
     with new.open("w", encoding="utf-8") as file:
         file.write(json.dumps({**value, "crc": zlib.crc32(json.dumps(value).encode())}))
         file.flush()
-        os.fsync(file.fileno())
+        sync_file(file.fileno())
     new.rename(path)
-    _sync(path.parent)
-
-
-def _sync(folder: Path) -> None:
-    """Sync the entries of a folder to disk."""
-    if sys.platform != "win32":
-        opened = os.open(folder, os.O_RDONLY)
-        os.fsync(opened)
-        os.close(opened)
+    sync_folder(path.parent)
 
 
 def _require_locks() -> None:

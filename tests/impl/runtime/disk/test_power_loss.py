@@ -17,7 +17,6 @@ from ionian.impl.runtime.machine.entries import decode_batch
 from ionian.impl.runtime.machine.sessions import Sessions
 from ionian.impl.runtime.network import frames
 from ionian.impl.runtime.replica.node.startup import read_folder
-from ionian.impl.runtime.system import files
 from tests.impl.runtime.clusters import Journal, items, until, with_cluster
 from tests.impl.runtime.power import Power, fill
 
@@ -41,7 +40,7 @@ def outcomes(power):
 async def lone_node_loses_power(cluster, patch):
     answered = []
     power = Power(cluster.folder(1), lambda: len(answered))
-    patch.setattr(files, "os", power)
+    power.install(patch)
     for _ in range(2):
         replica = await cluster.start(1, members=None, snapshot_bytes=2000)
         first = replica.status().snapshot_index
@@ -87,7 +86,7 @@ async def follower_loses_power(cluster, patch):
             power.note("a message")
         return from_message(message)
 
-    patch.setattr(files, "os", power)
+    power.install(patch)
     patch.setattr(frames, "from_message", watched)
     leader = await cluster.start(1, members={1: cluster.addresses[1]}, snapshot_bytes=2000)
     for number in range(4):
@@ -131,7 +130,7 @@ async def disk_gets_full(cluster, patch):
     for failing in range(1, 40):
         folder, answered = cluster.folder(f"full-{failing}"), 0
         power = Power(folder, fails_at=failing)
-        patch.setattr(files, "os", power)
+        power.install(patch)
         with suppress(DiskError, Stopped, OutcomeUnknown):
             replica = await cluster.start(1, members=None, folder=folder, snapshot_bytes=1000)
             while len(power.moments) < failing + 30:

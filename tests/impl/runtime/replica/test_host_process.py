@@ -307,7 +307,7 @@ async def test_a_node_continues_while_no_thread_can_be_started(cluster, monkeypa
 async def test_a_disk_that_hangs_within_a_snapshot_is_reported(cluster, monkeypatch):
     replica, may_end = await cluster.start(1, members=None), threading.Event()
     await replica.submit(1)
-    monkeypatch.setattr(os, "fdatasync", lambda _: may_end.wait(PATIENCE))
+    monkeypatch.setattr(files, "sync_file", lambda *_, **__: may_end.wait(PATIENCE))
     taking = asyncio.create_task(replica.snapshot())
     assert "does not finish a write" in await until(lambda: replica.status().error)
     may_end.set()

@@ -88,7 +88,7 @@ BUGS = {
     ),
     "no fsync of the folder's parent": (
         Files.make_folder,
-        "_sync(parent, data_only=False)",
+        "sync_file(parent)",
         "pass",
         lone_node_loses_power,
         "lost",

@@ -203,7 +203,7 @@ def test_diagrams_that_get_no_heap_say_so(monkeypatch, asked):
 
 
 @pytest.mark.slow
-@pytest.mark.skipif(sys.platform != "linux", reason="only Linux counts mappings as data")
+@pytest.mark.needs("linux")
 @pytest.mark.parametrize(
     ("command", "expected"),
     [

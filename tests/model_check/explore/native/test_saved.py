@@ -31,6 +31,7 @@ from ionian.model_check.explore.search.program.codegen import Program
 from ionian.model_check.explore.search.storing import saved
 from ionian.model_check.explore.search.storing.chunks import FINGERPRINT
 from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
+from ionian.platforms import syncing
 from ionian.spec.language import IonianError, Scope
 from ionian.spec.paxos import Paxos
 from tests.most_memory import MOST
@@ -155,6 +156,7 @@ def test_a_fault_at_each_step_of_a_seal(
             raise fault
 
     monkeypatch.setattr(os, "fsync", fsync)
+    monkeypatch.setattr(syncing, "fcntl", None)  # so that macOS calls `fsync`, too
     expected = answer(explore(WITHOUT, Options()))
     for failing in range(16, 29):
         folder, calls = tmp_path / str(failing), itertools.count()

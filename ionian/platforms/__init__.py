@@ -1,0 +1,10 @@
+"""What differs between Linux, macOS and Windows. Every layer may import these modules.
+
+- `syncing.py`: makes a file durable.
+- `shell.py`: writes a command that the user's shell can run.
+- `standard_output.py`: the errors of standard output, such as a closed pipe.
+- `open_files.py`: the limit of open files.
+
+They need only the standard library. The memory of compiled code also differs; see
+`model_check/explore/native/compiling/pages.py`.
+"""

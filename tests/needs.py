@@ -1,0 +1,78 @@
+"""What a test may need from the operating system. `conftest.py` skips it where that is missing.
+
+A test declares it with `@pytest.mark.needs("replicas")`. A file declares it for all its tests with
+`pytestmark = pytest.mark.needs(...)`, and is then not imported where it could not run. A folder is
+listed in `_FOLDERS`. No test asks for the system itself in order to skip.
+"""
+
+import ast
+import importlib.util
+import os
+import re
+import signal
+import sys
+import tempfile
+from collections.abc import Callable
+from dataclasses import dataclass
+from functools import cache
+from pathlib import Path
+
+TESTS = Path(__file__).parent
+
+
+@dataclass(frozen=True)
+class Need:
+    what: str
+    is_met: Callable[[], bool]
+
+
+def _has_module(name):
+    return importlib.util.find_spec(name) is not None
+
+
+def _makes_links():
+    with tempfile.TemporaryDirectory() as folder:
+        try:
+            Path(folder, "link").symlink_to(folder)
+        except OSError:  # Windows allows it only to administrators, or in developer mode
+            return False
+        return Path(folder, "link").is_symlink()
+
+
+NEEDS = {
+    "replicas": Need("`fcntl`, to lock and sync a folder", lambda: _has_module("fcntl")),
+    "fork": Need("`os.fork`", lambda: hasattr(os, "fork")),
+    "signals": Need("the signals of Unix", lambda: hasattr(signal, "SIGSTOP")),
+    "limits": Need("the module `resource`", lambda: _has_module("resource")),
+    "terminal": Need("a pseudoterminal", lambda: _has_module("termios")),
+    "unix files": Need("the permissions and special files of Unix", lambda: os.name == "posix"),
+    "unix shell": Need("a Unix shell and its tools", lambda: os.name == "posix"),
+    "links": Need("symbolic links", _makes_links),
+    "linux": Need("Linux", lambda: sys.platform == "linux"),
+}
+
+_FOLDERS = {
+    "ionian/serve": ("replicas",),
+}
+
+
+@cache
+def _is_met(name):
+    return NEEDS[name].is_met()
+
+
+def why_skipped(names):
+    """The reason to skip a test with some needs. Empty if this system meets them all."""
+    missing = [NEEDS[name].what for name in dict.fromkeys(names) if not _is_met(name)]
+    return f"needs {' and '.join(missing)}" if missing else ""
+
+
+def of_path(path):
+    """The needs of a whole folder or file, without importing anything."""
+    names = [
+        n for folder, ns in _FOLDERS.items() if path.is_relative_to(TESTS / folder) for n in ns
+    ]
+    text = path.read_text(encoding="utf-8") if path.is_file() else ""
+    for declared in re.findall(r"^pytestmark = .*mark\.needs\((.*?)\)", text, re.MULTILINE):
+        names += ast.literal_eval(f"[{declared}]")
+    return names
