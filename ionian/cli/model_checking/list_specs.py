@@ -10,7 +10,7 @@ from ionian.model_check.shared.loading.specs import GROUPS, find_protocol
 from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT
 from ionian.model_check.shared.running.trace import scope_option, spec_reference, switch_option
 from ionian.model_check.shared.words.wording import summary_of
-from ionian.platforms.shell import joined, quoted
+from ionian.platforms.shell import quoted
 from ionian.proofs import SHIPPED as PROVED
 from ionian.report.shared.printing import console, put
 from ionian.spec.language import Protocol, Scope
@@ -113,7 +113,8 @@ def _show_one(out: Console, name: str, protocol: type[Protocol]) -> None:
     if found.rules:
         following[f"ionian break {quoted(name)}"] = "see what each rule prevents"
     for refinement in found.refinements:
-        following[joined(["ionian", "refine", name, spec_reference(refinement.target)])] = (
+        target = quoted(spec_reference(refinement.target))
+        following[f"ionian refine {quoted(name)} {target}"] = (
             f"check that it refines {refinement.target.__name__}"
         )
     if name in PROVED:

@@ -46,7 +46,14 @@ def machine(tmp_path, monkeypatch):
         ),
         ("5:cpu:/a\n4:memory:/docker/4f\n0::/\n", {"memory/memory.limit_in_bytes": "800"}, [800]),
     ],
-    ids=["container", "no limit", "throttled", "throttled above", "batch system", "version 1, path of the host"],
+    ids=[
+        "container",
+        "no limit",
+        "throttled",
+        "throttled above",
+        "batch system",
+        "version 1, path of the host",
+    ],
 )
 def test_the_memory_limit_of_a_container_counts(groups, files, limits, machine):
     machine(groups, files)
