@@ -20,6 +20,7 @@ Targets and comparisons with an earlier release are only printed:
 - `edit_loop.py`: `check` on small clusters, with an empty cache and after an edit.
 - `walks.py`, with the spec `deep_violation.py`: the random walks during a long `check`.
 - `in_turns.py`: the cores and `refine impl`.
+- `proof_targets.py`: the proofs, and `prove impl --call` after an edit.
 - `timeouts.py`: `linearize` with and without timeouts that nobody reads.
 
 Also in this folder:

@@ -80,18 +80,20 @@ def run_command(words: str, code: Path, cache: Path, checkout: Path = ROOT, stat
     return Run(time.perf_counter() - began, used, memory)
 
 
-def _after_a_change(function: str, cache: Path, nodes: str, checkout: Path) -> Run:
-    """The function calls a new helper."""
+def after_a_change(
+    function: str, module: str, cache: Path, options: str, checkout: Path, status: int = 0
+) -> Run:
+    """`prove impl raft` after a function in a file of `impl/raft` has begun to call a helper."""
     with tempfile.TemporaryDirectory() as folder:
         shutil.copytree(checkout / "impl", Path(folder, "impl"))
-        file = Path(folder, "impl", "raft", _CHANGED[function])
+        file = Path(folder, "impl", "raft", module)
         lines = file.read_text(encoding="utf-8").splitlines()
         head = next(i for i, line in enumerate(lines) if f"def {function}(" in line)
         end = next(i for i in range(head + 1, len(lines)) if lines[i].endswith('"""'))
         lines.insert(end + 1, lines[head].partition("def")[0] + "    _helper()")
         lines.append("def _helper(): pass")
         file.write_text("\n".join(lines), encoding="utf-8")
-        run = run_command(f"prove impl raft{nodes}", Path(folder), cache, checkout)
+        run = run_command(f"prove impl raft{options}", Path(folder), cache, checkout, status)
     result = json.loads((cache / "result.json").read_text(encoding="utf-8"))
     if all(obligation["reused"] for obligation in result["obligations"]):
         raise BenchmarkError(f"the change to {function} has reached no obligation")
@@ -102,12 +104,13 @@ def _proofs_of_raft(checkout: Path, nodes: str) -> dict[str, Run]:
     """Without a cache, and then after each change."""
     with tempfile.TemporaryDirectory() as name:
         runs = {_WHOLE: run_command(f"prove impl raft{nodes}", checkout, Path(name), checkout)}
-        for function in _CHANGED:
-            runs[f"`{function}`"] = _after_a_change(function, Path(name), nodes, checkout)
+        for function, module in _CHANGED.items():
+            runs[f"`{function}`"] = after_a_change(function, module, Path(name), nodes, checkout)
     return runs
 
 
-def _ratio(aim: str, most: float, ours: Run, other: Run) -> list[Row]:
+def ratio_of(aim: str, most: float, ours: Run, other: Run) -> list[Row]:
+    """The row for a target on the ratio of two runs' processor times."""
     ratio = ours.processor_seconds / other.processor_seconds
     return target(f"{aim}: at most {most:g}", [("", f"{ratio:.2f}", ratio <= most)])
 
@@ -121,7 +124,7 @@ def measure(checkout: Path, quick: bool) -> tuple[str, bool]:
     targets = target("Raft: under 2 GB", [("", f"{memory / 1e6:.0f} MB", memory < 2e9)])
     if checkout != ROOT:
         for work, before in _proofs_of_raft(checkout, nodes).items():
-            targets += _ratio(
+            targets += ratio_of(
                 f"{work}, beside ca3ebfdc", 1.3 if work == _WHOLE else 1.2, runs[work], before
             )
     print_targets(targets)

@@ -6,19 +6,20 @@ other. So an inherited lemma is proved again for the new steps, and is never tak
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 from functools import partial
 from typing import Any
 
 from ionian.model_check.explain_proofs.broken_lemmas import BrokenLemmas, find_broken_lemmas
 from ionian.model_check.prove.encoding.sort_order import default_order
-from ionian.model_check.prove.hints.proof_hints import read_hints, users_of
+from ionian.model_check.prove.hints.proof_hints import read_hints, users_of, with_users
 from ionian.model_check.prove.preparation.inheritance import Inheritance
 from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.preparation.provable import check_provable
 from ionian.model_check.prove.proof import prove
 from ionian.model_check.prove.result import Proof
+from ionian.model_check.prove.solving.prover import Discharge
 from ionian.model_check.shared.loading.other_bases import extends_a_proof
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.process.progress import announce
@@ -34,32 +35,66 @@ Load = Callable[[], type[Protocol]]
 
 
 def prove_with_inherited(load: Load, **options: Any) -> Proof:
-    """Like `prove`, but a subclass of a shipped spec gets that spec's lemmas."""
+    """Like `prove` with its first search. A subclass of a shipped spec gets that spec's lemmas."""
+
+    def attempt(which: Load) -> Proof:
+        return prove(which, searches_first=True, **options)
+
     spec = load()
     if (name := shipped_base(spec)) is None:
-        return prove(load, **options)
+        return attempt(load)
     inherited = Inheritance(name, find_protocol(name), spec)
     try:
         check_provable(provable_part(partial(with_inherited, load)))
     except SpecError as error:
         announce(f"the lemmas of {name} are not tried: {error}")
-        return replace(prove(load, **options), inherited=replace(inherited, obstacle=str(error)))
-    proof = replace(prove(partial(with_inherited, load), **options), inherited=inherited)
-    if not proof.open or proof.stopped or proof.verdict == "violated" or proof.selection.actions:
-        return proof
-    dropped = _dispensable(proof, inherited)
-    if not dropped:
-        return proof
-    is_alone = set(dropped) == set(inherited.lemmas_in(proof.protocol))
-    second = prove(load if is_alone else partial(with_inherited, load, dropped), **options)
-    if second.open and not second.stopped:
-        return proof
-    seconds = proof.seconds + second.seconds
-    return replace(second, seconds=seconds, inherited=replace(inherited, dropped=dropped))
+        return replace(attempt(load), inherited=replace(inherited, obstacle=str(error)))
+    first = replace(attempt(partial(with_inherited, load)), inherited=inherited)
+    proof, seconds = first, first.seconds
+    while dropped := _dispensable(proof, inherited):
+        if proof.false_lemma is not None:
+            lemma = proof.false_lemma.trace.violates
+            announce(f"the inherited lemma {lemma} is false; looking for a proof without it")
+        inherited = replace(inherited, dropped=(*inherited.dropped, *dropped))
+        is_alone = set(inherited.dropped) == set(inherited.lemmas_in(first.protocol))
+        if not is_alone:
+            second = attempt(partial(with_inherited, load, inherited.dropped))
+        elif alone := _up_to_an_open_obligation(load, options):
+            second = alone
+        else:
+            break
+        seconds += second.seconds
+        if second.open and not second.stopped and proof.false_lemma is None:
+            break  # the first attempt shows better what is missing
+        proof = replace(second, seconds=seconds, inherited=inherited)
+        if proof.false_lemma is None:
+            break
+    return proof
+
+
+class _StaysOpenError(Exception):
+    """Ends an attempt whose result matters only if it is a proof."""
+
+
+def _up_to_an_open_obligation(load: Load, options: Mapping[str, Any]) -> Proof | None:
+    """The proof with the class's own lemmas alone. None as soon as an obligation stays open."""
+
+    def progress(outcome: Discharge, count: int) -> None:
+        if not outcome.discharged:
+            raise _StaysOpenError
+        if "progress" in options:
+            options["progress"](outcome, count)
+
+    try:
+        return prove(load, **{**options, "progress": progress})
+    except _StaysOpenError:
+        return None
 
 
 def unproved(proof: Proof) -> set[str]:
-    """The claims with an open obligation, and all that depend on them."""
+    """The claims that are false or have an open obligation, and all that depend on them."""
+    if proof.false_lemma is not None:
+        return with_users({proof.false_lemma.trace.violates}, read_hints(proof.protocol))
     lost, more = set[str](), {outcome.obligation.lemma for outcome in proof.open}
     while more - lost:
         lost |= more
@@ -71,7 +106,11 @@ def unproved(proof: Proof) -> set[str]:
 
 def _dispensable(proof: Proof, inherited: Inheritance) -> tuple[str, ...]:
     """The inherited lemmas without which a second attempt may succeed."""
+    if not proof.open or proof.stopped or proof.verdict == "violated" or proof.selection.actions:
+        return ()
     lemmas = inherited.lemmas_in(proof.protocol)
+    if proof.false_lemma is not None and proof.false_lemma.trace.violates not in lemmas:
+        return ()  # it is the user's own
     lost = unproved(proof)
     if any(f.result == "sat" and f.obligation.lemma not in lemmas for f in proof.open):
         return ()  # fewer lemmas cannot exclude that step

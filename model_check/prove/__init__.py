@@ -27,6 +27,9 @@ and mappings, shows that every expression has a value wherever CPython would eva
 **Refinement** (`proof_obligations/refinement.py`) is shown for each step, too: it is a stuttering
 step or a step of the abstract protocol.
 
+**False lemmas** (`counterexamples/false_lemmas.py`). Before the first query, CPython evaluates the
+lemmas along runs in small clusters. If one is false, no obligation is tried.
+
 **Finite models** (`counterexamples/finite_models.py`). Z3 is worst at satisfiable queries with
 quantifiers: for a wrong lemma it often says `unknown`. So if an obligation is not proved at once, a
 counterexample is sought in small clusters, with the circuits of `bounded`: two, then three elements

@@ -14,17 +14,25 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Collection, Mapping, Sequence
-from dataclasses import replace
+from contextlib import suppress
+from dataclasses import dataclass, replace
 from functools import partial
 
 from ionian.model_check.explore.interpreted.cross_check import (
     EFFORT,
     Claim,
     CrossCheck,
+    Refutation,
     cross_check,
     small_scopes,
 )
-from ionian.model_check.prove.hints.proof_hints import read_hints
+from ionian.model_check.prove.counterexamples.false_lemmas import (
+    Novelty,
+    as_short_refutation,
+    find_deep_run,
+    has_a_false_lemma,
+)
+from ionian.model_check.prove.hints.proof_hints import read_hints, with_supports
 from ionian.model_check.prove.preparation.optional_parts import (
     provable_part,
     refuse_left_off,
@@ -43,19 +51,24 @@ from ionian.model_check.prove.proof_obligations.selection import Selection
 from ionian.model_check.prove.result import Proof
 from ionian.model_check.prove.solving.processes import Task, discharge_all
 from ionian.model_check.prove.solving.prover import Discharge, Limits
+from ionian.model_check.shared.process.progress import aside, verdict_is_known
 from ionian.spec.language import Protocol, SpecError
 from ionian.spec.language.errors import HistoryOverflow
 
 
 def search_small_scopes(
-    protocol: type[Protocol], names: Collection[str], without: Collection[str], seed: int
+    protocol: type[Protocol],
+    names: Collection[str],
+    without: Collection[str],
+    seed: int,
+    earlier: CrossCheck | None = None,
 ) -> CrossCheck:
     """Let CPython try to refute properties and mappings that the solver has proved.
 
     If the proof has left switches off, it also searches with them on: a spec that is wrong there
-    must not be called proved.
+    must not be called proved. `earlier` is the result of the first part, if that has run already.
     """
-    found = cross_check(small_scopes(protocol, without), Claim(names), seed=seed, effort=3 * EFFORT)
+    found = earlier or _search_as_proved(protocol, names, without, seed)
     whole = whole_of(protocol)
     if whole is protocol or found.refutation is not None:
         return found
@@ -69,6 +82,12 @@ def search_small_scopes(
     return found if beyond.refutation is None else beyond
 
 
+def _search_as_proved(
+    protocol: type[Protocol], names: Collection[str], without: Collection[str], seed: int
+) -> CrossCheck:
+    return cross_check(small_scopes(protocol, without), Claim(names), seed=seed, effort=3 * EFFORT)
+
+
 def prove(
     load: Callable[[], type[Protocol]],
     *,
@@ -77,24 +96,51 @@ def prove(
     limits: Limits = Limits(),
     jobs: int = 2,
     progress: Callable[[Discharge, int], None] = lambda _, __: None,
+    searches_first: bool = False,
 ) -> Proof:
     """Discharge the selected obligations, and those of the lemmas that a selected lemma needs.
 
     `load` returns the protocol. It is called in this process and in the workers, so it must be
     picklable. `progress` receives each outcome, and the number of obligations known so far. Ctrl-C
     ends the run cleanly. The result then has the obligations discharged so far.
+
+    With `searches_first`, no obligation is tried if CPython finds a run to a false lemma. Removed
+    rules and single actions are questions for the solver, so they get no such search.
     """
-    began = time.perf_counter()
     load = partial(provable_part, load)
     protocol = load()
     check_provable(protocol)
     refuse_left_off(protocol, (*selection.lemmas, *selection.actions))
     removed = frozenset(protocol.rule_named(name) for name in without)
-    level = selection.of(protocol)
+    untried = tuple(Discharge(o, "not tried") for o in selection.of(protocol))
+    proof = Proof(protocol, untried, selection, removed, limits, 0.0)
+    task = Task(load, removed, read_hints(protocol), limits)
+    first, began = _FirstSearch(), time.perf_counter()
+    try:
+        if searches_first and not removed and not selection.actions:
+            first = _search_first(proof, task.hints)
+        if first.refutation is not None:
+            proof = _refuted(proof, first.refutation)
+            if has_a_false_lemma(first.refutation.trace):
+                return replace(proof, seconds=time.perf_counter() - began)
+            # All lemmas hold along this run, so the open obligations still tell something.
+            verdict_is_known("violated", first.refutation.trace.violates)
+            return _discharged(proof, task, jobs, progress)
+        proof = _discharged(proof, task, jobs, progress)
+        return replace(proof, cross_check=_cross_check(proof, first.cross_check))
+    except KeyboardInterrupt:
+        return replace(proof, stopped="interrupted")
+
+
+def _discharged(
+    proof: Proof, task: Task, jobs: int, progress: Callable[[Discharge, int], None]
+) -> Proof:
+    """The proof after the solver's work, or as much of it as was done before Ctrl-C."""
+    began = time.perf_counter()
+    level = [outcome.obligation for outcome in proof.outcomes]
     wanted = list(level)
     found: dict[Obligation, Discharge] = {}
     stopped = ""
-    hints = read_hints(protocol)
 
     def note(outcome: Discharge) -> None:
         found[outcome.obligation] = outcome
@@ -102,38 +148,83 @@ def prove(
 
     while level and not stopped:
         try:
-            discharge_all(
-                Task(load, removed, hints, limits), _longest_first(level, hints), jobs, note
-            )
+            discharge_all(task, _longest_first(level, task.hints), jobs, note)
         except KeyboardInterrupt:
             stopped = "interrupted"
         # Also after an interrupt: without the next level, the selected lemmas are not proved.
-        level = [] if selection.actions else _next_level(protocol, wanted, found)
+        level = [] if proof.selection.actions else _next_level(proof.protocol, wanted, found)
         wanted = [o for o in wanted if o not in level] + level
         for obligation in level:
             found.pop(obligation, None)
     outcomes = tuple(found.get(o) or Discharge(o, "not tried") for o in wanted)
-    proof = Proof(
-        protocol, outcomes, selection, removed, limits, time.perf_counter() - began, stopped
-    )
-    try:
-        return replace(proof, cross_check=_cross_check(proof))
-    except KeyboardInterrupt:
-        return replace(proof, stopped="interrupted")
+    return replace(proof, outcomes=outcomes, seconds=time.perf_counter() - began, stopped=stopped)
 
 
-def _cross_check(proof: Proof) -> CrossCheck | None:
+@dataclass(frozen=True)
+class _FirstSearch:
+    """What CPython has found before the solver."""
+
+    refutation: Refutation | None = None
+    cross_check: CrossCheck | None = None
+    """The cross-check of the whole proof, if it has passed. PROVED need not repeat it."""
+
+
+def _search_first(proof: Proof, hints: Mapping[Obligation, Discharge]) -> _FirstSearch:
+    """Evaluate the lemmas and the properties that the proof needs.
+
+    The cross-check must run anyway, so it costs nothing here. Only a proof with new actions or
+    lemmas pays for a deeper search.
+    """
+    protocol, is_whole = proof.protocol, not proof.selection.lemmas
+    novelty = Novelty.of(protocol, hints)
+    has_lemmas = any(claim.topic for claim in protocol.ir.safety_properties)
+    if not has_lemmas or not (is_whole or novelty):
+        return _FirstSearch()
+    names = with_supports({outcome.obligation.lemma for outcome in proof.outcomes}, hints)
+    passed, run = None, None
+    with aside("evaluating the lemmas in small scopes"):
+        # An obligation reports an undefined expression, and a step that a mapping does not allow.
+        with suppress(SpecError):
+            found = _search_as_proved(protocol, names, (), proof.limits.seed)
+            if found.refutation is None:
+                passed = found
+            elif found.refutation.explanation is not None:
+                run = found.refutation.trace
+        with suppress(SpecError):
+            if run is None and novelty:
+                run = find_deep_run(protocol, names, novelty)
+        if run is not None:
+            return _FirstSearch(as_short_refutation(run, names))
+    return _FirstSearch(cross_check=passed if is_whole else None)
+
+
+def _refuted(proof: Proof, found: Refutation) -> Proof:
+    """The result for a run that makes a lemma or a property false.
+
+    A wrong protocol mostly breaks a lemma before it breaks a property. So the properties get a
+    search of their own before the lemma is blamed.
+    """
+    protocol = proof.protocol
+    is_a_lemma = any(p.topic for p in protocol.ir.properties if p.name == found.trace.violates)
+    found = replace(found, trace=with_idle_history(protocol, found.trace))
+    if not is_a_lemma:
+        return replace(proof, cross_check=CrossCheck(seed=proof.limits.seed, refutation=found))
+    violation = _cross_check(proof)
+    return replace(proof, cross_check=violation, false_lemma=None if violation else found)
+
+
+def _cross_check(proof: Proof, earlier: CrossCheck | None = None) -> CrossCheck | None:
     """CPython's search before PROVED.
 
     For an open proof: a run that violates one of the spec's own properties, if CPython finds one.
 
-    A wrong lemma, a removed rule and a single action are questions about the proof. Their answer is
-    the open obligation.
+    A removed rule and a single action are questions about the proof. Their answer is the open
+    obligation.
     """
     protocol, seed = proof.protocol, proof.limits.seed
     names = {outcome.obligation.lemma for outcome in proof.outcomes}
     if proof.verdict == "proved":
-        return search_small_scopes(protocol, names, proof.without, seed)
+        return search_small_scopes(protocol, names, proof.without, seed, earlier)
     own = names.intersection(p.name for p in protocol.ir.safety_properties if not p.topic)
     if not own or proof.stopped or proof.without or proof.selection.actions:
         return None

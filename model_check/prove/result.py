@@ -8,7 +8,7 @@ from typing import Any
 
 from ionian.model_check.bounded.bmc import beyond_solvers, temporal_names
 from ionian.model_check.explore.common.spec_digest import as_saved
-from ionian.model_check.explore.interpreted.cross_check import CrossCheck
+from ionian.model_check.explore.interpreted.cross_check import CrossCheck, Refutation
 from ionian.model_check.prove.hints.proof_hints import entry_of, solver_version
 from ionian.model_check.prove.preparation.inheritance import Inheritance
 from ionian.model_check.prove.preparation.optional_parts import (
@@ -51,6 +51,8 @@ class Proof(BaseResult):
     inherited: Inheritance | None = None
     without_lemmas: tuple[str, ...] = ()
     """The lemmas that the user has removed. `protocol` lacks them."""
+    false_lemma: Refutation | None = None
+    """A run after which a lemma is false. It says nothing about the spec's own properties."""
 
     @property
     def caveats(self) -> tuple[Caveat, ...]:
@@ -90,11 +92,13 @@ class Proof(BaseResult):
 
         `partly_proved`: only the selected actions were checked.
 
-        `not_proved`: some obligation has a counterexample to induction. `violated`: CPython has
-        found a run that violates a property.
+        `not_proved`: a lemma is false, or some obligation has a counterexample to induction.
+        `violated`: CPython has found a run that violates a property.
         """
         if self.cross_check is not None and self.cross_check.refutation is not None:
             return "violated"
+        if self.false_lemma is not None:
+            return "not_proved"
         if not self.open and not self.stopped and not self.objection:
             return "partly_proved" if self.selection.actions else "proved"
         return "not_proved" if any(f.result == "sat" for f in self.open) else "inconclusive"
@@ -123,6 +127,7 @@ class Proof(BaseResult):
             "not_checked": list(temporal_names(self.protocol.ir)),
             "cross_check": None if self.cross_check is None else self.cross_check.to_json(),
             "seconds": round(self.seconds, 2),
+            **({"false_lemma": _false_lemma(self.false_lemma)} if self.false_lemma else {}),
             **({"inherited": self.inherited.to_json(self.protocol)} if self.inherited else {}),
         }
 
@@ -196,6 +201,11 @@ def extent_of(protocol: type[Protocol], selection: Selection = Selection()) -> I
         yield Caveat("assumed", f"assumed: {'; '.join(assumed)}", routine=True)
     yield from class_caveats(whole_of(protocol), protocol.ir)
     yield Caveat("skipped", NOT_COVERED, ("liveness", "implementations"), routine=True)
+
+
+def _false_lemma(found: Refutation) -> dict[str, Any]:
+    where = {"lemma": found.trace.violates, "scope": dict(found.trace.origin.scope.sizes)}
+    return where | {"trace": as_json(found.trace), "explanation": as_json(found.explanation)}
 
 
 def _entry(found: Discharge) -> dict[str, Any]:

@@ -24,7 +24,7 @@ from tests.docs.pages import DOCS, assert_shown
 SPEC = (DOCS / "two_phase_commit.py").read_text(encoding="utf-8")
 DOCUMENT = (DOCS / "how-to/prove-a-spec.md").read_text(encoding="utf-8")
 BEGIN, DECISION, VOTES = re.findall(r"```python\n(.*?)```", DOCUMENT, flags=re.DOTALL)
-SUGGESTED, NONE, ALL, RULES = re.findall(r"```text\n(.*?)```", DOCUMENT, flags=re.DOTALL)
+SUGGESTED, NONE, ALL, FALSE, RULES = re.findall(r"```text\n(.*?)```", DOCUMENT, flags=re.DOTALL)
 
 Load = Callable[[str], ModuleType]
 
@@ -115,6 +115,13 @@ def test_without_a_rule_the_command_prints_what_is_shown(load_spec: Load, exampl
 
 
 @pytest.mark.slow
+def test_a_false_lemma_is_reported_as_shown(capsys, monkeypatch) -> None:
+    monkeypatch.chdir(DOCS.parent)
+    command, _, shown = FALSE.partition("\n")
+    assert run(shlex.split(command)[2:]) == 3
+    assert_shown(shown, capsys.readouterr().out)
+
+
 def test_each_lemma_is_needed(load_spec: Load) -> None:
     methods = [
         m

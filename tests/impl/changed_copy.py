@@ -17,12 +17,13 @@ class ChangedCopy:
 
     def replace(self, file, old, new):
         path = self.folder / "impl" / file
-        assert old in path.read_text()
-        path.write_text(path.read_text().replace(old, new, 1))
+        source = path.read_text(encoding="utf-8")
+        assert old in source
+        path.write_text(source.replace(old, new, 1), encoding="utf-8")
 
     def add_fields(self, kind, *lines, file="raft/messages.py"):
         """Append lines to a class."""
-        source = (self.folder / "impl" / file).read_text()
+        source = (self.folder / "impl" / file).read_text(encoding="utf-8")
         whole = re.search(rf"^class {kind}:.*?\n(?=\n\n\S)", source, re.DOTALL | re.MULTILINE)[0]
         self.replace(file, whole, whole + "".join(f"    {line}\n" for line in lines))
 

@@ -48,8 +48,8 @@ def test_a_trace_has_the_new_fields_and_messages_and_is_valid(tmp_path):
         copy.add_fields(kind, "unused: int = 0", 'mark: bytes = b""', setter)
     copy.add_class("Nudge", "index: int")
     trace = tmp_path / "trace.ndjson"
-    trace.write_text(copy.output_of(TRACED))
-    lines = [json.loads(line) for line in trace.read_text().splitlines()]
+    trace.write_text(copy.output_of(TRACED), encoding="utf-8")
+    lines = [json.loads(line) for line in trace.read_text(encoding="utf-8").splitlines()]
 
     notes = {json.dumps(line["message"]["note"]) for line in lines if "message" in line}
     assert notes == {json.dumps({"mark": "\xff"})}

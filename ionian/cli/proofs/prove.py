@@ -150,6 +150,9 @@ def prove(
     lemma. Each such pair of an action and a lemma is an obligation. A subclass of a shipped spec
     gets the lemmas of that spec's proof.
 
+    First, CPython evaluates the lemmas in small scopes. If one is false in a reachable state, the
+    report shows the run, and no obligation is tried.
+
     For an unproved obligation, the report shows a counterexample to induction. Its first state may
     be unreachable, so it is not a violation. Before PROVED, CPython cross-checks the result in
     small scopes.

@@ -74,6 +74,8 @@ class ProofResult(BaseResult):
         """One line, which pytest shows when an assertion fails."""
         names = ", ".join(f"{found.action}/{found.lemma}" for found in self.open)
         reason = f"open: {names}" if names else self.proof.objection or self.proof.stopped
+        if self.proof.false_lemma is not None:
+            reason = f"this lemma is false: {self.proof.false_lemma.trace.violates}"
         summary = "; ".join(filter(None, [self.verdict, reason]))
         return f"<{self.proof.protocol.ir.name}: {summary}>"
 

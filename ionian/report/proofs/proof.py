@@ -58,13 +58,17 @@ def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
         put(
             out, f"with {counted(len(lemmas), 'lemma')} from the proof of {proof.inherited.name}", 0
         )
+    if proof.false_lemma is not None:
+        _print_false_lemma(out, proof, proof.false_lemma)
+        return
     if stats and proof.outcomes:
         _print_stats(out, proof)
     done = (
         f"{number(len(proof.outcomes) - len(proof.open))} of {number(len(proof.outcomes))} "
         "obligations proved"
     )
-    put(out, f"{done} by {solver_version()} in {duration(proof.seconds)}", 0)
+    if proof.verdict != "violated" or any(f.result != "not tried" for f in proof.outcomes):
+        put(out, f"{done} by {solver_version()} in {duration(proof.seconds)}", 0)
     if proof.verdict == "proved":
         print_cross_check(out, proof.cross_check, stats)
         _print_extent(out, proof)
@@ -95,6 +99,44 @@ def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
         out.print(Text(f"next, {following}", style="dim"), soft_wrap=True)
 
 
+def _print_false_lemma(out: Console, proof: Proof, found: Refutation) -> None:
+    """Print the run. The fault may be the lemma's or the protocol's, so it blames neither."""
+    trace, spec = found.trace, proof.protocol.ir
+    for line in routine_lines(proof.caveats):
+        put(out, line, 0)
+    print_refutation(out, found)
+    out.print()
+    if trace.steps:
+        action = trace.steps[-1][0].action
+        put(out, f"It turns false in a step of {action}{_change(proof, action)}.", 0)
+        lemma = next(each for each in spec.properties if each.name == trace.violates)
+        history = {each.name for each in spec.variables if each.kind == "history"}
+        if unwritten := sorted(history & ir.reads(lemma) - ir.written(spec.action(action))):
+            put(out, f"It reads history that {action} never writes: {', '.join(unwritten)}.", 0)
+    put(out, "This run violates no property, so it does not show that the protocol is wrong.", 0)
+    when = f"after {counted(len(trace.steps), 'step')}" if trace.steps else "in an initial state"
+    print_verdict(out, proof.verdict, f"this lemma is false: {trace.violates}, {when}")
+    following = (
+        f"if the run is right, restate the lemma or record its history: {_manual_for(proof)}",
+        _drop_refinements(proof),
+        f"to look for a violation: {_check_of_properties(proof)}",
+    )
+    for each in filter(None, following):
+        out.print(Text(f"next, {each}", style="dim"), soft_wrap=True)
+
+
+def _manual_for(proof: Proof) -> str:
+    return f"docs/how-to/{'write-a-variant' if proof.inherited else 'prove-a-spec'}.md"
+
+
+def _check_of_properties(proof: Proof) -> str:
+    """A search would stop at the same lemma if the user's own class has it."""
+    own = proof.inherited.own if proof.inherited else proof.protocol
+    claims = own.ir.safety_properties
+    names = [p.name for p in claims if not p.topic] if any(p.topic for p in claims) else []
+    return f"ionian check {_reference(own)}" + "".join(f" --property {name}" for name in names)
+
+
 def _only_lacked_memory(proof: Proof) -> bool:
     tried = [found for found in proof.open if found.result != "not tried"]
     return bool(tried) and all(lacked_memory(found.reason) for found in tried)
@@ -114,17 +156,23 @@ def _find_lemmas(proof: Proof) -> str:
     """The command that searches for the missing lemmas. Empty if more lemmas cannot help."""
     if proof.verdict != "not_proved" or proof.without or proof.without_lemmas or proof.stopped:
         return ""
-    if lemmas := _inherited_lemmas(proof):
-        lost = unproved(proof).difference(lemmas)
-        if lost and lost <= {mapping.name for mapping in proof.protocol.ir.refinements}:
-            names = "".join(f'"{name}", ' for name in sorted(lost)).rstrip()
-            return f"to give up the refinement that stays open: dropped_refinements = ({names})"
-        return "if there is none: add or restate a lemma (docs/how-to/write-a-variant.md)"
+    if _inherited_lemmas(proof):
+        otherwise = "if there is none: add or restate a lemma (docs/how-to/write-a-variant.md)"
+        return _drop_refinements(proof) or otherwise
     obligations = [found.obligation for found in proof.open]
     facts = arithmetic_of(proof.protocol)
     if any(each.action == INITIATION or each.lemma in facts for each in obligations):
         return ""
     return f"to search for the missing lemmas: ionian prove {_reference(proof.protocol)} --suggest"
+
+
+def _drop_refinements(proof: Proof) -> str:
+    """The advice if a variant has lost only inherited lemmas and refinements; else empty."""
+    lost = unproved(proof).difference(_inherited_lemmas(proof))
+    if not lost or not lost <= {mapping.name for mapping in proof.protocol.ir.refinements}:
+        return ""
+    names = "".join(f'"{name}", ' for name in sorted(lost)).rstrip()
+    return f"to give up the refinement that stays open: dropped_refinements = ({names})"
 
 
 def _reference(protocol: type[Protocol]) -> str:

@@ -176,8 +176,8 @@ class _Search:
         mapped = [r.name for r in protocol.ir.refinements if r.name in claim.names]
         self.mappings = [RefinementMapping(protocol, name) for name in mapped]
         self.values = {a.name: _fixed_domains(protocol, a) for a in protocol.ir.actions}
-        self.for_state = _work(protocol, self.checks.invariants)
-        self.for_step = _work(protocol, self.checks.action_properties)
+        self.for_state = work_of(protocol, self.checks.invariants)
+        self.for_step = work_of(protocol, self.checks.action_properties)
         self.rng = random.Random(seed)
         self.seen: set[State] = set()
         self.images: set[State] = set()
@@ -315,7 +315,7 @@ class _Search:
         return Trace(origin, start.initial, (*start.steps, *reversed(steps)))
 
 
-def _work(protocol: Protocol, properties: Sequence[ir.Property]) -> int:
+def work_of(protocol: Protocol, properties: Sequence[ir.Property]) -> int:
     """The work of evaluating some properties once."""
     costs = map(Costs(protocol).of_property, properties)
     return sum(cost // _NODES_PER_STEP if cost > 10 * COSTLY else _PROPERTY for cost in costs)

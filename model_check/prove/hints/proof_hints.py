@@ -174,6 +174,18 @@ def users_of(lemma: str, hints: Mapping[Obligation, Discharge]) -> list[Obligati
     ]
 
 
+def with_supports(lemmas: set[str], hints: Mapping[Obligation, Discharge]) -> set[str]:
+    """These lemmas, and all that their proofs need according to the hints."""
+    used = {n for o in hints if o.lemma in lemmas for support in hints[o].support for n in support}
+    return lemmas if used <= lemmas else with_supports(lemmas | used, hints)
+
+
+def with_users(lemmas: set[str], hints: Mapping[Obligation, Discharge]) -> set[str]:
+    """These lemmas, and all whose proofs need them according to the hints."""
+    users = {o.lemma for o in hints if any(map(lemmas.intersection, hints[o].support))}
+    return lemmas if users <= lemmas else with_users(lemmas | users, hints)
+
+
 def redundant(protocol: type[Protocol], hints: Mapping[Obligation, Discharge]) -> list[str]:
     """The lemmas that no obligation of another lemma uses.
 

@@ -1,0 +1,276 @@
+"""Looks for a reachable state in which a lemma is false, before any solver runs.
+
+Z3 may take minutes to give up on a false lemma, and its counterexample to induction cannot say
+whether the lemma is false or only needs another one. A run from an initial state settles that.
+
+The cross-check of a proof finds short runs. But a new way to commit in `durable-raft` is enabled
+only after some twenty steps. Breadth first, CPython does not get that far in seconds, and random
+walks undo their progress with crashes and timeouts. So this is a *best-first width search*, as in
+automated planning. It sees a state as a set of facts, such as `role[n1] = leader`. It first expands
+the states that have a new fact, and then those with a new pair of facts. A fact counts as new again
+once the run has used one more action, and such runs go first.
+
+The work is counted, so every machine finds the same run. Finding none shows nothing.
+"""
+
+from __future__ import annotations
+
+import heapq
+import itertools
+from collections.abc import Collection, Hashable, Iterable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import cache
+from typing import NamedTuple
+
+from ionian.model_check.explore.common.cost import COSTLY, Costs
+from ionian.model_check.explore.interpreted.checks import Checks
+from ionian.model_check.explore.interpreted.cross_check import Refutation, small_scopes, work_of
+from ionian.model_check.explore.interpreted.shortening import shortened
+from ionian.model_check.prove.proof_obligations.obligations import Obligation, obligations_of
+from ionian.model_check.shared.running.evaluation import guarded, outcome
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.model_check.shared.verdicts.quorum_notes import unmet
+from ionian.model_check.shared.verdicts.verdict import confirm
+from ionian.spec.language import Map, Protocol, ScopeError, SpecError, State, Step, ir
+from ionian.spec.language.errors import is_shipped
+
+_Definition = ir.Action | ir.Property
+_EFFORT_PER_OBLIGATION = 120
+"""In attempted steps. So the search stays a small part of the proof, whatever its size."""
+_MAX_EFFORT = 300_000
+_ALL_LEMMAS_EVERY = 8
+"""After a shipped action, shipped lemmas are evaluated only in one of this many expanded states.
+
+They can fail there only if a lemma that they need has failed before, or was dropped.
+"""
+_ORDERED_SIZES = {2: (1, 2), 3: (1,)}
+"""The scopes beside the default one: for each size of unordered sorts, those of ordered ones."""
+
+
+@dataclass(frozen=True)
+class Novelty:
+    """The actions and the lemmas that no shipped proof has proved as they are."""
+
+    actions: frozenset[str]
+    lemmas: frozenset[str]
+
+    def __bool__(self) -> bool:
+        return bool(self.actions or self.lemmas)
+
+    @classmethod
+    def of(cls, spec: type[Protocol], hints: Collection[Obligation]) -> Novelty:
+        """What a user's file has written or changed, and what has no proof hint at all."""
+        may_be_changed = not is_shipped(spec.ir.place.file)
+
+        def new(definitions: Iterable[_Definition], hinted: set[str]) -> frozenset[str]:
+            return frozenset(
+                each.name
+                for each in definitions
+                if each.name not in hinted or (may_be_changed and _is_a_users(each))
+            )
+
+        actions = new(spec.ir.actions, {each.action for each in hints})
+        return cls(actions, new(spec.ir.safety_properties, {each.lemma for each in hints}))
+
+
+def _is_a_users(definition: _Definition) -> bool:
+    parts = (part for part in ir.walk_once((definition,)) if isinstance(part, ir.Expr))
+    files = {definition.place.file, *(part.place.file for part in parts)}
+    return not all(map(is_shipped, files))
+
+
+def find_deep_run(spec: type[Protocol], names: Collection[str], novelty: Novelty) -> Trace | None:
+    """A run after which one of these lemmas or properties is false. Raises SpecError."""
+    effort = min(_EFFORT_PER_OBLIGATION * len(obligations_of(spec)), _MAX_EFFORT)
+    searches = [_WidthSearch(protocol, names, novelty) for protocol in _scopes(spec)]
+    while sum(each.spent for each in searches) < effort:
+        unfinished = [each for each in searches if each.waiting]
+        if not unfinished:
+            break
+        if found := min(unfinished, key=lambda each: each.spent).expand_next():
+            return found
+    return None
+
+
+def as_short_refutation(run: Trace, names: Collection[str]) -> Refutation:
+    """A short run to the first state in which one of these is false, and the reason.
+
+    If one of the spec's own properties is false on that run, the result names the property.
+    """
+    protocol = run.origin.protocol
+    assert protocol is not None, "a search has made the run"
+    own = [each.name for each in protocol.ir.safety_properties if not each.topic]
+    for wanted in (names, own):
+        with suppress(SpecError):  # another lemma may be undefined on the way
+            checks = Checks(protocol, tuple(wanted), ())
+            run = shortened(checks, run.initial, [step for step, _ in run.steps]) or run
+    return Refutation(*confirm(protocol, run.violates, run))
+
+
+def has_a_false_lemma(run: Trace) -> bool:
+    """Whether a lemma is false at the end of a run, and not only a property of the spec."""
+    protocol = run.origin.protocol
+    assert protocol is not None, "a search has made the run"
+    lemmas = tuple(each.name for each in protocol.ir.safety_properties if each.topic)
+    with suppress(SpecError):
+        return run.violates in lemmas or bool(Checks(protocol, lemmas, ()).state(run.states[-1]))
+    return False
+
+
+def _scopes(spec: type[Protocol]) -> list[Protocol]:
+    """The default scope and some small ones. One of those also has each switch on, and all."""
+    sorts, switches = spec.sort_names(), [name for name, _ in spec.ir.switches]
+    ordered, off = [name for name in sorts if sorts[name].ordered], dict.fromkeys(switches, 0)
+    scopes = [spec.default_scope] if spec.default_scope else []
+    for scope in (each.scope for each in small_scopes(spec) if each.scope != spec.default_scope):
+        nodes = max((scope.sizes[name] for name in sorts if name not in ordered), default=2)
+        for size in _ORDERED_SIZES.get(nodes, ()):
+            all_on = scope.replace(**dict.fromkeys(ordered, size))
+            scopes.append(all_on.replace(**off))
+            if size > 1:
+                scopes += [all_on, *[all_on.replace(**off | {name: 1}) for name in switches]]
+    found: list[Protocol] = []
+    for scope in scopes:
+        with suppress(ScopeError):  # the spec names an element that the scope lacks
+            protocol = spec(scope)
+            is_new = all(protocol.scope != other.scope for other in found)
+            if is_new and not unmet(protocol) and _is_cheap(protocol):
+                found.append(protocol)
+    return found
+
+
+def _is_cheap(protocol: Protocol) -> bool:
+    """This search tries all arguments of an action. The cross-check samples them if need be."""
+    costs = Costs(protocol)
+    return all(costs.of_action(action) < 100 * COSTLY for action in protocol.ir.actions)
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class _Visit:
+    """A state, with the run that led to it."""
+
+    state: State
+    actions: frozenset[str] = frozenset()
+    """The actions that the run has used."""
+    depth: int = 0
+    before: _Visit | None = None
+    step: Step | None = None
+
+
+class _Rank(NamedTuple):
+    """The waiting state with the lowest rank is expanded next."""
+
+    width: int
+    """1 with a new fact, 2 with a new pair of facts, else 3."""
+    unused_actions: int
+    depth: int
+    number: int
+
+
+class _WidthSearch:
+    """The search of one scope."""
+
+    def __init__(self, protocol: Protocol, names: Collection[str], novelty: Novelty) -> None:
+        self.spent = 0
+        self.waiting: list[tuple[_Rank, _Visit]] = []
+        self._protocol = protocol
+        self._novelty = novelty
+        self._checks = Checks(protocol, tuple(names), ())
+        self._lemmas = [*self._checks.invariants, *self._checks.action_properties]
+        self._reads = {each.name: ir.reads(each) for each in self._lemmas}
+        self._work = {each.name: work_of(protocol, [each]) for each in self._lemmas}
+        self._expansions = itertools.count()
+        self._seen: set[State] = set()
+        self._numbers: dict[Hashable, int] = {}
+        self._facts_of_value = cache(self._numbered_facts)
+        self._seen_with: dict[tuple[int, int], set[int]] = {}
+        """For a count of used actions and a fact: the facts that some state had beside it."""
+        with guarded(protocol, "init", None):
+            for state in protocol.initial_states():
+                self._add(_Visit(state), frozenset())
+
+    def expand_next(self) -> Trace | None:
+        """Check the successors of the best waiting state, and let the new ones wait."""
+        _, visit = heapq.heappop(self.waiting)
+        facts = self._facts(visit.state)
+        if next(self._expansions) % _ALL_LEMMAS_EVERY == 0 and (
+            found := self._check(visit, self._lemmas)
+        ):
+            return found
+        for after in self._successors(visit):
+            if after.state not in self._seen:
+                if found := self._check(after, self._lemmas_at_risk(visit, after)):
+                    return found
+                self._add(after, facts)
+        return None
+
+    def _successors(self, visit: _Visit) -> Iterator[_Visit]:
+        self.spent += 1
+        for action in self._protocol.ir.actions:
+            with guarded(self._protocol, f"a parameter of `{action.name}`", visit.state):
+                steps = self._protocol.choices(action, visit.state)
+            self.spent += len(steps)
+            for step in steps:
+                after = outcome(self._protocol, visit.state, step)
+                if type(after) is State:  # history beyond the scope could make a true lemma fail
+                    yield _Visit(after, visit.actions | {action.name}, visit.depth + 1, visit, step)
+
+    def _lemmas_at_risk(self, before: _Visit, after: _Visit) -> list[ir.Property]:
+        """The lemmas that read what a step has changed, unless a shipped proof covers that step."""
+        changed = _changed_variables(before.state, after.state)
+        is_new = after.step is not None and after.step.action in self._novelty.actions
+        return [
+            each
+            for each in self._lemmas
+            if (is_new or each.name in self._novelty.lemmas) and changed & self._reads[each.name]
+        ]
+
+    def _add(self, visit: _Visit, earlier_facts: frozenset[int]) -> None:
+        self._seen.add(visit.state)
+        facts, used, width = self._facts(visit.state), len(visit.actions), 3
+        for fact in facts - earlier_facts:
+            others = self._seen_with.setdefault((used, fact), set())
+            if not facts <= others:
+                width = min(width, 2 if others else 1)
+                others |= facts
+        unused = len(self._protocol.ir.actions) - used
+        heapq.heappush(self.waiting, (_Rank(width, unused, visit.depth, len(self._seen)), visit))
+
+    def _facts(self, state: State) -> frozenset[int]:
+        return frozenset[int]().union(*itertools.starmap(self._facts_of_value, state.items()))
+
+    def _numbered_facts(self, variable: str, value: Hashable) -> frozenset[int]:
+        """A fact is an entry of a map, a member of a set, or the value of another variable."""
+        parts: Iterable[Hashable] = [value]
+        if isinstance(value, Map):
+            parts = value.items()
+        elif isinstance(value, frozenset):
+            parts = value
+        numbers = self._numbers
+        return frozenset(numbers.setdefault((variable, part), len(numbers)) for part in parts)
+
+    def _check(self, visit: _Visit, lemmas: Iterable[ir.Property]) -> Trace | None:
+        for lemma in lemmas:
+            self.spent += self._work[lemma.name]
+            if not lemma.on_step:
+                holds = self._checks.holds(lemma, visit.state)
+            else:
+                before = visit.before
+                holds = before is None or self._checks.holds(lemma, before.state, visit.state)
+            if not holds:
+                return self._run_to(visit, lemma.name)
+        return None
+
+    def _run_to(self, visit: _Visit, violates: str) -> Trace:
+        steps = []
+        while visit.before is not None and visit.step is not None:
+            steps.append((visit.step, visit.state))
+            visit = visit.before
+        origin = Origin.of(self._protocol)
+        return Trace(origin, visit.state, tuple(reversed(steps)), violates=violates)
+
+
+def _changed_variables(before: State, after: State) -> frozenset[str]:
+    pairs = zip(before.items(), after.items(), strict=True)
+    return frozenset(name for (name, old), (_, new) in pairs if old is not new and old != new)
