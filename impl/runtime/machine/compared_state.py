@@ -15,6 +15,7 @@ from ionian.impl.runtime.machine import chunking
 from ionian.impl.runtime.machine.defaults import key_of
 from ionian.impl.runtime.machine.long_work import state_of
 from ionian.impl.runtime.machine.sessions import Sessions, StateMachine
+from ionian.impl.runtime.machine.snapshot_names import checksum_of_snapshot
 from ionian.impl.runtime.machine.values import Codec
 from ionian.impl.runtime.system.current import system
 
@@ -66,7 +67,8 @@ class ComparedState:
         """`slow` has the seconds of the methods that an earlier incarnation has found slow."""
         self.sessions = sessions
         self.method = method_of(sessions.machine)
-        self.shape = initial.shape
+        self.shape = f"{initial.shape} {checksum_of_snapshot(type(sessions.machine))}"
+        """If this differs at two nodes, so may the values of equal states."""
         self._seconds = max(initial.seconds, slow.get(self.method, 0))
         sessions.snapshot_seconds = self._seconds
         self._is_snapshot = compares_snapshot(sessions.machine)

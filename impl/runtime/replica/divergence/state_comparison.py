@@ -41,8 +41,8 @@ _REMEDIES = {
 _TO_BE_SURE = "to be sure, give the object a method comparable_state()"
 _OTHER_ORDER = f"this may be harmless, since they hold the same values, rearranged; {_TO_BE_SURE}"
 _OTHER_OUTLINE = (
-    "this may be harmless, since it involves keys, tuples or serialized values such as pickles; "
-    f"{_TO_BE_SURE}, or raise apply_version if this is an upgrade"
+    "this may be harmless, since it involves keys, tuples, serialized values such as pickles, or "
+    f"a change of snapshot(); {_TO_BE_SURE}, or raise apply_version if this is an upgrade"
 )
 
 

@@ -125,6 +125,66 @@ async def test_a_release_may_lengthen_the_list_that_is_its_snapshot(virtual):
     assert (found.differs, stopped) == (True, [])
 
 
+RELEASE = """
+import logging
+NODE, UNITS = {node}, dict(time=lambda seconds: {unit})
+
+def encoded(seconds): return {helper}
+
+class Base:
+    def stored(self): return {inherited}
+
+class Timer(Base):
+    def __init__(self): self.seconds = {initial}
+    def apply(self, _): self.seconds += {step}
+    def restore(self, state): self.seconds = state[0]
+    @property
+    def shown(self): return {getter}
+    def snapshot(self):
+        logging.debug("node %s", NODE)
+        return [{snapshot}, encoded(self.stored()), self.shown, UNITS["time"](self.seconds)]
+"""
+USUAL = dict.fromkeys(("unit", "helper"), "seconds") | {"initial": 0, "step": 1}
+USUAL |= dict.fromkeys(("inherited", "getter", "snapshot"), "self.seconds")
+
+
+def release(node, **changes):
+    names = {"__name__": "timers"}
+    exec(RELEASE.format(node=node, **USUAL | changes), names)
+    return names["Timer"]
+
+
+def releases(third):
+    """Node 3 runs another release. The global data differs at all nodes."""
+    classes = [release(1), release(2), release(3, **third)]
+
+    def machine():
+        return classes[int(system().computer.name[-1]) - 1]()
+
+    return machine
+
+
+@pytest.mark.parametrize("part", ["snapshot", "helper", "inherited", "getter", "unit"])
+@in_virtual_time
+async def test_a_release_that_writes_its_state_in_another_form_is_not_stopped(virtual, part):
+    found, stopped = await outcome(virtual, releases({part: f"round(1000 * {USUAL[part]})"}))
+    assert (found.answer, found.groups, stopped) == ("different", ((1, 2), (3,)), [])
+    assert "a change of snapshot()" in found.caveat
+
+
+@pytest.mark.parametrize("change", [{"step": "round(2.0)"}, {"initial": "round(2.0)"}])
+@in_virtual_time
+async def test_a_release_with_another_state_is_stopped(virtual, change):
+    found, stopped = await outcome(virtual, releases(change))
+    assert (found.caveat, stopped) == ("", [3])
+
+
+@in_virtual_time
+async def test_a_changed_snapshot_with_the_same_result_is_equal(virtual):
+    found, _ = await outcome(virtual, releases({"snapshot": "round(self.seconds)"}))
+    assert found.answer == "equal"
+
+
 @in_virtual_time
 async def test_the_method_is_the_remedy_for_a_pickle(virtual):
     pickling = showing(SHARED, SHARED, COPIED)
