@@ -71,7 +71,8 @@ def run_command(words: str, code: Path, cache: Path, checkout: Path = ROOT, stat
     while child.poll() is None:
         with suppress(psutil.Error):  # a worker may end meanwhile
             memory = max(memory, sum(p.memory_info().rss for p in [child, *child.children()]))
-        time.sleep(0.1)
+        with suppress(psutil.TimeoutExpired):
+            child.wait(0.1)
     if child.returncode != status:
         raise BenchmarkError(f"ionian {words} ended with status {child.returncode}")
     after = os.times()

@@ -1,7 +1,8 @@
 """`python -m benchmarks.rounds RELEASE [--quick]`: large scopes of Raft, beside a release.
 
-Each command runs once, certified, with an empty cache. RELEASE is a checkout, and T its time for
-`ionian check raft --terms 4`.
+Each command is certified, and has an empty cache. RELEASE is a checkout, and T its time for
+`ionian check raft --terms 4`. Large scopes run once. The others run in turns with the release, and
+the pair with the median ratio counts.
 """
 
 from __future__ import annotations
@@ -17,6 +18,27 @@ from benchmarks.code_proofs import Run, run_command
 from benchmarks.page import ROOT, Row, table, target
 
 _FIGURE_8 = "--without commit-only-entries-of-the-current-term"
+_TURNS = 5
+_VARIANT = """
+from __future__ import annotations
+from ionian.spec.language import *
+from ionian.spec.raft import *
+
+class Variant(Raft):
+    @action
+"""
+_ACTIONS = {
+    "no_op": """
+    def become_leader(self, n: Node, v: Value) -> None:
+        super().become_leader(n)
+        self.log[n] = self.log[n].append(Entry(self.current_term[n], v))
+""",
+    "resigns": """
+    def resign(self, n: Node) -> None:
+        require(self.role[n] == Role.LEADER)
+        self.step_down(n)
+""",
+}
 
 
 @dataclass(frozen=True)
@@ -32,6 +54,8 @@ _OF_T = (
     _Target("check raft --nodes 5 --terms 4", 1, 1),
     _Target("check raft --nodes 7 --terms 3", 1, 1),
     _Target(f"check raft --nodes 5 --terms 4 {_FIGURE_8}", 3, status=1),
+    _Target("check {no_op} --nodes 5 --terms 4 --index 2", 2),
+    _Target("check {resigns} --nodes 5 --terms 4 --index 2", 2),
     _Target("check raft --nodes 5 --terms 5 --index 3", 5, 2),
     _Target("check raft --nodes 7 --terms 5 --index 3", 20),
 )
@@ -45,11 +69,21 @@ _NO_SLOWER = (
 
 def _cold(words: str, checkout: Path, status: int = 0) -> Run:
     with tempfile.TemporaryDirectory() as cache:
-        return run_command(words, checkout, Path(cache), checkout, status)
+        files = {name: Path(cache, f"{name}.py") for name in _ACTIONS}
+        for name, file in files.items():
+            file.write_text(_VARIANT + _ACTIONS[name], encoding="utf-8")
+        return run_command(words.format_map(files), checkout, Path(cache), checkout, status)
 
 
-def _rows(wanted: _Target, beside: Run, name: str) -> list[Row]:
-    run = _cold(wanted.words, ROOT, wanted.status)
+def _in_turns(words: str, release: Path) -> list[Row]:
+    pairs = [(_cold(words, ROOT), _cold(words, release)) for _ in range(_TURNS)]
+    pairs.sort(key=lambda pair: pair[0].seconds / pair[1].seconds)
+    run, beside = pairs[_TURNS // 2]
+    name = f"of the release's time (with {beside.memory / 1e6:,.0f} MB)"
+    return _rows(_Target(words, 1), run, beside, name)
+
+
+def _rows(wanted: _Target, run: Run, beside: Run, name: str) -> list[Row]:
     ratio, memory = run.seconds / beside.seconds, run.memory / 1e9
     found = f"{ratio:.2f} {name}; {run.seconds:.1f} s, {run.processor_seconds:.1f} processor s"
     is_met = ratio <= wanted.multiple and memory <= wanted.gigabytes
@@ -67,9 +101,9 @@ def main(arguments: Sequence[str] | None = None) -> int:
     unit = _cold(_OF_T[0].words, release)
     rows: list[Row] = []
     for each in _OF_T[: -2 if asked.quick else None]:
-        rows += _rows(each, unit, "T")
+        rows += _rows(each, _cold(each.words, ROOT, each.status), unit, "T")
     for words in _NO_SLOWER:
-        rows += _rows(_Target(words, 1), _cold(words, release), "of the release's time")
+        rows += _in_turns(words, release)
     print(f"T = {unit.seconds:.1f} s\n\n{table(['target', 'found', ''], rows)}")
     return 0
 
