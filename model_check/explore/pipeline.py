@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import time
+from dataclasses import replace
 from functools import partial
 
 from ionian.model_check.explore.certify.obligations import Obligations
@@ -26,13 +28,17 @@ def explore(request: Request) -> Result:
     obligations = Obligations(request)
     prepared = prepare(obligations.observed_request())
     failures: list[Failure] = []
+    lost = 0.0
     for entry in choose(prepared):
         if not entry.may_follow(failures):
             continue
+        began = time.perf_counter()
         ending = search(entry, failures, partial(expect_certificate, request.protocol, entry))
         if isinstance(ending, ClosedSet):
             ending = certify(obligations, entry, ending)
         if not isinstance(ending, Unsuited):
-            return with_evidence(confirm(prepared, entry, ending, failures), ending, obligations)
+            result = replace(confirm(prepared, entry, ending, failures), abandoned_seconds=lost)
+            return with_evidence(result, ending, obligations)
         failures.append(Failure(entry, ending))
+        lost += time.perf_counter() - began
     raise error_after(failures)

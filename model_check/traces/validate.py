@@ -5,10 +5,8 @@ It detects the format, reads the file, and compares it with the spec for that fo
 
 from __future__ import annotations
 
-import gc
 import time
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace
 from functools import partial
 from itertools import islice, takewhile
@@ -18,6 +16,7 @@ from ionian.model_check.shared.inputs.detection import Format, detect
 from ionian.model_check.shared.inputs.file import InputFile, readable
 from ionian.model_check.shared.inputs.input_lines import BadLine, InputError, at_its_place
 from ionian.model_check.shared.inputs.log_lines import Fields, Records
+from ionian.model_check.shared.process.garbage import rare_collections
 from ionian.model_check.shared.process.progress import verdict_is_known
 from ionian.model_check.shared.verdicts.gate import Grounds, objection
 from ionian.model_check.traces import log_shortening
@@ -208,17 +207,6 @@ FORMATS: dict[str, Callable[[InputFile, int, bool], Result]] = {
 }
 
 
-@contextmanager
-def _rare_collections() -> Iterator[None]:
-    """Collect garbage rarely. A check keeps nearly all objects that it creates."""
-    before = gc.get_threshold()
-    gc.set_threshold(1_000_000)
-    try:
-        yield
-    finally:
-        gc.set_threshold(*before)
-
-
 def check_trace(
     path: Path | str, format_name: str | None = None, most_steps: int = 0, goes_on: bool = False
 ) -> Result:
@@ -231,7 +219,7 @@ def check_trace(
     result has all invalid lines.
     """
     path, began = Path(path), time.monotonic()
-    with at_its_place(path), readable(path) as file, _rare_collections():
+    with at_its_place(path), readable(path) as file, rare_collections():
         found = detect(file, among=(Format.TRACE, Format.ETCD)) or detect(file)
         if found is not None and found not in (Format.TRACE, Format.ETCD):
             raise InputError(f"{path} is {found.advice}")

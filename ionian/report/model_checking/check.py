@@ -242,6 +242,8 @@ def _figures(result: Result) -> str:
     compiled = (
         f"compiling {duration(result.compile_seconds)}, " if result.engine == "native" else ""
     )
+    if result.abandoned_seconds:
+        compiled = f"abandoned searches {duration(result.abandoned_seconds)}, {compiled}"
     rate = (
         f" ({number(round(result.distinct_states / result.seconds))} {unit}/s)"
         if result.seconds >= 0.01

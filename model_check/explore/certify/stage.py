@@ -29,6 +29,7 @@ from ionian.model_check.explore.common.stages import (
     Unsuited,
 )
 from ionian.model_check.explore.common.time_limit import searching
+from ionian.model_check.shared.process.garbage import rare_collections
 from ionian.model_check.shared.process.progress import doing
 from ionian.model_check.shared.verdicts.verdict import EngineError
 from ionian.spec.language import Protocol
@@ -93,7 +94,7 @@ def _check_certificate(
         with doing("checking the certificate"):
             claim, certificate = obligations.claim_for(entry), closed.certificate()
             if isinstance(certificate, RoundCertificate):
-                return _check_rounds(claim, certificate, poll)
+                return _check_rounds(claim, certificate, options.workers, poll)
             return _check_invariant(claim, certificate, options.workers, poll)
     except (TooLarge, NotCompilable) as limit:
         outcome.not_certified = limit.args[0]
@@ -114,10 +115,11 @@ def _check_invariant(
 
 
 def _check_rounds(
-    claim: Claim, certificate: RoundCertificate, poll: Callable[[], None]
+    claim: Claim, certificate: RoundCertificate, workers: int, poll: Callable[[], None]
 ) -> StepsAgree:
     from ionian.model_check.explore.certify.checker.rounds import checking, node_steps  # noqa: PLC0415  # they load Z3
 
     checker = checking.RoundChecker(claim, certificate)
-    checker.run(poll)
-    return node_steps.NodeSteps(checker.graph).are_exactly
+    with rare_collections():
+        checker.run(workers, poll)
+    return node_steps.NodeSteps(checker.new_graph()).are_exactly

@@ -92,6 +92,8 @@ class Result(EngineResult, Outcome, Shown):
     """The properties in the certificate. With `proved`, they are all the safety properties."""
     fallbacks: tuple[Fallback, ...] = ()
     """The searches that were tried before the one that has answered."""
+    abandoned_seconds: float = 0.0
+    """The time that these have taken."""
     unused_reductions: tuple[str, ...] = ()
     """For a search that was stopped: the options that would have made it smaller."""
 
@@ -139,8 +141,8 @@ class Result(EngineResult, Outcome, Shown):
 
     @property
     def total_seconds(self) -> float:
-        """The time for compiling, searching and certifying."""
-        return self.compile_seconds + self.seconds + self.certify_seconds
+        """The time for compiling, searching and certifying, abandoned searches included."""
+        return self.abandoned_seconds + self.compile_seconds + self.seconds + self.certify_seconds
 
     @property
     def found_by_walk(self) -> bool:

@@ -98,17 +98,32 @@ class Runner:
                     before = self._cost(stage, move.node, cluster.locals[move.node])
                     gains[move] = (before or 0) - cost
             better = [move for move, gain in gains.items() if gain > 0]
-            if gains:
-                choices = list(gains) if wanders else better or list(gains)
-                cluster = cluster.after(self._any_of(choices))
+            chosen = None if wanders else self._any_of(cluster, better)
+            if chosen := chosen or self._any_of(cluster, list(gains)):
+                cluster = cluster.after(chosen)
             elif not wanders:
                 break
         return cluster, False
 
-    def _any_of(self, moves: Sequence[Move]) -> Move:
+    def _any_of(self, cluster: _Cluster, moves: list[Move]) -> Move | None:
         """Each action of each node is as likely as another, however many messages it has."""
-        kind = self.chance.choice(sorted({(move.node, move.action) for move in moves}))
-        return self.chance.choice([move for move in moves if (move.node, move.action) == kind])
+        while moves:
+            kind = self.chance.choice(sorted({(move.node, move.action) for move in moves}))
+            move = self.chance.choice([each for each in moves if (each.node, each.action) == kind])
+            if self._is_real(cluster, move):
+                return move
+            moves = [each for each in moves if each != move]
+        return None
+
+    def _is_real(self, cluster: _Cluster, move: Move) -> bool:
+        """The code of a relaxed action lacks a guard, so CPython must be asked."""
+        graph, row = self.graph, cluster.shared
+        if not graph.structure.actions[move.action].is_relaxed:
+            return True
+        for node, local in enumerate(cluster.locals):
+            row |= graph.renamed(local, graph.swap(0, node))
+        state = graph.layout.unpack_state([*graph.words_of(row), *sorted(cluster.network[1:])])
+        return self._step_of(state, move) is not None
 
     def _passed(
         self, cluster: _Cluster, moves: Sequence[Move], stage: Stage, following: Stage | None
@@ -122,7 +137,7 @@ class Runner:
             actions = self.graph.structure.actions
             own = (move for move in moves if following.names[move.node] == step.node)
             exits = (move for move in own if actions[move.action].action.name == step.action)
-            candidates = list(map(cluster.after, exits))
+            candidates = [cluster.after(move) for move in exits if self._is_real(cluster, move)]
         return next((each for each in candidates if self._is_within(each, following)), None)
 
     def _is_within(self, cluster: _Cluster, stage: Stage) -> bool:
@@ -152,7 +167,8 @@ class Runner:
 
     def _is_news(self, move: Move, cluster: _Cluster, stage: Stage) -> bool:
         is_current = self.graph.rank_in(move.local) == stage.visit.rank
-        return is_current and not move.sent.issubset(cluster.network)
+        is_new = not move.sent.issubset(cluster.network)
+        return is_current and is_new and self._is_real(cluster, move)
 
     def _moves(self, cluster: _Cluster, node: int, messages: Sequence[int]) -> Iterator[Move]:
         graph, swap, local = self.graph, self.graph.swap(0, node), cluster.locals[node]
@@ -213,7 +229,7 @@ class Runner:
                 graph.layout.decode(each.receipt.type, move.message & CODE_MASK)
             ]
         with guarded(protocol, f"a parameter of `{each.action.name}`", state):
-            candidates = protocol.choices(each.action, state, given)
+            candidates = protocol.choices(protocol.ir.action(each.action.name), state, given)
         for step in candidates:
             if isinstance(after := outcome(protocol, state, step), State):
                 packed = self.steps.packed(after)

@@ -43,6 +43,7 @@ from ionian.model_check.explore.search.rounds.suspicions import (
 )
 from ionian.model_check.explore.search.rounds.sweep import Alarm, Sweep
 from ionian.model_check.explore.search.rounds.witnesses import WitnessSearch
+from ionian.model_check.shared.process.garbage import rare_collections
 from ionian.model_check.shared.process.progress import doing
 from ionian.spec.language import Protocol, SpecError, State, ir
 
@@ -101,7 +102,7 @@ class RoundSearch:
 
     def run(self) -> Outcome:
         """Search until a verdict or a limit."""
-        with ending_in_order(self.outcome):
+        with ending_in_order(self.outcome), rare_collections():
             self._decide(self._prepare())
         self._note_costs()
         return self.outcome

@@ -14,13 +14,15 @@ from ionian.model_check.explore.certify.checker.rounds.invariants import Suspect
 from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.search.rounds.runs import Runner
 from ionian.model_check.explore.search.rounds.sweep import Visit
+from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.model_check.shared.running.trace import Trace
-from ionian.spec.language import SpecError, State, ir
+from ionian.spec.language import Protocol, SpecError, State, ir
 
 ATTEMPTS = 40
 _SAMPLES = 150
 """How many states of the boxes are tried in one attempt, for one that looks like a witness."""
 _DETOURS = 0.5
+_STRIDE = 4
 
 
 class WitnessSearch:
@@ -66,6 +68,11 @@ class WitnessSearch:
             self.taken[step.action] += 1
             self.checks.witness(self.depths, depth, after)
             self.checks.witness(self.depths, depth, run.states[depth - 1], after)
+        # A run leaves out a step that only sends what another step has sent.
+        protocol = self.graph.structure.protocol
+        for action in (each for each in protocol.ir.actions if each.name not in self.taken):
+            if any(_is_enabled(protocol, action, state) for state in run.states[::_STRIDE]):
+                self.taken[action.name] = 1
 
     def _any_aim(self, visits: Sequence[Visit]) -> tuple[Visit, Suspect]:
         """What one node keeps of a random local state."""
@@ -106,3 +113,9 @@ class WitnessSearch:
             local = rows.get(node, graph.initial & graph.local_mask)
             row |= graph.renamed(local, graph.swap(0, node))
         return graph.layout.unpack_state(graph.words_of(row))
+
+
+def _is_enabled(protocol: Protocol, action: ir.Action, state: State) -> bool:
+    with guarded(protocol, f"a parameter of `{action.name}`", state):
+        steps = protocol.choices(action, state)
+    return any(isinstance(outcome(protocol, state, step), State) for step in steps)

@@ -7,7 +7,8 @@ need not know much about the earlier ones; and the boxes of a round contain all 
 
 **The form of the spec** (`structure.py`). The nodes are interchangeable, and begin alike. A step
 reads and changes one node and the shared variables. It may receive one message, and send some. No
-property reads messages, and each conjunct of an invariant reads at most two nodes.
+property reads messages, and each conjunct of an invariant reads at most two nodes. A guard that
+reads another node is dropped first (`guards.py`), which only adds steps.
 
 **The side conditions** (`conditions.py`) are proved by Z3 for every state of the scope that
 satisfies the invariants. The certificate's `Plan` only says what to try.
@@ -73,7 +74,7 @@ empty heap, and takes nothing from the search but the certificate.
 Read in this order:
 
 - `../../../common/round_certificate.py`: the format.
-- `structure.py`: the form of the spec.
+- `structure.py`, `guards.py`: the form of the spec.
 - `conditions.py`, `circuits.py`: the side conditions, and the states and steps in their queries.
 - `checking.py`: the tests of the boxes.
 - `boxes.py`, `debts.py`, `messages.py`, `invariants.py`: what a box means.

@@ -15,6 +15,7 @@ from ionian.model_check.explore.certify.checker.rounds.kernel.commands import Co
 from ionian.model_check.explore.certify.checker.rounds.messages import Messages, orbit
 from ionian.model_check.explore.certify.checker.rounds.structure import Unmet
 from ionian.model_check.explore.common.round_certificate import Box, Debts, NodeSet, Payment
+from ionian.spec.language import ir
 
 
 class Exit(NamedTuple):
@@ -36,6 +37,7 @@ class _ExitAction:
     record: int
     shared_mask: int
     receives: bool
+    has_guards: bool
 
 
 class Boxes:
@@ -55,15 +57,21 @@ class Boxes:
         self._actions = []
         for group, each in enumerate(graph.program.exit_actions, 1):
             name, receives = each.action.name, bool(each.receipt)
-            splits_by = graph.row(self.kept_mask) if name in self.plan.splitting else 0
-            record = graph.address_of([group, receives, splits_by])
+            # What a step writes may depend on who has paid, such as a note of the quorum. One
+            # exit for all these steps would combine each note with each debt.
+            written = graph.mask_of(ir.written(each.action) & structure.local, 0)
+            always_exits = name in self.plan.splitting
+            splits_by = self.kept_mask if always_exits else self.kept_mask & written
+            record = graph.address_of([group, receives, always_exits, graph.row(splits_by)])
             mask = as_number(layout.mask_of(each.shared))
-            self._actions.append(_ExitAction(name, record, mask, receives))
+            has_guards = group in graph.program.guarded and not receives
+            self._actions.append(_ExitAction(name, record, mask, receives, has_guards))
         self.views = functools.cache(self._views)
         self.renamings = functools.cache(self._renamings)
         self.without_old = functools.cache(self._without_old)
         self.shared_kinds = functools.cache(self._shared_kinds)
         self.steps = functools.cache(self._steps)
+        self._candidates = functools.cache(self._candidates_in)
         self._results = functools.cache(self._results_for)
         self._forgotten = functools.cache(self._forgotten_views)
 
@@ -120,14 +128,25 @@ class Boxes:
 
     def exits(self, box: Box, node: int) -> Iterator[Exit]:
         """All steps of a node that are not plain, the silent ones included."""
-        members, swap = box.sets[node].members, self.graph.swap(0, node)
-        for action in self._actions:
+        swap = self.graph.swap(0, node)
+        for action, members in self._candidates(box.sets[node].members):
             inbox = self.inbox(box, node) if action.receives else 0
             mask = action.shared_mask
             seen = self.graph.renamed(box.shared & mask, swap)
             for each in self.steps(action, seen, members, inbox):
                 shared = box.shared & ~mask | self.graph.renamed(each.shared, swap)
                 yield Exit(node, each.action, shared, each.targets, each.debts, each.sent)
+
+    def _candidates_in(self, members: int) -> list[tuple[_ExitAction, int]]:
+        """The members that may take each action. A set meets many shared values, so this pays."""
+        found = []
+        for action in self._actions:
+            some = members
+            if action.has_guards:
+                some = self.graph.run(Command.CANDIDATES, action.record, members)
+            if len(self.graph.array(some)):
+                found.append((action, some))
+        return found
 
     def _steps(self, action: _ExitAction, seen: int, members: int, inbox: int) -> list[Exit]:
         """The exits of node 0 by one action, with only the shared variables that it uses.

@@ -3,7 +3,11 @@
 from __future__ import annotations
 
 import functools
-from collections.abc import Callable, Sequence
+import gc
+from collections import deque
+from collections.abc import Callable, Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
 from ionian.model_check.explore.certify.checker.kernel.memory import MAX_WORDS
@@ -15,6 +19,7 @@ from ionian.model_check.explore.certify.checker.rounds.kernel.commands import Co
 from ionian.model_check.explore.certify.checker.rounds.kernel.verifying import verify
 from ionian.model_check.explore.certify.checker.rounds.program import Program
 from ionian.model_check.explore.certify.checker.rounds.structure import Structure
+from ionian.model_check.explore.common.memory import if_it_fits
 from ionian.model_check.explore.common.round_certificate import (
     Box,
     NodeSet,
@@ -23,6 +28,8 @@ from ionian.model_check.explore.common.round_certificate import (
 )
 from ionian.model_check.explore.native.compiling import compiler
 
+BOXES_FOR_TWO_WORKERS = 2000
+_BOXES_PER_POLL = 16
 _MALFORMED = "it is malformed"
 
 
@@ -40,30 +47,87 @@ class RoundChecker:
         node, messages = certificate.node, certificate.message_sets
         structure = Structure(claim, node, messages, certificate.invariants)
         Conditions(structure).demand_all(certificate.plan)
-        self.graph = Graph(Program(structure, certificate.plan), verify, certificate.data)
+        self.program = Program(structure, certificate.plan)
+
+    def new_graph(self) -> Graph:
+        """An empty heap, which can load the sets of the certificate."""
+        return Graph(self.program, verify, self.certificate.data)
+
+    def run(self, workers: int = 1, poll: Callable[[], None] = lambda: None) -> None:
+        """Return only if the certificate proves the claim. `poll` may raise, to end the check."""
+        count = sum(len(each.boxes) for each in self.certificate.rounds)
+        if workers > 1 and count >= BOXES_FOR_TWO_WORKERS:
+            with suppress(MemoryError):
+                return self._run_with_helper(poll)
+            gc.collect()  # the exception and its frames, which hold the heaps, form a cycle
+        return _Worker(self, _Tasks(self.certificate)).run(poll, is_first=True)
+
+    def _run_with_helper(self, poll: Callable[[], None]) -> None:
+        """A third of the work holds the GIL, so more than two threads would gain little."""
+        tasks = _Tasks(self.certificate)
+        first, second = _Worker(self, tasks), if_it_fits(lambda: _Worker(self, tasks))
+        if second is None:
+            return first.run(poll, is_first=True)
+        with ThreadPoolExecutor(1) as pool:
+            helper = pool.submit(second.run, lambda: None, is_first=False)
+            try:
+                first.run(poll, is_first=True)
+            finally:
+                tasks.drop_all()
+        return helper.result()
+
+
+class _Tasks:
+    """The numbers of the boxes that no worker has taken yet, for each round."""
+
+    def __init__(self, certificate: RoundCertificate) -> None:
+        self._left = [deque(range(len(each.boxes))) for each in certificate.rounds]
+
+    def of_round(self, number: int, from_start: bool) -> Iterator[int]:
+        """Neighbours share sets, so two workers begin at opposite ends."""
+        left = self._left[number]
+        with suppress(IndexError):
+            while True:
+                yield left.popleft() if from_start else left.pop()
+
+    def drop_all(self) -> None:
+        for left in self._left:
+            left.clear()
+
+
+class _Worker:
+    """Checks some boxes of each round, in a heap of its own.
+
+    Each worker first loads all boxes of the round, in the same order. So all workers agree on what
+    each local state owes, even if the certificate lists it twice.
+    """
+
+    def __init__(self, checker: RoundChecker, tasks: _Tasks) -> None:
+        self.certificate, self.tasks = checker.certificate, tasks
+        self.graph = checker.new_graph()
         self.boxes = Boxes(self.graph)
         self.invariants = Invariants(self.boxes)
         self._members = functools.cache(self._load_members)
         self._sends = functools.cache(self._demand_closed)
 
-    def run(self, poll: Callable[[], None] = lambda: None) -> None:
-        """Return only if the certificate proves the claim. `poll` may raise, to end the check."""
+    def run(self, poll: Callable[[], None], is_first: bool) -> None:
         boxes, rounds = self.boxes, self.certificate.rounds
         if len(rounds) != len(boxes.ranks) or not all(each.boxes for each in rounds):
             raise Rejected("it lacks a round")
         earlier: list[Box] = []
         for number, rank in enumerate(boxes.ranks):
             boxes.enter(rank)
-            listed = [self._loaded(box) for box in rounds[number].boxes]
-            if number:
-                self._check_beginning(earlier, rounds[number - 1], listed)
-            else:
-                self._demand_start(listed[0], boxes.first_box())
-            if len(rounds[number].exits) != len(listed):
+            listed, exits = list(map(self._loaded, rounds[number].boxes)), rounds[number].exits
+            if len(exits) != len(listed):
                 raise Rejected(_MALFORMED)
-            for box, links in zip(listed, rounds[number].exits, strict=True):
-                poll()
-                self._check_box(box, [_numbered(listed, link) for link in links])
+            if is_first and number:
+                self._check_beginning(earlier, rounds[number - 1], listed)
+            elif is_first:
+                self._demand_start(listed[0], boxes.first_box())
+            for count, place in enumerate(self.tasks.of_round(number, is_first)):
+                if count % _BOXES_PER_POLL == 0:
+                    poll()
+                self._check_box(listed[place], [_numbered(listed, link) for link in exits[place]])
             self.graph.run(Command.FINISH)
             earlier = listed
 
@@ -73,7 +137,7 @@ class RoundChecker:
         if len(box.sets) != len(nodes) or box.shared & ~self.graph.shared_mask or not is_named:
             raise Rejected(_MALFORMED)
         sets = (NodeSet(self._members(x.members, self.boxes.rank), x.outbox) for x in box.sets)
-        return box._replace(sets=tuple(sets))
+        return Box(box.shared, tuple(sets), box.payments)
 
     def _load_members(self, position: int, _rank: int) -> int:
         if not 0 < position < MAX_WORDS:

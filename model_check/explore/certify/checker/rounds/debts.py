@@ -44,6 +44,7 @@ class Debtor:
         self._all_sent = functools.cache(functools.partial(self.graph.run, Command.ALL_SENT))
         self._meeting = functools.cache(self._sent_that_meets)
         self._having_sent = functools.cache(functools.partial(self.graph.run, Command.HAVING_SENT))
+        self._contradicts = functools.cache(self._uncached_contradicts)
         self._pairs = functools.cache(self._pairs_of)
         self._pairs_of_set = functools.cache(self._pairs_of_all)
 
@@ -137,13 +138,19 @@ class Debtor:
         """Whether a node cannot pay any of some debts, given what another node has paid."""
         if node == paid.node:
             return False
+        all_sent = tuple([self._all_sent(each.members) for each in sets])
+        return self._contradicts(all_sent, paid, node, debts, sent)
+
+    def _uncached_contradicts(
+        self, all_sent: tuple[int, ...], paid: Payment, node: int, debts: Debts, sent: int
+    ) -> bool:
         tables = []
-        for n, each in enumerate(sets):
+        for n, each in enumerate(all_sent):
             if n == node:
                 tables.append(self._pairs(sent, paid.debts, frozenset()))
             else:
                 old = frozenset() if n == paid.node else paid.debts
-                tables.append(self._pairs_of_set(self._all_sent(each.members), old, debts))
+                tables.append(self._pairs_of_set(each, old, debts))
         return not _can_pay_both(paid.debts, debts, tuple(sorted(tables, key=hash)))
 
     def _pairs_of(self, sent: int, old: Debts, new: Debts) -> _Pairs:

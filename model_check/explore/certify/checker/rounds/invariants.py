@@ -48,13 +48,14 @@ class Invariants:
             self._groups.append(_Group(record, group.nodes, local_mask, shared_mask))
         self._no_view = graph.address_of([graph.row(0)])
         self._passed: set[tuple[object, ...]] = set()
+        self._views = functools.cache(self._views_for_groups)
         self._seen_by = functools.cache(self._shared_values)
 
     def suspect_in(self, box: Box) -> Suspect | None:
         """None if all invariants hold."""
-        for group in self._groups:
+        by_node = [self._views(each.members) for each in box.sets]
+        for group, *views in zip(self._groups, *by_node, strict=True):
             shared = box.shared & group.shared_mask
-            views = [self.boxes.views(each.members, group.local_mask) for each in box.sets]
             if (whole := (group, shared, *views)) in self._passed:
                 continue
             for nodes in itertools.combinations(range(len(views)), group.nodes):
@@ -64,6 +65,9 @@ class Invariants:
                         return self._suspect(group, nodes)
             self._passed.add(whole)
         return None
+
+    def _views_for_groups(self, members: int) -> list[int]:
+        return [self.boxes.views(members, group.local_mask) for group in self._groups]
 
     def _shared_values(self, shared: int, nodes: tuple[int, ...]) -> list[int]:
         """A shared value in which some nodes are named 0 and 1.

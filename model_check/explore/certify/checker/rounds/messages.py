@@ -5,7 +5,8 @@ from __future__ import annotations
 import functools
 import itertools
 import math
-from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
+import operator
+from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from ionian.model_check.explore.certify.checker.claim import Rejected
@@ -20,6 +21,7 @@ if TYPE_CHECKING:
 T = TypeVar("T", bound=Hashable)
 MAX_LISTED = 4096
 """Every local state tries each owed or assumed message of a round. So a set may have no more."""
+_OUTBOX = operator.attrgetter("outbox")
 
 
 def can_be_listed(structure: Structure, messages: MessageSet) -> bool:
@@ -111,14 +113,11 @@ class Messages:
 
     def inbox(self, rank: int, sets: Sequence[NodeSet], node: int) -> int:
         """The address of the lists of all messages that a node may receive, if it is named 0."""
-        others = frozenset(each.outbox for n, each in enumerate(sets) if n != node)
-        return self._inbox(rank, sets[node].outbox, others)
+        return self._inbox(rank, tuple(map(_OUTBOX, sets)), node)
 
-    def _uncached_inbox(
-        self, rank: int, own: frozenset[int], others: Iterable[frozenset[int]]
-    ) -> int:
-        lists = {each for word in own for each in self._lists(word, False)}
-        for word in frozenset[int]().union(*others):
+    def _uncached_inbox(self, rank: int, outboxes: tuple[frozenset[int], ...], node: int) -> int:
+        lists = {each for word in outboxes[node] for each in self._lists(word, False)}
+        for word in frozenset[int]().union(*outboxes[:node], *outboxes[node + 1 :]):
             lists |= self._lists(word, True)
         return self.graph.address_of([self.always(rank), *sorted(lists)])
 

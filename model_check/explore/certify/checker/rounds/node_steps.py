@@ -55,8 +55,9 @@ class NodeSteps:
         return Packed(as_number(words[:fixed]), frozenset(words[fixed:]))
 
     def are_exactly(self, state: State, successors: set[State]) -> bool:
-        """Whether the code finds these successors of a state, and no others."""
-        graph, before, found = self.graph, self.packed(state), set[Packed]()
+        """Whether the code finds these successors, and others only by a relaxed action."""
+        graph, before = self.graph, self.packed(state)
+        found, possible = set[Packed](), set[Packed]()
         groups = range(len(graph.program.exit_actions) + 1)
         for node in range(graph.nodes):
             swap = graph.swap(0, node)
@@ -64,5 +65,7 @@ class NodeSteps:
                 row, message = graph.renamed(before.row, swap), graph.renamed_message(word, swap)
                 for step in self.of_node_zero(row, group, message):
                     sent = {graph.renamed_message(each, swap) for each in step.sent}
-                    found.add(Packed(graph.renamed(step.row, swap), before.messages | sent))
-        return found == set(map(self.packed, successors))
+                    after = Packed(graph.renamed(step.row, swap), before.messages | sent)
+                    is_relaxed = graph.structure.actions[step.action].is_relaxed
+                    (possible if is_relaxed else found).add(after)
+        return found <= set(map(self.packed, successors)) <= found | possible

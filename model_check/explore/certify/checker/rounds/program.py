@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, ExitStack, contextmanager
 from dataclasses import dataclass, replace
 
+from ionian.model_check.explore.certify.checker.rounds.guards import only_first_guards
 from ionian.model_check.explore.certify.checker.rounds.kernel import records
 from ionian.model_check.explore.certify.checker.rounds.structure import NodeAction, Structure, Unmet
 from ionian.model_check.explore.common.round_certificate import Plan
@@ -81,6 +82,8 @@ class Program:
             each for each in structure.actions if each.shared or each.action.name in plan.splitting
         ]
         """Each is a group of its own, from number 1 on. Group 0 has all other actions."""
+        self.guarded: set[int] = set()
+        """The groups whose first guards form another group, with the negative number."""
         self._writer = Writer(self.layout)
         self._write_steps()
         self._write_invariants()
@@ -100,18 +103,27 @@ class Program:
 
     def _write_steps(self) -> None:
         """`p` is the word of the message that is received, or 0."""
-        writer, tests = self._writer, []
+        tests: list[str] = []
         for number, each in enumerate(self.structure.actions):
-            define(writer, f"action_{number}{_OF_ACTION}")
-            writer.line("leaves = False")
-            writer.leaves = False
-            _OfNodeZero(writer, number, each).write(_taken_by_node_zero(each))
             group = self.exit_actions.index(each) + 1 if each in self.exit_actions else 0
-            tag = self.layout.slots[each.receives].tag if each.receipt else 0
-            tests.append(f"p >> {runtime.TAG_SHIFT} == {tag} and group == {group}")
-        define(writer, f"steps(group, {_OF_ACTION[1:]}")
+            tests.append(self._write_action(f"action_{len(tests)}", number, each, group))
+            if group and (guards := only_first_guards(each.action, self.structure.shared)):
+                first = replace(each, action=guards)
+                tests.append(self._write_action(f"action_{len(tests)}", number, first, -group))
+                self.guarded.add(group)
+        define(self._writer, f"steps(group, {_OF_ACTION[1:]}")
         for number, test in enumerate(tests):
-            writer.when(test, f"action_{number}{_OF_ACTION}")
+            self._writer.when(test, f"action_{number}{_OF_ACTION}")
+
+    def _write_action(self, name: str, number: int, each: NodeAction, group: int) -> str:
+        """Returns the condition under which `steps` must call the new function."""
+        writer = self._writer
+        define(writer, name + _OF_ACTION)
+        writer.line("leaves = False")
+        writer.leaves = False
+        _OfNodeZero(writer, number, each).write(_taken_by_node_zero(each))
+        tag = self.layout.slots[each.receives].tag if each.receipt else 0
+        return f"p >> {runtime.TAG_SHIFT} == {tag} and group == {group}"
 
     def _write_invariants(self) -> None:
         writer, structure, tests = self._writer, self.structure, []

@@ -7,6 +7,10 @@ from dataclasses import dataclass, replace
 
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
 from ionian.model_check.explore.certify.checker.locality import Locality, conjuncts
+from ionian.model_check.explore.certify.checker.rounds.guards import (
+    with_receipt,
+    without_guards_on_peers,
+)
 from ionian.model_check.explore.certify.checker.symmetry import demand_symmetric
 from ionian.spec.language import ir
 from ionian.spec.language.errors import short_path
@@ -34,6 +38,8 @@ class NodeAction:
     """The set of that message; empty if there is none."""
     shared: frozenset[str]
     """The shared variables that it reads or changes."""
+    is_relaxed: bool
+    """Whether it lacks a guard of the spec's action, so that it may have more steps."""
 
 
 @dataclass(frozen=True)
@@ -104,11 +110,19 @@ class Structure:
             raise Unmet(str(reason), action.place) from None
         if owner is None:
             raise Unmet(f"`{action.name}` belongs to no node", action.place)
-        if self._locality.of_action(action, owner).view:
-            raise Unmet(f"`{action.name}` reads another node", action.place)
+
+        def reads_peer(part: ir.Action) -> bool:
+            return bool(self._locality.of_action(part, owner).view)
+
+        is_relaxed = reads_peer(action)
+        if is_relaxed:
+            action = without_guards_on_peers(action, reads_peer)
+            if reads_peer(action):
+                raise Unmet(f"`{action.name}` reads another node", action.place)
+        action = with_receipt(action, self.messages)
         receipt, receives = self._receipt(action)
         shared = (ir.reads(action) | ir.written(action)) & self.shared
-        return NodeAction(action, owner, receipt, receives, frozenset(shared))
+        return NodeAction(action, owner, receipt, receives, frozenset(shared), is_relaxed)
 
     def _receipt(self, action: ir.Action) -> tuple[ir.Binder | None, str]:
         """The only read of messages must choose a parameter. So more messages disable nothing."""

@@ -103,6 +103,7 @@ class Election(Protocol):
     @action
     def tell(self, n: Node) -> None:
         require(self.leads[n])
+        {tells}
         self.note[n] = self.round[n]
         self.tells |= {{Tell(self.round[n])}}
 
@@ -122,7 +123,19 @@ class Election(Protocol):
         return {safe}
 """
 PARTS = {
-    "start": ("pass", "require(not self.leads[n])", "require(self.vote[n] != n)"),
+    "start": (
+        "pass",
+        "require(not self.leads[n])",
+        "require(self.vote[n] != n)",
+        "require(not any(self.leads[p] for p in Node))",
+    ),
+    "tells": (
+        "pass",
+        "require(any(m.round == self.round[n] and m.to == n for m in self.grants))",
+        "require(any(m.node != n for m in self.asks if m.round == self.round[n]))",
+        "require(all(self.round[p] <= self.round[n] for p in Node))",
+        "alone = not any(self.leads[p] for p in Node if p != n); require(alone)",
+    ),
     "enters": ("pass", "self.note[n] = Round(0)"),
     "asked": ("self.round[n]", "self.note[n]"),
     "grants": (

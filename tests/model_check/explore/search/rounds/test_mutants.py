@@ -4,6 +4,7 @@ from dataclasses import replace
 
 import pytest
 
+from ionian.model_check.explore.certify.checker.rounds import checking
 from ionian.model_check.explore.common.round_certificate import Delivery
 from ionian.model_check.explore.prepare import stage
 from ionian.model_check.explore.search.rounds import boundary, kernel, search, witnesses
@@ -84,6 +85,32 @@ def test_a_mutant_of_the_loops(name, load_spec, monkeypatch):
     monkeypatch.setenv("IONIAN_PROGRAM", "python")
     mutate(monkeypatch, *IN_THE_LOOPS[name])
     assert_rejected(election(rounds=1, grants="True", safe="True"), load_spec)
+
+
+@pytest.mark.parametrize("from_start", [True, False])
+def test_two_workers_find_a_fault_at_either_end_of_a_round(from_start, load_spec, monkeypatch):
+    certificate_of = search.RoundSearch.certificate
+
+    def without_some_links(self):
+        certificate = certificate_of(self)
+        exits = certificate.rounds[-1].exits
+        [links for links in exits if links][0 if from_start else -1].clear()
+        return certificate
+
+    def of_round(self, number, is_first):
+        """Whoever is faster, each worker gets its half."""
+        half = len(self._left[number]) // 2
+        return list(self._left[number])[:half] if is_first else list(self._left[number])[half:]
+
+    monkeypatch.setattr(checking, "BOXES_FOR_TWO_WORKERS", 1)
+    protocol = load_spec(election()).Election()
+    intact = by_rounds(protocol, workers=2)
+    assert (intact.rounds, intact.certified) == (True, True)
+    monkeypatch.setattr(search.RoundSearch, "certificate", without_some_links)
+    assert was_rejected(by_rounds(protocol, workers=2))
+    monkeypatch.setattr(checking._Tasks, "of_round", of_round)
+    monkeypatch.setattr(checking._Tasks, "drop_all", lambda _: None)
+    assert was_rejected(by_rounds(protocol, workers=2))
 
 
 def with_messages(plan, name, **changes):

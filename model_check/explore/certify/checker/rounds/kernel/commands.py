@@ -5,7 +5,7 @@ from __future__ import annotations
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import List
 
-from .exits import find_exits
+from .exits import candidates, find_exits
 from .labels import address_of, ask
 from .records import ExitAction, InvariantGroup, Labels, Members, Memory, Row
 from .sets import all_sent, forgotten, having_sent, invariants_hold, is_subset, views_of
@@ -15,8 +15,8 @@ class Command:
     """Each command calls the function of its name. The callers implement those from CLOSE on."""
 
     ADDRESS_OF, ASK, IS_SUBSET, ALL_SENT, HAVING_SENT, VIEWS_OF = range(6)
-    FORGOTTEN, INVARIANTS_HOLD, FIND_EXITS = range(6, 9)
-    CLOSE, BEGIN, LOAD, FINISH, DISTANCES, SOURCES = range(9, 15)
+    FORGOTTEN, INVARIANTS_HOLD, CANDIDATES, FIND_EXITS = range(6, 10)
+    CLOSE, BEGIN, LOAD, FINISH, DISTANCES, SOURCES = range(10, 16)
 
 
 def execute(H: Memory, command: Word, a: Word, b: Word, c: Word, d: Word) -> Word:
@@ -39,6 +39,8 @@ def execute(H: Memory, command: Word, a: Word, b: Word, c: Word, d: Word) -> Wor
     elif command == Command.INVARIANTS_HOLD:
         group = InvariantGroup(H, a)
         result = int(invariants_hold(H, group, Row(H, b), List[Row](H, c), List[Row](H, d)))
+    elif command == Command.CANDIDATES:
+        result = candidates(H, ExitAction(H, a), Members(H, b))
     elif command == Command.FIND_EXITS:
         result = find_exits(H, ExitAction(H, a), Row(H, b), Members(H, c), List[List[Word]](H, d))
     return result

@@ -6,7 +6,7 @@ from ionian.model_check.explore.certify.checker.kernel.memory import pair
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import NULL, List, PackedList
 
-from .labels import address_of, union
+from .labels import address_of, ask, union
 from .records import (
     Edge,
     Effect,
@@ -16,12 +16,23 @@ from .records import (
     Local,
     Members,
     Memory,
+    Question,
     Row,
     local_of,
     sent_of,
 )
 from .sets import as_set, collect
 from .steps import edge_to, masked, new_edges, owed_for, sent_after, successors
+
+
+def candidates(H: Memory, action: ExitAction, members: Members) -> Word:
+    """The members that pass the first guards of an action that receives nothing."""
+    found = collect(H)
+    for member in members:
+        H.row.assign(local_of(H, member), H.fixed)
+        if ask(H, Question.STEPS, H.row.address, -action.group, 0):
+            found.append(member)
+    return address_of(H, found)
 
 
 def find_exits(
@@ -106,10 +117,9 @@ def key_of(
     key = H.scratch.key_of.zeros(3)
     new = address_of(H, masked(H, after, H.shared_mask))
     key[0] = new
-    if action.splits_by:
-        key[2] = address_of(H, masked(H, target, action.splits_by))
-    if action.splits_by or new != shared.address:
+    if action.always_exits or new != shared.address:
         key[1] = sent
+        key[2] = address_of(H, masked(H, target, action.splits_by))
     return List[Word](H, address_of(H, key))
 
 

@@ -115,8 +115,9 @@ class ExitAction(Record):
 
     group: Word
     receives: bool
+    always_exits: bool
     splits_by: Row
-    """If its steps are always exits: the bits by which they are told apart. Otherwise NULL."""
+    """The bits of the new local state by which its exits are told apart."""
 
 
 class ExitStep(Record):
