@@ -82,7 +82,7 @@ def test_the_json_of_a_check_has_its_further_scopes(tmp_path):
     (further,) = result["further_scopes"]
     assert (result["distinct_states"], further["distinct_states"]) == (2, 3)
     assert further["verdict"] == "holds"
-    assert result["untested_in_all_scopes"] == ["not the third"]
+    assert result["untested_in_all_scopes"] == ["not-the-third"]
 
 
 @pytest.mark.parametrize("words", [[], ["check"], ["trace", "validate"]])
