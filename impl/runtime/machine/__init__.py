@@ -26,5 +26,5 @@ Detecting divergence:
 - `digests.py`: the running digest of those forms. `fingerprints.py`: the state's hash in an audit.
 - `state_hash.py`: its hash for all other comparisons. `compared_state.py`: what these hash.
 - `state_summary.py`: tells a real difference from one that may be harmless.
-- `snapshot_names.py`: keeps a change of `snapshot` from stopping a node.
+- `snapshot_code.py`: keeps a change of `snapshot` from stopping a node.
 """

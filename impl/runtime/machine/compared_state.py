@@ -15,7 +15,7 @@ from ionian.impl.runtime.machine import chunking
 from ionian.impl.runtime.machine.defaults import key_of
 from ionian.impl.runtime.machine.long_work import state_of
 from ionian.impl.runtime.machine.sessions import Sessions, StateMachine
-from ionian.impl.runtime.machine.snapshot_names import checksum_of_snapshot
+from ionian.impl.runtime.machine.snapshot_code import checksum_of_snapshot
 from ionian.impl.runtime.machine.values import Codec
 from ionian.impl.runtime.system.current import system
 

@@ -9,7 +9,7 @@ bug can cause each of these too, and no hash can tell which it was. So they stop
   `",".join(a_set)` or in the numbered items of a set.
 - `outline` covers the parts whose change may bring other contents with it: the keys that may be
   fields, the lengths of tuples and of mixed lists, and values that may be serialized, whose length
-  or checksum a snapshot may hold too. It also covers `snapshot_names.py`.
+  or checksum a snapshot may hold too. It also covers `snapshot_code.py`.
 
 A difference is real if the outlines are equal and the contents are not. Neither checksum ever
 makes two states equal.

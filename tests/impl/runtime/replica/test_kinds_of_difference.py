@@ -130,6 +130,11 @@ import logging
 NODE, UNITS = {node}, dict(time=lambda seconds: {unit})
 
 def encoded(seconds): return {helper}
+def scaled(seconds): return {default}
+
+class Number:
+    def __init__(self, seconds): self.seconds = seconds
+    def __int__(self): return {special}
 
 class Base:
     def stored(self): return {inherited}
@@ -140,12 +145,13 @@ class Timer(Base):
     def restore(self, state): self.seconds = state[0]
     @property
     def shown(self): return {getter}
-    def snapshot(self):
+    def snapshot(self, *, scale=scaled):
         logging.debug("node %s", NODE)
-        return [{snapshot}, encoded(self.stored()), self.shown, UNITS["time"](self.seconds)]
+        further = [UNITS["time"](self.seconds), scale(self.seconds), int(Number(self.seconds))]
+        return [{snapshot}, encoded(self.stored()), self.shown, further]
 """
-USUAL = dict.fromkeys(("unit", "helper"), "seconds") | {"initial": 0, "step": 1}
-USUAL |= dict.fromkeys(("inherited", "getter", "snapshot"), "self.seconds")
+USUAL = dict.fromkeys(("unit", "helper", "default"), "seconds") | {"initial": 0, "step": 1}
+USUAL |= dict.fromkeys(("inherited", "getter", "special", "snapshot"), "self.seconds")
 
 
 def release(node, **changes):
@@ -164,10 +170,14 @@ def releases(third):
     return machine
 
 
-@pytest.mark.parametrize("part", ["snapshot", "helper", "inherited", "getter", "unit"])
+OTHER_FORMS = [{part: f"1000 * {text}"} for part, text in USUAL.items() if type(text) is str]
+OTHER_FORMS += [{"helper": text} for text in ("-seconds", "f'{seconds}'", "seconds + seconds")]
+
+
+@pytest.mark.parametrize("change", OTHER_FORMS, ids=str)
 @in_virtual_time
-async def test_a_release_that_writes_its_state_in_another_form_is_not_stopped(virtual, part):
-    found, stopped = await outcome(virtual, releases({part: f"round(1000 * {USUAL[part]})"}))
+async def test_a_release_that_writes_its_state_in_another_form_is_not_stopped(virtual, change):
+    found, stopped = await outcome(virtual, releases(change))
     assert (found.answer, found.groups, stopped) == ("different", ((1, 2), (3,)), [])
     assert "a change of snapshot()" in found.caveat
 

@@ -1,4 +1,4 @@
-"""A checksum of the names and strings in `snapshot`, and in the user's functions that it names.
+"""A checksum of the code of `snapshot`, and of the user's functions that it names.
 
 If two nodes write their states with different code, different values do not show that one of them
 is wrong. So the checksum is a part of the outline (`state_summary.py`), and can only keep a
@@ -7,42 +7,63 @@ difference from stopping a node. It makes no states equal or unknown, and ignore
 
 from __future__ import annotations
 
+import dis
 import sys
 from collections.abc import Iterator, Sized
 from contextlib import suppress
+from functools import lru_cache
 from types import CodeType, FunctionType, ModuleType
 from zlib import crc32
 
 from ionian.impl.runtime.machine.state_summary import MAX_FIELDS
 
 _MAX_VALUES = 2000
-_CALLED_WITHOUT_NAME = ("__iter__", "__getitem__", "__call__", "__str__", "__getstate__")
+_NOT_FOR_A_SNAPSHOT = ("__init__", "__post_init__", "__new__", "__annotate__", "__annotate_func__")
+"""Any other special method counts, since code calls it without naming it."""
+_WITH_VALUE = ("LOAD_SMALL_INT", "BINARY_OP", "COMPARE_OP", "IS_OP", "CONTAINS_OP")
 
 
 def checksum_of_snapshot(kind: type) -> int:
     """Read a class. None of its code runs."""
-    words = {"snapshot", *_CALLED_WITHOUT_NAME}
+    functions: list[list[str]] = []
+    words = {"snapshot"}
     seen: dict[int, object] = {}
-    new: list[object] = [kind]
+    new: dict[int, object] = {id(kind): kind}
     while new and len(seen) < _MAX_VALUES:
-        seen |= {id(value): value for value in new}
-        for value in new:
+        seen |= new
+        for value in new.values():
             if type(value) is FunctionType:
-                words.update(_words_in(value.__code__) - {value.__doc__})
+                functions.append(_words_in(value.__code__))
+                words.update(functions[-1])
         # A new word may name a method of a class that was found earlier.
         parts = (part for value in seen.values() for part in _parts_of(value, words))
-        new = [part for part in parts if id(part) not in seen and _may_have_users_code(part)]
-    return crc32(ascii(sorted(words)).encode())
+        new = {id(x): x for x in parts if id(x) not in seen and _may_have_users_code(x)}
+    return crc32(ascii(sorted(functions)).encode())
 
 
-def _words_in(code: CodeType) -> set[str]:
-    words = set(code.co_names)
-    for constant in code.co_consts:
-        if type(constant) is CodeType:
-            words |= _words_in(constant)
-        items = constant if type(constant) is tuple else [constant]
-        words.update(item for item in items if type(item) is str)
+@lru_cache(maxsize=_MAX_VALUES)
+def _words_in(code: CodeType) -> list[str]:
+    """The names, constants and operators. The rest differs between versions of Python."""
+    words: list[str] = []
+    for step in dis.get_instructions(code):
+        if step.opcode in dis.hasname:
+            words.append(step.argval)
+        elif step.opcode in dis.hasconst:
+            words += _words_of_constant(code.co_consts[step.arg or 0])
+        elif step.opname in _WITH_VALUE:
+            words.append(step.argrepr or str(step.argval))
+        elif step.opname.startswith(("FORMAT", "UNARY")):
+            words.append(step.opname.partition("_")[0])
     return words
+
+
+def _words_of_constant(value: object) -> list[str]:
+    if isinstance(value, CodeType):
+        return _words_in(value)
+    if isinstance(value, tuple | frozenset):
+        words = [word for item in value for word in _words_of_constant(item)]
+        return words if isinstance(value, tuple) else sorted(words)
+    return [] if value is None else [str(value) if isinstance(value, str) else ascii(value)]
 
 
 def _parts_of(value: object, words: set[str]) -> Iterator[object]:
@@ -50,18 +71,27 @@ def _parts_of(value: object, words: set[str]) -> Iterator[object]:
         for name in _words_in(value.__code__):
             yield value.__globals__.get(name, sys.modules.get(name))  # it may import a module
         yield from value.__defaults__ or ()
+        yield from [*(value.__kwdefaults__ or {}).values(), *vars(value).values()]
         for cell in value.__closure__ or ():
             with suppress(ValueError):  # the variable has no value yet
                 yield cell.cell_contents
     elif isinstance(value, type | ModuleType):
-        yield from value.__bases__ if isinstance(value, type) else ()
         yield from map(vars(value).get, words)
+        yield from _implicit_parts(value) if isinstance(value, type) else ()
     elif isinstance(value, dict | list | tuple):
         yield from list(value.values() if isinstance(value, dict) else value)
     elif isinstance(value, property):
         yield value.fget
     elif isinstance(value, staticmethod | classmethod):
         yield value.__func__
+
+
+def _implicit_parts(kind: type) -> Iterator[object]:
+    yield from kind.__bases__
+    for name, value in list(vars(kind).items()):
+        is_special = type(value) is FunctionType and str(name).endswith("__")
+        if is_special and name not in _NOT_FOR_A_SNAPSHOT:
+            yield value
 
 
 def _may_have_users_code(value: object) -> bool:
