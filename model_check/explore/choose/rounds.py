@@ -17,6 +17,8 @@ from ionian.spec.language import Protocol, Scope
 
 _FEW_BOXES = 20_000
 """So many plain boxes take about as long as Z3 and the compiler need before the first round."""
+_FEW_FOR_RELAXED = 100_000
+"""Without a guard of the spec, the rounds may well end in a false alarm, which costs more."""
 
 
 def after_rounds(prepared: Prepared, later: list[Entry]) -> list[Entry]:
@@ -25,14 +27,9 @@ def after_rounds(prepared: Prepared, later: list[Entry]) -> list[Entry]:
     if asked.rounds is False or not asked.boxes or (asked.rounds is None and _is_small(protocol)):
         return later
     try:
-        entries = _with_rounds(prepared, later)
+        return _with_rounds(prepared, later)
     except Rejected as reason:
         return [replace(entry, no_rounds=str(reason)) for entry in later]
-    # Without a list of scopes, only a trial can show that this one is large.
-    if asked.rounds is None and not _quick_scopes(protocol) and later[0].name == "boxes":
-        search = partial(searches.few_boxes, _FEW_BOXES)
-        return [replace(later[0], name="boxes, briefly", search=search), *entries]
-    return entries
 
 
 def _with_rounds(prepared: Prepared, later: list[Entry]) -> list[Entry]:
@@ -46,8 +43,13 @@ def _with_rounds(prepared: Prepared, later: list[Entry]) -> list[Entry]:
     options = replace(asked, rounds=True, ignored=unread_history(protocol.ir, *needed))
     may_yield = asked.rounds is None and later[0].name == "boxes"
     first = entry_of(prepared, "rounds", partial(searches.rounds, suspicions, may_yield), options)
-    structure_of(first.protocol(), options)
-    return [first, *(replace(x, search=partial(suspicions.around, x.search)) for x in later)]
+    is_relaxed = any(each.is_relaxed for each in structure_of(first.protocol(), options).actions)
+    entries = [first, *(replace(x, search=partial(suspicions.around, x.search)) for x in later)]
+    # Without a list of scopes, only a trial can show that this one is large.
+    if may_yield and (is_relaxed or not _quick_scopes(protocol)):
+        search = partial(searches.few_boxes, _FEW_FOR_RELAXED if is_relaxed else _FEW_BOXES)
+        return [replace(later[0], name="boxes, briefly", search=search), *entries]
+    return entries
 
 
 def _obstacle(prepared: Prepared) -> str:

@@ -4,6 +4,7 @@ import random
 
 import pytest
 
+from ionian import check
 from ionian.model_check.explore.certify.checker.rounds import program
 from ionian.model_check.explore.certify.checker.rounds.boxes import Boxes
 from ionian.model_check.explore.certify.checker.rounds.graph import Graph
@@ -74,6 +75,12 @@ def test_a_violation_that_only_the_dropped_guard_prevents_is_not_reported(load_s
     assert (result.verdict, unreduced(protocol).verdict) == ("holds", "holds")
     assert "`safe` fails in a box, but no run" in result.no_rounds
     assert result.total_seconds > result.abandoned_seconds > 0
+
+
+def test_plain_boxes_go_first_if_a_guard_is_dropped():
+    scope = Scope(node=3, term=3, index=1, value=1)
+    result = check(DeployedRaft(scope), symmetry=True, boxes=True, rule_evidence=False)
+    assert (result.rounds, result.certified, result.fallbacks) == (False, True, ())
 
 
 def boxes_of(protocol):
