@@ -7,6 +7,7 @@ seed that broke a promise is repeated with that check, to get a run that can be 
 
 from __future__ import annotations
 
+import os
 import sys
 import time
 from collections import Counter
@@ -28,6 +29,7 @@ from ionian.conformance.oracles.safety import MONITORED, NOT_SEEN
 from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.own_raft.runs import runs_of
 from ionian.conformance.paxos.scenarios import RUNS as PAXOS
+from ionian.conformance.raft.refinement.variants import variant_for
 from ionian.conformance.raft.scenarios import RUNS as RAFT
 from ionian.conformance.scenarios.global_state import GlobalState
 from ionian.conformance.scenarios.limits import fixed_numbers, prepare_limits
@@ -45,6 +47,7 @@ from ionian.model_check.shared.words.caveats import Caveat, naming, not_covered
 from ionian.model_check.shared.words.wording import counted, listed
 from ionian.model_check.traces.monitor.rules import PROPERTIES
 from ionian.model_check.traces.reasons import Reason
+from ionian.platforms.shell import quoted
 from ionian.spec.language.errors import IonianError
 
 T = TypeVar("T")
@@ -53,14 +56,21 @@ IMPLEMENTATIONS: Final[dict[str, Runs]] = {runs.name: runs for runs in (RAFT, PA
 """The implementations that can be checked, by their names on the command line."""
 
 
-def find_implementation(name: str, liveness: bool = False) -> Runs:
+def find_implementation(
+    name: str, liveness: bool = False, variant: str | os.PathLike[str] | None = None
+) -> Runs:
     """One of Ionian's implementations, or a user's Raft.
 
     A user names the function that creates a node, as `module:function` or
     `path/to/file.py:function`.
 
     `liveness` enables the liveness oracle, which is always on for Ionian's implementations.
+    `variant` is a file whose spec replaces the shipped one. Raises IonianError.
     """
+    if variant is not None:
+        found = variant_for(name, variant)
+        proof = quoted(found.file)
+        return replace(RAFT, spec=found.deployed, proof=proof, variant=found.file)
     return runs_of(name, liveness) if ":" in name else IMPLEMENTATIONS[name]
 
 
@@ -180,7 +190,7 @@ class Campaign(BaseResult):
     @property
     def spec_file(self) -> str:
         """The file of the spec."""
-        return path_of(self.system.spec.__module__) + ".py"
+        return self.system.variant or path_of(self.system.spec.__module__) + ".py"
 
     @property
     def verdict(self) -> str:
@@ -278,7 +288,8 @@ class Campaign(BaseResult):
         check, reason = breaches.first
         self.seed = breaches.seed
         error = RefinementViolation(0, note=reason, reason=Reason(reason, check))
-        self.failure = Failure(error, Play(self.system.cluster, self.nodes_of(self.seed), 0, {}), 0)
+        system, nodes = self.system, self.nodes_of(self.seed)
+        self.failure = Failure(error, Play(system.cluster, nodes, 0, {}, variant=system.variant), 0)
 
     def repeat_broken_promise(self) -> None:
         """The same, with the run up to that point, if its seed breaks the promise again."""
@@ -365,6 +376,7 @@ class Campaign(BaseResult):
             "implementation": self.system.name,
             "spec": self.system.spec.__name__,
             "proof": self.system.proof or None,
+            "variant": self.system.variant or None,
             "verdict": self.verdict,
             "nodes": {str(nodes): runs for nodes, runs in sorted(self.sizes.items())},
             "runs": self.runs,

@@ -2,12 +2,16 @@
 
 from __future__ import annotations
 
+import os
 import re
+import time
 from collections.abc import Callable, Iterator, Mapping
+from dataclasses import replace
 from functools import partial
 from importlib import import_module
 from typing import Final, NoReturn
 
+from ionian.conformance.raft.refinement.variants import load_variant, variant_for
 from ionian.model_check.symbolic.paths.replay import Inputs
 from ionian.model_check.symbolic.proving.obligations import (
     ANY_NODE,
@@ -29,12 +33,14 @@ PROVABLE: Final = ("raft", "paxos")
 """Each has its obligations in the folder of `proofs/code/` with its name."""
 DEFAULT_NODES: Final = ANY_SIZE
 _WIDTH: Final = 76
+_OF_VARIANTS: Final = "ionian.shipped_proofs.code_variants"
 
 
-def subject_of(name: str, nodes: int, members: bool = False) -> ProofTarget:
+def subject_of(name: str, nodes: int, members: bool = False, variant: str = "") -> ProofTarget:
     """The proof of an implementation for this size of cluster, or ANY_SIZE. Raises IonianError.
 
     Raft's proof for ANY_SIZE includes membership changes. A given size has them with `members`.
+    `variant` is the file of another spec for Raft.
     """
     if name not in PROVABLE:
         raise IonianError(f"{name!r} has no proof of its code; write {' or '.join(PROVABLE)}")
@@ -44,13 +50,18 @@ def subject_of(name: str, nodes: int, members: bool = False) -> ProofTarget:
         raise IonianError(f"the members of {name} never change; only raft has such a proof")
     import_module(f"ionian.impl.{name}")  # so that an import error is not blamed on the proof
     try:
+        basis = [import_module(_OF_VARIANTS).basis_of(load_variant(variant))] if variant else []
         if members or (name, nodes) == ("raft", ANY_SIZE):
             changing = import_module("ionian.proofs.code.raft.membership.obligations")
-            found: ProofTarget = changing.proof_target(nodes) if members else changing.whole()
+            found: ProofTarget = (
+                changing.proof_target(nodes, *basis) if members else changing.whole(*basis)
+            )
         else:
-            found = import_module(f"ionian.proofs.code.{name}.obligations").proof_target(nodes)
+            found = import_module(f"ionian.proofs.code.{name}.obligations").proof_target(
+                nodes, *basis
+            )
     except (ImportError, AttributeError, NameError, TypeError) as error:
-        return _unreadable(name, nodes, unfit(error))
+        return replace(_unreadable(name, nodes, unfit(error)), variant=variant)
     return found
 
 
@@ -71,12 +82,24 @@ def prove_code(
     progress: Callable[[CodeProof], None] = lambda _: None,
     *,
     members: bool = False,
+    variant: str | os.PathLike[str] | None = None,
 ) -> CodeProof:
-    """Prove or refute that each call of an implementation follows its spec."""
-    return prove_all(partial(subject_of, name, nodes, members), settings, progress)
+    """Prove or refute that each call of an implementation follows its spec.
+
+    With a variant, the spec is proved too. That comes last, because an edit of the code does not
+    change its result.
+    """
+    if variant is None:
+        return prove_all(partial(subject_of, name, nodes, members), settings, progress)
+    found = variant_for(name, variant)
+    proof = prove_all(partial(subject_of, name, nodes, members, found.file), settings, progress)
+    if len(proof.proved) == len(proof.selected) and not (settings.calls or proof.gaps):
+        import_module(_OF_VARIANTS).prove_spec(found, proof, progress)
+        proof.seconds = time.perf_counter() - proof.began
+    return proof
 
 
-def repeat(name: str, nodes: int, node: int, call: str, inputs: Inputs) -> None:
+def repeat(name: str, nodes: int, node: int, call: str, inputs: Inputs, variant: str = "") -> None:
     """Build the state of a counterexample, and make its call in plain Python.
 
     A breakpoint in the implementation stops there. The report of a failure has the arguments.
@@ -85,9 +108,12 @@ def repeat(name: str, nodes: int, node: int, call: str, inputs: Inputs) -> None:
         AssertionError: The call breaks a claim.
         IonianError: There is no such call, or the state does not satisfy the invariant.
     """
-    obligations = {o.name: o for o in subject_of(name, nodes).obligations}
+    file = variant and variant_for(name, variant).file
+    obligations = {o.name: o for o in subject_of(name, nodes, variant=file).obligations}
     if call not in obligations and name == "raft":
-        obligations = {o.name: o for o in subject_of(name, nodes, members=True).obligations}
+        obligations = {
+            o.name: o for o in subject_of(name, nodes, members=True, variant=file).obligations
+        }
     if call not in obligations or node not in range(nodes + 1):
         raise IonianError(f"the proof of {name} has no call {call!r} at node {node} of {nodes}")
     given = inputs if node == ANY_NODE else _at_node(node, inputs)
@@ -126,7 +152,8 @@ def reproduction(proof: CodeProof) -> str:
         if len(lines[-1]) + len(item) > _WIDTH and lines[-1].strip():
             lines.append(" ")
         lines[-1] += item
-    return "\n".join(lines).removesuffix(",") + "})"
+    variant = f",\n  variant={target.variant!r}" if target.variant else ""
+    return "\n".join(lines).removesuffix(",") + "}" + variant + ")"
 
 
 def _unbroken_parts(inputs: Inputs) -> Iterator[str]:

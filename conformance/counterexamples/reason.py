@@ -59,6 +59,8 @@ def reason_of(d: RefinementViolation) -> str:
     """Why the implementation diverges."""
     if d.note:
         return name_nodes(d.note)
+    if refusal := d.mapped_refusal:
+        return name_nodes(f"the mapping chooses {refusal.step}, but the spec forbids that step")
     if refusal := decisive_refusal(d):
         return _sentence(refusal, d.words)
     if d.reason is not None:
@@ -86,6 +88,8 @@ def decisive_refusal(d: RefinementViolation) -> Refusal | None:
     """The guard that forbids what the implementation did, if there is one."""
     if d.note:
         return None
+    if d.mapped_refusal is not None:
+        return d.mapped_refusal
     done = {
         difference.variable for difference in d.differences if difference.implementation != NOT_SENT
     }

@@ -332,6 +332,7 @@ class _Search:
                 random.randint(self._fewest, shortest.nodes),
                 random.randrange(1000),
                 waive=shortest.waived,
+                variant=shortest.variant,
                 **self._some_settings(),
             )
         except Exception:  # incompatible settings

@@ -104,6 +104,8 @@ class RefinementViolation(Exception):
         place: Where the spec changes the first variable that differs; empty if no step changes it.
         since: Earlier events at the node that the same disk write makes visible; oldest first.
         false_helpers: Why the last step did not have a greater effect.
+        mapped_refusal: Why the spec forbids the step that a variant's mapping has chosen.
+        new_actions: The new actions that could explain the event, each with what to write.
     """
 
     number: int
@@ -119,11 +121,14 @@ class RefinementViolation(Exception):
     place: str = ""
     since: list[str] = field(default_factory=list)
     false_helpers: list[Refusal] = field(default_factory=list)
+    mapped_refusal: Refusal | None = None
+    new_actions: Mapping[str, str] = field(default_factory=dict)
 
     def __str__(self) -> str:
         why = self.note or (self.reason and self.reason.why) or "no step of the spec matches it"
         differences = [*dict.fromkeys(map(str, self.differences))][:_SHOWN]
-        return "\n".join([f"event {self.number}, {self.event}: {why}", *differences])
+        advice = self.new_actions.values()
+        return "\n".join([f"event {self.number}, {self.event}: {why}", *differences, *advice])
 
     def to_json(self) -> dict[str, object]:
         """The violation as text."""
@@ -139,6 +144,7 @@ class RefinementViolation(Exception):
             "false_helpers": list(map(_refusal, self.false_helpers)),
             "refusals": list(map(_refusal, self.refusals)),
             "differences": [str(d) for d in self.differences],
+            "new_actions": dict(self.new_actions),
         }
 
 

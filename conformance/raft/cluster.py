@@ -47,6 +47,7 @@ class RaftCluster(cluster.ScriptedCluster):
     hosts: Mapping[int, RaftHost]
     protocol = "raft"
     checker_class = Checker
+    has_variants = True
     refusals = (ProposalRefused,)
     brisk: ClassVar[Mapping[str, Any]] = {"election_ticks": 2, "pre_vote": False}
     weights: ClassVar[Mapping[str, float]] = {

@@ -114,10 +114,10 @@ def summary_of(proof: CodeProof) -> Proof:
 class Prover:
     """A proof in another process. `stop` ends that process and its workers."""
 
-    def __init__(self, name: str, nodes: int) -> None:
+    def __init__(self, name: str, nodes: int, variant: str = "") -> None:
         spawn = multiprocessing.get_context("spawn")
         self._pipe, theirs = spawn.Pipe(duplex=False)
-        self._process = spawn.Process(target=_prove, args=(name, nodes, theirs))
+        self._process = spawn.Process(target=_prove, args=(name, nodes, theirs, variant))
         self._latest = Proof(Status.STOPPED, nodes)
         with interrupts_held():
             self._process.start()
@@ -148,7 +148,7 @@ class Prover:
         return self._latest
 
 
-def _prove(name: str, nodes: int, pipe: Connection) -> None:
+def _prove(name: str, nodes: int, pipe: Connection, variant: str = "") -> None:
     """The other process. It sends the figures so far, then the whole proof or an error."""
 
     def progress(proof: CodeProof) -> None:
@@ -162,7 +162,8 @@ def _prove(name: str, nodes: int, pipe: Connection) -> None:
                 signal.pthread_sigmask(signal.SIG_UNBLOCK, [signal.SIGTERM])
                 os.nice(_NICENESS)
             settings = Settings(jobs=min(default_workers(SOLVER_BYTES), _MAX_JOBS))
-            pipe.send(summary_of(prove_code(name, nodes, settings, progress)))
+            proof = prove_code(name, nodes, settings, progress, variant=variant or None)
+            pipe.send(summary_of(proof))
         except Exception as error:
             pipe.send(error if isinstance(error, IonianError) else as_internal_error(error))
         finally:

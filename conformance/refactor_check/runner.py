@@ -19,6 +19,7 @@ from enum import StrEnum
 from functools import cache
 from typing import NamedTuple
 
+from ionian.conformance.raft.refinement.variants import load_variant
 from ionian.conformance.refactor_check.coverage.probes import ProbeHits, Probes
 from ionian.conformance.refactor_check.differential.behaviour import Behaviour, Example
 from ionian.conformance.refactor_check.recordings.cache import Cache
@@ -97,7 +98,8 @@ class Runner:
         limits = [(n.constants, n.value) for n in numbers_of_limits(self._runs.cluster.package())]
         loaded = self._module_values.constants, versions.saved_late()
         self.key = self._runs.name, sys.version, sys.flags.optimize, checker_files, limits, loaded
-        self.cache = Cache((self.key, repr(self._runs.fixed)))
+        variant = self._runs.variant, load_variant(self._runs.variant).digest
+        self.cache = Cache((self.key, repr(self._runs.fixed), variant))
         self.cache.keep(self._new, versions.new_digests)
 
     def results_of_seed(

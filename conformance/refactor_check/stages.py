@@ -15,6 +15,7 @@ from ionian.conformance.refactor_check.proof import Proof, Prover, Status
 from ionian.conformance.refactor_check.runner import Origin, Runner, RunResult, SeedResult
 from ionian.conformance.refactor_check.versions import Versions
 from ionian.model_check.shared.words.wording import abridged, counted, listed, number
+from ionian.model_check.symbolic.proving.obligations import SIZES
 
 PROOF_NODES = 3
 """From this size of the runs on, the proof is the default one, for any size."""
@@ -167,10 +168,12 @@ class Pipeline:
         own = filter(self._versions.is_own, self._versions.changed_files)
         changes_the_core = any(not file.startswith("impl/host/") for file in own)
         if changes_the_core and self.proof.status is not Status.MISSING:
-            nodes = self._campaign.nodes or PROOF_NODES
-            nodes = nodes if nodes < PROOF_NODES else DEFAULT_NODES
+            system, nodes = self._campaign.system, self._campaign.nodes or DEFAULT_NODES
+            # A variant may be meant for fixed members, which the proof for any size never has.
+            if nodes not in (SIZES if system.variant else range(PROOF_NODES)):
+                nodes = DEFAULT_NODES
             self.proof = Proof(Status.STOPPED, nodes)
-            self._prover = Prover(self._campaign.system.name, nodes)
+            self._prover = Prover(system.name, nodes, system.variant)
             stack.callback(self._prover.stop)
 
     def _see_proof(self, proof: Proof) -> None:

@@ -5,9 +5,11 @@ So a failing run can be printed as Python, shrunk and repeated.
 
 from __future__ import annotations
 
+import os
 from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
+from dataclasses import replace
 from itertools import product
 from random import Random
 from typing import Any, ClassVar, Self, cast
@@ -34,6 +36,7 @@ from ionian.impl.host.host import CommandLog, Host
 from ionian.impl.raft import TraceLines
 from ionian.impl.simulation.cluster import SimulatedCluster
 from ionian.model_check.traces.reasons import Reason
+from ionian.spec.language.errors import IonianError
 
 MAX_TICKS = 40
 """In a group with a majority, an election ends within this time."""
@@ -47,6 +50,7 @@ class ScriptedCluster(AdaptableCluster):
         nodes: the number of nodes.
         seed: seeds the nodes' random choices, such as election timeouts.
         waive: the names of promises that the nodes may break.
+        variant: a file with a variant of the spec, and with its mapping.
         settings: options of the implementation's Config. `lax` selects the callers of
             `worst_case_caller.py`.
     """
@@ -55,6 +59,8 @@ class ScriptedCluster(AdaptableCluster):
     """The name of the implementation in the simulator."""
     checker_class: ClassVar[type[Any]]
     """The checker of the protocol."""
+    has_variants: ClassVar[bool] = False
+    """Whether that checker takes a variant."""
     needed: ClassVar[tuple[str, ...]] = ()
     """The required settings, which shrinking must keep."""
     brisk: ClassVar[Mapping[str, Any]] = {}
@@ -76,8 +82,17 @@ class ScriptedCluster(AdaptableCluster):
     """The weight of one event in the budget of the shrinker."""
 
     def __init__(
-        self, nodes: int = 3, seed: int = 0, *, waive: Collection[str] = (), **settings: Any
+        self,
+        nodes: int = 3,
+        seed: int = 0,
+        *,
+        waive: Collection[str] = (),
+        variant: str | os.PathLike[str] = "",
+        **settings: Any,
     ) -> None:
+        self.variant = os.fspath(variant)
+        if variant and not self.has_variants:
+            raise IonianError(f"only impl/raft can be checked against a variant, such as {variant}")
         self.hurried = self.hurried or _is_hurrying.get()
         config = dict(settings)
         self._is_lax: bool = config.pop("lax", False)
@@ -87,7 +102,8 @@ class ScriptedCluster(AdaptableCluster):
         if self.hurried:
             super().__init__(hosts, lambda _: None, PATIENCE // 5)
         else:
-            super().__init__(hosts, self.checker_class(hosts), PATIENCE)
+            options = {"variant": self.variant} if variant else {}
+            super().__init__(hosts, self.checker_class(hosts, **options), PATIENCE)
         self._seed, self._settings = seed, settings
         self.promises.waived = waivers(self.protocol, waive)
         self._follows_script = True
@@ -109,7 +125,8 @@ class ScriptedCluster(AdaptableCluster):
     def play(self) -> Play:
         """The run so far. It can be repeated."""
         waived = tuple(self.promises.waived)
-        return Play(type(self), len(self.hosts), self._seed, self._settings, [*self.moves], waived)
+        start = Play(type(self), len(self.hosts), self._seed, self._settings)
+        return replace(start, moves=[*self.moves], waived=waived, variant=self.variant)
 
     def with_ids(self, ids: tuple[int, ...], **settings: Any) -> Self:
         """A new cluster of this class. It has no checker, which needs the ids 1, 2 and so on."""

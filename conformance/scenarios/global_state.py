@@ -33,6 +33,7 @@ _PLAIN_BASES = ("enum", "typing", "abc")
 _OF_PYTHON = (
     *("__builtins__", "__loader__", "__spec__", "__path__", "__warningregistry__"),
     *("__slotnames__", "__annotations__", "__dataclass_fields__"),
+    "__compared__",  # reading a variant marks the modules that it imports
 )
 
 

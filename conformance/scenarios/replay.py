@@ -35,6 +35,7 @@ class Play:
         settings: Options of the implementation's Config.
         moves: The method calls.
         waived: The names of the promises that the nodes may break.
+        variant: The file of a variant of the spec; empty for the shipped spec.
     """
 
     make: type[ScriptedCluster]
@@ -43,13 +44,15 @@ class Play:
     settings: dict[str, Any]
     moves: list[Move] = field(default_factory=list)
     waived: tuple[str, ...] = ()
+    variant: str = ""
 
     def cluster(self) -> ScriptedCluster:
         """A new cluster, before the first call."""
         return self.make(self.nodes, self.seed, **self._keywords())
 
     def _keywords(self) -> dict[str, Any]:
-        return self.settings | ({"waive": self.waived} if self.waived else {})
+        given = {"waive": self.waived, "variant": self.variant}
+        return self.settings | {name: value for name, value in given.items() if value}
 
     def with_time_bounds(self) -> Play:
         """The same run, but a stuck cluster fails at the first bound, without a long wait."""

@@ -153,6 +153,7 @@ class Runs:
         one_way_losses: The start of the runs in which a node gets ahead of what others know of it.
         waived: The promises that a run may break without failing.
         fixed: Values of Config's options for all random runs. A scripted run needs its own.
+        variant: The file of `spec`, if that is a user's variant.
         workload, guided_runs, full_seeds: Only programs for earlier releases use these.
     """
 
@@ -186,6 +187,7 @@ class Runs:
     one_way_losses: Callable[[Any, Random], None] | None = None
     waived: tuple[str, ...] = ()
     fixed: Mapping[str, Any] = field(default_factory=dict)
+    variant: str = ""
 
     @property
     def name(self) -> str:
@@ -367,7 +369,7 @@ class Runs:
         return self._start(nodes, 0, {**settings}).cluster()
 
     def _start(self, nodes: int, seed: int, settings: dict[str, Any]) -> Play:
-        return Play(self.cluster, nodes, seed, settings, waived=self.waived)
+        return Play(self.cluster, nodes, seed, settings, waived=self.waived, variant=self.variant)
 
     def scenario(self, happens: Scenario, nodes: int) -> Outcome:
         """A scripted run."""

@@ -34,7 +34,7 @@ def two_clusters(c: ScriptedCluster) -> None:
     nodes = len(c.hosts)
     for step, size in ((_elect, nodes), (_serve, nodes), (_fail_over, 1 if nodes > 1 else 3)):
         with hurried():
-            other = type(c)(size, **_other_settings(c, size))
+            other = type(c)(size, variant=c.variant, **_other_settings(c, size))
         # The other cluster has no checker, so an error in it could not be explained.
         with suppress(Exception):
             _elect(other)

@@ -5,6 +5,8 @@ then knows that a quorum has it, one round trip before the leader could say so.
 """
 
 from ionian import Map, Set, Volatile, action, inline, record, require
+from ionian.conformance.mappings import carries, clause, explains
+from ionian.impl.raft import messages
 from ionian.spec.raft import Index, Node, Role, Term
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
 
@@ -65,3 +67,46 @@ class FollowerCommit(DeployedRaft, variant=True):
     def commit_bound(self, n: Node) -> Index:
         """A follower may have committed all that leader n has announced, so a read waits for it."""
         return max(super().commit_bound(n), self.announced[n])
+
+
+# --- The code, as `code.patch` changes it
+
+
+@carries
+def notice(m: messages.AppendEntries, spec):
+    """An AppendEntries repeats what its leader has announced."""
+    if m.leader_stable > 0:
+        assert Stored(m.term, m.sender, m.leader_stable) in spec.notices
+
+
+@explains("announced")
+def leader_announces(node, spec):
+    """A leader announces its write."""
+    if node.role is Role.LEADER:
+        spec.announce_write(node.id, node.announced)
+
+
+@explains("commit_index")
+def follower_commits(node, spec):
+    """A follower commits more than its leader has told it."""
+    if node.leader_stable > 0:
+        heard = Stored(node.current_term, node.leader, node.leader_stable)
+        spec.follower_commit(node.id, heard, node.commit_index)
+
+
+@clause
+def announcement_is_of_the_term(node, spec):
+    """Only a leader has announced an entry. It is of its term, and the spec has the notice."""
+    if node.announced != 0:
+        assert node.role is Role.LEADER
+        assert spec.log[node.id][node.announced].term == node.current_term
+        assert Stored(node.current_term, node.id, node.announced) in spec.notices
+
+
+@clause
+def known_notice_was_sent(node, spec):
+    """What a follower knows of its leader's disk, that leader has announced in this term."""
+    if node.leader_stable > 0:
+        assert node.role is Role.FOLLOWER
+        assert node.leader is not None
+        assert Stored(node.current_term, node.leader, node.leader_stable) in spec.notices

@@ -57,6 +57,11 @@ An acknowledgement names its term, and a message of Paxos its ballot. The proof 
 assumes nothing about whom they were meant for, so they are safe at any node. Refusals and pre-votes
 promise nothing.
 
+**A variant** replaces the spec, and is proved in the same run (`raft/basis.py`). Its mapping
+functions (`raft/mapped.py`) choose further steps, and add clauses to point 2 and records to point
+4. Point 6 holds only if its actions change just their own node's variables, and only add to shared
+sets. The loader checks that.
+
 **Any cluster size.** A path *watches* three nodes, and only counts the others. For Raft, these are
 the node itself, the sender and one arbitrary peer, so what all paths claim about that peer holds
 for every peer. A watched id need not be a member, which covers clusters of one and two nodes. Paxos

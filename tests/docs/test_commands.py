@@ -28,6 +28,7 @@ TUTORIALS = {
     "how-to/prove-liveness.md",
     "how-to/serve-etcd-api.md",
     "how-to/validate-traces.md",
+    "tutorials/change-the-protocol.md",
 }
 """Their own tests follow these pages from top to bottom."""
 ELSEWHERE = {

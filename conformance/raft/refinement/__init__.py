@@ -41,4 +41,9 @@ where the spec allows less: a leader must send its heartbeats.
 `translation.py` translates messages, and `reasons.py` explains a divergence. `sendable_messages.py`
 builds messages that Raft allows but the code does not send. `auxiliary_events.py` reports those,
 and refused calls, to the checker.
+
+**Variants.** A change of the protocol needs no edit here. Its file has the new actions, and mapping
+functions (`conformance/mappings`) that choose their steps. `variants.py` loads that file, and
+`variant_limits.py` says what it must keep. `mapped_steps.py` evaluates its functions in a run, and
+those of `shipped_mapping.py`. The proof of the code reads the same functions.
 """

@@ -1,8 +1,11 @@
-"""Checks a Raft cluster against `spec/raft_family/deployed_raft.py`, event by event."""
+"""Checks a Raft cluster against `spec/raft_family/deployed_raft.py`, event by event.
+
+A variant replaces that spec, and adds to the mapping (`variants.py`).
+"""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cache
@@ -16,10 +19,11 @@ from ionian.conformance.oracles.checks import (
     liveness,
 )
 from ionian.conformance.oracles.describe import describe_event
-from ionian.conformance.oracles.invariant_sampling import Sampler
+from ionian.conformance.oracles.invariant_sampling import FAILED, Sampler
 from ionian.conformance.oracles.safety import MONITORED, NodeFacts, Safety
 from ionian.conformance.oracles.search import Candidates
 from ionian.conformance.oracles.violation import (
+    NOT_SENT,
     Difference,
     RefinementViolation,
     sent_before_written,
@@ -27,6 +31,7 @@ from ionian.conformance.oracles.violation import (
 from ionian.conformance.raft.refinement import auxiliary_events
 from ionian.conformance.raft.refinement.comparison import Comparison
 from ionian.conformance.raft.refinement.crashes import count_finished, explain_crash
+from ionian.conformance.raft.refinement.mapped_steps import MappedSteps
 from ionian.conformance.raft.refinement.mapping import (
     NodeState,
     View,
@@ -39,6 +44,7 @@ from ionian.conformance.raft.refinement.rules.monitor import NodeMonitor, Rules
 from ionian.conformance.raft.refinement.sendable_messages import UNMADE
 from ionian.conformance.raft.refinement.steps import HANDLERS, NodeEvent, RaftSearch
 from ionian.conformance.raft.refinement.translation import Translation
+from ionian.conformance.raft.refinement.variants import TAKEN_BY_CHECKERS, Variant, load_variant
 from ionian.impl.host import events
 from ionian.impl.host.raft_host import RaftHost
 from ionian.impl.raft import Config, Raft, Ready, members_in, messages
@@ -47,10 +53,9 @@ from ionian.model_check.shared.given_steps.run import Run
 from ionian.model_check.traces.raft_rules import CANDIDATE_YIELDS
 from ionian.model_check.traces.reasons import Reason
 from ionian.spec.abstract.replicated_log import Index, Term, Value
-from ionian.spec.language import Scope, Set
+from ionian.spec.language import Protocol, Scope, Set
 from ionian.spec.language.values.context import activate
 from ionian.spec.raft import Node, Role
-from ionian.spec.raft_family.deployed_raft import DeployedRaft
 
 ENDLESS = 100
 """After this many empty Readys in a row, the node is in a loop."""
@@ -97,10 +102,12 @@ class Checker(RefinementChecker):
 
     search: RaftSearch
 
-    def __init__(self, hosts: Mapping[int, RaftHost]) -> None:
-        run = _new_run(len(hosts), next(iter(hosts.values())).config)
+    def __init__(self, hosts: Mapping[int, RaftHost], variant: str = "") -> None:
+        self.variant = load_variant(variant)
+        run = _new_run(self.variant, len(hosts), next(iter(hosts.values())).config)
         self.translation = Translation(lambda: run.peek("committed"))
-        super().__init__(RaftSearch(run, self.translation), self.translation.legend)
+        self.mapped = MappedSteps(self.variant, run, self.translation)
+        super().__init__(RaftSearch(run, self.translation, self.mapped), self.translation.legend)
         self.nodes = {
             n: NodeState(host, Node(n - 1), view_of(_node(host))) for n, host in hosts.items()
         }
@@ -142,12 +149,22 @@ class Checker(RefinementChecker):
             self._explain(tracked, tracked.writing + tracked.pending)  # the spec may know the cause
             raise self.safety.violation(self.events, event)
         self.sampler(event)
+        if self.variant.file:
+            self._evaluate_clauses(tracked)
+
+    def _evaluate_clauses(self, t: TrackedNode) -> None:
+        """Note a clause of the variant that is false. That may be the fault of the clause."""
+        host = t.state.host
+        if host.node is None or t.pending or t.writing:
+            return  # the spec has not seen this state
+        if wrong := self.mapped.false_clause(host.id, host.node, t.view):
+            self.sampler.findings.add(FAILED + wrong)
 
     @classmethod
     def prepare(cls) -> None:
-        """Build each variant of the spec, and that of the proof's invariant."""
+        """Build the spec with each set of switches, and that of the proof's invariant."""
         for members, leases in product((False, True), repeat=2):
-            _spec(3, members, leases)
+            _spec(load_variant(""), 3, members, leases)
         with suppress(Exception):  # the sampler reports it
             import_module("ionian.proofs.code.raft.monitor")
             import_module("ionian.proofs.code.raft.world").durable_raft()
@@ -169,18 +186,19 @@ class Checker(RefinementChecker):
         if view.role is Role.LEADER and view.last_index > t.view.last_index:
             appended = entries_of(node, t.view.last_index + 1, view.last_index)
         belief = self._monitors[event.host].observe(event, view, appended)
-        if (
-            not changed
-            and belief is None
-            and not (type(event) is events.Deliver and type(event.message) in HANDLERS)
-        ):
+        m = event.message if type(event) is events.Deliver else None
+        chosen = self.mapped.choose(event.host, node, view, m, changed)
+        changed = changed or bool(chosen)
+        if not changed and belief is None and type(m) not in HANDLERS:
             return
         written = (
             t.state.host.disk.storage.last_index()
             if view.commit_index > t.view.commit_index
             else None
         )
-        t.pending.append(NodeEvent(self.events, event, view, changed, appended, belief, written))
+        t.pending.append(
+            NodeEvent(self.events, event, view, changed, appended, belief, written, chosen)
+        )
         t.view = view
 
     def _show_to_monitor(self, n: int, node: Raft, view: View) -> None:
@@ -242,7 +260,7 @@ class Checker(RefinementChecker):
         if leads:
             s.view, s.unwritten = t.view, ready.entries
             self._compare(t, mark, event, event.messages, batch)
-        elif differences := self.comparison.of_messages(mark, event.messages):
+        elif differences := self._of_messages(s, mark, event.messages):
             note = sent_before_written([m for m in event.messages if _waits(m)])
             raise self._violation(
                 t, mark, event, differences, note, batch=t.writing, sent=event.messages
@@ -320,10 +338,11 @@ class Checker(RefinementChecker):
         self, t: TrackedNode, batch: Iterable[NodeEvent], sent: Sequence[messages.Message] = ()
     ) -> None:
         for e in batch:
+            self.search.make_records(t.state.node, sent, is_last=False)
             mark = self.run.mark()
             self.search.explain(t.state, e, sent)
             self.comparison.note_written(t.state, e)
-            found = self.comparison.of_view(t.state, e.view)
+            found = self.comparison.of_event(t.state, e)
             if found and not self._explain_otherwise(t, e, mark, sent):
                 raise self._violation(
                     t, mark, e.event, found, number=e.number, batch=[e], after=e.view
@@ -341,14 +360,24 @@ class Checker(RefinementChecker):
     def _explain_otherwise(
         self, t: TrackedNode, e: NodeEvent, mark: int, sent: Sequence[messages.Message]
     ) -> bool:
-        """Search for alternatives to the guessed steps. If there are none, restore the guess."""
+        """Search for alternatives to the guessed steps. If there are none, restore the guess.
+
+        New actions first get to extend the guess. A search from the beginning stops once the node's
+        variables match, so it may omit the step that makes the reply.
+        """
+
+        def reach(without: Collection[str]) -> bool:
+            return self.search.reach(
+                lambda: not self.comparison.of_event(t.state, e),
+                self._candidates(t, [e], e.view),
+                t.state.node,
+                without,
+            )
+
+        if reach(without=TAKEN_BY_CHECKERS):
+            return True
         self.run.back(mark)
-        if self.search.reach(
-            lambda: not self.comparison.of_view(t.state, e.view),
-            self._candidates(t, [e], e.view),
-            t.state.node,
-            OF_OTHER_EVENTS,
-        ):
+        if reach(without=OF_OTHER_EVENTS):
             return True
         self.search.refusals.clear()
         self.search.explain(t.state, e, sent)
@@ -362,9 +391,16 @@ class Checker(RefinementChecker):
         sent: Sequence[messages.Message],
         batch: Sequence[NodeEvent] = (),
     ) -> None:
-        differences = self.comparison.of_node(t.state) + self.comparison.of_messages(mark, sent)
-        if differences:
+        of_messages = self._of_messages(t.state, mark, sent)
+        if differences := self.comparison.of_node(t.state) + of_messages:
             raise self._violation(t, mark, event, differences, batch=batch, sent=sent)
+
+    def _of_messages(
+        self, s: NodeState, mark: int, sent: Sequence[messages.Message]
+    ) -> list[Difference]:
+        self.search.make_records(s.node, sent, is_last=True)
+        carried = [record for each in self.mapped.carried_by(sent) for record in each.records]
+        return self.comparison.of_messages(mark, sent, carried)
 
     def _broken_rule(
         self, t: TrackedNode, event: events.Event, error: WrongEvent, number: int = 0
@@ -414,7 +450,17 @@ class Checker(RefinementChecker):
         ]
         if found.reason is not None and found.reason.rule == CANDIDATE_YIELDS:
             found.place = ""  # the last step, a timeout, was only a guess at how the node got there
+        self._name_new_actions(found)
         return found
+
+    def _name_new_actions(self, found: RefinementViolation) -> None:
+        """The usual reasons know only the shipped actions, so they may blame correct code."""
+        spec = self.run.protocol.ir
+        variables = [d.variable for d in found.differences if d.implementation != NOT_SENT]
+        found.new_actions = self.variant.advice_on_new_actions(spec, variables)
+        for refusal in found.refusals:
+            if refusal.step.action in found.new_actions:
+                found.mapped_refusal, found.reason, found.new_actions = refusal, None, {}
 
     def _candidates(self, t: TrackedNode, batch: Sequence[NodeEvent], view: View) -> Candidates:
         """Arguments for other steps of a node."""
@@ -442,14 +488,16 @@ def _node(host: RaftHost) -> Raft:
 
 
 @cache
-def _spec(nodes: int, members: bool, leases: bool) -> DeployedRaft:
+def _spec(variant: Variant, nodes: int, members: bool, leases: bool) -> Protocol:
+    spec = variant.deployed
     switches = {"reads": 1, "members": int(members), "leases": int(leases)}
-    return DeployedRaft(Scope(node=nodes, term=HUGE, index=HUGE, value=HUGE, **switches))
+    sizes = dict.fromkeys(spec.sort_names(), HUGE) | {"node": nodes}
+    return spec(Scope(**sizes, **switches))
 
 
-def _new_run(nodes: int, config: Config) -> Run:
+def _new_run(variant: Variant, nodes: int, config: Config) -> Run:
     """A run of the spec with the features that the nodes have."""
-    run = Run(_spec(nodes, config.dynamic_members, config.lease_ticks > 0))
+    run = Run(_spec(variant, nodes, config.dynamic_members, config.lease_ticks > 0))
     if config.dynamic_members:
         run.take("bootstrap", Set(Node(n - 1) for n in config.voters))
     return run

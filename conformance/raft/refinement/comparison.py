@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
-from ionian.conformance.oracles.checker import changed_cells, unknown_messages
+from ionian.conformance.oracles.checker import Sent, changed_cells, unknown_messages
 from ionian.conformance.oracles.violation import Difference
 from ionian.conformance.raft.refinement import mapping
 from ionian.conformance.raft.refinement.mapping import NodeState, View
@@ -67,6 +67,15 @@ class Comparison:
             )
         return found + self._of_commit(s, view)
 
+    def of_event(self, s: NodeState, e: NodeEvent) -> list[Difference]:
+        """Compare the view after an event, and the other variables that its steps explain."""
+        values = {
+            step.variable: step.value
+            for step in e.chosen
+            if step.variable and step.variable not in View._fields
+        }
+        return self.of_view(s, e.view) + self._of_variables(s, [*values], [*values.values()])
+
     def of_node(self, s: NodeState) -> list[Difference]:
         """Compare all variables of one node."""
         found = self._of_variables(s, mapping.VARIABLES, mapping.values(s))
@@ -108,11 +117,13 @@ class Comparison:
         mapped = mapping.log(s, self.translation, start + 1)
         return [] if tuple(held[start:]) == mapped else [_first_difference(s, start, held, mapped)]
 
-    def of_messages(self, mark: int, sent: Sequence[messages.Message]) -> list[Difference]:
-        """The messages that a node sends and the spec has not sent."""
+    def of_messages(
+        self, mark: int, sent: Sequence[messages.Message], carried: Sent = ()
+    ) -> list[Difference]:
+        """The messages of a node, and their records, that the spec has not sent."""
         if not sent or len(self._low) == 1:
             return []  # a single node sends nothing; in the spec it sends messages to itself
-        return unknown_messages(self.run, mark, self.translation.translate_all(sent))
+        return unknown_messages(self.run, mark, [*self.translation.translate_all(sent), *carried])
 
     def applied(self, s: NodeState, ready: Ready) -> str:
         """What is wrong with the entries that a node applies.

@@ -164,6 +164,8 @@ def snapshot_index(s: NodeState) -> Index:
 
 VARIABLES = ("current_term", "voted_for", "role", "snapshot_index")
 """The variables of a node that must equal the spec's, except its log."""
+OF_ROLES = ("current_term", "role")
+"""A mapped step for one of these comes before the usual steps to a term and a role."""
 
 
 def values(s: NodeState) -> list[object]:

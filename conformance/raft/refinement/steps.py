@@ -2,7 +2,8 @@
 
 The guess starts from the message that the node received, and from the variables that the event
 changed. It does not look at the code of the implementation. First comes the step that handles the
-message, then whatever else leads to the node's state.
+message, then whatever else leads to the node's state. Mapping functions choose some of these steps
+(`mapped_steps.py`).
 """
 
 from __future__ import annotations
@@ -12,7 +13,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from ionian.conformance.oracles.search import StepSearch
-from ionian.conformance.raft.refinement.mapping import NodeState, View, snapshot_index
+from ionian.conformance.raft.refinement.mapped_steps import Chosen, MappedSteps
+from ionian.conformance.raft.refinement.mapping import OF_ROLES, NodeState, View, snapshot_index
 from ionian.conformance.raft.refinement.rules.peer_state import Belief
 from ionian.conformance.raft.refinement.translation import Translation
 from ionian.impl.host.events import Deliver, Event
@@ -51,6 +53,8 @@ class NodeEvent:
     """What the node believes after the event, if that has changed."""
     written: int | None = None
     """If the event commits: the last index on the node's disk then."""
+    chosen: Sequence[Chosen] = ()
+    """The steps that the mapping functions have chosen for it."""
 
     @property
     def message(self) -> messages.Message | None:
@@ -61,9 +65,9 @@ class NodeEvent:
 class RaftSearch(StepSearch):
     """Takes the steps of the spec for the events at a node."""
 
-    def __init__(self, run: Run, translation: Translation) -> None:
+    def __init__(self, run: Run, translation: Translation, mapped: MappedSteps) -> None:
         super().__init__(run)
-        self.translation = translation
+        self.translation, self.mapped = translation, mapped
 
     def explain(self, s: NodeState, e: NodeEvent, sent: Sequence[messages.Message] = ()) -> None:
         """Take the steps for one event.
@@ -142,18 +146,31 @@ class RaftSearch(StepSearch):
     def approach(self, s: NodeState, e: NodeEvent) -> None:
         """Take the other steps that lead to the state after an event."""
         view, run, n = e.view, self.run, s.node
+        for step in e.chosen:
+            if step.variable in OF_ROLES:
+                self._take_chosen(n, step)
         self._approach_role(s, view)
-        if view.role is not LEADER or run.peek("role", n) is not LEADER:
+        if run.peek("role", n) is not view.role:
             return
         if e.appended is not None:
             for command in e.appended.commands:
                 self._append(n, command)
-        if s.host.config.lease_ticks and run.peek("commit_index", n) < view.commit_index:
+        commits = view.role is LEADER and run.peek("commit_index", n) < view.commit_index
+        if commits and s.host.config.lease_ticks:
             self._end_old_leases(n)
-        while run.peek("commit_index", n) < view.commit_index and self.take(
-            "advance_commit", n, Index(view.commit_index)
-        ):
-            pass
+        for step in e.chosen:
+            self._take_chosen(n, step)
+
+    def _take_chosen(self, n: Node, step: Chosen) -> None:
+        """Take a step unless its variable has the node's value. A commit may take several."""
+        run = self.run
+        if step.variable == "commit_index":
+            while (before := run.peek("commit_index", n)) < step.value:
+                self.take(step.action, n, *step.arguments)
+                if run.peek("commit_index", n) <= before:
+                    return
+        elif not step.variable or run.peek(step.variable, n) != step.value:
+            self.take(step.action, n, *step.arguments)
 
     def _append(self, n: Node, command: bytes) -> None:
         value, members = self.translation.value(command), members_in(command)
@@ -189,6 +206,26 @@ class RaftSearch(StepSearch):
             self.take("compact", s.node, found)
 
     # --- What a node sends
+
+    def make_records(self, n: Node, sent: Sequence[messages.Message], *, is_last: bool) -> None:
+        """Take the steps for the records that messages carry.
+
+        A Ready does not say in which event a message was made, and a later event may disable its
+        steps. So they are tried after each event, and only the last refusal counts.
+        """
+        run = self.run
+
+        def has_all(records: Sequence[tuple[str, object]]) -> bool:
+            return bool(records) and all(record in run.peek(name) for name, record in records)
+
+        for steps, records in self.mapped.carried_by(sent):
+            if has_all(records):
+                continue
+            mark, take = run.mark(), self.take if is_last else run.take
+            for step in steps:
+                take(step.action, n, *step.arguments)
+            if not is_last and not has_all(records):
+                run.back(mark)
 
     def send(self, s: NodeState, sent: Sequence[messages.Message]) -> None:
         """Take the steps for the AppendEntries and snapshots that a leader sends."""

@@ -91,6 +91,10 @@ class Translation:
         """The Value of a command; equal commands have the same one."""
         return self._values.setdefault(command, Value(len(self._values)))
 
+    def command(self, value: Value) -> bytes:
+        """The command that a Value represents."""
+        return list(self._values)[value.number]
+
     def as_applied(self, entries: Iterable[Entry]) -> tuple[Entry, ...]:
         """Entries as a state machine gets them: a configuration is an empty command."""
         hidden = self.configurations

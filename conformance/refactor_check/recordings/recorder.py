@@ -51,10 +51,10 @@ class Recording:
         """All functions since the last event were called by the checker or by the run."""
         self.outside |= self._take_marks()
 
-    def make_checker(self, make: Callable[[Mapping[int, Host]], T], hosts: Mapping[int, Host]) -> T:
+    def make_checker(self, make: Callable[..., T], hosts: Mapping[int, Host], **options: str) -> T:
         """A replay repeats the start of the hosts, but not the checker's first look at them."""
         self.inside |= self._take_marks()
-        return make(hosts)
+        return make(hosts, **options)
 
     def begin(self, hosts: Mapping[int, Host], play: Play) -> None:
         """The hosts have started. A run with several clusters cannot be replayed."""

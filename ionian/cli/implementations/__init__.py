@@ -6,4 +6,5 @@
 - `trace.py`, `linearize.py`: the commands that check recorded files.
 - `latency.py`: `latency`.
 - `set_option.py`: `--set`, which `refine impl`, `run` and `latency` share.
+- `variant_option.py`: `--variant`, which `refine impl` and `prove impl` share.
 """

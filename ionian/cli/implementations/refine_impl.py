@@ -19,6 +19,7 @@ from rich.text import Text
 
 from ionian import impl
 from ionian.cli.implementations.set_option import parse_assignments, set_option
+from ionian.cli.implementations.variant_option import variant_option
 from ionian.cli.shared.files import result_options, write_json
 from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.cli.shared.output import Output, stats_option
@@ -119,6 +120,7 @@ class _Command(GroupedCommand):
     is_flag=True,
     help="For your own Raft: require service and a stable leader while some links stay down.",
 )
+@variant_option
 @set_option
 @click.option(
     "--waive",
@@ -149,6 +151,7 @@ def refine_impl(
     nodes: int | None,
     workers: int | None,
     liveness: bool,
+    variant: str | None,
     assignments: tuple[str, ...],
     waive: tuple[str, ...],
     skeleton: bool,
@@ -183,11 +186,11 @@ def refine_impl(
         click.echo(f"next: ionian refine impl {quoted(name)} --seeds 2")
         return 0
     if watch:
-        return _watch(name)
+        return _watch(name, variant)
     _collect_garbage_rarely()
     if workers is None and ":" not in name:  # the nodes of a user's Raft may share files
         workers = default_workers()
-    runs = find_implementation(name, liveness)
+    runs = find_implementation(name, liveness, variant)
     if fixed := parse_assignments(runs.cluster.protocol, assignments):
         runs = replace(runs, fixed=fixed)
     campaign = Campaign(runs, nodes, workers=workers, waive=waive)
@@ -243,10 +246,10 @@ def _compare(
         return EXIT_STATUS[refactor.verdict]
 
 
-def _watch(name: str) -> int:
+def _watch(name: str, variant: str | None) -> int:
     words = click.get_current_context().meta[__name__]
     if ":" not in name:
-        return watch_folder(Path(impl.__path__[0]), words)
+        return watch_folder(Path(impl.__path__[0]), words, [Path(variant)] if variant else [])
     file = Path(name.rpartition(":")[0])
     if not file.is_file():
         raise click.UsageError(f"--watch finds no file {file}; write path/to/file.py:Node")

@@ -6,6 +6,7 @@ from pathlib import Path
 
 import click
 
+from ionian.cli.implementations.variant_option import variant_option
 from ionian.cli.shared.files import json_option, write_json
 from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.cli.shared.seconds import Seconds
@@ -55,6 +56,7 @@ class _Name(click.Choice[str]):
     is_flag=True,
     help="Prove raft with membership changes among only --nodes ids (default: 3).",
 )
+@variant_option
 @click.option(
     "--call",
     "calls",
@@ -108,6 +110,7 @@ def prove_impl(
     name: str,
     nodes: int | None,
     members: bool,
+    variant: str | None,
     calls: tuple[str, ...],
     jobs: int | None,
     fresh: bool,
@@ -126,6 +129,8 @@ def prove_impl(
     --membership-changes. A second run repeats only what a change can affect. proofs/code/README.md
     has the argument.
 
+    With --variant, the spec is that of the file, and is proved too.
+
     Exit status: 0 proved, 1 refuted, 2 usage error, 3 inconclusive, or proved only for some calls
     (--call).
     """
@@ -133,7 +138,9 @@ def prove_impl(
     settings = Settings(timeout=timeout, seed=seed, jobs=workers, fresh=fresh, calls=calls)
     errors = console(stderr=True)
     with live(errors, bars if errors.is_terminal else count_of, "reading the code") as progress:
-        proof = prove_code(name, nodes or DEFAULT_NODES, settings, progress, members=members)
+        proof = prove_code(
+            name, nodes or DEFAULT_NODES, settings, progress, members=members, variant=variant
+        )
     write_json(json_file, CodeProofResult(proof).to_json())
     print_code_proof(console(), proof, full=full)
     return EXIT_STATUS[proof.verdict]

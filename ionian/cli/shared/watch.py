@@ -11,7 +11,7 @@ import re
 import subprocess
 import sys
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
@@ -57,12 +57,12 @@ def watch(file: Path, arguments: list[str]) -> int:
     return _repeat(partial(_sources, file), arguments)
 
 
-def watch_folder(folder: Path, arguments: list[str]) -> int:
-    """The same for all Python files in a folder."""
+def watch_folder(folder: Path, arguments: list[str], others: Sequence[Path] = ()) -> int:
+    """The same for all Python files in a folder, and for some other files."""
 
     def stamps() -> dict[Path, str]:
         found = {}
-        for path in folder.rglob("*.py"):
+        for path in (*folder.rglob("*.py"), *others):
             with suppress(OSError):
                 status = path.stat()
                 found[path] = f"{status.st_mtime_ns} {status.st_size}"

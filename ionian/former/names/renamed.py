@@ -466,6 +466,9 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         "": "subject=proof_target",
     },
     "proofs.code.paxos.pre_state": {"": "Scene=PreState"},
+    "proofs.code.raft.incoming_messages": {
+        "conformance.raft.refinement.shipped_mapping": "Echo Probe"
+    },
     "proofs.code.raft.membership.obligations": {"": "subject=proof_target"},
     "proofs.code.raft.membership.pre_state": {"": "SceneWithMembers=MembershipPreState"},
     "proofs.code.raft.membership.refinement": {"": "JudgeOfMembers=MembershipRefinement"},
@@ -473,7 +476,10 @@ LOST_NAMES: dict[str, dict[str, str]] = {
         "model_check.symbolic.shapes.ids": "STRANGER=_NON_MEMBER",
         "": "subject=proof_target",
     },
-    "proofs.code.raft.pre_state": {"": "Scene=PreState"},
+    "proofs.code.raft.pre_state": {
+        "": "Scene=PreState",
+        "proofs.code.raft.basis": "proof_of_the_spec",
+    },
     "proofs.code.raft.refinement": {
         "proofs.code.raft.ownership": "Shared=_Shared",
         "": "Judge=Refinement",

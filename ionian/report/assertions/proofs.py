@@ -8,6 +8,7 @@ even one that no other process could import. Z3 is imported on the first call, s
 from __future__ import annotations
 
 import io
+import os
 from collections.abc import Collection
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
@@ -182,6 +183,7 @@ def prove_impl(
     timeout: float = 60.0,
     seed: int = 0,
     fresh: bool = False,
+    variant: str | os.PathLike[str] | None = None,
 ) -> CodeProofResult:
     """Prove the code of `impl/raft` or `impl/paxos`, as `ionian prove impl` does.
 
@@ -196,6 +198,7 @@ def prove_impl(
         timeout: Seconds for one query to the solver.
         seed: Chooses the paths that CPython replays.
         fresh: Ignore the cache, and prove every obligation again.
+        variant: For Raft: a file with a changed spec and its mapping. That spec is proved too.
 
     Raises:
         IonianError: An argument is wrong.
@@ -210,7 +213,11 @@ def prove_impl(
         raise IonianError("a cluster has at least 1 node; write nodes=None for any size")
     size = DEFAULT_NODES if nodes is None else nodes
     proof = prove_code(
-        name, size, Settings(timeout=timeout, seed=seed, fresh=fresh), members=members
+        name,
+        size,
+        Settings(timeout=timeout, seed=seed, fresh=fresh),
+        members=members,
+        variant=variant,
     )
     if proof.stopped:
         raise KeyboardInterrupt

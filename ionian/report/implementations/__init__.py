@@ -7,4 +7,5 @@
 - `traces.py`, `histories.py`, `files.py`: `trace validate`, `linearize`, and their caveats.
 - `simulated_runs.py`, `latency.py`: `run` and `latency`.
 - `settings.py`: the options of `--set`, for all three commands that take it.
+- `variants.py`: the option `--variant`, and advice on its new actions.
 """

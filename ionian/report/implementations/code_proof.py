@@ -14,6 +14,7 @@ from ionian.model_check.shared.words.wording import abridged, counted, duration,
 from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
 from ionian.model_check.symbolic.proving.results import CodeProof, Outcome
 from ionian.platforms.shell import quoted
+from ionian.report.implementations.variants import print_new_actions, variant_option
 from ionian.report.shared.printing import print_next, put, verdict_line
 
 _BAR = 20
@@ -27,7 +28,7 @@ _FEW_IDS = 4
 
 def bars(proof: CodeProof) -> Text:
     """A progress bar, with the calls that are running."""
-    done, count = len(proof.outcomes), len(proof.selected)
+    done, count = proof.spec_progress or (len(proof.outcomes), len(proof.selected))
     bar = ("#" * (_BAR * done // count)).ljust(_BAR, ".")
     seconds = time.perf_counter() - proof.began
     return Text(f"[{bar}] {done} of {count}; {seconds:.0f} s so far{_running(proof)}", style="dim")
@@ -35,10 +36,13 @@ def bars(proof: CodeProof) -> Text:
 
 def count_of(proof: CodeProof) -> Text:
     """The progress for an output that is not a terminal."""
-    return Text(f"{len(proof.outcomes)} of {len(proof.selected)} obligations done{_running(proof)}")
+    done, count = proof.spec_progress or (len(proof.outcomes), len(proof.selected))
+    return Text(f"{done} of {count} obligations done{_running(proof)}")
 
 
 def _running(proof: CodeProof) -> str:
+    if proof.spec_progress:
+        return "\nrunning: the proof of the variant's spec"
     names = "; ".join(each.name for each in proof.running)
     return names and f"\nrunning: {names}"
 
@@ -66,7 +70,7 @@ def _command(proof: CodeProof) -> str:
 
 
 def _whole_command(proof: CodeProof) -> str:
-    words = ["ionian prove impl", proof.subject.name]
+    words = ["ionian prove impl", proof.subject.name + variant_option(proof.subject.variant)]
     if proof.subject.nodes != DEFAULT_NODES:
         words.append(f"--nodes {proof.subject.nodes}")
         words += ["--membership-changes"] if proof.subject.has_changes else []
@@ -105,12 +109,18 @@ def _print_scope(out: Console, proof: CodeProof, full: bool) -> None:
     put(out, f"CPython replayed {replays}, and compared the results of {compared}", 2)
     if subject.has_changes:  # a node's path has summaries, and its replay the real classes
         put(out, "none of those compared is a call at a node; --nodes 3 compares such calls", 2)
-    put(out, "assumed:", 0)
-    of_spec, *others = (caveat for caveat in proof.caveats if caveat.kind == "assumed")
-    put(out, str(of_spec), 2)
+    assumed = [caveat for caveat in proof.caveats if caveat.kind == "assumed"]
+    if proof.is_spec_proved:
+        lemmas = counted(len(proof.lemmas), "lemma")
+        put(out, f"also proved: the safety of that spec, and the {lemmas} that the code needs", 0)
+    else:
+        put(out, "assumed:", 0)
+        put(out, str(assumed.pop(0)), 2)
     if full:
         put(out, ", ".join(proof.lemmas), 4)
-    for assumption in others:
+    if proof.is_spec_proved:
+        put(out, "assumed:", 0)
+    for assumption in assumed:
         put(out, str(assumption), 2)
     for caveat in proof.caveats:
         if caveat.kind == "skipped":
@@ -179,9 +189,11 @@ def _print_counterexample(out: Console, proof: CodeProof, outcome: Outcome, full
     if rule or claim.place:
         put(out, ", ".join(filter(None, [rule, claim.place])), 2)
     put(out, "The first state satisfies the invariant, but it may be unreachable.", 0)
+    print_new_actions(out, proof.subject.new_actions.values())
     where = f"node {outcome.refuted_node} of {proof.nodes}: {outcome.name}"
     out.print(verdict_line(proof.verdict, f"{_place(proof)} at {where}"))
-    print_next(out, f"next: ionian refine impl {proof.subject.name} (looks for a failing run)")
+    tested = proof.subject.name + variant_option(proof.subject.variant)
+    print_next(out, f"next: ionian refine impl {tested} (looks for a failing run)")
 
 
 def _print_labelled(out: Console, label: str, text: str) -> None:
@@ -210,6 +222,8 @@ def _print_doubts(out: Console, proof: CodeProof, full: bool) -> None:
             f"{counted(len(doubts) - _MAX_DOUBTS, 'more problem')}: {_command(proof)} --full",
             0,
         )
+    if any(outcome.doubts for outcome in proof.outcomes):
+        print_new_actions(out, proof.subject.new_actions.values())
     out.print(verdict_line(proof.verdict, f"{_place(proof)}: {proof.objection}"))
     if proof.stopped:
         print_next(out, f"next: {_command(proof)} (continues with the open obligations)")

@@ -36,6 +36,7 @@ from ionian.report.counterexamples.recording import (
     renamed,
 )
 from ionian.report.implementations.late_request import last_operations, life_of_request
+from ionian.report.implementations.variants import print_new_actions
 from ionian.report.shared.printing import console, put
 from ionian.spec.language.errors import shown_place
 
@@ -167,6 +168,7 @@ def print_failure(
         _print_evidence(out, error)
     _print_check(out, failure.check)
     put(out, f"{capitalized(reason_of(error))}.", 0, style="bold")
+    print_new_actions(out, error.new_actions.values())
 
 
 def _print_check(out: Console, check: Check) -> None:
@@ -330,6 +332,7 @@ def _evidence_lines(error: Exception, width: int) -> int:
     file = io.StringIO()
     if isinstance(error, RefinementViolation):
         _print_evidence(console(file, width=width), error)
+        print_new_actions(console(file, width=width), error.new_actions.values())
     _print_check(console(file, width=width), check_of(error))
     return file.getvalue().count("\n")
 

@@ -29,6 +29,7 @@ from ionian.report.implementations.refinement_tests import (
     print_untried_options,
     promise_notice,
 )
+from ionian.report.implementations.variants import variant_option
 from ionian.report.shared.caveats import uncovered
 from ionian.report.shared.printing import console, put, verdict_line
 
@@ -321,7 +322,9 @@ class _Report:
             return f"{context.command} --seed {self._campaign.seed} --full (this run as Python)"
         if refactor.proof.status in (Status.REFUTED, Status.OPEN):
             option = "" if refactor.proof.any_size else f" --nodes {refactor.proof.nodes}"
-            return f"ionian prove impl {self._campaign.system.name}{option} (shows the details)"
+            system = self._campaign.system
+            option = variant_option(system.variant) + option
+            return f"ionian prove impl {system.name}{option} (shows the details)"
         if self._room < _MAX_EVENTS or refactor.behaviour.examples:
             return "add --full to see all, and each run as Python"
         if refactor.counted_gaps and not self._campaign.stopped:

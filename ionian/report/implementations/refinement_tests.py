@@ -21,12 +21,14 @@ from ionian.conformance.oracles.checks import (
 from ionian.conformance.oracles.failed_check import NO_ERRORS
 from ionian.conformance.oracles.invariant_sampling import HELD
 from ionian.conformance.oracles.promises import BrokenPromise
+from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.scenarios.runs import MODEL_BASED, SCRIPTED, WITH_OUTAGE
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat
 from ionian.model_check.shared.words.wording import counted, duration, listed, number
 from ionian.platforms.shell import quoted
 from ionian.report.implementations.conformance import print_failure
 from ionian.report.implementations.settings import set_options
+from ionian.report.implementations.variants import variant_option
 from ionian.report.shared.caveats import uncovered
 from ionian.report.shared.printing import console, print_findings, put, verdict_line
 
@@ -149,7 +151,7 @@ def _words(name: str) -> str:
 def command_for(campaign: Campaign) -> str:
     """The command for this implementation and cluster."""
     nodes = "" if campaign.nodes is None else f" --nodes {campaign.nodes}"
-    options = nodes + set_options(campaign.system.fixed)
+    options = variant_option(campaign.system.variant) + nodes + set_options(campaign.system.fixed)
     options += "".join(f" --waive {name}" for name in campaign.waive)
     name = campaign.system.name
     if ":" not in name:
@@ -214,6 +216,8 @@ def failure_summary(campaign: Campaign) -> str:
         what = "gets stuck"
     elif check is REFINEMENT:
         what = f"does not follow {Path(campaign.spec_file).name}"
+        if isinstance(error := campaign.failure.error, RefinementViolation) and error.new_actions:
+            what += f", or the mapping misses {' or '.join(error.new_actions)}"
     elif check is NO_ERRORS:
         what = "raises an error"
     else:

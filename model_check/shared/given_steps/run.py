@@ -239,6 +239,11 @@ class Run:
             found = found[keys[0] if len(keys) == 1 else keys]
         return found.entries if type(found) is Entries else found
 
+    def ask(self, helper: str, *arguments: Any) -> Any:
+        """The current value of one of the spec's helpers without effects."""
+        activate(self.protocol.context)
+        return getattr(self._frame, helper)(*arguments)
+
     def peek_each(self, variables: Iterable[str], key: Any) -> list[Any]:
         """The entries of several map variables for one key, without a copy.
 

@@ -103,6 +103,11 @@ def import_file(file: Path) -> ModuleType:
         return _execute(f"ionian_spec_{path.stem}", path, importer)
 
 
+def texts_of(file: Path) -> list[bytes]:
+    """The text that `import_file` has executed for a file, and that of each module it may use."""
+    return [text for _, text in sorted(_loaded[file.resolve()].texts.items())]
+
+
 @contextmanager
 def _importing(folder: Path, package: Path | None) -> Iterator[_Importer]:
     importlib.invalidate_caches()

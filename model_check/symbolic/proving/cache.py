@@ -77,7 +77,9 @@ class Cache:
         # The compiler drops some dead code, so equal bytecode may have other blocks.
         self._blocks = {each.name: _name_for(_form_of(each)) for each in sources}
         key = digest_of_sources(target.sources), program.outline, target.name, target.nodes, seed
-        self._folder = cache_root() / "code-proofs" / _name_for((key, target.has_changes))
+        self._folder = (
+            cache_root() / "code-proofs" / _name_for((key, target.has_changes, target.digest))
+        )
 
     def find(self, obligation: Obligation) -> Outcome | None:
         """The outcome of an earlier proof that still holds."""

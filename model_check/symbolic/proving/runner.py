@@ -110,7 +110,7 @@ def _outcomes(
 
 
 def _identity(program: Program, target: ProofTarget) -> object:
-    return program.outline, program.digests, digest_of_sources(target.sources)
+    return program.outline, program.digests, digest_of_sources(target.sources), target.digest
 
 
 def _begin(

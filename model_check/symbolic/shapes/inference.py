@@ -8,7 +8,7 @@ from __future__ import annotations
 import enum
 import sys
 from collections import Counter, defaultdict, deque
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Collection, Sequence
 from contextlib import suppress
 from types import UnionType
 from typing import Any, TypeVar, Union, cast, get_args, get_origin, get_type_hints
@@ -94,6 +94,15 @@ def completed(table: Table, template: object, ids: Sequence[int]) -> Table:
         label = f"{type(template).__name__}.{name}"
         found[name] = shape if shape is CONSTANT else Guessed(shape, label)
     return found
+
+
+def with_inferred(
+    table: Table, template: object, names: Collection[str], ids: Sequence[int]
+) -> Table:
+    """A table that also lists the fields with these names, with their inferred shapes."""
+    new = {name: first for name, first in fields_of(template).items() if name not in table}
+    shapes = {n: _guess(type(template), n, first, ids) for n, first in new.items() if n in names}
+    return {**table, **shapes}
 
 
 def _lists_of_records(table: Table, template: object, ids: Sequence[int]) -> Table:

@@ -1,9 +1,9 @@
 """Any message that can arrive at a node.
 
 A message *from a peer* has the right receiver, a term above 0, and numbers from 0 to 2^63 - 1. If
-the spec has such messages, it is one that the spec has released. Everything else that the proof
-knows about it comes from a lemma of the spec's proof. The proof assumes nothing about any other
-message.
+the spec has such messages, it is one that the spec has released. The spec also has the records that
+it carries (`mapped.py`). Everything else that the proof knows about it comes from a lemma of the
+spec's proof. The proof assumes nothing about any other message.
 """
 
 from __future__ import annotations
@@ -21,12 +21,9 @@ from ionian.model_check.symbolic.values.lists import holds_item
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, implies, not_, number
 from ionian.model_check.symbolic.values.writes import fields_of
+from ionian.proofs.code.raft.mapped import Carried
 from ionian.proofs.code.raft.pre_state import PreState, any_log, columns
 from ionian.proofs.code.raft.world import SymbolicNames
-from ionian.spec.raft_family import durable_raft
-
-Probe: Any = durable_raft.Probe
-Echo: Any = durable_raft.Echo
 
 RELEASED = {
     "vote_requests": "released_requests",
@@ -46,7 +43,6 @@ LEMMAS = {
         "received_entries_keep_committed",
     ),
     "snapshots": ("received_snapshots_match",),
-    "echoes": ("received_echoes_were_sent",),
 }
 
 
@@ -144,14 +140,8 @@ def _any_entries(previous: int) -> Entries:
 
 def _arrival_of(pre_state: PreState, m: Message) -> Arrival:
     """Assume that the spec has released a peer's message, and the lemmas about such messages."""
-    spec, probe = pre_state.spec, None
-    if isinstance(m, messages.AppendEntries | messages.InstallSnapshot):
-        probe = Probe(m.term, m.sender, m.read_round)
-        now.run.assume(spec.contains("probes", probe))
-    if isinstance(m, messages.AppendReply):
-        echo = Echo(m.term, m.sender, m.read_round)
-        now.run.assume(spec.contains("echoes", echo, m.read_round > 0))
-        spec.use(*LEMMAS["echoes"])
+    spec, carried = pre_state.spec, Carried(pre_state.basis.variant, pre_state.world, m)
+    carried.assume()
     found = spec_message(m, SymbolicNames(lambda: any_log("m", 0, 0)))
     if found is None:
         return Arrival(m)
@@ -161,4 +151,5 @@ def _arrival_of(pre_state: PreState, m: Message) -> Arrival:
     spec.use(*LEMMAS[variable])
     if isinstance(m, messages.InstallSnapshot):
         spec.use(*LEMMAS["snapshots"])
-    return Arrival(m, in_spec, probe)
+    is_a_request = variable == "append_requests"
+    return Arrival(m, in_spec, carried.records("probes")[-1] if is_a_request else None)

@@ -15,6 +15,7 @@ the proof open. But whatever `forget` assumes, `check` must claim, or wrong code
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from functools import partial
 from typing import Any
 
 from ionian.impl.raft import Role
@@ -102,10 +103,14 @@ class Answering(Frame):
             box.forget(name)
         free = {(id(log), "_run"), *[(id(box), "") for box in boxes]}
         for prefix, shaped in refinement.pre_state.shaped().items():
-            listed = shaped.table if shaped.table is fields.PROGRESS else ()
+            listed = fields.PROGRESS if shaped.table is refinement.pre_state.fields.progress else ()
             names = [name for name in listed if self.frees(name, is_while)]
             free |= refinement.pre_state.objects.forget(shaped, prefix, names)
         return lambda thing, name: (id(thing), name) in free
+
+    def watch(self) -> Callable[[], None]:
+        """The path after the loop keeps a variant's variables, so no iteration may change them."""
+        return partial(self.refinement.demand_unchanged, self.w.spec.copy(), "a loop")
 
     def frees(self, name: str, is_while: bool) -> bool:
         """Whether an iteration may change this field of a Progress."""

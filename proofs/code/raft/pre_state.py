@@ -26,17 +26,19 @@ from ionian.model_check.symbolic.proving.obligations import Random, result
 from ionian.model_check.symbolic.shapes import Objects, Record, Shaped, build
 from ionian.model_check.symbolic.shapes.constants import alike, constant, in_each_case
 from ionian.model_check.symbolic.shapes.ids import any_ids, one_and_the_others
+from ionian.model_check.symbolic.shapes.inference import with_inferred
 from ionian.model_check.symbolic.shapes.records import record_in
 from ionian.model_check.symbolic.spec import values
 from ionian.model_check.symbolic.values.choices import cases_of, distinct, is_none, mapped, one_of
+from ionian.model_check.symbolic.values.clusters import is_unseen
 from ionian.model_check.symbolic.values.lists import Items, List, list_of
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.tables import dict_of
 from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, not_, number
 from ionian.model_check.symbolic.values.writes import fields_of
-from ionian.proofs import shipped_proof
 from ionian.proofs.code.raft import fields
+from ionian.proofs.code.raft.basis import current_basis
 from ionian.proofs.code.raft.byte_strings import ByteStrings
 from ionian.proofs.code.raft.invariant import BUILT, INVARIANT, write_has_ended
 from ionian.proofs.code.raft.leases import fields as lease_fields
@@ -49,19 +51,12 @@ from ionian.proofs.code.raft.world import (
     Variables,
     Watched,
     World,
-    durable_raft,
     entry,
     new_state,
 )
-from ionian.spec.language import ir
 
 OF_A_NODE = ("commit_within_log", "logs_end_in_reached_terms")
 """The spec's lemmas that every call may use."""
-
-
-def proof_of_the_spec() -> ir.ProtocolIR:
-    """`durable-raft` with its lemmas."""
-    return shipped_proof("durable-raft").ir  # it takes seconds to import, and only workers need it
 
 
 @dataclass(frozen=True)
@@ -225,6 +220,7 @@ class PreState:
     has_changes = False
 
     def __init__(self, nodes: int, leads: bool) -> None:
+        self.basis = current_basis()
         config = self._any_cluster(nodes)
         now.run.define(config.election_ticks > config.heartbeat_ticks)
         self.clock, self.lacks_a_clock = constant("clock", Clock), flag("lacks a clock")
@@ -232,6 +228,7 @@ class PreState:
         self.spec.watch_an_entry(time)
         given = config, self.peers, self.clock, self.lacks_a_clock
         self.templates = constant("node", lambda: Templates.of(*given))
+        self._list_fields_of_the_variant()
         self.objects = Objects(self.voters)
         self.reader = Reader()
         self.reader.pre_state = self
@@ -263,9 +260,19 @@ class PreState:
             now.path.summaries = ByteStrings()
         self.me, *self.peers = ids = one_and_the_others(self.voters)
         self.fields = fields.Fields(self.voters, self.peers)
-        self.spec = new_state(durable_raft(proof_of_the_spec), self.voters, ids)
+        self.spec = new_state(self.basis.spec(), self.voters, ids)
         config: Config = Record(Config, **OPTIONS).any("config", id=self.me, voters=self.voters)
         return config
+
+    def _list_fields_of_the_variant(self) -> None:
+        """A loop forgets each field that no table lists. It must keep those that a clause reads."""
+        made, tables = self.templates, self.fields
+        if names := self.basis.fields:
+            listing = partial(with_inferred, names=names, ids=self.voters)
+            tables.node = listing(tables.node, made.node)
+            tables.log = listing(tables.log, made.node.log)
+            for new in made.followers[:1]:
+                tables.progress = listing(tables.progress, new)
 
     def _any_snapshots(self) -> Snapshots:
         return Snapshots(now.run.function("state after", bytes, "snapshots"))
@@ -278,15 +285,31 @@ class PreState:
         """
         INVARIANT.claim(self.world)
         OF_LEASES.claim(self.world)
+        self.basis.clauses.claim(self.world)
 
     def assume_invariant(self) -> World:
         """Restrict the world to the states that satisfy the invariant and the spec's lemmas."""
+        self.basis.clauses.assume_with_lemmas(self.assume_clauses())
+        return self.world
+
+    def assume_clauses(self) -> World:
+        """The same without the clauses of a variant."""
         INVARIANT.assume_at_start(self.world, built=BUILT)
         OF_LEASES.assume_at_start(self.world)
         self.spec.use(*OF_A_NODE)
         log = self.world.node.log
         self.reader.write = _Write(write_has_ended(self.world), is_none(log.snapshot), log.offset)
         return self.world
+
+    def watch_the_leader(self) -> None:
+        """In a call that names no peer, let the second watched node be the leader, if necessary.
+
+        A quorum that names an unseen node has no model, and a variant's may name the leader. No
+        state is lost, because only the last watched node must be arbitrary (`values/clusters.py`).
+        """
+        for when, leader in cases_of(self.world.node.leader) if self.basis.variant.file else ():
+            if leader is not None:
+                now.run.assume(not_(all_of(when, is_unseen(self.voters, leader))))
 
     def shaped(self) -> dict[str, Shaped]:
         """Each object of the node with its table of shapes, by the prefix of its inputs' names."""
@@ -296,7 +319,7 @@ class PreState:
             "": Shaped(node, self.fields.node, self.first_node),
             "log.": Shaped(node.log, self.fields.log, self.first_log),
             "storage.": Shaped(self.world.storage, self.fields.storage, made.storage),
-            **{f"p{place}.": Shaped(p, fields.PROGRESS, new) for place, (p, new) in followers},
+            **{f"p{place}.": Shaped(p, self.fields.progress, new) for place, (p, new) in followers},
         }
         for lease in self.world.leases:
             found["lease."] = self._shaped_lease(lease)
@@ -371,7 +394,7 @@ class PreState:
         log._run = any_cache(log)
         peers = zip(self.peers, made.followers, strict=True) if leads else ()
         followers = [
-            self.objects.any(new, fields.PROGRESS, f"p{place}.", id=peer)
+            self.objects.any(new, self.fields.progress, f"p{place}.", id=peer)
             for place, (peer, new) in enumerate(peers, 1)
         ]
         roles = [Role.LEADER] if leads else [role for role in Role if role is not Role.LEADER]

@@ -14,7 +14,7 @@ from __future__ import annotations
 from ionian.impl.raft import Role
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Claim
-from ionian.model_check.symbolic.values.terms import all_of, greatest, implies, ite, not_
+from ionian.model_check.symbolic.values.terms import all_of, implies, ite, not_
 from ionian.proofs.code.raft.leases import steps as leases
 from ionian.proofs.code.raft.world import Variables, World
 
@@ -28,12 +28,12 @@ _IS_NOT_BEHIND = Claim(
 def arrive(w: World, requester: int, context: bytes) -> None:
     """A read arrives. The spec begins it if it is the watched one, and the node leads.
 
-    The index is the lowest that is safe. The proof computes it itself, and `answer` compares the
+    The index is the lowest that is safe. The proof gets it from the spec, and `answer` compares the
     code's index with it.
     """
     if w.has_role(Role.LEADER):
         begins = all_of(w.watched.is_read(requester, context), not_(w.mine.reading))
-        index = greatest(w.node.commit_index, w.node.term_start)
+        index = w.read_index
         w.spec.take("begin_read", w.me, index, when=begins)
         w.watched.index = ite(begins, index, w.watched.index)
 

@@ -7,6 +7,8 @@ For example, a follower gets a RequestVote of a later term. After the real `step
 higher than the spec's, and its outbox has a granted vote. So the spec takes `handle_request_vote`,
 whose guards demand a free vote and an up-to-date log. The reply must then be a message that the
 spec has made, and the invariant demands that both have the same term and vote.
+
+Commits, and all steps that a variant adds, are chosen by mapping functions (`mapped.py`).
 """
 
 from __future__ import annotations
@@ -14,22 +16,26 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any, TypeVar, cast
 
+from ionian.conformance.mappings.evaluation import Step
+from ionian.conformance.raft.refinement.mapping import OF_ROLES
 from ionian.conformance.raft.refinement.translation import spec_message
 from ionian.impl.raft import Ready, Role, TermsExhausted, messages, removal
 from ionian.impl.raft.messages import Message
 from ionian.model_check.symbolic.proving.obligations import Refused, call
 from ionian.model_check.symbolic.shapes.declared import claim_declared
 from ionian.model_check.symbolic.spec import values
+from ionian.model_check.symbolic.spec.state import State
 from ionian.model_check.symbolic.spec.values import agree
 from ionian.model_check.symbolic.values.choices import cases_of, is_none, resolve, same
 from ionian.model_check.symbolic.values.lists import added_to, length
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Claim
-from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, not_, number
+from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, least, not_, number
 from ionian.model_check.symbolic.values.writes import fields_of
 from ionian.proofs.code.raft import reads
-from ionian.proofs.code.raft.incoming_messages import RELEASED, Arrival, Echo
+from ionian.proofs.code.raft.incoming_messages import RELEASED, Arrival
 from ionian.proofs.code.raft.leases import steps as leases
+from ionian.proofs.code.raft.mapped import Carried, Chosen, chosen_steps
 from ionian.proofs.code.raft.ownership import Ownership
 from ionian.proofs.code.raft.pre_state import PreState
 from ionian.proofs.code.raft.world import Log, SymbolicNames, World, as_log, entry
@@ -69,6 +75,10 @@ class Refinement:
         """The read that a client begins in this call."""
         self._checked = {id(box): 0 for box in (self.early, self.late, self.answers)}
         self._refusals: list[bool] = []
+        self._variant = pre_state.basis.variant
+        self._has_noted_arrival = False
+        self._handler_is_due = False
+        """Whether `after` may still take a step, which precedes those of the mapping."""
         self.lists = Ownership(pre_state)
 
     def call(
@@ -105,6 +115,7 @@ class Refinement:
         spec, which the invariant checks.
         """
         self.arrival, m, w = arrival, arrival.message, self.w
+        self._handler_is_due = arrival.probe is not None or isinstance(m, messages.RequestVote)
         if isinstance(m, messages.AppendEntries):
             self.lists.share(m.entries.terms, m.entries.commands)
         if isinstance(m, messages.Proposal):
@@ -142,6 +153,7 @@ class Refinement:
         if arrival.probe is not None:
             echoes = any_of(*[reply.read_round > 0 for reply in replies])
             w.spec.take("answer_probe", w.me, arrival.probe, when=echoes)
+        self._handler_is_due = False
 
     # --- What else has changed
 
@@ -151,6 +163,36 @@ class Refinement:
         This compares the node with the spec, and so may be repeated. A loop needs that, because
         each of its iterations may send messages that depend on the steps so far.
         """
+        w, mine, arrival = self.w, self.w.mine, self.arrival
+        m = arrival.message if arrival is not None and arrival.is_from_a_peer else None
+        chosen = [] if self._handler_is_due else chosen_steps(self._variant, w, m)
+        for each in chosen:
+            if each.variable in OF_ROLES:
+                self._take_chosen(each)
+        self._approach_role()
+        if w.has_role(Role.LEADER):
+            self._append()
+        for each in chosen:
+            if each.variable != "commit_index":
+                self._take_chosen(each)
+            elif each.step.when and w.node.commit_index > mine.commit_index:
+                with w.spec.with_quorum(first=True):
+                    self._commit(each.step)
+        self._has_noted_arrival = not self._handler_is_due
+
+    def _take_chosen(self, chosen: Chosen) -> None:
+        w, step = self.w, chosen.step
+        if chosen.variable or not self._has_noted_arrival:
+            when = chosen.is_due(w)
+            with w.spec.with_quorum(when=when):
+                w.spec.take(step.action, w.me, *step.arguments, when=when)
+
+    def demand_unchanged(self, earlier: State, steps: str, but: str = "") -> None:
+        """After the arbitrary step of an induction: a variant's variables must be as before."""
+        variables = self.pre_state.basis.changed_variables - {but}
+        self.w.spec.demand_unchanged(earlier, variables, steps)
+
+    def _approach_role(self) -> None:
         w, mine = self.w, self.w.mine
         leads = w.has_role(Role.LEADER)
         is_active = any_of(w.has_role(Role.CANDIDATE), leads)
@@ -163,15 +205,10 @@ class Refinement:
             w.spec.take("abdicate", w.me)
         if not leads:
             leases.begin_wait(w, is_elected=False)
-        else:
-            if not same(mine.role, raft.Role.LEADER):
-                leases.begin_wait(w, is_elected=True)
-                with w.spec.with_quorum(shows=mine.disk_term == mine.current_term):
-                    w.spec.take("become_leader", w.me)
-            self._append()
-            if w.node.commit_index > mine.commit_index:
-                with w.spec.with_quorum(first=True):
-                    self._commit()
+        elif not same(mine.role, raft.Role.LEADER):
+            leases.begin_wait(w, is_elected=True)
+            with w.spec.with_quorum(shows=mine.disk_term == mine.current_term):
+                w.spec.take("become_leader", w.me)
 
     def _append(self) -> None:
         """One `client_request` for each new entry. By induction, an arbitrary one is enough.
@@ -188,6 +225,7 @@ class Refinement:
             return old.then(old.last + 1, last, tail)
 
         leases.catch_up(w)
+        before = w.spec.copy()
         for index in _each("new entry", old.last + 1, tail.last):
             if now.is_symbolic:  # the watched entry needs its own step
                 watched = w.spec.watched_entry
@@ -199,6 +237,7 @@ class Refinement:
                 w.mine.log.last == index, same(w.mine.log.at(index), tail.at(index))
             )
             now.run.claim("A leader's new entry has the leader's term.", is_the_step)
+        self.demand_unchanged(before, "`client_request`", but="log")
         w.mine.log = up_to(tail.last)
         proposed = values.Entries(old.last, tail.last, lambda _: entry(w.node.current_term, b""))
         if self.commands is not None:
@@ -212,19 +251,28 @@ class Refinement:
         now.run.claim(sentence, tail.last == proposed.last)
         now.run.claim(sentence, agree(proposed, tail, old.last + 1, tail.last))
 
-    def _commit(self) -> None:
-        """One `advance_commit` for each entry: the first, and by induction any later one."""
+    def _commit(self, step: Step) -> None:
+        """Repeat a step up to the node's commit index: once, and by induction from any later index.
+
+        A variant's step may commit several entries, and so skip the arbitrary index. So the effects
+        of the step from there are dropped.
+        """
         w, mine, goal = self.w, self.w.mine, self.w.node.commit_index
         leases.catch_up(w)
         leases.age_the_wait(w)
-        w.spec.take("advance_commit", w.me, goal)
-        first, counted = mine.commit_index, mine.counted
-        for index in _each("committed entry", first, goal):
+        w.spec.take(step.action, w.me, *step.arguments)
+        first, counted, after_first = mine.commit_index, mine.counted, w.spec.copy()
+        sentence = "Each step commits more entries, and none beyond the node's commit index."
+        now.run.claim(sentence, first <= goal)
+        # An empty range would make the path impossible, and so hide that claim.
+        for index in _each("committed entry", least(first, goal), goal):
             mine.commit_index = index
-            w.spec.take("advance_commit", w.me, goal, when=index < goal)
-            is_one_more = implies(index < goal, mine.commit_index == index + 1)
-            now.run.claim("A step commits one entry.", all_of(is_one_more, mine.counted == counted))
-        mine.commit_index, mine.counted = goal, counted
+            w.spec.take(step.action, w.me, *step.arguments, when=index < goal)
+            is_closer = implies(index < goal, index < mine.commit_index, mine.commit_index <= goal)
+            now.run.claim(sentence, all_of(is_closer, mine.counted == counted))
+        self.demand_unchanged(after_first, f"each repeated `{step.action}`", but="commit_index")
+        w.spec.go_back_to(after_first)
+        mine.commit_index = goal
 
     # --- What the node sends
 
@@ -238,7 +286,10 @@ class Refinement:
         for box in (self.early, self.late):
             for m in self._new_in(box):
                 now.run.show("sends" if box is self.early else "later", m.__repr__)
+                carried = Carried(self._variant, w, m)
+                carried.take_steps()
                 self._message(m, waits=box is self.late)
+                carried.claim()
                 claim_declared(m, Message)
         reply = self.arrival and self.arrival.is_from_a_peer and self.arrival.message
         for read in self._new_in(self.answers):
@@ -273,11 +324,7 @@ class Refinement:
         """
         w, kind = self.w, type(m).__name__
         now.run.claim("A message names its sender.", m.sender == w.me)
-        if isinstance(m, messages.AppendReply):
-            echo = w.spec.contains("echoes", Echo(m.term, w.me, m.read_round), m.read_round > 0)
-            sentence = "A reply confirms only the round of its request, in that request's term."
-            now.run.claim(Claim(sentence, "confirm no earlier term"), echo)
-        elif isinstance(m, messages.ReadReply):
+        if isinstance(m, messages.ReadReply):
             is_a_notice = m.context == removal.ANSWER
             now.run.claim("No first voter is told that it was removed.", not_(is_a_notice))
             reads.answer(w, m.receiver, m.context, m.read_index)
@@ -322,7 +369,6 @@ class Refinement:
             is_even = length(run.terms) == length(run.commands)
             now.run.claim("The entries follow prev_log_index.", all_of(follows, is_even))
             self.lists.share(run.terms, run.commands)
-        w.spec.take("send_probe", w.me, m.read_round)
         _, made = w.spec.read("append_requests").known[-1]
         claim = Claim(f"The spec can send the same {type(m).__name__}.")
         for name in ("term", "leader", "prev_log_index", "prev_log_term", "leader_commit"):

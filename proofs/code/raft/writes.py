@@ -36,7 +36,6 @@ from ionian.proofs.code.raft.pre_state import PreState
 from ionian.proofs.code.raft.refinement import Refinement, describe
 from ionian.proofs.code.raft.world import World, as_log, entry
 from ionian.spec import raft
-from ionian.spec.raft_family.durable_raft import DurableRaft
 
 _HAS_HARD_STATE = Claim(
     "A Ready brings the term and the vote to the storage.",
@@ -207,6 +206,7 @@ def write_goes_on(w: World, refinement: Refinement) -> None:
 def advance(w: World, refinement: Refinement) -> None:
     """The caller confirms a Ready. By requirement 4 of its contract, the write has ended."""
     now.run.assume(all_of(not_(w.is_idle), write_has_ended(w)))
+    refinement.pre_state.watch_the_leader()
     refinement.call(w.node.advance, may_raise=(TermsExhausted,))
 
 
@@ -228,7 +228,8 @@ def compact(w: World, refinement: Refinement) -> None:
 def new_storage(pre_state: PreState) -> None:
     """A new storage is the spec's initial disk. `start` continues from there."""
     w, made = pre_state.world, pre_state.templates
-    spec = DurableRaft(DurableRaft.default_scope)
+    protocol = pre_state.basis.variant.durable
+    spec = protocol(protocol.default_scope)
     w.spec.begin_as(spec, "disk_term", "disk_vote", "disk_log", "snapshot_index")
     storage = result(MemoryStorage, quietly=False)
     now.run.observe(storage)

@@ -204,7 +204,9 @@ MUTANTS = {
 _ABOUT_THE_SPEC = "No edit of the code can break it. It guards the proof against a changed spec."
 WITHOUT_A_MUTANT = {
     "raft": {
-        "A step commits one entry": _ABOUT_THE_SPEC,
+        "Each step commits more entries": _ABOUT_THE_SPEC,
+        "chooses a step": "Only a variant has this clause; `test_variants.py` tests its clauses.",
+        "asks whether it still leads": "The claim about the same request includes its term.",
         "releases the messages that wait": _ABOUT_THE_SPEC,
         "reads only the node's own log": _ABOUT_THE_SPEC,
         "The unused drift": "It is a theorem about real numbers, and runs no code.",

@@ -8,6 +8,8 @@ from pathlib import Path
 
 import pytest
 
+from ionian.conformance.mappings.decorators import Kind
+from ionian.conformance.raft.refinement.variants import load_variant
 from ionian.model_check.symbolic.values.run import Run
 
 FOLDER = Path(__file__).parents[3] / "proofs/code"
@@ -24,6 +26,8 @@ def sentences_of(package):
                     found.add(_text_of(first))
                 case ast.Assign(_, value):
                     found.update(map(_text_of, getattr(value, "elts", [value])))
+    if package == "raft":
+        found.update(each.sentence for each in load_variant("").marked(Kind.CARRIES))
     return {text for text in found if text.endswith(".")}
 
 

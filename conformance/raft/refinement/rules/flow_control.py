@@ -16,6 +16,7 @@ from ionian.conformance.oracles.checks import (
 from ionian.conformance.oracles.promises import Promises
 from ionian.impl.raft import Config, Entries, Ready
 from ionian.impl.raft.messages import AppendEntries, AppendReply, InstallSnapshot
+from ionian.impl.raft.new_fields import new_fields
 from ionian.model_check.shared.words.wording import counted
 
 HEARTBEATS = promise("heartbeats", "A leader sends to every member at least every heartbeat_ticks.")
@@ -28,6 +29,9 @@ REPETITIONS = promise(
     "no-resend-loop", "A leader sends a message at most twice, until its next tick or an answer."
 )
 _MAX_COPIES = 2
+_NEW_FIELDS: dict[type, tuple[str, ...]] = {
+    kind: new_fields(kind) for kind in (AppendEntries, InstallSnapshot)
+}
 
 
 def check_sizes(config: Config, ready: Ready, promises: Promises) -> None:
@@ -127,6 +131,8 @@ class Flow:
 
     def _count_copy(self, m: AppendEntries | InstallSnapshot, content: Hashable) -> None:
         copies = self._copies[m.receiver]
+        if names := _NEW_FIELDS[type(m)]:  # a message with news in such a field is no copy
+            content = content, *[getattr(m, name) for name in names]
         copies[content] = times = copies.get(content, min(0, 1 - self._causes)) + 1
         if times > _MAX_COPIES:
             wrong = f"n{m.sender} has sent n{m.receiver} the same {type(m).__name__} {times} times"

@@ -164,7 +164,7 @@ class Reads(reads.Reads):
         run, mark = self._run, self._run.mark()
         term = run.peek("current_term", node)
         first = 1 + bisect_left(run.peek("log", node), term, key=lambda entry: entry.term)
-        if not run.take("begin_read", node, Index(max(first, run.peek("commit_index", node)))):
+        if not run.take("begin_read", node, Index(max(first, run.ask("commit_bound", node)))):
             return False
         for peer in self.waiting:
             run.take("confirm_read", node, Node(peer - 1))

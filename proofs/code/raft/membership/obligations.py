@@ -33,6 +33,7 @@ from ionian.model_check.symbolic.values.terms import (
     number,
 )
 from ionian.proofs.code.raft import obligations, writes
+from ionian.proofs.code.raft.basis import Basis
 from ionian.proofs.code.raft.membership import contracts
 from ionian.proofs.code.raft.membership.configurations_contract import configurations
 from ionian.proofs.code.raft.membership.encoding import Goal, is_valid
@@ -221,23 +222,23 @@ def _bodies(kind: str) -> dict[str, Body]:
     return found or obligations.bodies(kind)
 
 
-def proof_target(nodes: int) -> ProofTarget:
+def proof_target(nodes: int, basis: Basis | None = None) -> ProofTarget:
     """The proof of `impl/raft` with membership changes among this number of ids."""
     ids = nodes or DEFAULT_IDS
-    return replace(obligations.target_for(ids, SCOPE, _bodies), has_changes=True)
+    return replace(obligations.target_for(ids, SCOPE, _bodies, basis), has_changes=True)
 
 
-def whole() -> ProofTarget:
+def whole(basis: Basis | None = None) -> ProofTarget:
     """The proof for any number of ids. Fixed sizes provide counterexamples."""
 
     def bodies(kind: str) -> dict[str, Body]:
         return {name.removesuffix(SUFFIX): body for name, body in _bodies(kind).items()}
 
-    found = obligations.target_for(ANY_SIZE, SCOPE, bodies)
+    found = obligations.target_for(ANY_SIZE, SCOPE, bodies, basis)
     # Fixed members give the shorter report. Changes among fewer ids are a case of three.
     smaller = [
-        *map(obligations.proof_target, SIZES),
-        *[proof_target(n) for n in SIZES if n >= DEFAULT_IDS],
+        *[obligations.proof_target(n, basis) for n in SIZES],
+        *[proof_target(n, basis) for n in SIZES if n >= DEFAULT_IDS],
     ]
     known = {(each.name, each.nodes): each for proof in smaller for each in proof.obligations}
 

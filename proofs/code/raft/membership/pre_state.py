@@ -45,9 +45,9 @@ from ionian.proofs.code.raft.membership.state import (
     define_snapshot,
 )
 from ionian.proofs.code.raft.membership.summaries import any_encoding, decoded, summaries
-from ionian.proofs.code.raft.pre_state import PreState, proof_of_the_spec
+from ionian.proofs.code.raft.pre_state import PreState
 from ionian.proofs.code.raft.scope import OPTIONS
-from ionian.proofs.code.raft.world import Log, Snapshots, World, durable_raft
+from ionian.proofs.code.raft.world import Log, Snapshots, World
 
 NODE: Table = {"changing": FLAG, "removed_index": NUMBER, "removed_term": NUMBER}
 """These fields vary only if the members do."""
@@ -106,7 +106,7 @@ class MembershipPreState(PreState):
             summaries().functions[id(Configurations)] = new_configurations
         self.fields = fields.Fields(self.voters, self.peers)
         self.fields.node = {**self.fields.node, **NODE}
-        self.spec = StateWithMembers(durable_raft(proof_of_the_spec, "members"), self.encoding)
+        self.spec = StateWithMembers(self.basis.spec("members"), self.encoding)
         self._start: _Start | None = None
         first = self.encoding.first
         is_dynamic = not_(flag("lacks dynamic_members"))
@@ -123,18 +123,18 @@ class MembershipPreState(PreState):
         if now.is_symbolic:
             now.path.anchors |= {("", key_of(end)): end for end in (rows.first, rows.last)}
         table = table_of(rows, self.templates.node.log.configurations)
-        self.fields.log = {**fields.LOG, "configurations": _Any(table)}
+        self.fields.log = {**self.fields.log, "configurations": _Any(table)}
         return super()._any_node(leads)
 
     def assume_invariant(self) -> World:
         """The world, from now on with the clauses and what follows from them."""
-        w = self.assume_clauses()
+        w = super().assume_invariant()
         now.run.assume(uses_the_latest(w))
         return w
 
     def assume_clauses(self) -> World:
         """The clauses of fixed members hold as if each peer were a follower."""
-        w = super().assume_invariant()
+        w = super().assume_clauses()
         self._drop_any_followers()
         with now.path.for_few_claims() if now.is_symbolic else nullcontext():
             OF_MEMBERS.assume(w)
@@ -172,7 +172,7 @@ class MembershipPreState(PreState):
             now.run.assume(implies(is_unseen, cast("PerNodeContainer", nodes).has(target)))
 
     def _unseen_follower(self, peer: int) -> Progress:
-        return self.objects.read_only(self.templates.followers[0], fields.PROGRESS, id=peer)
+        return self.objects.read_only(self.templates.followers[0], self.fields.progress, id=peer)
 
     def claim_invariant(self) -> None:
         """The further clauses replace the one that makes each peer a follower."""
@@ -182,6 +182,7 @@ class MembershipPreState(PreState):
         INVARIANT.claim(w, only=kept)
         OF_LEASES.claim(w)
         self._claim_further_clauses()
+        self.basis.clauses.claim(w)
 
     def _claim_further_clauses(self) -> None:
         """A clause holds again if nothing that it reads has changed. Z3 shows that much sooner."""

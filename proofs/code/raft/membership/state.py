@@ -33,7 +33,8 @@ from ionian.proofs.code.raft.world import Log, Snapshots, World, term_at
 from ionian.spec.raft_family import members
 
 Configuration: Any = members.Configuration
-_LEMMAS = ("configurations_stay", "logs_follow_leaders")
+BUILT_IN_LEMMAS = ("configurations_stay", "logs_follow_leaders")
+"""This module's view of the configurations relies on these lemmas, without evaluating them."""
 _IS_THE_SPECS = Claim("A new entry has the voters that the spec's step gives it.")
 
 
@@ -57,7 +58,7 @@ class StateWithMembers(StateWithLeases):
         self.encoding = encoding
         self.switch("reads", True)
         self.switch("members", True)
-        for name in _LEMMAS:
+        for name in BUILT_IN_LEMMAS:
             now.run.cite(name)
 
     @property

@@ -1,0 +1,230 @@
+"""Computes the steps and the facts of a mapping function.
+
+With formulas, both branches of an `if` are evaluated, each under its condition. So an operation
+may meet a value that the condition excludes. Its result is then None, which counts as false, just
+like an entry beyond the end of a log. Plain values follow the same rules.
+"""
+
+from __future__ import annotations
+
+import ast
+import operator
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import partial, reduce
+from typing import Any, NamedTuple
+
+from ionian.conformance.mappings.reading import MappingFunction
+from ionian.spec.language import ir
+
+_OPERATORS: Mapping[type, Callable[[Any, Any], Any]] = {
+    ast.Add: operator.add,
+    ast.Sub: operator.sub,
+    ast.Lt: operator.lt,
+    ast.LtE: operator.le,
+    ast.Gt: operator.gt,
+    ast.GtE: operator.ge,
+}
+
+
+class Logic:
+    """The operations on plain values. The proof replaces them with those on formulas."""
+
+    def all_of(self, *conditions: bool) -> bool:
+        """`and`."""
+        return all(conditions)
+
+    def not_(self, condition: bool, /) -> bool:
+        """`not`."""
+        return not condition
+
+    def truth(self, value: object) -> bool:
+        """`bool`."""
+        return bool(value)
+
+    def same(self, a: object, b: object) -> bool:
+        """`==`, and also `is`."""
+        return a == b
+
+    def either(self, condition: bool, a: object, b: object) -> object:
+        """`a if condition else b`."""
+        return a if condition else b
+
+    def length(self, value: Any, /) -> int:
+        """`len`."""
+        return len(value)
+
+    def apply(self, function: Callable[..., object], *values: object) -> object:
+        """The result of a function; None if an argument is None."""
+        return None if any(value is None for value in values) else function(*values)
+
+
+class Step(NamedTuple):
+    """A step of the node. The arguments, after the node itself, are values of the code."""
+
+    when: bool
+    action: str
+    arguments: tuple[object, ...]
+
+
+class Member(NamedTuple):
+    """That a set of the spec has a record."""
+
+    when: bool
+    variable: str
+    record: object
+    place: ir.Place
+
+
+class Holds(NamedTuple):
+    """Any other assertion, with the conditions around it."""
+
+    formula: bool
+    place: ir.Place
+
+
+Effect = Step | Member | Holds
+
+
+def _no_variables(name: str, keys: tuple[int, ...]) -> object:
+    raise AssertionError("only a clause reads the spec")
+
+
+@dataclass(frozen=True)
+class Subject:
+    """What a function is evaluated on."""
+
+    logic: Logic
+    node: object = None
+    m: object = None
+    special: Mapping[str, object] | None = None
+    """The values of `node.id` and `node.role`, which need not be those of the node's fields."""
+    followers: Sequence[tuple[bool, object]] = ()
+    """Each object that is among `node.followers` if its condition holds."""
+    read: Callable[[str, tuple[int, ...]], object] = _no_variables
+    """A variable of the spec, in the code's values. A log has `last`, and `at(index)`."""
+
+    def field(self, name: str) -> object:
+        """A field of the node."""
+        special = self.special or {}
+        return special[name] if name in special else getattr(self.node, name)
+
+
+def evaluate(function: MappingFunction, subject: Subject) -> list[Effect]:
+    """The steps and assertions of a function, in order. Raises SpecError for an unknown field."""
+    return list(_Evaluation(function, subject, {"m": subject.m}).run(function.body, True))
+
+
+@dataclass(frozen=True)
+class _Evaluation:
+    function: MappingFunction
+    subject: Subject
+    names: Mapping[str, object]
+
+    def _with(self, name: str, value: object) -> _Evaluation:
+        return replace(self, names={**self.names, name: value})
+
+    def _place(self, at: ast.stmt | ast.expr) -> ir.Place:
+        return ir.Place(self.function.place.file, at.lineno, at.col_offset + 1)
+
+    def run(self, body: Sequence[ast.stmt], when: bool) -> Iterator[Effect]:
+        scope, logic = self, self.subject.logic
+        for statement in body if when is not False else ():
+            match statement:
+                case ast.If(test, then, otherwise):
+                    holds = scope._test(test)
+                    yield from scope.run(then, logic.all_of(when, holds))
+                    if otherwise:
+                        yield from scope.run(otherwise, logic.all_of(when, logic.not_(holds)))
+                case ast.Assign([ast.Name(name)], value):
+                    scope = scope._with(name, scope._value(value))
+                case ast.Expr(ast.Call(ast.Attribute(_, action), [_, *arguments])):
+                    yield Step(when, action, tuple(map(scope._value, arguments)))
+                case ast.Assert(ast.Compare(record, [ast.In()], [ast.Attribute(_, variable)])):
+                    yield Member(when, variable, scope._value(record), self._place(statement))
+                case ast.Assert(test):
+                    fails = logic.all_of(when, logic.not_(scope._test(test)))
+                    yield Holds(logic.not_(fails), self._place(statement))
+                case ast.For(ast.Name(name), _, inner):
+                    for is_there, follower in self.subject.followers:
+                        inside = scope._with(name, follower)
+                        yield from inside.run(inner, logic.all_of(when, is_there))
+
+    def _test(self, node: ast.expr) -> bool:
+        logic = self.subject.logic
+        match node:
+            case ast.BoolOp(ast.And(), operands):
+                return logic.all_of(*map(self._test, operands))
+            case ast.BoolOp(ast.Or(), operands):
+                return logic.not_(logic.all_of(*map(logic.not_, map(self._test, operands))))
+            case ast.UnaryOp(_, operand):
+                return logic.not_(self._test(operand))
+            case ast.Compare(left, operators, others):
+                values = [*map(self._value, (left, *others))]
+                return logic.all_of(*map(self._compare, operators, values, values[1:]))
+        return logic.truth(self._value(node))
+
+    def _compare(self, how: ast.cmpop, a: object, b: object) -> bool:
+        logic = self.subject.logic
+        if type(how) in _OPERATORS:
+            return logic.truth(logic.apply(_OPERATORS[type(how)], a, b))
+        are_same = logic.same(a, b)
+        return are_same if isinstance(how, ast.Eq | ast.Is) else logic.not_(are_same)
+
+    def _value(self, node: ast.expr) -> Any:
+        if node in self.function.constants:
+            return self.function.constants[node]
+        try:
+            return self._computed(node)
+        except (AttributeError, TypeError) as error:
+            problem = f"`{ast.unparse(node)}` has no value: {error}"
+            raise self._place(node).error(problem) from None
+
+    def _computed(self, node: ast.expr) -> object:
+        subject, logic = self.subject, self.subject.logic
+        match node:
+            case ast.Attribute(ast.Name("node"), name):
+                return subject.field(name)
+            case ast.Attribute(whole, name):
+                return logic.apply(operator.attrgetter(name), self._value(whole))
+            case ast.Name(name):
+                return self.names[name]
+            case ast.Constant(value):
+                return value
+            case ast.Subscript(ast.Attribute(ast.Name("spec"), name), keys):
+                parts = keys.elts if isinstance(keys, ast.Tuple) else [keys]
+                return subject.read(name, tuple(map(self._value, parts)))
+            case ast.Subscript(log, index):
+                return logic.apply(self._entry, self._value(log), self._value(index))
+            case ast.BinOp(left, how, right):
+                return logic.apply(_OPERATORS[type(how)], self._value(left), self._value(right))
+            case ast.IfExp(test, then, otherwise):
+                return logic.either(self._test(test), self._value(then), self._value(otherwise))
+            case ast.BoolOp(how, operands):
+                return reduce(partial(self._junction, how), map(self._value, operands))
+            case ast.Call(function, arguments):
+                return self._call(function, [*map(self._value, arguments)])
+        return self._test(node)
+
+    def _junction(self, how: ast.boolop, a: object, b: object) -> object:
+        logic = self.subject.logic
+        if_true, if_false = (b, a) if isinstance(how, ast.And) else (a, b)
+        return logic.either(logic.truth(a), if_true, if_false)
+
+    def _call(self, function: ast.expr, values: list[Any]) -> object:
+        logic = self.subject.logic
+        if function in self.function.constants:
+            return self._value(function)(*values)
+        name = ast.unparse(function)
+        if name == "len":
+            return logic.apply(logic.length, *values)
+
+        def pick(a: Any, b: Any) -> object:
+            return logic.either(a >= b if name == "max" else a <= b, a, b)
+
+        return reduce(partial(logic.apply, pick), values)
+
+    def _entry(self, log: Any, index: int) -> object:
+        logic = self.subject.logic
+        is_within = logic.all_of(index > 0, index <= log.last)
+        return None if is_within is False else logic.either(is_within, log.at(index), None)

@@ -1,0 +1,395 @@
+"""Reads a marked function from its source, and refuses all that the two users could not share.
+
+Most limits keep the proof sound. A message means the same to its sender and its receiver, so
+`carries` reads only the message. A clause must survive the steps of other nodes, so it reads only
+the node's own variables, and sets that never lose a member.
+"""
+
+from __future__ import annotations
+
+import ast
+import dataclasses
+import enum
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from types import FunctionType
+from typing import NoReturn
+
+from ionian.conformance.mappings.decorators import Kind, Marked
+from ionian.spec.language import SpecError, ir, types
+from ionian.spec.language.errors import nearest_or, shown_place
+from ionian.spec.language.source import (
+    count,
+    docstring,
+    first_line,
+    module_tree,
+    without_docstring,
+)
+
+_PARAMETERS = {
+    Kind.CARRIES: ("m, spec",),
+    Kind.EXPLAINS: ("node, spec", "node, m, spec"),
+    Kind.CLAUSE: ("node, spec",),
+}
+_STATEMENTS = {
+    Kind.CARRIES: "`if`, `assert`, `NAME = ...` and steps such as `spec.ACTION(m.sender, ...)`",
+    Kind.EXPLAINS: "`if`, `NAME = ...` and steps such as `spec.ACTION(node.id, ...)`",
+    Kind.CLAUSE: "`if`, `assert`, `NAME = ...` and `for p in node.followers`",
+}
+_COMPARISONS = (ast.Eq, ast.NotEq, ast.Is, ast.IsNot, ast.Lt, ast.LtE, ast.Gt, ast.GtE)
+_SCALARS = (int, bytes, enum.Enum, type(None))
+
+
+@dataclass(frozen=True)
+class Vocabulary:
+    """The names that a function may use."""
+
+    spec: ir.ProtocolIR
+    own_variables: Collection[str]
+    """The spec's maps whose entries for a node change only in the calls of that node."""
+    growing_sets: Collection[str]
+    messages: Mapping[str, type]
+    examples: Mapping[str, object]
+    """A `node` and one of its `followers`. Without them, their fields are not checked."""
+    refused: Mapping[type, str]
+    """Classes of constants that would never be equal to anything, each with advice."""
+
+
+@dataclass(frozen=True)
+class MappingFunction:
+    """A function that has been checked."""
+
+    kind: Kind
+    name: str
+    sentence: str
+    place: ir.Place
+    variable: str
+    uses: tuple[str, ...]
+    rule: str
+    messages: tuple[type, ...]
+    """The classes of `m`; empty if it has no such parameter."""
+    body: Sequence[ast.stmt]
+    constants: Mapping[ast.expr, object]
+    """The value of each expression that names something in the module."""
+    actions: frozenset[str]
+    variables: frozenset[str]
+    fields: frozenset[str]
+    """The names of all attributes that it reads."""
+
+    def __str__(self) -> str:
+        return f"`{self.name}` ({shown_place(self.place.file, self.place.line)})"
+
+    def fits(self, spec: ir.ProtocolIR) -> bool:
+        """Whether a spec has all that it names. One without disks lacks some variables."""
+        names = {each.name for each in spec.actions} | {each.name for each in spec.variables}
+        return self.actions | self.variables <= names
+
+
+def can_be_explained(variable: ir.Variable) -> bool:
+    """Whether a node's entry of a map can equal one of its fields."""
+    return len(variable.keys) == 1 and not isinstance(variable.value_type, types.SeqType)
+
+
+def read_function(marked: Marked, vocabulary: Vocabulary) -> MappingFunction:
+    """Check a function. Raises SpecError, with the place of the first fault."""
+    function = marked.function
+    assert isinstance(function, FunctionType), "only such are collected"
+    code = function.__code__
+    for tree in module_tree(code.co_filename).body:
+        if isinstance(tree, ast.FunctionDef) and first_line(tree) == code.co_firstlineno:
+            return _Reader(marked, function, vocabulary).read(tree)
+    problem = f"write `@{marked.kind}` above a `def` at the top level of the file"
+    raise SpecError(problem, code.co_filename, code.co_firstlineno, 1)
+
+
+class _Reader:
+    """Checks one function. `names` are the parameters and the local names that are in scope."""
+
+    def __init__(self, marked: Marked, function: FunctionType, vocabulary: Vocabulary) -> None:
+        self._marked, self._kind = marked, marked.kind
+        self._file, self._globals = function.__code__.co_filename, function.__globals__
+        self._vocabulary, self._spec = vocabulary, vocabulary.spec
+        self._messages: tuple[type, ...] = ()
+        self._follower = ""
+        self._constants: dict[ast.expr, object] = {}
+        self._actions: set[str] = set()
+        self._variables: set[str] = set()
+        self._fields: set[str] = set()
+
+    def read(self, tree: ast.FunctionDef) -> MappingFunction:
+        marked, names = self._marked, self._parameters(tree)
+        if marked.variable:
+            self._explained(tree, marked.variable)
+        elif self._kind is Kind.EXPLAINS and "m" not in names:
+            self._fail(tree, 'name a variable, as in `@explains("commit_index")`, or add `m`')
+        body = without_docstring(tree.body)
+        self._block(body, names)
+        if self._kind is Kind.EXPLAINS and not self._actions:
+            self._fail(tree, f"`{tree.name}` takes no step; call `spec.ACTION(node.id, ...)`")
+        return MappingFunction(
+            self._kind,
+            tree.name,
+            docstring(tree).partition("\n")[0] or f"The assertions of `{tree.name}` hold.",
+            self._place(tree),
+            marked.variable,
+            (marked.uses,) if isinstance(marked.uses, str) else tuple(marked.uses),
+            marked.rule,
+            self._messages,
+            body,
+            self._constants,
+            frozenset(self._actions),
+            frozenset(self._variables),
+            frozenset(self._fields),
+        )
+
+    def _place(self, at: ast.stmt | ast.expr | ast.arg) -> ir.Place:
+        return ir.Place(self._file, at.lineno, at.col_offset + 1)
+
+    def _fail(self, at: ast.stmt | ast.expr | ast.arg, problem: str) -> NoReturn:
+        raise self._place(at).error(problem)
+
+    def _unknown(self, at: ast.stmt | ast.expr, what: str, name: str, known: Iterable[str]) -> None:
+        known = sorted(known)
+        if name not in known:
+            advice = nearest_or(name, known, f"write one of {', '.join(known)}")
+            self._fail(at, f"`{name}` is not {what}; {advice}")
+
+    # --- The head
+
+    def _parameters(self, tree: ast.FunctionDef) -> set[str]:
+        given = {each.arg: each for each in tree.args.args}
+        if ", ".join(given) not in _PARAMETERS[self._kind]:
+            wanted = " or ".join(f"`({each})`" for each in _PARAMETERS[self._kind])
+            self._fail(tree, f"a function with `@{self._kind}` has the parameters {wanted}")
+        if "m" in given:
+            if given["m"].annotation is None:
+                self._fail(given["m"], "name the class of `m`, as in `m: messages.AppendEntries`")
+            self._messages = self._classes_in(given["m"].annotation)
+        return set(given)
+
+    def _classes_in(self, annotation: ast.expr) -> tuple[type, ...]:
+        """Only the last name counts, because the spec has records of the same names."""
+        if isinstance(annotation, ast.BinOp):
+            return self._classes_in(annotation.left) + self._classes_in(annotation.right)
+        name = ast.unparse(annotation).rpartition(".")[2]
+        self._unknown(annotation, "a message of the code", name, self._vocabulary.messages)
+        return (self._vocabulary.messages[name],)
+
+    def _explained(self, tree: ast.FunctionDef, name: str) -> None:
+        variables = map(self._spec.variable, self._vocabulary.own_variables)
+        plain = [each.name for each in variables if can_be_explained(each)]
+        self._unknown(tree, "a variable with one plain value for each node", name, plain)
+        self._variables.add(name)
+        self._fields_of(tree, "node", [name])
+
+    # --- Statements
+
+    def _block(self, body: Sequence[ast.stmt], outer: Collection[str]) -> None:
+        names, kind = {*outer}, self._kind
+        for statement in body:
+            match statement:
+                case ast.If(test, then, otherwise):
+                    self._value(test, names)
+                    self._block(then, names)
+                    self._block(otherwise, names)
+                case ast.Assign([ast.Name(name)], value):
+                    self._value(value, names)
+                    names.add(self._new_name(statement, name, names))
+                case ast.Assert(test) if kind is not Kind.EXPLAINS:
+                    self._assertion(test, names)
+                case ast.Expr(ast.Call(ast.Attribute(ast.Name("spec"), action), arguments, [])) if (
+                    kind is not Kind.CLAUSE
+                ):
+                    self._step(statement, action, arguments, names)
+                case ast.For(
+                    ast.Name(name), ast.Attribute(ast.Name("node"), "followers"), inner, []
+                ) if kind is Kind.CLAUSE:
+                    self._loop(statement, name, inner, names)
+                case _:
+                    self._fail(statement, f"`@{kind}` allows only {_STATEMENTS[kind]}")
+
+    def _new_name(self, at: ast.stmt, name: str, names: Collection[str]) -> str:
+        if name in names or name in ("node", "m", "max", "min", "len"):
+            self._fail(at, f"`{name}` is taken, and cannot be assigned again; choose another name")
+        return name
+
+    def _loop(self, at: ast.stmt, name: str, body: list[ast.stmt], names: set[str]) -> None:
+        if self._follower:
+            self._fail(at, "a clause can refer to only one follower at a time; remove this loop")
+        self._follower = self._new_name(at, name, names)
+        self._fields.add("followers")
+        self._block(body, {*names, name})
+        self._follower = ""
+
+    def _step(self, at: ast.stmt, action: str, arguments: list[ast.expr], names: set[str]) -> None:
+        self._unknown(at, "an action of the spec", action, [a.name for a in self._spec.actions])
+        wanted = [each.name for each in self._spec.action(action).parameters]
+        if len(arguments) != len(wanted):
+            takes = f"{count(len(wanted), 'argument')} ({', '.join(wanted)})"
+            self._fail(at, f"`{action}` takes {takes}; got {len(arguments)}")
+        actor = "m.sender" if self._kind is Kind.CARRIES else "node.id"
+        if not arguments or ast.unparse(arguments[0]) != actor:
+            self._fail(
+                at, f"a node takes only its own steps; write `{actor}` as the first argument"
+            )
+        self._actions.add(action)
+        for argument in arguments[1:]:
+            self._value(argument, names)
+
+    def _assertion(self, test: ast.expr, names: set[str]) -> None:
+        match test:
+            case ast.Compare(member, [ast.In()], [ast.Attribute(ast.Name("spec"), variable)]):
+                what = "a set of the spec from which no step removes anything"
+                self._unknown(test, what, variable, self._vocabulary.growing_sets)
+                self._variables.add(variable)
+                self._value(member, names)
+            case _:
+                self._value(test, names)
+
+    # --- Expressions
+
+    def _value(self, node: ast.expr, names: set[str]) -> None:
+        for part in self._parts_of(node, names):
+            self._value(part, names)
+
+    def _parts_of(self, node: ast.expr, names: set[str]) -> Sequence[ast.expr]:
+        """Check an expression, except for the parts that this returns."""
+        match node:
+            case ast.Constant(value) if isinstance(value, _SCALARS):
+                return []
+            case ast.BoolOp(_, operands):
+                return operands
+            case ast.UnaryOp(ast.Not(), operand):
+                return [operand]
+            case ast.BinOp(left, ast.Add() | ast.Sub(), right):
+                return [left, right]
+            case ast.IfExp(test, then, otherwise):
+                return [test, then, otherwise]
+            case ast.Compare(left, operators, others):
+                if not all(isinstance(each, _COMPARISONS) for each in operators):
+                    self._fail(node, "`in` may only appear as `assert RECORD in spec.SET`")
+                return [left, *others]
+            case ast.Call(ast.Name("max" | "min"), [_, _, *_] as arguments, []):
+                return arguments
+            case ast.Call(ast.Name("len"), [ast.Attribute() as of], []) if _root(of) == "m":
+                self._path(of, names, is_whole=True)
+                return []
+            case ast.Call(function, arguments, []) if _root(function) not in names:
+                self._record(node, function, len(arguments))
+                return arguments
+            case ast.Name() | ast.Attribute() | ast.Subscript():
+                return self._path(node, names)
+        self._fail(node, f"a mapping cannot use `{ast.unparse(node)}`; {_ALLOWED}")
+
+    def _record(self, at: ast.expr, function: ast.expr, given: int) -> None:
+        found = self._global(function) if _root(function) in self._globals else None
+        if not isinstance(found, type) or not dataclasses.is_dataclass(found):
+            self._fail(at, f"`{ast.unparse(function)}` is not a record of the spec; {_ALLOWED}")
+        wanted = [each.name for each in dataclasses.fields(found)]
+        if given != len(wanted):
+            self._fail(at, f"`{found.__name__}` has the fields {', '.join(wanted)}; got {given}")
+        self._constants[function] = found
+
+    def _path(self, node: ast.expr, names: set[str], is_whole: bool = False) -> list[ast.expr]:
+        """A name with any attributes and indexes. Returns the indexes that remain to be checked."""
+        root, path = _root(node), ast.unparse(node)
+        if root == "spec":
+            return self._variable(node)
+        if any(isinstance(part, ast.Subscript) for part in ast.walk(node)) or not root:
+            self._fail(node, f"a mapping cannot use `{path}`; {_ALLOWED}")
+        if root not in names:
+            self._constant(node)
+        elif root in ("node", "m", self._follower):
+            self._fields_of(node, root, path.split(".")[1:], is_whole)
+        return []
+
+    def _constant(self, node: ast.expr) -> None:
+        value = self._constants[node] = self._global(node)
+        if advice := self._vocabulary.refused.get(type(value)):
+            self._fail(node, advice)
+        if not isinstance(value, _SCALARS):
+            self._fail(node, f"`{ast.unparse(node)}` is a {type(value).__name__}; {_ALLOWED}")
+
+    def _global(self, node: ast.expr) -> object:
+        root, *attributes = ast.unparse(node).split(".")
+        if root not in self._globals:
+            self._fail(node, f"`{root}` is not defined here; an `if` hides the names that it sets")
+        found = self._globals[root]
+        for name in attributes:
+            if not hasattr(found, name):
+                self._unknown(node, f"a part of `{root}`", name, _public(dir(found)))
+            found = getattr(found, name)
+        return found
+
+    def _fields_of(
+        self, at: ast.stmt | ast.expr, root: str, path: list[str], is_whole: bool = False
+    ) -> None:
+        """Check a field of the code, such as `node.log.last_index`, as far as it is known."""
+        self._fields.update(path)
+        shown = ".".join([root, *path])
+        if not path:
+            self._fail(at, f"name a field of `{root}`")
+        if root == "m":
+            for kind in self._messages:
+                self._field_of_message(at, kind, path, is_whole)
+            return
+        found = self._vocabulary.examples.get("node" if root == "node" else "followers")
+        for name in path:
+            if found is None:
+                return
+            if not hasattr(found, name):
+                advice = nearest_or(name, _public(dir(found)), "change the code first")
+                self._fail(at, f"{type(found).__name__} has no field `{name}`; {advice}")
+            found = getattr(found, name)
+        if not isinstance(found, _SCALARS):
+            self._fail(at, f"`{shown}` is a {type(found).__name__}; {_ALLOWED}")
+
+    def _field_of_message(
+        self, at: ast.stmt | ast.expr, kind: type, path: list[str], is_whole: bool
+    ) -> None:
+        declared = {each.name: str(each.type) for each in dataclasses.fields(kind)}
+        if path[0] not in declared:
+            advice = nearest_or(path[0], declared, "change the code first")
+            self._fail(at, f"{kind.__name__} has no field `{path[0]}`; {advice}")
+        if not path[1:] and not is_whole and declared[path[0]] not in ("int", "bool", "bytes"):
+            self._fail(at, f"`m.{path[0]}` is a {declared[path[0]]}; {_ALLOWED}")
+
+    def _variable(self, node: ast.expr) -> list[ast.expr]:
+        """`spec.x[node.id]`, `spec.x[node.id, p.id]`, or a part of such a value."""
+        if self._kind is not Kind.CLAUSE:
+            self._fail(node, "only a clause can read the spec's variables; use the code's fields")
+        match node:
+            case ast.Subscript(ast.Attribute(ast.Name("spec"), name), keys):
+                what = "a variable that a clause may read"
+                self._unknown(node, what, name, self._vocabulary.own_variables)
+                wanted = ["node.id", f"{self._follower or 'p'}.id"]
+                wanted = wanted[: len(self._spec.variable(name).keys)]
+                given = keys.elts if isinstance(keys, ast.Tuple) else [keys]
+                if [*map(ast.unparse, given)] != wanted or (wanted[1:] and not self._follower):
+                    where = " within `for p in node.followers`" if wanted[1:] else ""
+                    advice = f"write `spec.{name}[{', '.join(wanted)}]`{where}"
+                    self._fail(node, f"a clause reads only the node's own variables; {advice}")
+                self._variables.add(name)
+                return []
+            case ast.Subscript(ast.Subscript() as log, index):
+                return [*self._variable(log), index]
+            case ast.Attribute(ast.Subscript() | ast.Attribute() as whole):
+                return self._variable(whole)
+        self._fail(node, "read a variable of the spec as `spec.NAME[node.id]`")
+
+
+_ALLOWED = (
+    "a value is a number, a flag, bytes, None, a role or a record, "
+    "and may use comparisons, and, or, not, if-else, +, -, max and min"
+)
+
+
+def _root(node: ast.expr) -> str:
+    """The name with which a path such as `a.b[c].d` begins; empty for any other expression."""
+    while isinstance(node, ast.Attribute | ast.Subscript):
+        node = node.value
+    return node.id if isinstance(node, ast.Name) else ""
+
+
+def _public(names: Iterable[str]) -> list[str]:
+    return [name for name in names if not name.startswith("_")]

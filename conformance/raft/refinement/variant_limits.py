@@ -1,0 +1,126 @@
+"""What a variant of the spec must keep, so that the code can be checked one node at a time.
+
+After an event, the tests compare only its node, and a proof of a call sees only one node. A step
+that changed another node's variables, or removed a message, would go unnoticed there.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+from ionian.spec.language import ir, types
+from ionian.spec.raft import Node
+from ionian.spec.raft_family.durable_raft import DurableRaft
+
+_EXACT = (
+    *("current_term", "voted_for", "role", "log", "commit_index", "match_index", "counted"),
+    *("ready_term", "ready_vote", "ready_log", "ready_commit", "unchanged", "written"),
+    *("disk_term", "disk_vote", "disk_log", "snapshot_index"),
+)
+"""The shipped variables that a clause may read. The proof does not track the others exactly."""
+_NODE = types.SortType(Node)
+
+
+@dataclass(frozen=True)
+class Write:
+    """A statement of an action that changes a variable."""
+
+    statement: ir.Store | ir.Insert | ir.Remove
+    is_local: bool
+    """Whether its first key is the action's first parameter."""
+
+
+def writes_of(action: ir.Action) -> list[Write]:
+    """All writes of an action, also those in its procedures."""
+    return list(_writes(action.body, {each.name: True for each in action.parameters[:1]}))
+
+
+def _writes(body: Sequence[ir.Statement], is_actor: Mapping[str, bool]) -> Iterator[Write]:
+    def names_actor(value: ir.Expr) -> bool:
+        return isinstance(value, ir.Name) and is_actor.get(value.name, False)
+
+    for item in (item for each in body for item in ir.walk(each, into_helpers=False)):
+        if isinstance(item, ir.Store | ir.Insert | ir.Remove):
+            yield Write(item, any(map(names_actor, item.keys[:1])))
+        elif isinstance(item, ir.Perform):
+            given = zip(item.procedure.parameters, item.arguments, strict=True)
+            inner = {name: names_actor(value) for (name, _), value in given}
+            yield from _writes(item.procedure.body, inner)
+
+
+def added_writes(action: ir.Action, shipped: ir.ProtocolIR) -> list[Write]:
+    """The writes of an action that the shipped action of that name does not have."""
+    known = {
+        (write.statement.place, write.is_local)
+        for old in shipped.actions
+        if old.name == action.name
+        for write in writes_of(old)
+    }
+    return [w for w in writes_of(action) if (w.statement.place, w.is_local) not in known]
+
+
+def growing_sets(spec: ir.ProtocolIR) -> set[str]:
+    """The sets from which no step removes a member."""
+    writes = [write.statement for action in spec.actions for write in writes_of(action)]
+    shrinking = {each.variable for each in writes if not isinstance(each, ir.Insert)}
+    return {v.name for v in spec.variables if isinstance(v.type, types.SetType)} - shrinking
+
+
+def own_variables(spec: ir.ProtocolIR) -> set[str]:
+    """The maps of which a clause may read the node's entries."""
+    inexact = {each.name for each in DurableRaft.ir.variables} - {*_EXACT}
+    return {
+        each.name
+        for each in spec.variables
+        if each.keys in ((_NODE,), (_NODE, _NODE))
+        and each.kind != "history"
+        and not isinstance(each.value_type, types.SetType)
+        and each.name not in inexact
+    }
+
+
+def check_spec(spec: ir.ProtocolIR, shipped: ir.ProtocolIR) -> None:
+    """Raise SpecError unless the code can be checked against a variant of a shipped spec."""
+    if new := [name for name, _ in {*spec.switches, *spec.constants} - {*shipped.switches}]:
+        problem = f"the code gives the switch or constant `{min(new)}` no value"
+        raise spec.place.error(f"{problem}; remove it, and let an option of Config choose")
+    if lost := [name for name, _ in {*shipped.switches} - {*spec.switches}]:
+        raise spec.place.error(f"the code has the feature `{min(lost)}`; do not drop that switch")
+    for sort in spec.sorts:
+        if sort not in shipped.sorts and not sort.ordered:
+            problem = f"the code has no values for the sort `{sort}`"
+            raise spec.place.error(f"{problem}; derive it from Ordered, for the code's numbers")
+    _check_actions(spec, shipped)
+    for action in spec.actions:
+        for write in added_writes(action, shipped):
+            _check_write(spec.variable(write.statement.variable), action, write)
+
+
+def _check_actions(spec: ir.ProtocolIR, shipped: ir.ProtocolIR) -> None:
+    new = {action.name: action for action in spec.actions}
+    for old in shipped.actions:
+        if old.name not in new:
+            raise spec.place.error(f"the code takes the step `{old.name}`; do not drop that action")
+        action = new.pop(old.name)
+        if [p.type for p in action.parameters] != [p.type for p in old.parameters]:
+            problem = f"the checkers choose the arguments of `{old.name}`"
+            raise action.place.error(f"{problem}; keep its parameters, or add a new action")
+    for action in new.values():
+        if [each.type for each in action.parameters[:1]] != [_NODE]:
+            problem = f"each step of the code is that of one node, but `{action.name}` names none"
+            raise action.place.error(f"{problem}; make `n: Node` its first parameter")
+
+
+def _check_write(variable: ir.Variable, action: ir.Action, write: Write) -> None:
+    name, place = variable.name, write.statement.place
+    if variable.keys[:1] == (_NODE,) and not write.is_local:
+        problem = f"`{action.name}` may change another node's `{name}`"
+        raise place.error(
+            f"{problem}; index it by the first parameter, and send a record to others"
+        )
+    if variable.keys[:1] == (_NODE,) or variable.kind == "history":
+        return
+    if variable.keys or not isinstance(write.statement, ir.Insert):
+        problem = f"all nodes share `{name}`, so `{action.name}` may only add to it"
+        raise place.error(f"{problem}; use a Set with `|= {{...}}`, or a Map[Node, ...]")

@@ -1,0 +1,153 @@
+"""The spec that the code is proved against, with its lemmas and its mapping.
+
+This is `durable-raft`, or a user's variant of it. The argument in `proofs/code/__init__.py` relies
+on some properties of the shipped spec that no path checks. So a variant must keep them.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
+from functools import cache, cached_property
+
+from ionian.conformance.raft.refinement.variant_limits import added_writes, writes_of
+from ionian.conformance.raft.refinement.variants import Variant, load_variant
+from ionian.model_check.symbolic.spec.state import Spec
+from ionian.proofs import shipped_proof
+from ionian.proofs.code.raft.mapped import Clauses
+from ionian.proofs.code.raft.world import spec_with_lemmas
+from ionian.spec.language import ir, types
+from ionian.spec.language.declarations.switches import with_switches
+from ionian.spec.language.errors import is_shipped, nearest_or
+from ionian.spec.raft_family.durable_raft import DurableRaft
+
+_BETWEEN_CALLS = (
+    *("write_hard_state", "write_log", "finish_write"),
+    *("let_time_pass", "expire_lease", "bootstrap"),
+)
+"""The argument places these steps itself. No path would claim a new guard at the right moment."""
+_RESERVED = (
+    *("ready_term", "ready_vote", "ready_log", "ready_commit", "written", "snapshot_index"),
+    *("disk_term", "disk_vote", "disk_log", "sent_round", "expired", "true_time", "old_before"),
+    *("lease_began", "wait_began", "noticed_index", "noticed_term"),
+)
+"""The arguments for writes, rounds and leases know each step that changes one of these."""
+
+
+def proof_of_the_spec() -> ir.ProtocolIR:
+    """`durable-raft` with its lemmas."""
+    return shipped_proof("durable-raft").ir  # it takes seconds to import, and only workers need it
+
+
+class Basis:
+    """A spec with its mapping, and with the lemmas of its proof. Raises SpecError."""
+
+    def __init__(self, variant: Variant, proof: Callable[[], ir.ProtocolIR]) -> None:
+        self.variant, self.proof = variant, cache(proof)
+        self.clauses = Clauses(variant)
+        self.spec = cache(self._spec)
+        if variant.file:
+            _check_variant(variant.durable.ir)
+            self._check_lemmas()
+
+    def _spec(self, *switches: str) -> Spec:
+        """The spec, with the lemmas for ReadIndex and for further switches."""
+        found = spec_with_lemmas(self.variant.durable, self.proof(), *switches)
+        if self.variant.file:
+            # A path does not know whether it has leases. A lemma that depends on them must ask.
+            leased = with_switches(self.proof(), ["reads", "leases", *switches]).properties
+            for lemma in self.proof().of_kind("invariant"):
+                if found.lemmas.get(lemma.name) not in leased:
+                    found.lemmas[lemma.name] = lemma
+        return found
+
+    @cached_property
+    def fields(self) -> frozenset[str]:
+        """The names of the code's fields that the variant reads."""
+        return frozenset().union(*[each.fields for each in self.variant.own_functions])
+
+    @cached_property
+    def changed_variables(self) -> frozenset[str]:
+        """The variables that the variant's statements change, and that an induction could lose.
+
+        No guard reads history, and forgetting a new member of a set only loses knowledge. The
+        frame of `ready` relies on no value of `next_index`.
+        """
+        spec = self.variant.durable.ir
+        writes = [write for each in spec.actions for write in added_writes(each, DurableRaft.ir)]
+        variables = [spec.variable(write.statement.variable) for write in writes]
+        return frozenset(
+            each.name
+            for each in variables
+            if each.kind != "history" and not isinstance(each.type, types.SetType)
+        ) - {"next_index"}
+
+    def _check_lemmas(self) -> None:
+        known = [lemma.name for lemma in self.proof().of_kind("invariant")]
+        for function in self.variant.own_functions:
+            for name in sorted({*function.uses} - {*known}):
+                advice = nearest_or(name, known, "add it to the variant's proof, with `@lemma`")
+                raise function.place.error(f"the spec's proof has no lemma `{name}`; {advice}")
+
+    @contextmanager
+    def in_use(self) -> Iterator[None]:
+        """Let `current_basis` return this one."""
+        token = _current.set(self)
+        try:
+            yield
+        finally:
+            _current.reset(token)
+
+
+_current: ContextVar[Basis | None] = ContextVar("basis", default=None)
+
+
+@cache
+def shipped_basis() -> Basis:
+    """`durable-raft` itself."""
+    return Basis(load_variant(""), proof_of_the_spec)
+
+
+def current_basis() -> Basis:
+    """The basis of the obligation that is running."""
+    return _current.get() or shipped_basis()
+
+
+def _check_variant(spec: ir.ProtocolIR) -> None:
+    shipped = DurableRaft.ir
+    stated = {each.name: each for each in spec.properties}
+    for claim in shipped.safety_properties:
+        if claim.name not in stated or stated[claim.name].body != claim.body:
+            place = stated.get(claim.name, spec).place
+            problem = f"PROVED means that the code keeps `{claim.name}`, but the variant changes it"
+            place = spec.place if is_shipped(place.file) else place
+            raise place.error(f"{problem}; keep it, and add a property of another name")
+    for name in _BETWEEN_CALLS:
+        action = spec.action(name)
+        if action.body != shipped.action(name).body:
+            place = spec.place if is_shipped(action.place.file) else action.place
+            problem = f"`{name}` happens between the calls of a node"
+            raise place.error(f"{problem}, so the proof of the code needs it unchanged")
+    for action in spec.actions:
+        _check_writes(action, shipped)
+
+
+def _check_writes(action: ir.Action, shipped: ir.ProtocolIR) -> None:
+    """The properties are about the history, so a variant could satisfy them by not recording it."""
+    history = {each.name for each in shipped.variables if each.kind == "history"}
+    for write in added_writes(action, shipped):
+        name, place = write.statement.variable, write.statement.place
+        if name in _RESERVED:
+            place = action.place if is_shipped(place.file) else place
+            problem = f"the proof of the code cannot follow a new change of `{name}`"
+            raise place.error(f"{problem}; use a variable of the variant's own")
+        if name in history and not is_shipped(place.file):
+            problem = f"the properties rely on `{name}`, so only the shipped methods may change it"
+            raise place.error(f"{problem}; call one, such as `commit_next_entry`")
+    kept = {write.statement.place for write in writes_of(action)}
+    for old in (each for each in shipped.actions if each.name == action.name):
+        for write in writes_of(old):
+            if write.statement.variable in history and write.statement.place not in kept:
+                problem = f"`{action.name}` no longer records `{write.statement.variable}`"
+                raise action.place.error(f"{problem}, on which the properties rely; call super()")

@@ -1,0 +1,207 @@
+"""Evaluates the mapping functions of `conformance/` on a path: shipped ones, and a variant's.
+
+A function only chooses steps, and states facts. Each step is the spec's own action, whose guards
+are claims. Each fact that a path assumes is claimed by another: a clause at the end of each call,
+and what a message carries in the call that sends it. So a wrong function fails correct code, but
+passes no wrong code.
+"""
+
+from __future__ import annotations
+
+import itertools
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass
+from functools import partial
+from typing import Any
+
+from ionian.conformance.mappings.decorators import Kind
+from ionian.conformance.mappings.evaluation import Effect, Logic, Member, Step, Subject, evaluate
+from ionian.conformance.mappings.reading import MappingFunction
+from ionian.conformance.raft.refinement.mapping import ROLES
+from ionian.conformance.raft.refinement.variants import Variant
+from ionian.impl.raft.messages import Message
+from ionian.model_check.symbolic.proving.obligations import Invariant
+from ionian.model_check.symbolic.spec.values import either, equal
+from ionian.model_check.symbolic.values.choices import cases_of, choice, mapped, same, truth
+from ionian.model_check.symbolic.values.lists import length
+from ionian.model_check.symbolic.values.per_node_containers import PerNodeContainer
+from ionian.model_check.symbolic.values.run import Fact, now
+from ionian.model_check.symbolic.values.signals import Claim
+from ionian.model_check.symbolic.values.terms import all_of, implies, not_
+from ionian.proofs.code.raft.world import World
+from ionian.spec.language import ir
+from ionian.spec.language.errors import shown_place
+
+
+class Formulas(Logic):
+    """The operations of a mapping function, none of which splits the path.
+
+    `node.leader` and `node.role` are choices, for which Python's own `is` would always say no. A
+    clause with `is` would then be assumed in other states than those in which it is claimed.
+    """
+
+    all_of = staticmethod(all_of)
+    not_ = staticmethod(not_)
+    truth = staticmethod(truth)
+    same = staticmethod(same)
+    either = staticmethod(either)
+    length = staticmethod(length)
+
+    def apply(self, function: Callable[..., object], *values: object) -> object:
+        """The result for each combination of cases."""
+        results = []
+        for cases in itertools.product(*map(cases_of, values)):
+            conditions, options = zip(*cases, strict=True)
+            results.append((all_of(*conditions), super().apply(function, *options)))
+        return choice(results)
+
+
+FORMULAS = Formulas()
+
+
+def subject_of(w: World, m: Message | None = None, *, has_followers: bool = False) -> Subject:
+    """A node as the functions see it."""
+    special = {"id": w.me, "role": mapped(w.node.role, ROLES.get)}
+    followers = _followers_of(w) if has_followers else []
+    return Subject(FORMULAS, w.node, m, special, followers, w.spec.read)
+
+
+def _followers_of(w: World) -> list[tuple[bool, object]]:
+    """Unlike `World.followers`, this leaves out a peer that is no follower.
+
+    The shipped clauses can be met for any such peer. A variant's may not, and assuming them would
+    then exclude real states.
+    """
+    found: object = w.node.followers
+    if isinstance(found, PerNodeContainer):
+        return found.watched_items()
+    return [(True, p) for p in w.node.followers]
+
+
+def _claim_of(function: MappingFunction, place: ir.Place) -> Claim:
+    return Claim(function.sentence, function.rule, shown_place(place.file, place.line))
+
+
+def _facts(
+    w: World, function: MappingFunction, effects: Iterable[Effect]
+) -> Iterator[tuple[Claim, bool | Fact]]:
+    for effect in effects:
+        if isinstance(effect, Member):
+            fact = w.spec.contains(effect.variable, effect.record, effect.when)
+            yield _claim_of(function, effect.place), fact
+        elif not isinstance(effect, Step):
+            yield _claim_of(function, effect.place), effect.formula
+
+
+class Carried:
+    """What one message carries, for its sender and for its receiver.
+
+    `handle_append_reply` trusts `read_round`, which no message of Figure 2 has. The receiver may
+    assume the spec's record for it, because the sender has claimed the same record.
+    """
+
+    def __init__(self, variant: Variant, w: World, m: Message) -> None:
+        self._w = w
+        functions = [each for each in variant.marked(Kind.CARRIES) if type(m) in each.messages]
+        self._effects = [(each, evaluate(each, Subject(FORMULAS, m=m))) for each in functions]
+
+    def records(self, variable: str) -> list[Any]:
+        """The records for one of the spec's sets."""
+        members = [e for _, effects in self._effects for e in effects if isinstance(e, Member)]
+        return [each.record for each in members if each.variable == variable]
+
+    def take_steps(self) -> None:
+        """At the sender: take the steps that make the records."""
+        for _, effects in self._effects:
+            for step in effects:
+                if isinstance(step, Step):
+                    self._w.spec.take(step.action, self._w.me, *step.arguments, when=step.when)
+
+    def claim(self) -> None:
+        """At the sender: claim the assertions."""
+        for function, effects in self._effects:
+            for claim, fact in _facts(self._w, function, effects):
+                now.run.claim(claim, fact)
+
+    def assume(self) -> None:
+        """At the receiver: assume the assertions, and then the lemmas about them."""
+        for function, effects in self._effects:
+            for _, fact in _facts(self._w, function, effects):
+                now.run.assume(fact)
+        if lemmas := [name for function, _ in self._effects for name in function.uses]:
+            self._w.spec.use(*lemmas)
+
+
+@dataclass(frozen=True)
+class Chosen:
+    """A step that a function has chosen, with the variable whose change it explains."""
+
+    step: Step
+    variable: str
+    value: object
+
+    def is_due(self, w: World) -> bool:
+        """Whether the function takes the step, and the variable differs from the node's field."""
+        if not self.variable:
+            return self.step.when
+        return all_of(self.step.when, not_(equal(self.value, w.spec.read(self.variable, (w.me,)))))
+
+
+def chosen_steps(variant: Variant, w: World, m: Message | None) -> list[Chosen]:
+    """The steps that the functions choose for the node as it is, after a peer's message or none."""
+    subject = subject_of(w, m)
+    return [
+        Chosen(step, function.variable, function.variable and subject.field(function.variable))
+        for function in variant.marked(Kind.EXPLAINS)
+        if not function.messages or type(m) in function.messages
+        for step in evaluate(function, subject)
+        if isinstance(step, Step) and step.when is not False
+    ]
+
+
+class Clauses(Invariant[World]):
+    """A variant's part of the invariant.
+
+    Besides its clauses, each `@explains("x")` without a message gives one: while the function
+    chooses a step, the node's `x` is the spec's. Without it, each call would begin with unrelated
+    values, and take that step for no reason.
+    """
+
+    def __init__(self, variant: Variant) -> None:
+        super().__init__()
+        self._functions: dict[object, MappingFunction] = {}
+        for function in variant.own_functions:
+            if function.kind is Kind.CLAUSE or (function.variable and not function.messages):
+                key = partial(_statements, function)
+                self.clauses[key] = _claim_of(function, function.place)
+                self._functions[key] = function
+
+    def facts(self, world: World, only: Iterable[Any] = ()) -> Iterator[tuple[Claim, bool | Fact]]:
+        """Each assertion has its own line in the report."""
+        for key in only or self.clauses:
+            yield from _stated(self._functions[key], world)
+
+    def assume_with_lemmas(self, world: World) -> None:
+        """Assume the clauses before a call, and then the lemmas that they name."""
+        self.assume(world)
+        if lemmas := [name for function in self._functions.values() for name in function.uses]:
+            world.spec.use(*lemmas)
+
+
+def _statements(function: MappingFunction, w: World) -> list[bool | Fact]:
+    return [fact for _, fact in _stated(function, w)]
+
+
+def _stated(function: MappingFunction, w: World) -> Iterator[tuple[Claim, bool | Fact]]:
+    name = function.variable
+    subject = subject_of(w, has_followers="followers" in function.fields)
+    effects = evaluate(function, subject)
+    yield from _facts(w, function, effects)
+    for step in effects:
+        if isinstance(step, Step):
+            is_equal = equal(subject.field(name), w.spec.read(name, (w.me,)))
+            claim = Claim(
+                f"While `{function.name}` chooses a step, `{name}` is the spec's.",
+                place=shown_place(function.place.file, function.place.line),
+            )
+            yield claim, implies(step.when, is_equal)

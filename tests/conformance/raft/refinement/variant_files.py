@@ -1,0 +1,70 @@
+"""Variants that need no new field of the code, so that tests can use them in this process."""
+
+from textwrap import dedent, indent
+
+from tests.proofs.code.editing import Edit
+
+HEAD = """
+from ionian import *
+from ionian.conformance.mappings import carries, clause, explains
+from ionian.impl.raft import messages
+from ionian.spec.raft import AppendEntries, Index, Node, Role, Term
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
+
+@record
+class Told:
+    term: Term
+    leader: Node
+    index: Index
+
+class Changed(DeployedRaft, variant=True):
+    told: Set[Told]
+    highest: Map[Node, Index]
+
+    def init(self) -> None:
+        super().init()
+        self.told = Set()
+        self.highest = Map({n: Index(0) for n in Node})
+"""
+ACTIONS = """
+@action
+def tell(self, n: Node, i: Index) -> None:
+    require(self.role[n] == Role.LEADER and i <= self.commit_index[n])
+    self.told |= {Told(self.current_term[n], n, i)}
+
+@action
+def commit_own_term(self, n: Node, m: Told, i: Index) -> None:
+    require(m in self.told)
+    require(self.role[n] == Role.FOLLOWER and m.term == self.current_term[n])
+    require(self.commit_index[n] < i and i <= m.index and i <= self.log[n].last)
+    require(self.log[n][i].term == m.term)
+    self.commit_index[n] = i
+"""
+CARRIES = """
+@carries
+def told(m: messages.AppendEntries, spec):
+    '''A request carries the commit index.'''
+    spec.tell(m.sender, m.leader_commit)
+    assert Told(m.term, m.sender, m.leader_commit) in spec.told
+"""
+EXPLAINS = """
+@explains("commit_index")
+def commits_more(node, m: messages.AppendEntries, spec):
+    if node.role is Role.FOLLOWER:
+        spec.commit_own_term(node.id, Told(m.term, m.sender, m.leader_commit), node.commit_index)
+"""
+_BEFORE = "    if node.commit_index < m.leader_commit:\n"
+_REACH = "    reach = min(m.leader_commit, log.last_index)\n"
+
+
+def commits_beyond_the_request(condition="log.term(reach) == term"):
+    """A follower commits an entry of the term, even if the request ends before it."""
+    new = f"{_REACH}    if reach > node.commit_index and {condition}:\n"
+    return Edit("raft.replication", _BEFORE, f"{new}        node.commit_to(reach)\n{_BEFORE}")
+
+
+def write_variant(folder, functions=CARRIES + EXPLAINS, actions=ACTIONS):
+    """The name of a new file with these functions and methods."""
+    file = folder / "changed.py"
+    file.write_text(HEAD + indent(dedent(actions), "    ") + dedent(functions), encoding="utf-8")
+    return str(file)

@@ -1,0 +1,125 @@
+"""The tutorial "Change the protocol", followed in a copy of `impl` and of its example."""
+
+import os
+import re
+import shlex
+import shutil
+import subprocess
+import sys
+
+import pytest
+
+from tests.conformance.mutants.catalogue import REPOSITORY
+from tests.docs.pages import assert_shown, text_of, transcripts
+
+TUTORIAL = "tutorials/change-the-protocol.md"
+EXAMPLE = "examples/follower_commit"
+PATCH = f"{EXAMPLE}/code.patch"
+STATUS = {"VIOLATED": 1, "REFUTED": 1}
+ON_THE_SPEC = ("check", "prove examples")
+
+pytestmark = pytest.mark.slow  # the patch quotes the core
+
+
+def git_apply(folder, *options):
+    """The temporary folder may be within a repository, to which git would refer the paths."""
+    if not shutil.which("git"):
+        pytest.skip("install git")
+    environment = os.environ | {"GIT_CEILING_DIRECTORIES": str(folder.parent)}
+    command = ["git", "apply", *options, PATCH]
+    done = subprocess.run(command, cwd=folder, env=environment, capture_output=True, check=False)
+    assert done.returncode == 0, f"update {PATCH}: {done.stderr.decode()}"
+    return done.stdout.decode()
+
+
+@pytest.fixture
+def clone(tmp_path):
+    for folder in ("impl", EXAMPLE):
+        ignored = shutil.ignore_patterns("__pycache__")
+        shutil.copytree(REPOSITORY / folder, tmp_path / folder, ignore=ignored)
+    return tmp_path
+
+
+def ionian(clone, command):
+    environment = os.environ | {
+        "PYTHONPATH": f"{clone}{os.pathsep}{REPOSITORY}",
+        "IONIAN_CACHE_DIR": str(clone / "cache"),
+        "COLUMNS": "80",
+    }
+    words = [sys.executable, "-m", "ionian", *shlex.split(command)]
+    return subprocess.run(
+        words, cwd=clone, env=environment, capture_output=True, encoding="utf-8", check=False
+    )
+
+
+def test_the_patch_applies_and_touches_only_the_core(clone):
+    files = [line.split("\t")[2] for line in git_apply(clone, "--numstat").splitlines()]
+    assert files
+    assert all(file.startswith("impl/raft/") for file in files)
+    git_apply(clone)
+    assert "follower_commit" in (clone / "impl/raft/config.py").read_text(encoding="utf-8")
+    git_apply(clone, "-R")
+    assert "follower_commit" not in (clone / "impl/raft/config.py").read_text(encoding="utf-8")
+
+
+def test_the_page_quotes_the_variant_without_its_comments():
+    source = (REPOSITORY / EXAMPLE / "variant.py").read_text(encoding="utf-8")
+    code = re.sub(r'""".*?"""|#[^\n]*', "", source, flags=re.DOTALL)
+    blocks = re.findall(r"```python\n(.*?)```", text_of(TUTORIAL), flags=re.DOTALL)
+    assert len(blocks) == 5
+    for block in blocks:
+        assert " ".join(block.split()) in " ".join(code.split())
+
+
+def inject_the_bug(clone):
+    (change,) = re.findall(r"```diff\n(.*?)```", text_of(TUTORIAL), flags=re.DOTALL)
+    lines = change.splitlines(keepends=True)
+    old, new = ("".join(line[1:] for line in lines if line[0] != sign) for sign in "+-")
+    file = clone / "impl/raft/state.py"
+    source = file.read_text(encoding="utf-8")
+    assert source.count(old) == 1
+    file.write_text(source.replace(old, new), encoding="utf-8")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("command", "shown"), [pytest.param(*pair, id=pair[0]) for pair in transcripts(TUTORIAL)]
+)
+def test_a_command_prints_what_is_shown(command, shown, clone):
+    if not command.startswith(ON_THE_SPEC):
+        git_apply(clone)
+    if "--call" in command:
+        inject_the_bug(clone)
+    done = ionian(clone, command)
+    assert_shown(shown, done.stdout)
+    assert done.returncode == sum(status for word, status in STATUS.items() if word in shown)
+
+
+@pytest.mark.long
+def test_without_its_variant_or_a_function_the_code_diverges(clone):
+    git_apply(clone)
+    command = "refine impl raft --set follower_commit=true --nodes 3 --seed 2"
+    assert "does not follow deployed_raft.py" in ionian(clone, command).stdout
+    file = clone / EXAMPLE / "variant.py"
+    source = file.read_text(encoding="utf-8")
+    file.write_text(source.replace('@explains("commit_index")', ""), encoding="utf-8")
+    printed = " ".join(ionian(clone, f"{command} --variant {EXAMPLE}/variant.py").stdout.split())
+    assert '@explains("commit_index") def follower_commit(node, spec):' in printed
+    assert "or the mapping misses follower_commit" in printed
+
+
+@pytest.mark.long
+def test_a_comparison_with_the_revision_uses_the_variant(clone):
+    """Only the variant explains these runs. An edit of it must not find them in the cache."""
+    git = ["git", "-c", "user.name=test", "-c", "user.email=test@example.com"]
+    for words in (["init", "-q"], ["add", "impl"], ["commit", "-q", "-m", "Before"]):
+        subprocess.run([*git, *words], cwd=clone, check=True)
+    git_apply(clone)
+    subprocess.run([*git, "commit", "-q", "-a", "-m", "After"], cwd=clone, check=True)
+    command = "refine impl raft --against HEAD --set follower_commit=true --nodes 3 --seed 2"
+    command += f" --variant {EXAMPLE}/variant.py"
+    assert ionian(clone, command).returncode == 0
+    file = clone / EXAMPLE / "variant.py"
+    source = file.read_text(encoding="utf-8")
+    file.write_text(source.replace('@explains("commit_index")', ""), encoding="utf-8")
+    assert ionian(clone, command).returncode == 1
