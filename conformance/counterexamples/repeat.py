@@ -75,6 +75,8 @@ class Repetition:
                 if (message := c.message_of(move)) is not None:
                     move = name, n, rest[0], *self._names_of([message]), *rest[2:]
                 self._begin(Step(number, move))
+                if name == "recover":
+                    break  # it is the last call, and would take long
                 timers = self._timers if name == "tick" else {}
                 before = {timer: effect(n) for timer, effect in timers.items()}
                 getattr(c, name)(n, *rest)

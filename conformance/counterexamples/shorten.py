@@ -29,7 +29,7 @@ from ionian.conformance.oracles.driven_cluster import Move
 from ionian.conformance.oracles.failed_check import check_of
 from ionian.conformance.oracles.liveness import Stuck
 from ionian.conformance.oracles.promises import promises_of
-from ionian.conformance.oracles.search import brief_searches
+from ionian.conformance.oracles.search import brief_searches, is_brief
 from ionian.conformance.scenarios.cluster import ScriptedCluster, hurried
 from ionian.conformance.scenarios.limits import limits_restored
 from ionian.conformance.scenarios.outcome import Failure
@@ -65,6 +65,13 @@ class _Run(NamedTuple):
     steps: list[Step]
 
 
+class _Attempt(NamedTuple):
+    """The result of making some steps. A search comes to the same steps many times."""
+
+    failing: _Run | None
+    events: int
+
+
 class _TooLong(Exception):
     """The search has repeated too many events."""
 
@@ -84,10 +91,13 @@ def shorten(failure: Failure, runs: Runs, haste: int = 1) -> Failure:
         return failure  # a scripted check is only valid for its complete run
     # A quick search may end with a false alarm, or with a cluster that is slow, not stuck. Then a
     # second one makes the whole check each time.
+    needs_search = True
     for hurry in (hurried() if kind is Stuck else brief_searches(), nullcontext()):
         search, finished = _Search(start, failure, runs, haste), False
         with suppress(KeyboardInterrupt, _TooLong), hurry:
-            search.go()
+            if needs_search:
+                search.vary()
+            search.polish()
             finished = True
         for play in reversed(search.found[1:]):
             if (shorter := _confirmed(replace(play, waived=others), failure)) is not None:
@@ -97,6 +107,8 @@ def shorten(failure: Failure, runs: Runs, haste: int = 1) -> Failure:
             failure = replace(failure, minimal=finished and not search.found[1:])
         if failure.minimal or not finished:
             break
+        if len(failure.play.moves) == len(search.found[-1].moves):  # the false alarm was no shorter
+            start, needs_search = replace(failure.play, waived=start.waived), False
     return failure
 
 
@@ -134,13 +146,16 @@ class _Search:
         self._fewest = min(play.nodes, 3) if runs.make_node and kind is Stuck else 1
         self._random = Random(0)
         self._events = self._gained_at = 0
+        self._tried: dict[Hashable, _Attempt] = {}
+        self._trusts_hints = is_brief()
+        """Whether the checker need not look for other steps of the spec than the hinted ones."""
         self._brisk = {
             **play.make.brisk,
             **{name: value for name, value in play.settings.items() if name in play.make.needed},
         }
 
-    def go(self) -> None:
-        """Descend, vary and polish."""
+    def vary(self) -> None:
+        """Descend and vary."""
         given, other = _recorded(self.found[0]), None
         self._failing(given)
         if self._events > _LONG * self._cost and self._kind is not Stuck:
@@ -166,6 +181,9 @@ class _Search:
                 other = self._descend(other)
             if len(other.play.moves) <= max(len(run.play.moves), shortest + _SLACK):
                 run = other
+
+    def polish(self) -> None:
+        """Leave out steps of the shortest run, and then single calls."""
         self._descend(_recorded(self.found[-1]), is_final=True)
         shrink(self.found[-1].moves, self._failing_calls)
 
@@ -175,6 +193,16 @@ class _Search:
 
     def _failing(self, run: _Run, most: int = 0) -> _Run | None:
         """Make the steps of a run, and go on up to `most` calls. Returns the run if it fails."""
+        play = run.play
+        key = play.nodes, play.seed, repr(play.settings), tuple(run.steps), most
+        if key in self._tried:
+            self._spend(self._tried[key].events)
+        else:
+            before = self._events
+            self._tried[key] = _Attempt(self._attempt(run, most), self._events - before)
+        return self._tried[key].failing
+
+    def _attempt(self, run: _Run, most: int) -> _Run | None:
         try:
             repetition = Repetition(run.play)
         except Exception:  # incompatible settings
@@ -193,22 +221,30 @@ class _Search:
         play = repetition.cluster.play()
         return _recorded(play) if has_ended else _Run(play, repetition.steps)
 
-    @limits_restored()
     def _fails(self, cluster: ScriptedCluster, go: Callable[[], None]) -> bool:
-        if self._events > 3 * _MAX_EVENTS:
-            raise _TooLong
         fails = False
         try:
-            go()
+            with limits_restored(), brief_searches(0) if self._trusts_hints else nullcontext():
+                go()
         except Exception as error:
             fails = _is_like(error, self._failure)
         # A new cluster takes time, and so does each command of a batch.
-        self._events += self._cost * (10 + cluster.calls + 3 * cluster.requests)
-        if fails and _size(play := cluster.play()) < _size(self.found[-1]):
-            if len(play.moves) < len(self.found[-1].moves):
-                self._gained_at = self._events
-            self.found.append(play)
-        return fails
+        self._spend(self._cost * (10 + cluster.calls + 3 * cluster.requests))
+        if not fails or _size(play := cluster.play()) >= _size(self.found[-1]):
+            return fails
+        if self._trusts_hints and not _is_like(play.replay()[0], self._failure):
+            self._trusts_hints = False
+            self._tried.clear()
+            return False
+        if len(play.moves) < len(self.found[-1].moves):
+            self._gained_at = self._events
+        self.found.append(play)
+        return True
+
+    def _spend(self, events: int) -> None:
+        if self._events > 3 * _MAX_EVENTS:
+            raise _TooLong
+        self._events += events
 
     # --- Descending
 
@@ -350,7 +386,8 @@ class _Search:
 
 
 def _recorded(play: Play) -> _Run:
-    return _Run(play, Repetition(play).record(play.moves))
+    with hurried():  # its calls end at the failure, so it needs no checker
+        return _Run(play, Repetition(play).record(play.moves))
 
 
 def _size(play: Play) -> tuple[int, ...]:

@@ -42,7 +42,6 @@ from ionian.model_check.shared.words.wording import counted
 from ionian.spec.abstract.consensus import Value
 from ionian.spec.abstract.consensus_log import Slot
 from ionian.spec.abstract.voting import Acceptor, Ballot
-from ionian.spec.language import Scope
 from ionian.spec.language import Step as TakenStep
 from ionian.spec.paxos import Prepare
 from ionian.spec.paxos_family.multi_paxos import Accept, LeaseGrant, MultiPaxos
@@ -133,10 +132,8 @@ class Checker(PaxosChecker):
             )
 
     def _empty_run(self, translation: Translation) -> Run:
-        scope = Scope(acceptor=len(self.hosts), ballot=HUGE, slot=self.slots, value=HUGE)
-        if self._has_leases:
-            scope = scope.replace(leases=1, time=HUGE)
-        return Run(MultiPaxos(scope, quorums={"acceptor": translation.quorum_system}))
+        leases = {"leases": 1, "time": HUGE} if self._has_leases else {}
+        return Run(translation.spec(MultiPaxos, ballot=HUGE, slot=self.slots, value=HUGE, **leases))
 
     def _check(
         self, event: events.Event, sent: Sequence[messages.Message], written: Sequence[RunOfSlots]

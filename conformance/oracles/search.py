@@ -40,20 +40,25 @@ class CloseStep:
     changes: tuple[str, ...] = ()
 
 
-_is_brief = ContextVar("is_brief", default=False)
+_brief_budget = ContextVar[int | None]("brief_budget", default=None)
+
+
+def is_brief() -> bool:
+    """Whether this happens within `brief_searches`."""
+    return _brief_budget.get() is not None
 
 
 @contextmanager
-def brief_searches() -> Iterator[None]:
+def brief_searches(budget: int = _BRIEF) -> Iterator[None]:
     """Limit the search for alternatives to the hinted steps, and describe no violation.
 
     A correct run may then be refused, so each finding must be confirmed.
     """
-    token = _is_brief.set(True)
+    token = _brief_budget.set(budget)
     try:
         yield
     finally:
-        _is_brief.reset(token)
+        _brief_budget.reset(token)
 
 
 class StepSearch:
@@ -73,22 +78,27 @@ class StepSearch:
     @property
     def is_brief(self) -> bool:
         """Whether this happens within `brief_searches`."""
-        return _is_brief.get()
+        return is_brief()
 
     def take(self, action: str, *arguments: Any) -> bool:
         """Take a step if the spec allows it."""
         return self.take_any(action, [arguments])
 
-    def take_any(self, action: str, choices: Iterable[tuple[Any, ...]]) -> bool:
+    def take_any(
+        self, action: str, choices: Iterable[tuple[Any, ...]], *, explains: bool = False
+    ) -> bool:
         """Take the first step that the spec allows.
 
-        If it allows none, remember the refusal of one that came furthest.
+        If it allows none, remember the refusal of one that came furthest. A brief search does that
+        only with `explains`.
         """
         refused = []
         for arguments in choices:
             if self.run.take(action, *arguments):
                 return True
             refused.append(arguments)
+        if self.is_brief and not explains:
+            return False
         furthest = max((self.run.refusal(action, *arguments) for arguments in refused), key=_line)
         if furthest not in self.refusals:
             self.refusals.append(furthest)
@@ -107,13 +117,16 @@ class StepSearch:
             node: the node.
             without: actions not to try.
         """
+        brief = _brief_budget.get()
+        left = self.budget if brief is None else brief
+        if not left:
+            return goal()
         actions = [act for act in self.run.protocol.ir.actions if act.name not in without]
         steps = [
             (act.name, arguments)
             for act in actions
             for arguments in self._choices(act, candidates, node)
         ]
-        left = _BRIEF if self.is_brief else self.budget
 
         def deepen(depth: int) -> bool:
             nonlocal left

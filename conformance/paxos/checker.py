@@ -20,7 +20,6 @@ from ionian.conformance.paxos.translation import Translation
 from ionian.impl.host import events
 from ionian.model_check.shared.given_steps.run import Run
 from ionian.model_check.shared.words.wording import listed
-from ionian.spec.language import Scope
 from ionian.spec.paxos import Accept, Paxos
 
 
@@ -29,10 +28,7 @@ class Checker(PaxosChecker):
 
     def __init__(self, hosts: Mapping[int, CheckedNode]) -> None:
         translation = Translation(list(hosts), next(iter(hosts.values())).config.quorums)
-        spec = Paxos(
-            Scope(acceptor=len(hosts), ballot=HUGE, value=HUGE),
-            quorums={"acceptor": translation.quorum_system},
-        )
+        spec = translation.spec(Paxos, ballot=HUGE, value=HUGE)
         super().__init__(Run(spec), translation, CheckedNode, Accept)
         self.hosts = hosts
         self._chosen: set[bytes] = set()

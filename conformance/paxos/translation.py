@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Collection
+from functools import lru_cache
 
 from ionian.conformance.oracles.describe import describe_ballot
 from ionian.impl import paxos as impl
 from ionian.spec.abstract.consensus import Value
 from ionian.spec.abstract.voting import Acceptor, Ballot
-from ionian.spec.language import Set
+from ionian.spec.language import Protocol, Scope, Set
 from ionian.spec.paxos import Proposal
 
 
@@ -43,6 +44,11 @@ class Translation:
             for command, v in self._values.items()
         }
         return acceptors | ballots | values
+
+    def spec(self, protocol: type[Protocol], **sizes: int) -> Protocol:
+        """A spec with these acceptors and quorums, and the other sizes of its scope."""
+        acceptors = len(self._acceptors)
+        return _spec(protocol, self.quorum_system(acceptors), acceptor=acceptors, **sizes)
 
     def quorum_system(self, _: int) -> tuple[frozenset[int], ...]:
         """The quorums, as the spec takes them."""
@@ -90,6 +96,12 @@ class Translation:
     def vote(self, p: impl.Proposal | None) -> Proposal | None:
         """A vote, or none."""
         return None if p is None else self.proposal(p.ballot, p.value)
+
+
+@lru_cache(maxsize=32)
+def _spec(protocol: type[Protocol], quorums: tuple[frozenset[int], ...], **sizes: int) -> Protocol:
+    """Runs share it, because a short run takes less time than making its spec."""
+    return protocol(Scope(**sizes), quorums={"acceptor": lambda _: quorums})
 
 
 def _minimal_quorums(

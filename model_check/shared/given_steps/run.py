@@ -8,8 +8,9 @@ of a step depends on what it changes, not on the size of the state.
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable
+from collections.abc import Container, Iterable, Mapping
 from dataclasses import dataclass
+from functools import lru_cache
 from operator import is_
 from typing import Any
 
@@ -39,6 +40,8 @@ from ionian.spec.language.values.context import activate, active
 
 _STEP_ENDS: Change = ("", None, None)
 _LARGE_SET = 200
+_REMEMBERED = 32
+"""The start of a run is kept for this many protocols. It costs as much as dozens of steps."""
 
 
 class Run:
@@ -54,13 +57,7 @@ class Run:
     def __init__(self, protocol: Protocol, state: State | None = None) -> None:
         self.protocol = protocol
         if state is None:
-            initial = protocol.initial_states(any_history=True)
-            if len(initial) != 1:
-                raise ValueError(
-                    f"{protocol.ir.name} has {len(initial)} initial states: "
-                    "say in which one the run begins"
-                )
-            (state,) = initial
+            state = _only_initial_state(protocol)
         self._journal: list[Change] = []
         self._taken: list[tuple[str, tuple[Any, ...]]] = []
         self.line = 0
@@ -79,13 +76,9 @@ class Run:
                 self._held[name] = Cells(name, note, value.items())
             else:
                 self._held[name] = Members(name, note, value) if name in in_place else live(value)
-        self._parameters = {
-            a.name: tuple(b.name for b in a.parameters) for a in protocol.ir.actions
-        }
+        self._parameters = _parameters_of(protocol)
         activate(protocol.context)
-        self._domains = {
-            a.name: [_domain(b.domain) for b in a.parameters] for a in protocol.ir.actions
-        }
+        self._domains = _domains_of(protocol)
 
     def take(self, action: str, *arguments: Any) -> bool:
         """Take one step. Returns False, and keeps the state, if the step is not enabled.
@@ -363,6 +356,27 @@ class Run:
                 f"got {len(arguments)} arguments"
             )
         return Step(action, tuple(zip(names, arguments, strict=True)))
+
+
+@lru_cache(_REMEMBERED)
+def _only_initial_state(protocol: Protocol) -> State:
+    initial = protocol.initial_states(any_history=True)
+    if len(initial) != 1:
+        raise ValueError(
+            f"{protocol.ir.name} has {len(initial)} initial states: say in which one the run begins"
+        )
+    return initial[0]
+
+
+@lru_cache(_REMEMBERED)
+def _parameters_of(protocol: Protocol) -> Mapping[str, tuple[str, ...]]:
+    return {a.name: tuple(b.name for b in a.parameters) for a in protocol.ir.actions}
+
+
+@lru_cache(_REMEMBERED)
+def _domains_of(protocol: Protocol) -> Mapping[str, list[tuple[type, int, Container[Any] | None]]]:
+    """The protocol's context must be active."""
+    return {a.name: [_domain(b.domain) for b in a.parameters] for a in protocol.ir.actions}
 
 
 @dataclass(frozen=True)
