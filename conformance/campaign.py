@@ -14,6 +14,7 @@ from collections import Counter
 from collections.abc import Callable, Collection, Generator, Iterable, Iterator, Sequence
 from contextlib import closing
 from dataclasses import dataclass, field, replace
+from itertools import islice
 from typing import Final, TypeVar
 
 from ionian.conformance.counterexamples.reason import finding_of, reason_of
@@ -35,7 +36,7 @@ from ionian.conformance.scenarios.global_state import GlobalState
 from ionian.conformance.scenarios.limits import fixed_numbers, prepare_limits
 from ionian.conformance.scenarios.outcome import Failure, Outcome
 from ionian.conformance.scenarios.replay import Play
-from ionian.conformance.scenarios.runs import UNDECIDED, Runs
+from ionian.conformance.scenarios.runs import UNDECIDED, WITHOUT_DEMANDS, Runs
 from ionian.folders import path_of
 from ionian.impl.options import options_of
 from ionian.impl.simulation.cluster import CONFIGS
@@ -99,6 +100,18 @@ class Breaches:
         """The promise, and the runs."""
         found = {"reason": self.first.reason, "seed": self.seed, "runs": self.runs}
         return self.first.check.to_json() | found
+
+
+@dataclass(frozen=True)
+class _SeedResult:
+    """The runs of a seed. The last three attributes describe a worker's failure."""
+
+    seed: int
+    outcome: Outcome
+    finding: str = ""
+    play: Play | None = None
+    shares_state: bool = False
+    """Whether the runs have changed a value outside the nodes."""
 
 
 @dataclass
@@ -235,6 +248,9 @@ class Campaign(BaseResult):
         system = self.system
         yield from not_covered("switched_off", *(f"the waived promise {n}" for n in self.waive))
         yield from not_covered("skipped", *(f"other values of {name}" for name in system.fixed))
+        if scripted := self.covered[WITHOUT_DEMANDS]:
+            runs = counted(scripted, "scripted run")
+            yield from not_covered("skipped", f"the expectations of {runs} for other settings")
         if sizes := [str(nodes) for nodes in range(1, max(MIX) + 1) if nodes not in self.sizes]:
             yield from not_covered("skipped", f"{', '.join(sizes)} nodes")
         if system.make_node:  # its spec has steps for the habits of many other Rafts
@@ -344,27 +360,48 @@ class Campaign(BaseResult):
 
     def run_here(self, seed: int, seen: Failure | None = None, runs: Runs | None = None) -> Outcome:
         """Run a seed in this process. A worker's failure is kept even if it does not recur."""
-        own = (self.system.cluster.package(), "ionian.impl.host", "ionian.impl.paxos")
-        state = GlobalState([name for name in [*sys.modules] if name.startswith(own)])
+        state = self._global_state()
         outcome = (runs or self.tolerant_runs).run(seed, self.nodes_of(seed))
         failure = outcome.failure or seen
         return replace(outcome, failure=failure and replace(failure, global_state=state.changed()))
 
-    def _run(self, seeds: Iterable[int], start: float) -> None:
-        def work(seed: int) -> tuple[int, Outcome, str]:
-            outcome = self.tolerant_runs.run(seed, self.nodes_of(seed))
-            finding = finding_of(outcome.failure.error) if outcome.failure else ""
-            return seed, outcome.portable(), finding
+    def _global_state(self) -> GlobalState:
+        own = (self.system.cluster.package(), "ionian.impl.host", "ionian.impl.paxos")
+        return GlobalState([name for name in [*sys.modules] if name.startswith(own)])
 
+    def _repeat(self, result: _SeedResult) -> Outcome:
+        """A worker's outcome, with the live objects of its failure.
+
+        The failing run alone is enough, unless it may depend on earlier runs of its seed.
+        """
+        seed, outcome, runs = result.seed, result.outcome, self.tolerant_runs
+        if not result.shares_state:
+            plan = runs.plan(seed, self.nodes_of(seed))
+            failure = runs.make(next(islice(plan, outcome.runs - 1, None))).failure
+            # A run that continues from a rare state is another one without the earlier runs.
+            if failure is not None and failure.play == result.play:
+                return replace(outcome, failure=failure)
+        return self.run_here(seed, outcome.failure)
+
+    def _run(self, seeds: Iterable[int], start: float) -> None:
+        def work(seed: int) -> _SeedResult:
+            outcome = self.tolerant_runs.run(seed, self.nodes_of(seed))
+            if (failure := outcome.failure) is None:
+                return _SeedResult(seed, outcome.portable())
+            finding, shares_state = finding_of(failure.error), bool(state.changed())
+            return _SeedResult(seed, outcome.portable(), finding, failure.play, shares_state)
+
+        state = self._global_state()
         is_local = self.workers is None or len(seeds := [*seeds]) == 1
-        local = ((seed, self.run_here(seed), "") for seed in seeds)
+        local = (_SeedResult(seed, self.run_here(seed)) for seed in seeds)
         with closing(local if is_local else self.in_workers(work, [*seeds])) as results:
-            for seed, outcome, finding in results:
+            for result in results:
+                seed, outcome = result.seed, result.outcome
                 if outcome.failure is not None:
                     results.close()  # this stops the workers, and ends the loop
                     if not is_local:
-                        self._announce(seed, finding)
-                        outcome = self.run_here(seed, outcome.failure)
+                        self._announce(seed, result.finding)
+                        outcome = self._repeat(result)
                 self.count(outcome, seed)
                 self.seconds = time.perf_counter() - start
                 if self.progress is not None:

@@ -106,8 +106,8 @@ class ScriptedCluster(AdaptableCluster):
             super().__init__(hosts, self.checker_class(hosts, **options), PATIENCE)
         self._seed, self._settings = seed, settings
         self.promises.waived = waivers(self.protocol, waive)
-        self._follows_script = True
-        """False after a failed demand: the later ones assume that it holds."""
+        self.follows_script = True
+        """Whether demands count. They assume the script's settings, and all earlier demands."""
 
     def _make_hosts(self, nodes: int, seed: int, settings: Mapping[str, Any]) -> Mapping[int, Host]:
         return create_hosts(self.simulated, self.protocol, nodes, seed, settings)
@@ -318,17 +318,17 @@ class ScriptedCluster(AdaptableCluster):
 
         `otherwise` says what is wrong.
         """
-        if holds or not self._follows_script:
+        if holds or not self.follows_script:
             return
         if not (isinstance(rule, Check) and self.promises.excuses(rule, otherwise)):
             raise self._unmet(otherwise, rule)
-        self._follows_script = False
+        self.follows_script = False
 
     def demand_by_now(
         self, is_done: Callable[[], object], otherwise: str, bound: Check, tick: Callable[[], None]
     ) -> None:
         """Demand that something has happened. If the bound is waived, `tick` lets time pass."""
-        if is_done() or not self._follows_script:
+        if is_done() or not self.follows_script:
             return
         try:
             wait = LongWait(self, bound, Stuck(otherwise))

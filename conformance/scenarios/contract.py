@@ -105,7 +105,7 @@ def no_work_is_hidden(c: ScriptedCluster) -> None:
         for _, (n, host) in product(range(8), c.hosts.items()):
             for sender in c.hosts:
                 c.deliver_all(sender, n)
-            if not host.has_work():
+            if c.follows_script and not host.has_work():  # a node with a clock cannot be copied
                 ready = deepcopy(host.node).ready()
                 hidden = [name for name in ("committed", "read_states") if getattr(ready, name)]
                 c.demand(

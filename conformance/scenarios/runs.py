@@ -40,7 +40,8 @@ from ionian.conformance.scenarios.random_runs.quorums import draw_quorums
 from ionian.conformance.scenarios.random_runs.single_events import Situation
 from ionian.conformance.scenarios.replay import Play
 from ionian.conformance.scenarios.two_clusters import two_clusters
-from ionian.impl.simulation.cluster import with_fixed
+from ionian.impl.options import options_of
+from ionian.impl.simulation.cluster import CONFIGS, with_fixed
 from ionian.impl.simulation.workload import Workload
 from ionian.spec.language import Protocol
 from ionian.spec.language.errors import IonianError
@@ -49,6 +50,7 @@ _SCENARIO_SEEDS = 2
 """The first seeds have the scenarios, too. By default, they have clusters of 3 and of 5 nodes."""
 SCRIPTED, UNDECIDED = "scripted runs", "undecided"
 """Counted in `Outcome.covered`."""
+WITHOUT_DEMANDS = "scripted runs with other settings"
 MODEL_BASED = "model-based runs"
 WITH_OUTAGE = "runs with permanent faults"
 _VARIATIONS = (
@@ -152,7 +154,7 @@ class Runs:
         loaded_runs: The mean number of runs of a seed that end under a steady, concurrent load.
         one_way_losses: The start of the runs in which a node gets ahead of what others know of it.
         waived: The promises that a run may break without failing.
-        fixed: Values of Config's options for all random runs. A scripted run needs its own.
+        fixed: Values of Config's options for all runs.
         variant: The file of `spec`, if that is a user's variant.
         workload, guided_runs, full_seeds: Only programs for earlier releases use these.
     """
@@ -372,9 +374,18 @@ class Runs:
         return Play(self.cluster, nodes, seed, settings, waived=self.waived, variant=self.variant)
 
     def scenario(self, happens: Scenario, nodes: int) -> Outcome:
-        """A scripted run."""
-        start = self._start(nodes, 0, {**_own_settings.get(happens, self.scenario_settings)})
-        return execute(start, happens, Counter([SCRIPTED]), needs_scenario=ContractViolation)
+        """A scripted run. Its own demands hold only for the settings that it was written for."""
+        own = _own_settings.get(happens, self.scenario_settings)
+        start = self._start(nodes, 0, with_fixed(self.cluster.protocol, own, self.fixed))
+        options = options_of(CONFIGS[self.cluster.protocol]) if self.fixed else {}
+        if all(own.get(name, options[name].default) == value for name, value in self.fixed.items()):
+            return execute(start, happens, Counter([SCRIPTED]), needs_scenario=ContractViolation)
+
+        def without_demands(cluster: ScriptedCluster) -> None:
+            cluster.follows_script = False
+            happens(cluster)
+
+        return execute(start, without_demands, Counter([SCRIPTED, WITHOUT_DEMANDS]))
 
     def beside_another_cluster(self, seed: int, nodes: int) -> Outcome:
         """A run while a second cluster with other settings works in the same process."""
@@ -382,7 +393,7 @@ class Runs:
         settings = self.draw_settings(random)
         if self.draw_features is not None and seed % 4 != 2:
             settings |= self.draw_features(random, 1) | self.draw_features(random, 1)
-        start = self._start(nodes, seed, settings)
+        start = self._start(nodes, seed, with_fixed(self.cluster.protocol, settings, self.fixed))
         return execute(start, two_clusters, Counter(), needs_scenario=Exception)
 
     def routed(self, number: int, seed: int, nodes: int) -> Outcome:

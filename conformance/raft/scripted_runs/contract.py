@@ -225,7 +225,7 @@ def snapshot_ahead_of_compaction(c: RaftCluster) -> None:
     host = c.hosts[stabilized(c)[0]]
     storage, index = host.disk.storage, host.applied_index
     ahead = _SnapshotAhead(storage, Snapshot(index, storage.term(index), b""))
-    found = Raft(host.config, ahead, lambda _: 0).commit_index
+    found = Raft(host.config, ahead, lambda _: 0, clock=float).commit_index
     c.demand(
         found == index,
         f"n{host.id} starts with commit_index {found}, but its snapshot ends at {index}",

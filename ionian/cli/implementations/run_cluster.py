@@ -308,7 +308,9 @@ def _check_fixed(asked: dict[str, Any]) -> None:
     """Refuse what cannot be combined with `--set`. A length of leases also turns them on or off."""
     context = click.get_current_context()
     if asked["fixed"] and (asked.get("real") or asked.get("virtual")):
-        raise click.UsageError("--set: only simulated cores take options, not replicas", context)
+        other = "--real" if asked.get("real") else "--virtual"
+        why = "its checks assume a replica's default options"
+        raise click.UsageError(f"--set cannot be combined with {other}: {why}", context)
     if "lease_ticks" in asked["fixed"]:
         has_leases = bool(asked["fixed"]["lease_ticks"])
         asks_for_leases = asked["drift"] is not None or asked.get("clock_error") is not None

@@ -1,15 +1,20 @@
 """`--set` reaches the nodes, and a verdict names each option that no run has varied."""
 
 import json
-from dataclasses import field, make_dataclass
+from dataclasses import field, make_dataclass, replace
+from functools import partial
 from itertools import islice
 
 import pytest
 
 from ionian.cli.main import run
+from ionian.conformance.campaign import IMPLEMENTATIONS
+from ionian.conformance.raft.scripted_runs.contract import silent_followers
+from ionian.conformance.raft.scripted_runs.first_attempt import timeouts_vary
 from ionian.conformance.scenarios.runs import Runs
 from ionian.impl import raft
-from ionian.impl.simulation.cluster import CONFIGS
+from ionian.impl.options import options_of
+from ionian.impl.simulation.cluster import CONFIGS, check_fixed
 
 pytestmark = pytest.mark.slow
 
@@ -45,6 +50,33 @@ def test_every_node_has_the_value(command, printed, configs, capsys):
     assert printed in " ".join(capsys.readouterr().out.replace("\\\n", "").split())
 
 
+def test_a_scripted_run_has_the_value_and_says_what_it_cannot_check(configs, monkeypatch, capsys):
+    def plan(runs, *_):
+        return [partial(runs.scenario, script, 3) for script in (silent_followers, timeouts_vary)]
+
+    monkeypatch.setattr(Runs, "plan", plan)
+    assert run(["refine", "impl", "raft", "--seed", "0", "--set", "max_inflight=256"]) == 0
+    assert {config.max_inflight for config in configs} == {256}
+    assert "the expectations of 1 scripted run for" in " ".join(capsys.readouterr().out.split())
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("name", IMPLEMENTATIONS)
+def test_correct_code_passes_each_script_with_each_value(name):
+    runs = IMPLEMENTATIONS[name]
+    for option in options_of(CONFIGS[runs.cluster.protocol]).values():
+        for value in {*option.tested[:1], *option.tested[-1:]}:
+            fixed = {option.name: value}
+            try:
+                check_fixed(runs.cluster.protocol, fixed)
+            except ValueError:
+                continue
+            for nodes, scripts in runs.scenarios.items():
+                for script in scripts:
+                    failure = replace(runs, fixed=fixed).scenario(script, nodes).failure
+                    assert failure is None, (fixed, script.__name__, failure.error)
+
+
 @pytest.mark.parametrize(
     ("command", "message"),
     [
@@ -56,7 +88,8 @@ def test_every_node_has_the_value(command, printed, configs, capsys):
         ("refine impl raft --set dynamic_members=true", "each run chooses it"),
         ("run multi-paxos --set election_ticks=2", "must exceed heartbeat_ticks"),
         ("run raft --set max_inflight=1 --set max_inflight=2", "is given two values"),
-        ("run raft --set max_inflight=1 --virtual", "only simulated cores take options"),
+        ("run raft --set max_inflight=1 --virtual", "cannot be combined with --virtual"),
+        ("run raft --set max_inflight=1 --real", "cannot be combined with --real"),
         ("run raft --set lease_ticks=5 --no-leases", "contradicts the other options"),
         ("latency --set lease_ticks=5", "each method chooses lease_ticks"),
         ("latency --set forward_proposals=false", "needs forward_proposals"),
