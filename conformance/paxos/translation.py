@@ -48,7 +48,8 @@ class Translation:
     def spec(self, protocol: type[Protocol], **sizes: int) -> Protocol:
         """A spec with these acceptors and quorums, and the other sizes of its scope."""
         acceptors = len(self._acceptors)
-        return _spec(protocol, self.quorum_system(acceptors), acceptor=acceptors, **sizes)
+        quorums = self.quorum_system(acceptors)
+        return _spec(protocol, quorums, acceptor=acceptors, **sizes)  # type: ignore[arg-type]  # classes are hashable
 
     def quorum_system(self, _: int) -> tuple[frozenset[int], ...]:
         """The quorums, as the spec takes them."""

@@ -291,6 +291,20 @@ def test_an_early_transfer_stays_on_the_screen(refine):
     assert len(lines) < 24
 
 
+def test_a_later_transfer_of_another_node_does_not_hide_the_first(refine):
+    @with_settings(election_ticks=3, pre_vote=False)
+    def transfers(c):
+        c.elect(1)
+        for leader in (1, 2):
+            c.transfer(leader, leader + 1)
+            c.pass_time(c.ids, 5)
+        c.demand(False, "the first transfer has had a late effect", HEARTBEATS)
+
+    _, lines, _ = refine(scripted("raft", transfers))
+    assert sum("starts to transfer leadership" in line for line in lines) == 2
+    assert len(lines) < 24
+
+
 def test_the_reason_comes_before_the_run_is_shortened(monkeypatch):
     said = []
 

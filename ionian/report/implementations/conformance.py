@@ -196,8 +196,8 @@ def _print_code(out: Console, failure: Failure) -> None:
 def _print_events(out: Console, failure: Failure, most: int, screen: int) -> None:
     """Print the last events up to the one that diverges. Equal events in a row take one line.
 
-    The last transfer and the last membership change are always shown, because the reason may refer
-    to them. `...` marks each place where events are left out.
+    The reason may refer to a transfer or a membership change. So each node's last ones are always
+    shown, and all of them if the run needs each event. `...` marks where events are left out.
     """
     play = failure.play
     effects = play.effects()
@@ -217,7 +217,8 @@ def _print_events(out: Console, failure: Failure, most: int, screen: int) -> Non
     unusual = [describe_setting(name, value) for name, value in (*settings, *limits)]
     room = max(_FEWEST_EVENTS, screen - _FRAME - _evidence_lines(failure.error, out.width))
     lines = _event_lines(effects, groups)
-    chosen = _fitting(groups, lines, min(most, room) - bool(unusual), out.width)
+    operations = _operations(groups, needs_all=failure.minimal)
+    chosen = _fitting(lines, operations, min(most, room) - bool(unusual), out.width)
     put(out, _heading(failure, sum(len(groups[at]) for at in chosen)), 0, style="bold")
     if unusual:
         put(out, f"with {', '.join(unusual)}", 2)
@@ -240,17 +241,21 @@ def _event_lines(effects: Sequence[Effect], groups: Sequence[Sequence[Effect]]) 
     return lines
 
 
-def _fitting(
-    groups: Sequence[Sequence[Effect]], lines: Sequence[str], room: int, width: int
-) -> list[int]:
-    """The groups to show: the last operation of each kind, and the last ones that fit."""
+def _operations(groups: Sequence[Sequence[Effect]], needs_all: bool) -> set[int]:
+    """The groups with a transfer or a membership change that must be shown."""
     accepted = [at for at, (effect, *_) in enumerate(groups) if _is_operation(effect)]
-    chosen = {*{groups[at][0].move[0]: at for at in accepted}.values()}
+    last = {groups[at][0].move[:2]: at for at in accepted}  # by its kind and its node
+    return {*accepted} if needs_all else {*last.values()}
+
+
+def _fitting(lines: Sequence[str], operations: set[int], room: int, width: int) -> list[int]:
+    """The lines to show: those of some operations, and the last ones that fit."""
+    chosen = {*operations}
     room -= 2 * len(chosen)  # each may need a line for the gap after it
-    for at in reversed(range(len(groups))):
+    for at in reversed(range(len(lines))):
         if at in chosen:
             room += 1
-        elif room <= 0 and at < len(groups) - 1:
+        elif room <= 0 and at < len(lines) - 1:
             break
         else:
             chosen.add(at)
