@@ -9,21 +9,24 @@ from ionian.conformance.multi_paxos.cluster import MultiPaxosCluster
 from ionian.conformance.oracles.checks import (
     promise,
 )
+from ionian.conformance.scenarios.contract import demand_rest
 from ionian.conformance.scenarios.runs import with_settings
 from ionian.impl.multi_paxos import Config
+from ionian.impl.multi_paxos.messages import LeaseRequest
 from ionian.impl.options import draw_tested
 
 _LEASE, _ERROR = 12, 2
 _SURELY_OVER = _LEASE + 4 * _ERROR
 """After this many ticks, a lease has ended on every clock."""
 _LEASE_READS = promise("lease-reads", "A leader keeps its lease, and reads by it.")
-_leased = with_settings(
-    check_quorum=False,
-    election_ticks=3,
-    heartbeat_ticks=1,
-    lease_ticks=_LEASE,
-    max_clock_error=_ERROR,
-)
+_SETTINGS = {
+    "check_quorum": False,
+    "election_ticks": 3,
+    "heartbeat_ticks": 1,
+    "lease_ticks": _LEASE,
+    "max_clock_error": _ERROR,
+}
+_leased = with_settings(**_SETTINGS)
 
 
 def draw_leases(random: Random, _nodes: int) -> dict[str, Any]:
@@ -40,8 +43,9 @@ def _hold(c: MultiPaxosCluster, n: int, voter: int) -> None:
 
 @_leased
 def holder_reads_alone(c: MultiPaxosCluster) -> None:
-    """A leader renews its lease in time, so no read needs a message."""
+    """A leader renews its lease in time, so no read needs a message. n3 votes only once."""
     _hold(c, 1, 2)
+    c.ask(1, 3)
     for reads in range(1, 2 * _LEASE):
         c.propose(1)
         c.tell(1, 2)
@@ -111,6 +115,41 @@ def old_lease_request(c: MultiPaxosCluster) -> None:
     c.work(2)
 
 
+@_leased
+def lease_request_overtakes_the_prepare(c: MultiPaxosCluster) -> None:
+    """A leader learns of its successor from a request for a lease. Then it gets a command."""
+    _hold(c, 1, 2)
+    c.lead(3, 2)
+    c.propose(3)
+    demand_rest(c, 3)  # the command waits for the old lease
+    c.carry((1, 3), lambda m: type(m) is not LeaseRequest or m.sender != 3)
+    c.receive(3, 1, count=1)
+    c.submit(1)
+
+
+@with_settings(**_SETTINGS, lax=True)
+def elected_before_its_advance(c: MultiPaxosCluster) -> None:
+    """One write has a node's vote for the old lease, and its own ballot. It wins before `advance`.
+
+    That vote must not count for its own lease. A lax caller delays only some calls of `advance`.
+    """
+    for _ in range(6):
+        c.pause(_SURELY_OVER)
+        for n in c.ids:
+            c.isolate(n)
+        c.reboot(1)
+        c.lead(1, 3)
+        c.work(1)
+        c.cut(1, 3)
+        c.deliver_all(1, 2)
+        c.tick_until(2, lambda: c.role(2) == "candidate")
+        c.work(2)
+        c.answer(2, 1, 3)
+        c.propose(2)
+        for _ in range(3):
+            c.ask(2, 3)
+
+
 LEASE_SCENARIOS = (
     holder_reads_alone,
     lease_runs_out,
@@ -118,4 +157,6 @@ LEASE_SCENARIOS = (
     successor_reads_early,
     deposed_leader_asks_again,
     old_lease_request,
+    lease_request_overtakes_the_prepare,
+    elected_before_its_advance,
 )

@@ -10,6 +10,7 @@ from random import Random
 from typing import Any
 
 from ionian.conformance.multi_paxos.cluster import MAX_TICKS, MultiPaxosCluster
+from ionian.conformance.multi_paxos.election_scenarios import ELECTION_SCENARIOS
 from ionian.conformance.multi_paxos.lease_scenarios import LEASE_SCENARIOS, draw_leases
 from ionian.conformance.oracles.checks import (
     promise,
@@ -233,6 +234,20 @@ def silent_followers(c: MultiPaxosCluster) -> None:
     demand_backpressure(c, "max_open_slots")
 
 
+@with_settings(**SETTINGS, max_open_slots=2)
+def far_behind(c: MultiPaxosCluster) -> None:
+    """Two followers have missed more slots than may be open. One gets the next, and promises."""
+    c.tick_until(1, lambda: c.role(1) == "candidate")
+    c.round_trip(1, 2, 3)
+    for _ in range(6):
+        c.replicate(1, (1, 2, 3))
+    c.isolate(1)
+    c.submit(1)
+    c.receive(1, 4)
+    c.tick_until(5, lambda: c.role(5) == "candidate")
+    c.round_trip(5, 4)
+
+
 def idle_leader(c: MultiPaxosCluster) -> None:
     """No client writes, and a refusal of the leader's first ballot arrives again."""
     c.lead(2, 3)
@@ -265,7 +280,9 @@ SCENARIOS = {
         *LEASE_SCENARIOS,
         *FIRST_ATTEMPTS,
         idle_leader,
-    )
+        *ELECTION_SCENARIOS,
+    ),
+    5: (far_behind,),
 }
 """The scenarios, by the number of nodes."""
 

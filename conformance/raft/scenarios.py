@@ -23,6 +23,8 @@ from ionian.conformance.raft.model_based_runs.follow import stored_routes
 from ionian.conformance.raft.refinement.rules.monitor import OPTIONAL_CHECKS
 from ionian.conformance.raft.scripted_runs.contract import CONTRACT_RUNS
 from ionian.conformance.raft.scripted_runs.first_attempt import FIRST_ATTEMPTS
+from ionian.conformance.raft.scripted_runs.membership_changes import MEMBERSHIP_CHANGES
+from ionian.conformance.raft.scripted_runs.stale_state import STALE_STATE
 from ionian.conformance.scenarios.cluster import MAX_TICKS
 from ionian.conformance.scenarios.runs import Runs, with_settings
 from ionian.impl.options import draw_tested
@@ -244,8 +246,15 @@ SCENARIOS = {
         longest_log_has_an_old_term,
         *CONTRACT_RUNS[3],
         *FIRST_ATTEMPTS,
+        *MEMBERSHIP_CHANGES,
+        *STALE_STATE[3],
     ),
-    5: (read_in_a_minority, acknowledgement_of_replaced_entries, *CONTRACT_RUNS[5]),
+    5: (
+        read_in_a_minority,
+        acknowledgement_of_replaced_entries,
+        *CONTRACT_RUNS[5],
+        *STALE_STATE[5],
+    ),
 }
 """The scenarios, by the number of nodes."""
 

@@ -10,6 +10,7 @@ node would fail it, too.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 from copy import deepcopy
 from functools import partial
@@ -41,9 +42,20 @@ _LAST_INDEX = safety("returned-index", "A leader returns the index of the last c
 _IN_ORDER = safety("whole-batches", "A node accepts a whole batch, in order.")
 _BATCH_SIZE = promise("max-batch-bytes", "Only a single command may exceed the limit.")
 _HAS_READY = promise("has-ready", "A caller asks for a Ready only if there is work.")
-_READ_ENDS = time_bound("read-time", "A read ends if the leader stays and no message is lost.")
+READ_ENDS = time_bound("read-time", "A read ends if the leader stays and no message is lost.")
 _ANY_IDS = liveness("any-ids", "Nodes may have any ids that Config accepts.")
 _BACKPRESSURE = promise("backpressure", "A leader accepts commands up to its limit.")
+_ONE_READY = promise(
+    "has-ready", "A node has no Ready until the caller has confirmed the last one."
+)
+_COMES_TO_REST = liveness("comes-to-rest", "A node that gets no input runs out of work.")
+_YIELDS = promise(
+    "ignore-candidates", "Without check_quorum, a node that hears a leader may still vote."
+)
+_ONE_ANSWER = promise("one-answer", "While no message is repeated, each read is answered once.")
+_NAMES_LEADER = promise(
+    "forward-proposals", "Without forward_proposals, a follower refuses, and names the leader."
+)
 
 
 def stabilized(c: ScriptedCluster) -> Sequence[int]:
@@ -117,6 +129,60 @@ def no_work_is_hidden(c: ScriptedCluster) -> None:
 
 
 @with_settings()
+def work_arrives_during_a_write(c: ScriptedCluster) -> None:
+    """A command and a read arrive at a leader that is writing."""
+    leader, *_ = stabilized(c)
+    c.call([("propose", leader), ("begin", leader), ("propose", leader), ("read", leader)])
+    has_second = leader in c.writing and c.hosts[leader].has_work()
+    c.demand(not has_second, f"n{leader}'s has_ready() is true during its write", _ONE_READY)
+
+
+def demand_rest(c: ScriptedCluster, n: int) -> None:
+    """A caller takes Readys while there are any, so they must end."""
+    for _ in range(100):
+        c.work(n)
+    c.demand(not c.hosts[n].has_work(), f"n{n} hands out Readys forever", _COMES_TO_REST)
+
+
+def demand_deaf_leader_is_replaced(c: ScriptedCluster) -> None:
+    """A leader hears nobody, and reaches one follower. That one must support the other."""
+    leader, voter, candidate = stabilized(c)
+    for _ in range(LONG):
+        c.tick(leader)
+        c.tell(leader, voter)
+        c.isolate(leader)
+        c.pass_time([voter, candidate], 1)
+        if "leader" in (c.role(voter), c.role(candidate)):
+            return
+    c.demand(False, f"n{leader} can commit nothing, but n{voter} ignores n{candidate}", _YIELDS)
+
+
+def demand_single_answers(c: ScriptedCluster) -> None:
+    """No node has answered a read twice."""
+    for n, host in c.hosts.items():
+        for context, times in Counter(host.answered).most_common(1):
+            c.demand(times == 1, f"n{n} has answered {context!r} {times} times", _ONE_ANSWER)
+
+
+@with_settings()
+def reads_end_once(c: ScriptedCluster) -> None:
+    """Clients read and write at each node, and all messages arrive once."""
+    for n in stabilized(c):
+        c.call([("read", n), ("propose", n)])
+        c.pass_time(c.ids, 2)
+        demand_rest(c, n)
+    demand_single_answers(c)
+
+
+@with_settings(forward_proposals=False)
+def followers_name_the_leader(c: ScriptedCluster) -> None:
+    """A command arrives at a follower that may not pass it on."""
+    leader, follower, _ = stabilized(c)
+    is_refused = not c.propose(follower) and getattr(c.refusal, "leader", None) == leader
+    c.demand(is_refused, f"n{follower} does not refer its client to n{leader}", _NAMES_LEADER)
+
+
+@with_settings()
 def read_outlives_a_former_leader(c: ScriptedCluster) -> None:
     """A leader is replaced while it alone holds a command.
 
@@ -135,7 +201,7 @@ def read_outlives_a_former_leader(c: ScriptedCluster) -> None:
     c.demand_by_now(
         lambda: c.hosts[reader].answered,
         f"n{reader} has not answered a read for {LONG} ticks",
-        _READ_ENDS,
+        READ_ENDS,
         lambda: c.pass_time(others, 1),
     )
 
@@ -187,5 +253,8 @@ CONTRACT_RUNS = (
     no_work_is_hidden,
     read_outlives_a_former_leader,
     any_ids,
+    work_arrives_during_a_write,
+    reads_end_once,
+    followers_name_the_leader,
 )
 """The runs, for three nodes."""

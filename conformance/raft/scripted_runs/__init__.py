@@ -1,1 +1,5 @@
-"""Scripted runs for guarantees beyond safety (`contract.py`) and timing (`first_attempt.py`)."""
+"""The scripted runs that only Raft has.
+
+- `contract.py`: guarantees beyond safety. `first_attempt.py`: timing.
+- `membership_changes.py`, `stale_state.py`: orders of events that random runs miss.
+"""

@@ -5,6 +5,7 @@ See `conformance/scenarios/contract.py`.
 
 from __future__ import annotations
 
+from contextlib import suppress
 from functools import partial
 
 from ionian.conformance.oracles.checks import (
@@ -21,14 +22,27 @@ from ionian.conformance.scenarios.contract import (
     LONG,
     commands_in,
     demand_backpressure,
+    demand_deaf_leader_is_replaced,
     demand_recovery,
+    demand_single_answers,
     stabilized,
 )
 from ionian.conformance.scenarios.runs import with_settings
 from ionian.conformance.scenarios.worst_case_caller import LaxStorage
-from ionian.impl.raft import Raft, Snapshot, Storage
+from ionian.impl.raft import (
+    Entries,
+    Members,
+    MemoryStorage,
+    Raft,
+    RaftError,
+    Snapshot,
+    Storage,
+    StorageError,
+)
 from ionian.impl.raft.messages import InstallSnapshot
 from ionian.spec.raft import Node
+
+_LEASE = 16
 
 MATCH_IS_HIGHEST = promise(
     "commit-time",
@@ -58,6 +72,12 @@ _APPLIED_ONCE = safety(
 )
 _ANY_COMMANDS = safety("any-commands", "Commands are any bytes and may repeat.")
 _ANY_IDS = liveness("any-ids", "Members have any ids that Config accepts.")
+_NEEDS_SNAPSHOT = safety(
+    "applied-once", "A node starts from a compacted log only with its snapshot."
+)
+_ANY_STATE = safety("any-commands", "The state in a snapshot is any bytes.")
+_RENEWS = promise("lease-reads", "Reads renew a lease, with a few entries for each lease.")
+_NAMES_LEADER = promise("only-leaders-accept", "A follower refuses a transfer with NotLeader.")
 
 
 def _commit_index(c: RaftCluster) -> int:
@@ -208,6 +228,46 @@ def losses_under_load(c: RaftCluster) -> None:
     )
 
 
+@with_settings(lease_ticks=_LEASE)
+def only_reads(c: RaftCluster) -> None:
+    """A read arrives in each tick, for longer than a lease. A last one comes much later."""
+    leader, *_ = stabilized(c)
+    host, waits = c.hosts[leader], []
+    first = host.disk.storage.last_index()
+    for _ in range(2 * _LEASE):
+        answered = len(host.answered)
+        c.submit_read(leader)
+        waits.append(len(host.answered) == answered)
+        c.pass_time(c.ids, 1)
+    late = sum(waits[_LEASE // 2 :])
+    c.demand(not late, f"n{leader} hears all nodes, but had no lease for {late} reads", _RENEWS)
+    c.pass_time(c.ids, _LEASE // 2)
+    c.read(leader)
+    c.pass_time(c.ids, _LEASE)
+    entries = host.disk.storage.last_index() - first
+    c.demand(entries <= 12, f"n{leader} has appended {entries} entries in under 4 leases", _RENEWS)
+    demand_single_answers(c)
+
+
+@with_settings(pre_vote=False, check_quorum=False)
+def leader_that_cannot_receive(c: RaftCluster) -> None:
+    """One follower still hears the leader. The other one does not, and asks it for a vote."""
+    demand_deaf_leader_is_replaced(c)
+
+
+@with_settings()
+def transfer_at_a_follower(c: RaftCluster) -> None:
+    """An operator asks the wrong node for a transfer, and must learn the right one."""
+    leader, follower, target = stabilized(c)
+    node, named = c.hosts[follower].node, None
+    assert node is not None, "no node has crashed"
+    try:
+        node.transfer_leadership(target)
+    except RaftError as error:
+        named = getattr(error, "leader", None)
+    c.demand(named == leader, f"n{follower} does not refer its caller to n{leader}", _NAMES_LEADER)
+
+
 class _SnapshotAhead(LaxStorage):
     """A storage that has written a snapshot, and not yet deleted the entries in it."""
 
@@ -231,6 +291,30 @@ def snapshot_ahead_of_compaction(c: RaftCluster) -> None:
         f"n{host.id} starts with commit_index {found}, but its snapshot ends at {index}",
         _APPLIED_ONCE,
     )
+
+
+@with_settings()
+def snapshot_is_missing_at_a_start(c: RaftCluster) -> None:
+    """A node starts from a compacted storage that cannot provide its snapshot at the moment."""
+    host = c.hosts[stabilized(c)[0]]
+    c.compact(host.id)
+    storage = LaxStorage(host.disk.storage)
+    storage.calls_until_lack = 0
+    with suppress(StorageError):
+        found = Raft(host.config, storage, lambda _: 0, clock=float).commit_index
+        wrong = f"n{host.id} starts with commit_index {found}, before the start of its log"
+        c.demand(found >= storage.first_index() - 1, wrong, _NEEDS_SNAPSHOT)
+
+
+@with_settings()
+def state_that_looks_like_members(c: RaftCluster) -> None:
+    """A state machine's snapshot begins like a configuration. Its next one does not."""
+    host, storage = c.hosts[stabilized(c)[0]], MemoryStorage()
+    assert host.node is not None, "it leads"
+    storage.append(Entries(1, [1, 1], [b"", b""]))
+    for index, state in enumerate([Members((7, 8)).encode() + b"state", b"state"], 1):
+        found = storage.compact(index, host.node.snapshot_data(index, state)).state
+        c.demand(found == state, f"the snapshot of {state!r} has the state {found!r}", _ANY_STATE)
 
 
 @with_settings()
@@ -287,6 +371,11 @@ CONTRACT_RUNS = {
         silent_followers,
         *OF_LOGS,
         values_of_a_replica,
+        only_reads,
+        transfer_at_a_follower,
+        leader_that_cannot_receive,
+        snapshot_is_missing_at_a_start,
+        state_that_looks_like_members,
     ),
     5: (
         old_acknowledgement,

@@ -64,6 +64,8 @@ def test_a_leader_must_not_count_what_it_is_still_writing(monkeypatch: pytest.Mo
     def changed(node: replication.State) -> None:
         held = sorted([*(p.match_index for p in node.followers), node.log.last_index], reverse=True)
         node.commit_to(held[node.quorum - 1])
+        if node.read_lease is not None:
+            node.read_lease.commit(node.commit_index)
 
     monkeypatch.setattr(replication, "advance_commit", changed)
     assert broken_rules() == {"own_copy_is_not_written": NAMED["leader counts what it has written"]}

@@ -1,0 +1,155 @@
+"""Scripted runs for elections: whom a node ignores, and when its own promise counts."""
+
+from __future__ import annotations
+
+from ionian.conformance.multi_paxos.cluster import MultiPaxosCluster
+from ionian.conformance.oracles.checks import promise
+from ionian.conformance.scenarios.contract import (
+    LONG,
+    READ_ENDS,
+    demand_deaf_leader_is_replaced,
+    stabilized,
+)
+from ionian.conformance.scenarios.random_runs.quorums import Weighted
+from ionian.conformance.scenarios.runs import with_settings
+from ionian.impl.multi_paxos.messages import VotedUpTo
+
+_BRISK = {"election_ticks": 3, "heartbeat_ticks": 1}
+_YIELDS = promise(
+    "ignore-candidates", "A node ignores a candidate only for a leader, and only if its clock runs."
+)
+
+
+def _stand(c: MultiPaxosCluster, n: int) -> None:
+    """Only this node's clock ticks, until it has sent a Prepare."""
+    c.tick_until(n, lambda: c.role(n) == "candidate")
+    c.work(n)
+
+
+def _demand_win(c: MultiPaxosCluster, n: int, voter: int, requests: int = 1) -> None:
+    """Only this node's clock ticks, and it asks one voter this many times. Then all hear of it."""
+    _stand(c, n)
+    c.talk((n, voter))
+    for _ in range(requests - 1):
+        c.tick_until(n, lambda: c.role(n) == "leader" or c.hosts[n].has_work())
+        c.talk((n, voter))
+    c.demand(c.role(n) == "leader", f"n{voter} ignores candidate n{n}", _YIELDS)
+    c.calm(3)
+
+
+@with_settings(**_BRISK)
+def only_candidates_tick(c: MultiPaxosCluster) -> None:
+    """A caller elects one node after the other, by ticking only that node."""
+    _stand(c, 1)
+    c.tick(1)
+    c.isolate(1)
+    for n, voter in ((2, 3), (3, 1), (1, 3), (2, 1)):
+        _demand_win(c, n, voter)
+
+
+@with_settings(**_BRISK)
+def clocks_stop_after_an_election(c: MultiPaxosCluster) -> None:
+    """All clocks run until the first election. Then only that of the next candidate does."""
+    for n in c.ids:
+        c.tick(n)
+    _demand_win(c, 1, 2)
+    _demand_win(c, 3, 2, requests=2)
+
+
+@with_settings(**_BRISK)
+def candidate_right_after_an_election(c: MultiPaxosCluster) -> None:
+    """A follower has had a tick only under an earlier ballot. It must still keep its leader."""
+    c.lead(1, 2)
+    c.calm(2)
+    c.tick(2)
+    c.tick(1)
+    c.calm(2)
+    c.reboot(1)
+    c.lead(1, 2)
+    c.calm(2)
+    _stand(c, 3)
+    c.tell(3, 2)
+
+
+@with_settings(**_BRISK, check_quorum=False)
+def leader_that_cannot_receive(c: MultiPaxosCluster) -> None:
+    """One follower still hears the leader. The other one does not, and asks it for a promise."""
+    demand_deaf_leader_is_replaced(c)
+
+
+@with_settings(**_BRISK)
+def busy_leader_hears_only_votes(c: MultiPaxosCluster) -> None:
+    """The answers to a leader's roll calls are slow. It must stay, because the votes arrive."""
+    leader, *_ = stabilized(c)
+    for _ in range(4 * _BRISK["election_ticks"]):
+        c.call([("propose", leader), ("tick", leader)])
+        c.talk(c.ids, waiting=[VotedUpTo])
+
+
+@with_settings(**_BRISK, check_quorum=False)
+def far_lower_ballot(c: MultiPaxosCluster) -> None:
+    """A candidate must learn from a refusal how high its next ballot has to be."""
+    for _ in range(40):
+        c.reboot(2)
+        _stand(c, 2)
+    c.isolate(2)
+    c.lead(1, 2)
+
+
+@with_settings(**_BRISK, quorums=Weighted((3, 1, 1)))
+def candidate_is_a_quorum(c: MultiPaxosCluster) -> None:
+    """A node that needs no other promise starts an election during an earlier write."""
+    c.read(1)
+    c.begin(1)
+    c.tick_until(1, lambda: c.role(1) == "candidate")
+    c.finish(1)
+    c.submit(1)
+
+
+@with_settings(**_BRISK, check_quorum=False, lax=True)
+def elected_without_its_own_promise(c: MultiPaxosCluster) -> None:
+    """A candidate wins before `advance`, and alone has a vote in the last slot. Then it reads.
+
+    A lax caller delays only some calls of `advance`.
+    """
+    for _ in range(6):
+        c.lead(1, 2)
+        c.calm(4)
+        c.propose(1)
+        c.begin(1)
+        c.receive(1, 3)
+        c.reboot(1)
+        c.isolate(1)
+        _stand(c, 3)
+        c.answer(3, 1, 2)
+        answered = len(c.hosts[3].answered)
+        c.read(3)
+        c.pass_time(c.ids, 4)
+        _demand_answer(c, 3, answered)
+
+
+def _demand_answer(c: MultiPaxosCluster, n: int, earlier: int) -> None:
+    def is_done() -> bool:
+        return len(c.hosts[n].answered) > earlier
+
+    def tick() -> None:
+        c.read(n)
+        c.pass_time(c.ids, 1)
+
+    for _ in range(LONG):
+        if not is_done():
+            tick()
+    c.demand_by_now(is_done, f"n{n} has answered no read for {LONG} ticks", READ_ENDS, tick)
+
+
+ELECTION_SCENARIOS = (
+    only_candidates_tick,
+    clocks_stop_after_an_election,
+    candidate_right_after_an_election,
+    leader_that_cannot_receive,
+    busy_leader_hears_only_votes,
+    far_lower_ballot,
+    candidate_is_a_quorum,
+    elected_without_its_own_promise,
+)
+"""The runs, for three nodes."""

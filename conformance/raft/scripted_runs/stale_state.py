@@ -1,0 +1,147 @@
+"""Scripted runs in which a node's state outlives the role, the log or the message that it is for.
+
+Each needs several faults in one order, so random runs miss them.
+"""
+
+from __future__ import annotations
+
+from ionian.conformance.oracles.checks import promise
+from ionian.conformance.oracles.liveness import World
+from ionian.conformance.raft.actions.situations import lose_all, snapshot_under_way
+from ionian.conformance.raft.cluster import RaftCluster
+from ionian.conformance.scenarios.runs import with_settings
+from ionian.impl.raft.messages import InstallSnapshot
+
+_BRISK = {"election_ticks": 3, "pre_vote": False, "check_quorum": False}
+_LEASE = 8
+_ONE_SNAPSHOT = promise(
+    "no-resend-loop", "A leader sends no second snapshot until the caller reports the first one."
+)
+
+
+def _win(c: RaftCluster, n: int, *voters: int) -> None:
+    """Only these voters hear of a node's election. It has sent nothing as leader."""
+    c.campaign(n)
+    c.round_trip(n, *voters)
+
+
+@with_settings(**_BRISK, lease_ticks=_LEASE)
+def deposed_leader_returns(c: RaftCluster) -> None:
+    """A deposed leader accepts commands and a read. It loses the commands, and leads again."""
+    c.elect(1)
+    c.pause(2 * _LEASE)
+    _win(c, 2, 3)
+    c.pass_time([2, 3], 1)
+    c.pause(2 * _LEASE)
+    c.propose(2)
+    c.pass_time([2, 3], 2)
+    c.read(1)
+    c.propose_many(1, 8)
+    c.work(1)
+    c.isolate(1)
+    c.pass_time(c.ids, 3)
+    c.transfer(2, 1)
+    c.pass_time(c.ids, 2)
+    c.pause(2 * _LEASE)
+    for _ in range(3):
+        c.propose(1)
+        c.pass_time(c.ids, 1)
+        c.submit_read(1)
+
+
+@with_settings(**_BRISK)
+def conflict_right_after_a_restart(c: RaftCluster) -> None:
+    """The first event of a restarted node replaces one of its entries."""
+    c.elect(1)
+    c.submit(1)
+    c.isolate(1)
+    c.reboot(1)
+    _win(c, 2, 3)
+    c.work(2)
+    c.lose(2, 1)  # the request for its vote
+    c.receive(2, 1)
+
+
+@with_settings(**_BRISK)
+def snapshot_reaches_a_candidate(c: RaftCluster) -> None:
+    """A snapshot is the first message that a beaten candidate gets from its leader."""
+    c.campaign(3)
+    c.work(3)
+    _win(c, 1, 2)
+    c.replicate(1, (1, 2), 6)
+    c.compact(1)
+    c.isolate(3)
+    c.tick(1)
+    c.talk((1, 3))
+
+
+@with_settings(**_BRISK)
+def snapshot_is_slow(c: RaftCluster) -> None:
+    """Its receiver refuses heartbeats meanwhile."""
+    c.elect(1)
+    snapshot_under_way(c, 1, 3)
+    copies = sum(type(m) is InstallSnapshot for m in c.links[1, 3])
+    c.demand(copies <= 1, f"n1 has {copies} snapshots under way to n3", _ONE_SNAPSHOT)
+
+
+@with_settings(**_BRISK, max_inflight=1)
+def narrow_window(c: RaftCluster) -> None:
+    """A follower's first batch fills its window, and is lost."""
+    _win(c, 1, 2)
+    c.work(1)
+    lose_all(c, 1, 3)
+    c.recover(World(brief=True))
+
+
+@with_settings(**_BRISK, max_inflight=2)
+def window_opens_at_compacted_entries(c: RaftCluster) -> None:
+    """The leader compacts what waits for a follower's window. Then its snapshot is not at hand."""
+    c.elect(1)
+    c.calm(2)
+    for _ in range(4):
+        c.replicate(1, (1, 2), 4)
+    c.compact(1)
+    c.answer(1, 3)
+    c.begin_without_snapshot(1)
+    c.recover(World(brief=True))
+
+
+@with_settings(**_BRISK, max_batch_bytes=1)
+def two_leaders_within_a_write(c: RaftCluster) -> None:
+    """One leader replaces the end of a slow write, and the next one all of it, by a snapshot."""
+    c.elect(1)
+    c.propose_many(1, 3)
+    c.begin(1)
+    c.receive(1, 2, count=2)
+    c.deliver_all(1, 5)
+    c.begin(5)
+    c.reboot(1)
+    c.isolate(1)
+    _win(c, 2, 3, 4)
+    c.work(2)
+    c.deliver_all(2, 5)
+    c.isolate(2)
+    _win(c, 3, 1, 4)
+    c.talk((1, 3, 4), 6)
+    c.compact(3)
+    c.submit(3)
+    c.isolate(5)
+    c.offer_snapshot(3, 5)
+    c.offer(3, 5, 1, c.hosts[3].disk.storage.last_index())
+    c.deliver_all(3, 5)
+    c.finish(5)
+    c.work(5)
+
+
+STALE_STATE = {
+    3: (
+        deposed_leader_returns,
+        conflict_right_after_a_restart,
+        snapshot_reaches_a_candidate,
+        snapshot_is_slow,
+        narrow_window,
+        window_opens_at_compacted_entries,
+    ),
+    5: (two_leaders_within_a_write,),
+}
+"""The runs, by the number of nodes."""
