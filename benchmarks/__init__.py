@@ -22,12 +22,13 @@ Targets and comparisons with an earlier release are only printed:
 - `walks.py`, with the spec `deep_violation.py`: the random walks during a long `check`.
 - `in_turns.py`: the cores and `refine impl`.
 - `proof_targets.py`: the proofs, and `prove impl --call` after an edit.
+- `shortening.py`: the report of a failing refinement test.
 - `timeouts.py`: `linearize` with and without timeouts that nobody reads.
 
 Also in this folder:
 
 - `latency.py`: the output in docs/how-to/estimate-latency.md.
-- `mutation/`: which mechanical changes of `impl/raft` the refinement tests find.
+- `mutation/`: which mechanical changes of the cores the refinement tests find.
 - `inference/`: specs for `prove --suggest`.
 - `paxos_states.py`: counts the states of Paxos without a search.
 - `page.py`, `machines.py`: tables, targets and `--write`.

@@ -11,6 +11,9 @@ Run `python -m benchmarks.mutation`, after `pip install -e ".[mutation]"`.
 `python -m benchmarks.mutation.exhaustive raft` takes no sample, and needs no extra:
 
 - `deletions.py`: every mutant that deletes a statement, or an operand of a condition.
-- `exhaustive.py`: tries each on the runs that reach its lines, and prints the survivors.
-- `harmless.toml`: the survivors that are known to be harmless, each with its reason.
+- `effects.py`: probes, which show the runs that each of them could change.
+- `deletion_trials.py`: the order of these runs, and the trial of one mutant.
+- `exhaustive.py`: tries all mutants, saves the results in `build/mutation`, and prints the table.
+- `finders.json`: for each run, the digests of the mutants that it has found. It is tried first.
+- `harmless.toml`: the survivors by class, each with its reason. They are model-labelled.
 """

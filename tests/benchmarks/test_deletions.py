@@ -1,20 +1,21 @@
-"""Each statement and each operand is deleted, and tried on the runs that reach it."""
+"""Each statement and each operand is deleted, and tried on the runs that it could change."""
 
-import tomllib
+import gc
+import sys
 from functools import partial
-from pathlib import Path
-from types import FunctionType
+from itertools import product
+from types import FunctionType, SimpleNamespace
 
 import pytest
 
 from benchmarks.mutation import exhaustive
-from benchmarks.mutation.deletions import deletions_of
+from benchmarks.mutation.deletions import Place, deletions_of, loaded_functions
+from benchmarks.mutation.effects import Probes
 from ionian.conformance.campaign import IMPLEMENTATIONS
 from ionian.conformance.raft.scripted_runs.first_attempt import transfers_take_one_election
 from ionian.conformance.scenarios.runs import Runs
-from ionian.impl.raft import transfer
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.needs("fork", "limits")]
 
 SOURCE = '''
 def step(a, b):
@@ -25,11 +26,20 @@ def step(a, b):
         n += 1
     return n
 '''
+VARIED = """
+def step(node, a, b):
+    node.x = 1
+    if a is not None and a > 0 and b:
+        node.y = a or 7
+    if node.calls.append(a) or a == b or node.x == b:
+        node.y = b and node.calls.pop()
+    node.z = a == 1 or b == 1 or not node.y
+"""
 
 
 def test_each_statement_and_each_operand_is_deleted(tmp_path):
     file = tmp_path / "core.py"
-    file.write_text(SOURCE)
+    file.write_text(SOURCE, encoding="utf-8")
     mutants = {m.name.partition("step: ")[2]: m for m in deletions_of(file)}
     assert [*mutants] == [
         "n = 0",
@@ -40,28 +50,78 @@ def test_each_statement_and_each_operand_is_deleted(tmp_path):
         "and a",
         "and b",
     ]
-    changed = {name: FunctionType(mutant.code, {}) for name, mutant in mutants.items()}
+    changed = {name: FunctionType(mutant.code(), {}) for name, mutant in mutants.items()}
     assert [changed[name](1, 1) for name in ("if a and b:", "return n", "n += 1")] == [0, None, 1]
     assert [changed[name](0, 1) for name in ("and a", "and b")] == [2, 0]
 
 
-def test_a_mutant_gets_the_runs_that_reach_it(monkeypatch):
-    runs, file = IMPLEMENTATIONS["raft"], Path(transfer.__file__)
-    only = partial(runs.scenario, transfers_take_one_election, 3)
+def test_a_mutant_without_an_effect_repeats_the_call(tmp_path):
+    file, names = tmp_path / "core.py", {}
+    file.write_text(VARIED, encoding="utf-8")
+    exec(compile(VARIED, file, "exec"), names)
+    step, mutants = names["step"], [*deletions_of(file)]
+    probes, spared = Probes(mutants), 0
+
+    def result(function, x, a, b):
+        node = SimpleNamespace(x=x, y=0, z=False, calls=[])
+        function(node, a, b)
+        return repr(node)
+
+    for given in product((0, 1), (None, 0, 1, 2), (None, 0, 1, 2)):
+        probes.effects.clear()
+        with probes.inserted({Place.of(step.__code__): step}):
+            probed = result(step, *given)
+        assert probed == result(step, *given)
+        for number, mutant in enumerate(mutants):
+            if number not in probes.effects:
+                spared += 1
+                assert result(FunctionType(mutant.code(), {}), *given) == probed, mutant.name
+    assert spared > 32 * len(mutants) / 3
+
+
+def test_the_command_finds_a_mutant_names_a_survivor_and_resumes(monkeypatch, tmp_path, capsys):
+    only = partial(IMPLEMENTATIONS["raft"].scenario, transfers_take_one_election, 3)
+    words = ["raft", "node.send(TimeoutNow", "raise NotLeader(node.leader)", "--seeds=1"]
     monkeypatch.setattr(Runs, "plan", lambda *_: [only])
-    covered = exhaustive.covered_runs(runs, range(1), [file])
-    mutants = {m.name.partition(": ")[2]: m for m in deletions_of(file)}
-    sends = next(name for name in mutants if name.startswith("node.send(TimeoutNow"))
-    assert exhaustive.trial(mutants[sends], covered) == (exhaustive.FOUND, "transfer-time")
-    assert exhaustive.trial(mutants["if node.role is not LEADER:"], covered)[0] == "survives"
-    assert exhaustive.trial(mutants["raise NotLeader(node.leader)"], covered)[0] == (
-        exhaustive.UNREACHED
-    )
+    monkeypatch.setattr(sys, "argv", ["exhaustive", *words, f"--folder={tmp_path}"])
+    monkeypatch.setattr(gc, "set_threshold", lambda *_: None)
+    monkeypatch.setattr(gc, "freeze", lambda: None)
+    assert exhaustive.main() == 1
+    printed = capsys.readouterr().out
+    assert "| diverges | 1 |" in printed
+    assert "passes 0 of 0: raft/transfer.transfer_leadership: raise NotLeader" in printed
     assert only().failure is None, "this process keeps the unchanged code"
+    monkeypatch.delattr(exhaustive, "trial")
+    assert exhaustive.main() == 1
+    assert capsys.readouterr().out == printed
 
 
-def test_each_harmless_deletion_exists():
-    listed = tomllib.loads(exhaustive.HARMLESS.read_text(encoding="utf-8"))
-    folder = Path(transfer.__file__).parents[1]
-    files = {folder / f"{name.partition('.')[0]}.py" for name in listed}
-    assert listed.keys() <= {mutant.name for file in files for mutant in deletions_of(file)}
+@pytest.mark.parametrize(
+    ("core", "name"),
+    [
+        ("raft", "Configurations.restore: self.truncate(1)"),
+        ("raft", "Configurations.restore: self.truncate(snapshot.last_index)"),
+        ("raft", "Log.restore: self.unchanged = 0"),
+        ("raft", "Members.is_settled: and not self.old_voters"),
+        ("raft", "sticks_to_leader: and may_ignore"),
+        ("multi_paxos", "Node.advance: and done.lease_vote.ballot == self._leadership.ballot"),
+        ("multi_paxos", "Node.advance: and done.max_bal == self._candidacy.ballot"),
+        ("multi_paxos", "Node._lease_request: self._follow(m)"),
+        ("multi_paxos", "Leadership.__init__: self.fill(log.last_slot)"),
+    ],
+)
+def test_a_scripted_run_finds_a_deletion_of_a_guard(core, name, monkeypatch):
+    runs = IMPLEMENTATIONS[core]
+    (mutant,) = [m for m in exhaustive.mutants_of(runs) if m.name.endswith(name)]
+    script, nodes = exhaustive.read_finders()[exhaustive._digest(mutant.name.encode())].split("/")
+    (happens,) = [s for s in runs.scenarios[int(nodes)] if s.__name__ == script]
+    assert runs.scenario(happens, int(nodes)).failure is None
+    monkeypatch.setattr(loaded_functions()[mutant.function.place], "__code__", mutant.code())
+    assert runs.scenario(happens, int(nodes)).failure is not None
+
+
+@pytest.mark.long  # a change of a core should not have to wait for a new campaign
+def test_each_listed_deletion_exists():
+    cores = [IMPLEMENTATIONS[name] for name in ("raft", "multi_paxos")]
+    names = {mutant.name for runs in cores for mutant in exhaustive.mutants_of(runs)}
+    assert exhaustive.read_classes().keys() <= names
