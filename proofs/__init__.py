@@ -64,6 +64,15 @@ def shipped_proof(name: str) -> type[Protocol]:
     return found
 
 
+def proof_under_variants(name: str) -> type[Protocol]:
+    """The shipped proof that `variant.py@NAME` extends. It may have lemmas only for variants."""
+    if name != "durable-raft":
+        return shipped_proof(name)
+    module = importlib.import_module("ionian.proofs.raft.durable.own_copies")
+    found: type[Protocol] = module.DurableVariantProof
+    return found
+
+
 def find_proof(reference: str) -> type[Protocol]:
     """The protocol with its lemmas that SPEC names."""
     if (name := reference.replace("_", "-")) in SHIPPED:

@@ -4,10 +4,11 @@ The leader announces how far it has written its log. A follower that has written
 then knows that a quorum has it, one round trip before the leader could say so.
 """
 
-from ionian import Map, Set, Volatile, action, inline, record, require
+from ionian import Map, Set, Volatile, action, in_force, inline, lemma, record, require
 from ionian.conformance.mappings import carries, clause, explains
 from ionian.impl.raft import messages
-from ionian.spec.raft import Index, Node, Role, Term
+from ionian.proofs.raft.deployed.proof import DeployedRaftProof
+from ionian.spec.raft import Index, Leadership, Node, Role, Term
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
 
 
@@ -44,10 +45,12 @@ class FollowerCommit(DeployedRaft, variant=True):
     def announce_write(self, n: Node, i: Index) -> None:
         """Leader n lets its followers count its copy of the entries up to i."""
         # A lease read is answered at the leader's commit index, which a follower could pass.
-        require(not self.members and not self.leases)
+        require(not self.leases)
         require(self.role[n] == Role.LEADER)
         require(self.announced[n] < i <= self.log[n].last)
-        self.rely_on_disk(n, i)
+        require(self.log[n][i].term == self.current_term[n])
+        if in_force("announce only written entries"):
+            self.rely_on_disk(n, i)
         self.announced[n] = i
         self.notices |= {Stored(self.current_term[n], n, i)}
 
@@ -66,7 +69,35 @@ class FollowerCommit(DeployedRaft, variant=True):
     @inline
     def commit_bound(self, n: Node) -> Index:
         """A follower may have committed all that leader n has announced, so a read waits for it."""
-        return max(super().commit_bound(n), self.announced[n])
+        if in_force("read at the announced index"):
+            return max(super().commit_bound(n), self.announced[n])
+        return super().commit_bound(n)
+
+
+class Proof(FollowerCommit, DeployedRaftProof):
+    """What the shipped lemmas do not say: a follower's quorum really has the entry."""
+
+    @lemma("follower commit")
+    def notices_are_true(self) -> bool:
+        """A notice comes from the leader of its term, whose copy survives every crash."""
+        return all(
+            Leadership(m.term, m.leader) in self.leaders
+            and self.has_stored(m.leader, m.term, m.index)
+            and not self.leases
+            for m in self.notices
+        )
+
+    @lemma("follower commit")
+    def leaders_know_their_notices(self) -> bool:
+        """A leader's `announced` covers the notices of its term. With leases, it stays 0."""
+        return all(
+            all(
+                m.index <= self.announced[n] for m in self.notices if m.term == self.current_term[n]
+            )
+            and (self.announced[n] == 0 or not self.leases)
+            for n in Node
+            if self.role[n] == Role.LEADER
+        )
 
 
 # --- The code, as `code.patch` changes it

@@ -27,6 +27,7 @@ from ionian.proofs import HOMES, OF_THE_PAPERS, SHIPPED, shipped_proof
 from ionian.shipped_proofs.catalogue import Entry, Related, anchor, topics
 from ionian.shipped_proofs.properties import BY_SPEC
 from ionian.spec.language import IonianError, Protocol, ir
+from ionian.spec.language.introspection.functions import names_of
 from ionian.spec.language.introspection.parse_record import reading_of
 
 FOLDER = folder_of("proofs")
@@ -97,8 +98,17 @@ def _terms(needs: Needs) -> list[str]:
     read = ir.reads(*stated)
     calls = (node for each in stated for node in ir.walk(each) if isinstance(node, ir.Call))
     called = {call.helper.name for call in calls}
+    called |= _inlined_in(needs.protocol, {*needs.stated, *called})
     variables = [variable.name for variable in needs.protocol.ir.variables if variable.name in read]
     return [*variables, *(name for name in reading_of(needs.protocol).methods if name in called)]
+
+
+def _inlined_in(protocol: type[Protocol], names: set[str]) -> set[str]:
+    """The `@inline` helpers that some methods call, also indirectly. The IR has no such calls."""
+    methods = reading_of(protocol).methods
+    named = {used for name in names & methods.keys() for used in names_of(methods[name].code)}
+    found = {name for name in named & methods.keys() if methods[name].kind == "inline"} - names
+    return found | _inlined_in(protocol, names | found) if found else found
 
 
 def _definitions(protocol: type[Protocol], names: list[str]) -> Iterator[str]:

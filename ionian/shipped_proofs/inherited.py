@@ -21,12 +21,13 @@ from ionian.model_check.prove.proof import prove
 from ionian.model_check.prove.result import Proof
 from ionian.model_check.prove.solving.prover import Discharge
 from ionian.model_check.shared.loading.other_bases import extends_a_proof
-from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.shared.loading.specs import find_protocol, proof_beside
 from ionian.model_check.shared.process.progress import announce
-from ionian.model_check.shared.running.trace import Trace, shipped_name, spec_reference
-from ionian.proofs import SHIPPED, shipped_proof
+from ionian.model_check.shared.running.trace import Trace, base_suffix, shipped_name, spec_reference
+from ionian.proofs import SHIPPED, proof_under_variants, shipped_proof
 from ionian.spec.language import Protocol, SpecError, ir
 from ionian.spec.language.errors import is_shipped
+from ionian.spec.language.introspection.inline_names import is_inline
 from ionian.spec.language.introspection.marks import is_generated
 from ionian.spec.language.introspection.parse_record import reading_of
 from ionian.spec.language.protocol import joined_class
@@ -137,7 +138,7 @@ def with_inherited(load: Load, dropped: Collection[str] = ()) -> type[Protocol]:
     spec = load()
     if (name := shipped_base(spec)) is None:
         return spec
-    proof = shipped_proof(name)
+    proof = proof_under_variants(name) if base_suffix(spec) else shipped_proof(name)
     _refuse_clashes(spec, proof)
     idle = (name for name in _only_for(proof, spec.dropped_refinements) if not hasattr(spec, name))
     settings = {
@@ -176,7 +177,7 @@ def broken_lemmas_along(run: Trace) -> BrokenLemmas | None:
     """The order in which a run breaks a spec's own and inherited lemmas. None if none apply."""
     if run.origin.protocol is None:
         return None
-    proof = with_all_lemmas(type(run.origin.protocol))
+    proof = with_all_lemmas(proof_beside(type(run.origin.protocol)))
     has_lemmas = any(stated.topic for stated in proof.ir.properties)
     return find_broken_lemmas(proof, run, read_hints(proof)) if has_lemmas else None
 
@@ -209,7 +210,7 @@ def _refuse_clashes(spec: type[Protocol], proof: type[Protocol]) -> None:
 
 def _members(classes: Collection[type]) -> set[str]:
     members = (item for cls in classes for item in vars(cls).items())
-    names = {name for name, member in members if not is_generated(member)}
+    names = {name for name, member in members if not is_generated(member) and not is_inline(member)}
     names.update(*(getattr(cls, "__annotations__", ()) for cls in classes))
     return {name for name in names if not name.startswith("__")} - {"rests_on", "side_conditions"}
 

@@ -183,5 +183,5 @@ def _definitions(proof: type[Protocol]) -> Iterator[Meaning]:
     for action in proof.ir.actions:
         yield Meaning("action", action.name, summary_of(action.doc))
     for name, method in reading_of(proof).methods.items():
-        if method.kind in ("", "init"):
+        if method.kind in ("", "init", "inline") and name == method.tree.name:
             yield Meaning("definition", name, summary_of(method.function.__doc__ or ""))

@@ -33,6 +33,7 @@ from ionian.model_check.prove.counterexamples.false_lemmas import (
     has_a_false_lemma,
 )
 from ionian.model_check.prove.hints.proof_hints import read_hints, with_supports
+from ionian.model_check.prove.hints.related_lemmas import related_lemmas
 from ionian.model_check.prove.preparation.optional_parts import (
     provable_part,
     refuse_left_off,
@@ -114,7 +115,8 @@ def prove(
     removed = frozenset(protocol.rule_named(name) for name in without)
     untried = tuple(Discharge(o, "not tried") for o in selection.of(protocol))
     proof = Proof(protocol, untried, selection, removed, limits, 0.0)
-    task = Task(load, removed, read_hints(protocol), limits)
+    hints = read_hints(protocol)
+    task = Task(load, removed, hints, limits, related_lemmas(protocol, hints))
     first, began = _FirstSearch(), time.perf_counter()
     try:
         if searches_first and not removed and not selection.actions:

@@ -9,9 +9,9 @@ still that of `spec/raft.py`.
 from __future__ import annotations
 
 from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
-from ionian.spec.language import History, Map, Quorum, Seq, Set, action, inline, record
+from ionian.spec.language import History, Map, Quorum, Seq, Set, action, inline, is_quorum, record
 from ionian.spec.language.declarations.copied_actions import HistoryOfCopies
-from ionian.spec.raft import AppendEntries, Node, Raft, RequestVote
+from ionian.spec.raft import AppendEntries, Node, Raft, RequestVote, Role
 
 
 @record
@@ -39,7 +39,7 @@ class CommitPoint:
 class RaftHistory(Raft):
     """Raft with the history variables of its proof, and the definitions that its lemmas use."""
 
-    history_of_copies = HistoryOfCopies(
+    __history_of_copies__ = HistoryOfCopies(
         "advance_commit", "commit_next_entry", "ionian.proofs.raft.copied_commit:CopiedCommit"
     )
 
@@ -96,7 +96,7 @@ class RaftHistory(Raft):
         if accepts:
             self.acked[n, m.term] = max(self.acked[n, m.term], m.entries.last)
 
-    @inline
+    @inline(uses=("logs_follow_leaders", "leader_has_its_log"))
     def commit_next_entry(self, n: Node, i: Index) -> None:
         """A commitment counts for this and all later terms."""
         super().commit_next_entry(n, i)
@@ -122,6 +122,32 @@ class RaftHistory(Raft):
     def agrees(self, log: Seq[Index, Entry], other: Seq[Index, Entry], last: Index) -> bool:
         """Whether the other log has all entries of a log up to an index."""
         return all(j <= other.last and log[j] == other[j] for j in log.indices() if j <= last)
+
+    @inline
+    def holders_in_term(self, n: Node, i: Index) -> Set[Node]:
+        """Node n, and the nodes that have acknowledged index i in its current term.
+
+        The nodes that a leader has counted are among these (`matches_are_acknowledged`). They are
+        named too, so that the lemmas apply to the guard of `advance_commit` without that step.
+        """
+        return Set(
+            {
+                v
+                for v in Node
+                if v == n
+                or i <= self.acked[v, self.current_term[n]]
+                or (self.role[n] == Role.LEADER and i <= self.match_index[n, v])
+            }
+        )
+
+    @inline
+    def has_quorum_for_entry(self, n: Node, i: Index) -> bool:
+        """Whether entry i of node n is of the node's term, and a quorum has it in this term.
+
+        Then n may commit the entry, whatever its role, and however it knows of that quorum.
+        """
+        is_of_its_term = self.log[n][i].term == self.current_term[n]
+        return is_of_its_term and is_quorum(self.holders_in_term(n, i), Node)
 
     def choosable(self, t: Term, i: Index, q: Quorum[Node]) -> bool:
         """Whether quorum q has acknowledged term t's log up to i, or still can.

@@ -187,22 +187,23 @@ class RaftProof(RaftLogs):
 
     @lemma("choosable entries")
     def counted_entries_are_agreed(self) -> bool:
-        """If a leader may commit an entry, later leaders have the same log up to this entry.
+        """If a node may commit an entry, its term's leader and all later ones agree up to there.
 
-        The leader has counted a quorum, whose members acknowledged the entry in the leader's term
+        A quorum has acknowledged the entry in the node's term; a leader knows this from its count
         (`matches_are_acknowledged`). That is also the entry's term, so the entry is choosable, and
         `later_leaders_agree` applies. For an entry of an earlier term, this reasoning fails (Figure
         8). `advance_commit` relies on it (`leaders_have_what_is_committed`).
         """
         return all(
-            self.agrees(self.log[n], self.leader_log[u], i)
+            self.started(self.current_term[n])
+            and all(
+                self.agrees(self.log[n], self.leader_log[u], i)
+                for u in Term
+                if self.current_term[n] <= u and self.started(u)
+            )
             for n in Node
-            if self.role[n] == Role.LEADER
             for i in self.log[n].indices()
-            if self.log[n][i].term == self.current_term[n]
-            and is_quorum({p for p in Node if p == n or i <= self.match_index[n, p]}, Node)
-            for u in Term
-            if self.current_term[n] <= u and self.started(u)
+            if self.has_quorum_for_entry(n, i)
         )
 
     @lemma("choosable entries")
@@ -394,20 +395,19 @@ class RaftProof(RaftLogs):
 
     @lemma("commitment")
     def counted_entries_match_committed(self) -> bool:
-        """If a leader may commit an entry, its log up to there agrees with all committed entries.
+        """If a node may commit an entry, its log up to there agrees with all committed entries.
 
-        Take an entry that is committed already. If that happened in this leader's term or before,
-        this leader has it (`later_leaders_have_committed`). If a later leader committed it, that
-        leader has this leader's log up to the counted entry (`counted_entries_are_agreed`). So
-        `advance_commit` preserves `state_machine_safety`, even in a deposed leader.
+        Take an entry that is committed already. If that happened in the node's term or before, the
+        leader of its term has it (`later_leaders_have_committed`). If a later leader committed it,
+        so has that leader. Both have the node's log up to the counted entry
+        (`counted_entries_are_agreed`). So `advance_commit` preserves `state_machine_safety`, even
+        in a deposed leader.
         """
         return all(
             self.log[n][k] == self.committed[k]
             for n in Node
-            if self.role[n] == Role.LEADER
             for i in self.log[n].indices()
-            if self.log[n][i].term == self.current_term[n]
-            and is_quorum({p for p in Node if p == n or i <= self.match_index[n, p]}, Node)
+            if self.has_quorum_for_entry(n, i)
             for k in self.committed.indices()
             for t in Term
             if k <= i and self.commit_terms[k] == t

@@ -12,7 +12,7 @@ from dataclasses import replace
 from typing import Any, ClassVar, Self, cast
 
 from ionian.spec.language import ir as tree
-from ionian.spec.language.declarations.copied_actions import HistoryOfCopies, extend_copies
+from ionian.spec.language.declarations.copied_actions import extend_copies
 from ionian.spec.language.declarations.omissions import without_parts
 from ionian.spec.language.declarations.optional_parts import (
     not_taken_over,
@@ -113,8 +113,6 @@ class Protocol:
 
     The prover shows them by counting.
     """
-    history_of_copies: ClassVar[HistoryOfCopies]
-    """For a shipped proof: how its history reaches a variant that has copied an action."""
 
     is_variant: ClassVar[bool] = False
     """Whether the class may replace the actions of its base class.

@@ -44,7 +44,7 @@ def test_the_causes_follow_the_papers_argument():
         (9, "choosable_is_in_candidates"),
         (11, "choosable_is_in_later_leaders"),
         (11, "later_leaders_agree"),
-        (12, "counted_entries_are_agreed"),
+        (11, "counted_entries_are_agreed"),
         (13, "leaders_have_what_is_committed"),
         (13, "leader_completeness"),
     ]

@@ -22,7 +22,7 @@ from ionian.model_check.prove.proof_obligations.obligations import (
 from ionian.model_check.prove.result import Proof, scope_of
 from ionian.model_check.prove.solving.prover import Discharge
 from ionian.model_check.shared.process.workers import MEMORY_ADVICE, lacked_memory
-from ionian.model_check.shared.running.trace import scope_option, spec_reference
+from ionian.model_check.shared.running.trace import base_suffix, scope_option, spec_reference
 from ionian.model_check.shared.words.wording import counted, duration, number, summary_of
 from ionian.platforms.shell import quoted
 from ionian.proofs import SHIPPED, module_of
@@ -53,7 +53,7 @@ def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
 
     `stats` adds the table of obligations and the solver's figures.
     """
-    out.print(Text(proof.protocol.ir.name, style="bold"))
+    out.print(Text(proof.protocol.ir.name + base_suffix(proof.protocol), style="bold"))
     if proof.inherited and (lemmas := _inherited_lemmas(proof)):
         put(
             out, f"with {counted(len(lemmas), 'lemma')} from the proof of {proof.inherited.name}", 0

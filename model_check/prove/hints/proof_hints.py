@@ -15,6 +15,7 @@ from typing import Any
 import z3
 
 from ionian.former.names.lemmas import present_name
+from ionian.model_check.prove.hints.new_callers import for_new_callers
 from ionian.model_check.prove.proof_obligations.obligations import Obligation, obligations_of
 from ionian.model_check.prove.record_files import bases_of, renamed_record_of
 from ionian.model_check.prove.solving.prover import Discharge
@@ -51,7 +52,7 @@ def inherited_hints(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
         if base not in covered and (own := _own_hints(base)):
             found = _adapted(inherited_hints(base) | own, base, protocol) | found
             covered.update(base.__mro__)
-    return found
+    return found | for_new_callers(protocol, found) if found else found
 
 
 def _adapted(

@@ -5,13 +5,13 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import closing
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
 
 import z3
 
 from ionian.model_check.prove.proof_obligations.obligations import Obligation
-from ionian.model_check.prove.solving.prover import Discharge, Limits, Prover
+from ionian.model_check.prove.solving.prover import Discharge, Limits, Prover, Support
 from ionian.model_check.shared.process import workers
 from ionian.spec.language import Protocol
 
@@ -31,6 +31,8 @@ class Task:
     without: frozenset[str]
     hints: Mapping[Obligation, Discharge]
     limits: Limits
+    related: Mapping[Obligation, Support] = field(default_factory=dict)
+    """The lemmas to add if a hint is missing or fails."""
 
 
 def _begin(task: Task) -> Callable[[Obligation], Discharge]:
@@ -38,13 +40,14 @@ def _begin(task: Task) -> Callable[[Obligation], Discharge]:
         prover = Prover(task.load(), task.without, task.limits)
     except z3.Z3Exception as error:
         raise MemoryError(str(error)) from error
-    return lambda obligation: _discharge(prover, obligation, task.hints.get(obligation))
+    return lambda obligation: _discharge(prover, obligation, task)
 
 
-def _discharge(prover: Prover, obligation: Obligation, hint: Discharge | None) -> Discharge:
+def _discharge(prover: Prover, obligation: Obligation, task: Task) -> Discharge:
     began = time.perf_counter()
     try:
-        return prover.discharge(obligation, hint)
+        related = task.related.get(obligation, ())
+        return prover.discharge(obligation, task.hints.get(obligation), related)
     except (MemoryError, z3.Z3Exception) as error:
         return Discharge(
             obligation, "unknown", time.perf_counter() - began, reason=str(error) or "out of memory"
@@ -81,7 +84,7 @@ def discharge_all(
     if jobs == IN_THIS_PROCESS:
         prover = Prover(task.load(), task.without, task.limits)
         for obligation in obligations:
-            progress(_discharge(prover, obligation, task.hints.get(obligation)))
+            progress(_discharge(prover, obligation, task))
         return
     with closing(workers.share(obligations, partial(Worker, task), jobs)) as outcomes:
         for outcome in outcomes:

@@ -131,10 +131,13 @@ class Prover:
             theorems = theorems[: theorems.index(obligation.lemma)]
         return [*self.encoding.facts, *self.encoding.lemmas, *theorems]
 
-    def discharge(self, obligation: Obligation, hint: Discharge | None = None) -> Discharge:
+    def discharge(
+        self, obligation: Obligation, hint: Discharge | None = None, related: Support = ()
+    ) -> Discharge:
         """Try to discharge an obligation.
 
-        The lemmas of an earlier outcome, the `hint`, are tried first.
+        The lemmas of an earlier outcome, the `hint`, are tried first, and then also those in
+        `related`.
 
         If the first quick queries fail, the small clusters are searched next. Only then does the
         solver get its full time.
@@ -147,6 +150,8 @@ class Prover:
             support = self.as_before(query, obligation, known, patience)
             if support is None:
                 support = self.at_once(query, obligation, known, max(1.0, patience))
+            if support is None and related:
+                support = self.with_related(query, obligation, (*(known or ()), *related))
             if support is None and not looked:
                 looked, found = True, self.small_step(obligation)
                 if found is not None:
@@ -245,6 +250,15 @@ class Prover:
         for support in itertools.islice(self.attempts(query, obligation, hint), 2):
             if self.check(query, support, min(seconds, self.limits.timeout / 2)) == z3.unsat:
                 return support
+        return None
+
+    def with_related(self, query: Query, obligation: Obligation, lemmas: Support) -> Support | None:
+        """Try to refute a query with the obligation's lemma and some others, in a short time."""
+        usable = {*self.usable(obligation), *self.encoding.totality}
+        support = tuple(n for n in dict.fromkeys((obligation.lemma, *lemmas)) if n in usable)
+        seconds = self.limits.timeout / 8
+        if self.confirms(query, support, 0) or self.check(query, support, seconds) == z3.unsat:
+            return support
         return None
 
     def refute(

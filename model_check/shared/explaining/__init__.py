@@ -11,5 +11,6 @@ rule, at which steps it would have made a difference.
 - `deadlock.py`: the guard that each action comes closest to passing.
 - `columns.py`: the picture of a trace, with one row for each step and one column for each node.
 - `changes.py`: which variables that picture shows, and which it leaves out.
+- `skipped_history.py`: the history that a user's action leaves out.
 - `senders.py`: which step sent a message in a channel.
 """

@@ -34,14 +34,14 @@ def with_lookups(protocol: type[Protocol], sets: frozenset[str]) -> type:
     written = reading_of(protocol).methods
     trees = {name: method.tree for name, method in written.items()}
     methods = {}
-    for name, method in written.items():
+    for method in written.values():
         loops = [node.iter for node in ast.walk(method.tree) if isinstance(node, ast.comprehension)]
         if not any(isinstance(loop, ast.Attribute) and loop.attr in sets for loop in loops):
             continue  # copying a tree takes long
         rewriter = _Lookups(sets, trees)
         tree = rewriter.visit(copy_tree(method.tree))
         if rewriter.count:
-            methods[name] = method.compiled(tree, method.owner or protocol)
+            methods[method.called_as] = method.compiled(tree, method.owner or protocol)
     return type(protocol.__name__, (_Rewritten, protocol), methods) if methods else protocol
 
 

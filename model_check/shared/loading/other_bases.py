@@ -67,7 +67,7 @@ def _joined_proof(
     proofs = importlib.import_module("ionian.proofs")
     if name not in proofs.SHIPPED:
         raise SpecError(f"{name} has no proof that {cls.__name__} could extend; name another spec")
-    proof = proofs.shipped_proof(name)
+    proof = proofs.proof_under_variants(name)
     written = next(each for each in cls.__mro__ if each.__module__.startswith("ionian.proofs."))
     for setting in ("theorems", "dropped_lemmas", "counting_facts", "order"):
         added = (item for item in getattr(cls, setting) if item not in getattr(written, setting))

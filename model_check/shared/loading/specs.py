@@ -5,8 +5,9 @@ from __future__ import annotations
 import importlib
 import os
 import re
+import sys
 import traceback
-from contextlib import nullcontext
+from contextlib import nullcontext, suppress
 from pathlib import Path
 from typing import Any
 
@@ -82,6 +83,17 @@ def find_protocol(reference: str, *, prefers_proof: bool = False) -> type[Protoc
         found = over(found, find_protocol(base), base)
         refresh(found)
     return found
+
+
+def proof_beside(spec: type[Protocol]) -> type[Protocol]:
+    """The class that `prove FILE` takes, if a variant's module has its proof. Else the spec."""
+    with suppress(KeyError, SpecError):
+        proof = _only(sys.modules[spec.__module__], "", "", prefers_proof=True)
+        if base := getattr(spec, "__over__", ""):
+            proof = over(proof, find_protocol(base), base)
+        if issubclass(proof, spec):
+            return proof
+    return spec
 
 
 def split_base(reference: str) -> tuple[str, str]:

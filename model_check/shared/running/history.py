@@ -329,7 +329,7 @@ def _methods(cls: type[Protocol], owner: type, places: _Updates) -> type:
             for i, argument in enumerate(call.args):
                 if method.source.place(argument) in places:
                     call.args[i] = ast.Constant(None)
-        setattr(made, method.tree.name, method.compiled(tree, made))
+        setattr(made, method.called_as, method.compiled(tree, made))
     return made
 
 

@@ -15,6 +15,7 @@ from ionian.model_check.shared.words.caveats import Caveat, naming
 from ionian.spec.language import Protocol, ir
 from ionian.spec.language.introspection.clashes import calls_super
 from ionian.spec.language.introspection.functions import Definition
+from ionian.spec.language.introspection.inline_names import is_inline, is_second_name
 from ionian.spec.language.introspection.lazy_parsing import is_unread
 from ionian.spec.language.introspection.marks import STEP_KINDS
 from ionian.spec.language.introspection.parse_record import reading_of, until_read_again
@@ -78,7 +79,9 @@ def replaced_methods(spec: type[Protocol]) -> tuple[Caveat, ...]:
         f"{name} of {hidden.owner.__name__}"
         for name, method in reading_of(spec).methods.items()
         for last, hidden in _replacement(method)
-        if hidden.kind not in ("", "column", "lemma", "witness") and hidden.owner and last.owner
+        if hidden.kind not in ("", "inline", "column", "lemma", "witness")
+        and hidden.owner
+        and last.owner
         if not _protocol_of(last.owner, classes).is_variant
     ]
     return naming("replaced", "replaced by a method of the same name", names)
@@ -173,7 +176,11 @@ def _replaced(spec: type[Protocol], cls: type) -> list[str]:
     # Unless the class is a variant, the parser has checked that its actions change nothing.
     if vars(cls).get("is_variant"):
         parts |= {"init", *(action.name for action in spec.ir.actions)}
-        parts |= {name for name, each in reading_of(spec).methods.items() if each.kind == "inline"}
+        parts |= {
+            name
+            for name, member in vars(cls).items()
+            if is_inline(member) and not is_second_name(name)
+        }
     if "__copy_of__" in vars(cls) or ("ir" in vars(cls) and "__reading__" not in vars(cls)):
         return []  # derived from a spec by a program
     others = [name for name, value in vars(cls).items() if getattr(spec, name, value) != value]

@@ -17,7 +17,7 @@ from ionian.proofs.raft.deployed.configurations import DeployedConfigurations
 from ionian.proofs.raft.deployed.history import Count
 from ionian.spec.abstract.replicated_log import Index, Term
 from ionian.spec.language import Set, lemma
-from ionian.spec.raft import Node, Role
+from ionian.spec.raft import Node
 
 
 class DeployedCommits(DeployedConfigurations, chapter=True):
@@ -95,22 +95,11 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
     def counts_have_quorums(self) -> bool:
         """A quorum has acknowledged the entry that a commit record names.
 
-        If the leader belongs to that quorum, it cannot lose its own copy in a crash.
+        No member of that quorum, not even the leader, can lose its copy in a crash (`has_stored`).
         """
         return all(
             self.decides(
-                Set(
-                    {
-                        v
-                        for v in Node
-                        if x.by <= self.acked[v, x.term]
-                        and (
-                            self.role[v] != Role.LEADER
-                            or self.current_term[v] != x.term
-                            or x.by <= self.counted[v]
-                        )
-                    }
-                ),
+                Set({v for v in Node if self.has_stored(v, x.term, x.by)}),
                 self.counted_in(x),
             )
             for x in self.counts
@@ -339,17 +328,21 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
             if x.term < self.current_term[n]
         )
 
-    # --- A leader commits only what later leaders have
+    # --- A node commits only what later leaders have
 
     @lemma("commitment")
     def leader_is_near(self) -> bool:
-        """A leader's configuration is `near` the entry at its commit point."""
+        """A leader's configuration is `near` the entry at its commit point.
+
+        Like the next lemmas about a leader's quorums, this also holds for any node that follows
+        the leader's log past that point (`uses_leaders_quorums`). So such a node may commit, too.
+        """
         return all(
             self.entry_is_near(
                 self.committed, self.commit_point[t].index, self.log[n], self.log[n].last
             )
             for n in Node
-            if self.role[n] == Role.LEADER
+            if self.uses_leaders_quorums(n)
             for t in Term
             if t == self.current_term[n]
         )
@@ -383,7 +376,7 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
         return all(
             self.meet(self.latest_configuration(n), self.elected_in[u]) and self.point_is_older(t)
             for n in Node
-            if self.role[n] == Role.LEADER
+            if self.uses_leaders_quorums(n)
             for t in Term
             if t == self.current_term[n]
             for u in Term
@@ -396,7 +389,7 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
         return all(
             self.meet(self.latest_configuration(n), self.elected_in[u])
             for n in Node
-            if self.role[n] == Role.LEADER
+            if self.uses_leaders_quorums(n)
             for t in Term
             if t == self.current_term[n]
             for i in Index
@@ -406,7 +399,7 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
 
     @lemma("commitment")
     def counted_entries_are_intact(self) -> bool:
-        """If a leader may commit an entry, no later leader lacks that entry.
+        """If a node may commit an entry, no later leader lacks that entry.
 
         The redundant `<=` makes the prover introduce a constant for the value of `spoiler`.
         """
@@ -414,31 +407,31 @@ class DeployedCommits(DeployedConfigurations, chapter=True):
             self.spoiler[t, i] == 0 and self.spoiler[t, i] <= t
             for n in Node
             for i in self.log[n].indices()
-            if self.may_count(n, i)
+            if self.has_quorum_for_entry(n, i)
             for t in Term
             if t == self.current_term[n]
         )
 
     @lemma("commitment")
     def counted_entries_are_agreed(self) -> bool:
-        """If a leader may commit an entry, later leaders have the same log up to this entry."""
+        """If a node may commit an entry, later leaders have the same log up to this entry."""
         return all(
             self.agrees(self.log[n], self.leader_log[u], i)
             for n in Node
             for i in self.log[n].indices()
-            if self.may_count(n, i)
+            if self.has_quorum_for_entry(n, i)
             for u in Term
             if self.current_term[n] <= u and self.started(u)
         )
 
     @lemma("commitment")
     def counted_entries_match_committed(self) -> bool:
-        """If a leader may commit an entry, its log up to there agrees with the committed log."""
+        """If a node may commit an entry, its log up to there agrees with the committed log."""
         return all(
             self.log[n][k] == self.committed[k]
             for n in Node
             for i in self.log[n].indices()
-            if self.may_count(n, i)
+            if self.has_quorum_for_entry(n, i)
             for k in self.committed.indices()
             for t in Term
             if k <= i and self.commit_terms[k] == t

@@ -34,7 +34,7 @@ class DeployedHistory(RaftProof, DeployedRaft, chapter=True):
         "append_entries_come_from_leaders",
         "winner_has_choosable",
     )
-    history_of_copies = HistoryOfCopies(
+    __history_of_copies__ = HistoryOfCopies(
         "advance_commit",
         "commit_next_entry",
         "ionian.proofs.raft.deployed.copied_commit:CopiedDeployedCommit",
@@ -111,7 +111,7 @@ class DeployedHistory(RaftProof, DeployedRaft, chapter=True):
             if choice != before and self.commit_index[n] <= i <= end and self.chosen[u, i] is None:
                 self.chosen[u, i] = choice
 
-    @inline
+    @inline(uses=("own_entries_end_the_log",))
     def commit_next_entry(self, n: Node, i: Index) -> None:
         """Add a commit record, and note which logs have the newly committed entry."""
         point = self.commit_point[self.current_term[n]].index
@@ -135,6 +135,26 @@ class DeployedHistory(RaftProof, DeployedRaft, chapter=True):
                     for w in Term
                 }
             )
+
+    @inline(
+        uses=(
+            "logs_follow_leaders",
+            "own_entries_end_the_log",
+            "votes_within_terms",
+            "leader_was_elected",
+            "election_safety",
+        )
+    )
+    def rely_on_disk(self, n: Node, i: Index) -> None:
+        """A node that relies on an entry of its term acknowledges it, if it has not done so yet.
+
+        After `store_in_silence`, a follower has entries that no reply has acknowledged.
+        """
+        super().rely_on_disk(n, i)
+        t = self.current_term[n]
+        self.acked[n, t] = max(
+            self.acked[n, t], i if i > 0 and self.has(self.log[n], i, t) else Index(0)
+        )
 
     @action
     def lose_unwritten(self, n: Node, last: Index) -> None:
@@ -180,6 +200,35 @@ class DeployedHistory(RaftProof, DeployedRaft, chapter=True):
                 Set({p for p in Node if p == n or i <= self.match_index[n, p]}),
                 self.latest_configuration(n),
             )
+        )
+
+    @inline
+    def has_quorum_for_entry(self, n: Node, i: Index) -> bool:
+        """Whether entry i of node n is of the node's term, and a quorum has it in this term.
+
+        Then n may commit the entry, whatever its role. The quorums are those of its own log.
+        """
+        is_of_its_term = self.log[n][i].term == self.current_term[n]
+        return is_of_its_term and self.has_quorum(n, self.holders_in_term(n, i))
+
+    @inline
+    def uses_leaders_quorums(self, n: Node) -> bool:
+        """Whether node n leads, or its log ends in its term, at or after the commit point.
+
+        The configuration of such a node is one that the term's leader has used since that point.
+        """
+        t = self.current_term[n]
+        return self.role[n] == Role.LEADER or (
+            self.log[n].last > 0
+            and self.last_term(n) == t
+            and self.commit_point[t].index <= self.log[n].last
+        )
+
+    @inline
+    def has_stored(self, v: Node, t: Term, i: Index) -> bool:
+        """Whether node v has acknowledged term t's log up to i, and no crash can undo that."""
+        return i <= self.acked[v, t] and (
+            self.role[v] != Role.LEADER or self.current_term[v] != t or i <= self.counted[v]
         )
 
     def began_by(self, u: Term, t: Term) -> bool:

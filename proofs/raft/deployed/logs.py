@@ -138,6 +138,24 @@ class DeployedLogs(DeployedHistory, chapter=True):
             if self.leader_log[t][i].term == t
         )
 
+    @lemma("log shape")
+    def own_entries_end_the_log(self) -> bool:
+        """If a node has an entry of its current term, its log ends with one that its leader has.
+
+        So a node that commits such an entry uses a configuration of that term's leader.
+        """
+        return all(
+            self.last_term(n) == t
+            and self.started(t)
+            and self.has(self.leader_log[t], self.log[n].last, t)
+            and self.has(self.leader_log[t], i, t)
+            for n in Node
+            for t in Term
+            if t == self.current_term[n]
+            for i in self.log[n].indices()
+            if self.log[n][i].term == t
+        )
+
     @lemma("commitment")
     def term_logs_match_committed(self) -> bool:
         """Up to its commit point, the log of a term has only committed entries."""

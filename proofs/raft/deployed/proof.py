@@ -20,6 +20,7 @@ class DeployedRaftProof(DeployedReads):
         "(1 - drift)",
     )
     theorems = (  # type: ignore[assignment]  # a longer tuple than that of RaftProof
+        "own_entries_end_the_log",
         "term_logs_match_committed",
         "known_entries_are_in_term_logs",
         "later_leaders_agree",

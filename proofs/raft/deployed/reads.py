@@ -3,7 +3,7 @@
 A leader misses a committed entry only if a later leader has committed it. The nodes that elected
 the next leader then confirm no read, and the later leader has waited until the lease was over.
 
-This holds for a read at an entry of the leader's term, and not below its commit index.
+This holds for a read at an entry of the leader's term, and not below its `commit_bound`.
 """
 
 from __future__ import annotations
@@ -42,9 +42,9 @@ class DeployedReads(DeployedCommits, chapter=True):
 
     @lemma("reads")
     def leaders_know_their_commits(self) -> bool:
-        """A leader knows what was committed in its term."""
+        """Nothing is committed in a leader's term beyond the leader's `commit_bound`."""
         return all(
-            k <= self.commit_index[n]
+            k <= self.commit_bound(n)
             for n in Node
             if self.role[n] == Role.LEADER
             for k in self.commit_terms.indices()
@@ -55,7 +55,7 @@ class DeployedReads(DeployedCommits, chapter=True):
     def unknown_commits_are_later(self) -> bool:
         """If a leader's read at an entry of its term misses a commit, a later leader made it.
 
-        The read's index must be at least the leader's commit index.
+        The read's index must be at least the leader's `commit_bound`.
         """
         return all(
             self.current_term[n] < self.commit_terms[self.committed.last]
@@ -64,7 +64,7 @@ class DeployedReads(DeployedCommits, chapter=True):
             if self.role[n] == Role.LEADER
             for i in self.log[n].indices()
             if self.log[n][i].term == self.current_term[n]
-            and self.commit_index[n] <= i < self.committed.last
+            and self.commit_bound(n) <= i < self.committed.last
         )
 
     @lemma("reads")
@@ -77,7 +77,7 @@ class DeployedReads(DeployedCommits, chapter=True):
             for t in Term
             if t == self.current_term[n]
             for i in self.log[n].indices()
-            if self.log[n][i].term == t and self.commit_index[n] <= i < self.committed.last
+            if self.log[n][i].term == t and self.commit_bound(n) <= i < self.committed.last
             for j in Index
             if self.log[n].last < j
         )

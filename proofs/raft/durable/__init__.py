@@ -7,4 +7,5 @@
 - `logs.py`: only written entries are counted, and a torn write leaves them intact.
 - `reads.py`: no read is stale.
 - `code_lemmas.py`: the facts that the proof of `impl/raft` imports.
+- `own_copies.py`: a further lemma, which only variants need.
 """

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from ionian.proofs.raft.deployed.proof import DeployedRaftProof
 from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
-from ionian.spec.language import History, Map, Quorum, Seq, Set, action
+from ionian.spec.language import History, Map, Quorum, Seq, Set, action, inline
 from ionian.spec.raft import Node
 from ionian.spec.raft_family.durable_raft import DurableRaft, Moment, Round
 
@@ -83,6 +83,11 @@ class DurableHistory(DeployedRaftProof, DurableRaft, chapter=True):
         return t < self.current_term[v] or (
             t == self.current_term[v] and self.voted_for[v] == candidate
         )
+
+    @inline
+    def has_stored(self, v: Node, t: Term, i: Index) -> bool:
+        """Whether node v has acknowledged term t's log up to i, and no crash can undo that."""
+        return i <= self.disk_acked[v, t]
 
     def follows_leaders(self, log: Seq[Index, Entry]) -> bool:
         """Whether the leader that created each entry had the same log up to that entry."""

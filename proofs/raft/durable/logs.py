@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from ionian.proofs.raft.durable.votes import DurableVotes
 from ionian.spec.abstract.replicated_log import Term
-from ionian.spec.language import Set, action_property, lemma
+from ionian.spec.language import action_property, lemma
 from ionian.spec.raft import Node, Role
 from ionian.spec.raft_family.durable_raft import DurableRaft
 
@@ -167,16 +167,6 @@ class DurableLogs(DurableVotes, chapter=True):
         )
 
     # --- Commitment
-
-    @lemma("counts")
-    def counts_have_quorums(self) -> bool:
-        """A quorum has acknowledged the entry of each commit record, and has done so on disk."""
-        return all(
-            self.decides(
-                Set({v for v in Node if x.by <= self.disk_acked[v, x.term]}), self.counted_in(x)
-            )
-            for x in self.counts
-        )
 
     @lemma("disk: commitment")
     def snapshots_follow_commits(self) -> bool:

@@ -13,11 +13,13 @@ from dataclasses import dataclass
 from types import FunctionType
 
 from ionian.spec.language.introspection.functions import names_of
+from ionian.spec.language.introspection.inline_names import means_inline
+from ionian.spec.language.rewriting.conversions import written_code
 
 
 @dataclass(frozen=True)
 class HistoryOfCopies:
-    """What a proof sets as its `history_of_copies`."""
+    """What a proof sets as its `__history_of_copies__`. No user's class has such a name."""
 
     action: str
     helper: str
@@ -28,13 +30,12 @@ class HistoryOfCopies:
 
 def extend_copies(cls: type) -> None:
     """Add a base to a new class, if it has a proof and a copy that bypasses the proof's history."""
-    proof = next((owner for owner in cls.__mro__ if "history_of_copies" in vars(owner)), None)
-    if proof is None:
+    history = next(filter(None, map(_history_of, cls.__mro__)), None)
+    if history is None:
         return
-    history: HistoryOfCopies = vars(proof)["history_of_copies"]
     copy = _owner_of_copy(cls, history)
     # A class that extends the proof and then replaces the action must write the history itself.
-    if copy is None or any("history_of_copies" in vars(owner) for owner in copy.__mro__):
+    if copy is None or any(map(_history_of, copy.__mro__)):
         return
     extension = pkgutil.resolve_name(history.extension)
     if extension not in cls.__mro__:
@@ -42,13 +43,18 @@ def extend_copies(cls: type) -> None:
         cls.__bases__ = (*cls.__bases__[:at], extension, *cls.__bases__[at:])
 
 
+def _history_of(cls: type) -> HistoryOfCopies | None:
+    found = vars(cls).get("__history_of_copies__")
+    return found if isinstance(found, HistoryOfCopies) else None
+
+
 def _owner_of_copy(cls: type, history: HistoryOfCopies) -> type | None:
     """The class whose action calls neither the inherited one nor the helper."""
     for owner in cls.__mro__:
         method = vars(owner).get(history.action)
         if isinstance(method, FunctionType):
-            called = names_of(method.__code__)
-            if history.helper in called:
+            called = names_of(written_code(method))
+            if history.helper in called and means_inline(owner.__mro__, history.helper):
                 return None
             if history.action not in called:
                 return owner

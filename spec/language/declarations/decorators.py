@@ -31,14 +31,23 @@ def action(method: F | str, /) -> F | Callable[[F], F]:
     return cast(F, Mark("action")(method)) if is_method else Mark("action", method)
 
 
-def inline(method: F) -> F:
+@overload
+def inline(method: F, /) -> F: ...
+
+
+@overload
+def inline(*, uses: tuple[str, ...]) -> Callable[[F], F]: ...
+
+
+def inline(method: F | None = None, /, *, uses: tuple[str, ...] = ()) -> F | Callable[[F], F]:
     """Mark a helper that is a part of the actions that call it.
 
     The parser reads its body in place of each call, so moving lines into such a helper changes
     nothing for any engine. A subclass extends it as it extends an action: a proof may add history,
-    and only a variant may change what it does or returns.
+    and only a variant may change what it does or returns. For a new action that calls the helper,
+    the prover also tries the lemmas in `uses`.
     """
-    return Mark("inline")(method)
+    return Mark("inline", uses=uses) if method is None else Mark("inline")(method)
 
 
 def column(method: F) -> F:

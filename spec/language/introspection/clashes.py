@@ -13,6 +13,7 @@ from itertools import combinations
 from types import CodeType, FunctionType
 
 from ionian.spec.language.introspection.functions import Definition, name_after_super, names_of
+from ionian.spec.language.introspection.inline_names import is_inline
 from ionian.spec.language.introspection.marks import is_generated
 
 
@@ -68,7 +69,9 @@ def _own_helpers(owner: type, used: set[str]) -> set[str]:
     # A method that calls super() names itself, but hides nothing.
     called = {name for code in codes for name in names_of(code) if name != code.co_name}
     return {
-        name for name in called & members.keys() if isinstance(members[name], FunctionType | int)
+        name
+        for name in called & members.keys()
+        if isinstance(members[name], FunctionType | int) and not is_inline(members[name])
     }
 
 

@@ -14,6 +14,7 @@ from ionian.spec.language import ir
 from ionian.spec.language.errors import SpecError
 from ionian.spec.language.introspection.bytecode import is_compiled_from, refuse_stale_bytecode
 from ionian.spec.language.introspection.functions import ABSENT, Definition, place_of
+from ionian.spec.language.introspection.inline_names import is_inline, is_second_name
 from ionian.spec.language.introspection.marks import (
     LIVENESS_KINDS,
     is_generated,
@@ -71,7 +72,8 @@ class _CrossCheck:
         """The members of each name in Python's order: the first one counts."""
         for owner in cls.__mro__[:-1]:
             for name, member in vars(owner).items():
-                self.live.setdefault(name, []).append(member)
+                if is_second_name(name) or not is_inline(member):
+                    self.live.setdefault(name, []).append(member)
 
     def error(self, name: str, message: str) -> SpecError:
         """An error at the member that Python finds under a name."""
@@ -86,8 +88,8 @@ class _CrossCheck:
         kinds |= _kinds(self.reading.whole)
         kinds |= dict.fromkeys(getattr(self.cls, "dropped_actions", ()), "action")
         kinds |= dict.fromkeys(getattr(self.cls, "dropped_refinements", ()), "refines")
-        helpers = (*LIVENESS_KINDS, "inline")
-        kinds |= {n: m.kind for n, m in self.reading.methods.items() if m.kind in helpers}
+        helpers, methods = (*LIVENESS_KINDS, "inline"), self.reading.methods.values()
+        kinds |= {m.called_as: m.kind for m in methods if m.kind in helpers}
         for name, members in self.live.items():
             mark = next(filter(None, map(mark_within, members)), None)
             if mark and mark.kind != "column" and name != "init" and kinds.get(name) != mark.kind:
@@ -105,7 +107,7 @@ class _CrossCheck:
         for name, method in methods.items():
             read = [definition.function for definition in method.chain()]
             if (
-                self.live.get(name, [])[: len(read)] != read
+                self.live.get(method.called_as, [])[: len(read)] != read
                 or places.get(name, method.place) != method.place
             ):
                 found = f"Python does not run the `{name}` defined at line {method.place.line}"

@@ -10,6 +10,7 @@ from types import CodeType, FunctionType
 from typing import Any
 
 from ionian.spec.language.errors import SpecError
+from ionian.spec.language.introspection.inline_names import second_name
 from ionian.spec.language.introspection.marks import Mark
 from ionian.spec.language.ir import Place
 from ionian.spec.language.rewriting.conversions import converted, written_code
@@ -51,6 +52,11 @@ class Definition:
         if self.mark:
             return self.mark.kind
         return "init" if self.tree.name == "init" else ""
+
+    @property
+    def called_as(self) -> str:
+        """The name by which CPython calls the method."""
+        return second_name(self.tree.name) if self.kind == "inline" else self.tree.name
 
     @property
     def has_result(self) -> bool:

@@ -7,7 +7,7 @@ belong to the spec, with the helpers and variables that the spec uses.
 from __future__ import annotations
 
 import ast
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from types import FunctionType
 
@@ -23,6 +23,13 @@ from ionian.spec.language.introspection.functions import (
     names_of,
     read_function,
     unwrapped,
+)
+from ionian.spec.language.introspection.inline_names import (
+    add_second_names,
+    is_inline,
+    is_second_name,
+    means_inline,
+    second_name,
 )
 from ionian.spec.language.introspection.marks import (
     KINDS,
@@ -58,6 +65,8 @@ class Members:
         self.declarations: list[Declaration] = []
         self.unreadable: dict[str, SpecError] = {}
         """The functions that are an error only if the spec calls them."""
+        self._shared = add_second_names(self.owners)
+        """The names of inline helpers that also belong to other members."""
         self.roots = {
             name
             for owner in self.owners
@@ -70,7 +79,7 @@ class Members:
                 _check_body(class_text(owner))
             self.declarations += self._declared_in(owner)
             for name, member in list(vars(owner).items()):
-                if not is_generated(member):
+                if not is_generated(member) and not is_second_name(name):
                     self._enter(owner, name, member)
         self._check_names()
         self._check_clashes()
@@ -135,7 +144,8 @@ class Members:
             ):
                 found = f"`{name}` would replace a property or a static method"
                 raise place_in(owner, name, self.cls).error(f"{found}; make both plain methods")
-        above = self.methods.get(name)
+        key = second_name(name) if name in self._shared and is_inline(member) else name
+        above = self.methods.get(key)
         mark = mark_within(member) or _written_mark(owner, name) or inherited_mark(above)
         if not isinstance(member, FunctionType):
             if mark or above or self._is_root(owner, name):
@@ -154,7 +164,14 @@ class Members:
         method.owner, method.mark, method.above = owner, mark, above
         method.may_replace = above is not None and self._may_replace(owner, above)
         _check_replacement(method)
-        self.methods[name] = method
+        self.methods[key] = method
+
+    def inline_helper(self, name: str, classes: Sequence[type]) -> Definition | None:
+        """The inline helper that a name means in a method whose class has these bases, if any."""
+        if name in self._shared:
+            return self.methods[second_name(name)] if means_inline(classes, name) else None
+        method = self.methods.get(name)
+        return method if method is not None and method.kind == "inline" else None
 
     def _protocol_of(self, owner: type | None) -> type:
         """A protocol itself; for a mixin, the first protocol that has it."""
@@ -272,7 +289,10 @@ def _check_replacement(method: Definition) -> None:
     refuse_other_kind(method)
     above = method.above
     # The parser checks that added statements change nothing. It cannot check that of a result.
-    if above and above.kind == "inline" and above.has_result and not method.may_replace:
+    # A proof's own helpers are a part of its lemmas, which any subclass may restate.
+    *_, first = method.chain()
+    may_replace = method.may_replace or first.function.__module__.startswith("ionian.proofs.")
+    if above and above.kind == "inline" and above.has_result and not may_replace:
         raise method.place.error(
             f"`{name}` would replace the method of the base class; "
             "choose another name, or declare a variant: `class Name(Base, variant=True)`"

@@ -10,7 +10,7 @@ from ionian.spec.language import ir
 from ionian.spec.language.errors import SpecError, SpecWarning
 from ionian.spec.language.introspection.functions import ABSENT, Definition
 from ionian.spec.language.introspection.snapshots import Snapshot
-from ionian.spec.language.ir import Helper, Property
+from ionian.spec.language.ir import Helper, Procedure, Property
 from ionian.spec.language.rewriting.conversions import install, written_code
 from ionian.spec.language.types import Type
 
@@ -36,6 +36,8 @@ class Reading:
     """The result of `members_of` at that time."""
     helpers: dict[str, Helper] = field(default_factory=dict)
     """The methods that return a value, including those that only a liveness proof uses."""
+    inline_steps: tuple[Procedure, ...] = ()
+    """The `@inline` methods without a result. The IR has their statements, but no calls."""
     theorems: tuple[Property, ...] = ()
     """The methods marked `@liveness`."""
     warnings: tuple[SpecWarning, ...] = ()

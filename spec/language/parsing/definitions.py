@@ -208,6 +208,11 @@ class Definitions:
         parsed = {name: self._parsed.get(method) for name, method in self.methods.items()}
         return {name: each for name, each in parsed.items() if isinstance(each, ir.Helper)}
 
+    def inline_steps(self) -> tuple[ir.Procedure, ...]:
+        """The parsed `@inline` methods that return nothing."""
+        parsed = (self._parsed.get(m) for m in self.methods.values() if m.kind == "inline")
+        return tuple(each for each in parsed if isinstance(each, ir.Procedure))
+
     def values_with_changes(
         self, whole: ir.ProtocolIR
     ) -> list[ir.Property | ir.Helper | ir.Expr] | None:

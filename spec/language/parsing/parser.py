@@ -137,6 +137,7 @@ def read_protocol(cls: type, base: type) -> Reading:
     snapshots = tuple(definitions.snapshots.values())
     reading = Reading(whole, protocol, methods, functions, definitions.numbers, types, snapshots)
     reading = replace(reading, helpers=definitions.helpers(), theorems=tuple(definitions.theorems))
+    reading.inline_steps = definitions.inline_steps()
     try:
         reading.warnings = check_sharing(whole, definitions.values_with_changes(whole))
     except SpecError as refusal:
@@ -235,6 +236,8 @@ def _parse_marked(cls: type, definitions: Definitions) -> _Marked:
                     marked.properties.append(parse_property(definitions, method))
                 case "liveness":
                     definitions.theorems.append(parse_temporal(definitions, method))
+                case "inline" if name != method.tree.name:
+                    pass  # another member has its name, so it is read only where it is called
                 case kind if kind in HELPERS and name in definitions.members.roots:
                     definitions.method(method.source, method.tree, name)
     return marked

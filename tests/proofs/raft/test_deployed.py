@@ -26,6 +26,8 @@ from ionian.proofs.raft.deployed.proof import DeployedRaftProof
 from ionian.proofs.raft.proof import RaftProof
 from ionian.spec.abstract.replicated_log import Index
 from ionian.spec.language import Scope
+from ionian.spec.language.introspection.inline_names import second_name
+from ionian.spec.language.introspection.parse_record import reading_of
 from ionian.spec.raft_family.any_raft import AnyRaft
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
 from tests.spec.raft_family.deployed_play import A, B, C, D, Play, X
@@ -46,7 +48,9 @@ def test_a_proof_adds_only_history_and_lemmas(proof, spec):
     methods = {
         name for cls in added for name, f in vars(cls).items() if isinstance(f, FunctionType)
     }
-    assert methods & set(dir(spec)) <= steps
+    # The parser checks an extension of an inline helper without a result like that of an action.
+    helpers = {helper.name for helper in reading_of(spec).inline_steps}
+    assert methods & set(dir(spec)) <= steps | helpers | set(map(second_name, helpers))
     assert set(obligations_of(proof)) - untouched(proof) <= read_hints(proof).keys()
 
 

@@ -20,6 +20,8 @@ from ionian.proofs.raft.deployed.drift import timers_keep_their_bounds
 from ionian.proofs.raft.durable.proof import DurableRaftProof
 from ionian.spec.language import ir
 from ionian.spec.language.errors import ForbiddenByRule
+from ionian.spec.language.introspection.inline_names import second_name
+from ionian.spec.language.introspection.parse_record import reading_of
 from ionian.spec.raft import Node
 from ionian.spec.raft_family.durable_raft import DurableRaft
 from tests.spec.raft_family.durable_play import PREVENTED, Play
@@ -39,7 +41,9 @@ def test_the_proof_adds_only_history_and_lemmas():
     assert [a.name for a in proof.ir.actions] == [a.name for a in spec.ir.actions]
     steps = {"init", *spec.dropped_actions, *(a.name for a in spec.ir.actions)}
     methods = {name for c in added for name, f in vars(c).items() if isinstance(f, FunctionType)}
-    assert methods & set(dir(spec)) <= steps
+    # The parser checks an extension of an inline helper without a result like that of an action.
+    helpers = {helper.name for helper in reading_of(spec).inline_steps}
+    assert methods & set(dir(spec)) <= steps | helpers | set(map(second_name, helpers))
     assert set(obligations_of(proof)) - untouched(proof) <= read_hints(proof).keys()
 
 

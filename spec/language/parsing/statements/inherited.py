@@ -12,6 +12,7 @@ import ast
 from ionian.spec.language import ir
 from ionian.spec.language.declarations.annotations import read_value_type
 from ionian.spec.language.introspection.functions import Definition, name_after_super
+from ionian.spec.language.introspection.inline_names import second_name
 from ionian.spec.language.introspection.marks import MARKED_HELPERS, STEP_KINDS
 from ionian.spec.language.introspection.members import Members
 from ionian.spec.language.parsing.context import Parser, Part
@@ -29,6 +30,7 @@ from ionian.spec.language.parsing.signatures import (
     check_signature,
     parameter_type,
 )
+from ionian.spec.language.rewriting.conversions import REPLACED, Site
 from ionian.spec.language.rewriting.desugaring import without_jumps
 from ionian.spec.language.source import Source, without_docstring
 from ionian.spec.language.types import BOOL
@@ -65,19 +67,34 @@ class Inherited(Part):
         return None if method is None else self._inline_result(method, call)
 
     def _inline_helper(self, call: ast.Call) -> Definition | None:
-        # `after.name(...)` reads the next state, which only a call in the IR can express.
         match call.func:
             case ast.Attribute(value=ast.Name(id=state), attr=name) if (
-                self.env.states.get(state) is False and state not in self.env.locals
+                state in self.env.states and state not in self.env.locals
             ):
-                method = self.definitions.methods.get(name)
-                return method if method is not None and method.kind == "inline" else None
+                owner = self.env.method and self.env.method.owner
+                members = self.definitions.members
+                return members.inline_helper(name, (owner or members.cls).__mro__)
         return None
+
+    def _enter_inline(self, method: Definition, call: ast.Call) -> tuple[Parser, list[ir.Let]]:
+        """Like `_enter`. CPython will make this call by the helper's second name."""
+        assert isinstance(call.func, ast.Attribute)
+        receiver = call.func.value
+        renamed = ast.Attribute(receiver, second_name(call.func.attr), ast.Load())
+        self.source.edits[Site.of(call.func, REPLACED)] = renamed
+        parser, named = self._enter(method, call)
+        is_after = self.env.states[self._state_of(receiver)]
+        parser.env.states[method.tree.args.args[0].arg] = is_after
+        return parser, named
+
+    def _state_of(self, receiver: ast.expr) -> str:
+        """The name of the state that a call is about: `after`, or `self`, also for `super()`."""
+        return receiver.id if isinstance(receiver, ast.Name) else self.env.tree.args.args[0].arg
 
     def _inline_statements(self, method: Definition, call: ast.Call) -> list[ir.Statement]:
         if method.has_result:
             refuse_unused_result(self.source, call)
-        parser, named = self._enter(method, call)
+        parser, named = self._enter_inline(method, call)
         with self.definitions.within(method):
             return [*named, *action_body(method, parser)]
 
@@ -87,7 +104,7 @@ class Inherited(Part):
             instead = "call it on a line of its own, in an action"
             self.source.error(call, f"`{tree.name}` returns no value", instead)
         assert tree.returns is not None
-        parser, named = self._enter(method, call)
+        parser, named = self._enter_inline(method, call)
         with self.definitions.within(method):
             body = parser.value_body(tree.body, read_value_type(method.source, tree.returns), tree)
         return ir.below(named, body)
@@ -177,9 +194,13 @@ def inherited_method(
         problem = "a plain `super()` does not work within a comprehension"
         source.error(call, problem, f"write {long_form}.{name}(...)")
     bases = members.owners[: members.owners.index(caller.owner)]
-    for method in members.methods[name].chain() if name in members.methods else ():
+    last = members.inline_helper(name, caller.owner.__mro__) or members.methods.get(name)
+    for method in last.chain() if last else ():
         if method.owner in bases:
             return method
+    if members.inline_helper(name, caller.owner.__mro__[1:]):
+        problem = f"`{name}` of the base class is an @inline helper"
+        source.error(call, problem, f"to extend it, write `@inline` above your `{name}`")
     if name in members.unreadable:
         raise members.unreadable[name]
     source.error(call, f"no base class has `{name}`", "remove this call")
