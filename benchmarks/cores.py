@@ -29,7 +29,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
-from benchmarks.page import BenchmarkError, timed
+from benchmarks.page import BenchmarkError, processor_seconds_since, timed
 from impl import multi_paxos, raft
 from impl.multi_paxos.leadership import Candidacy, Leadership
 from impl.multi_paxos.log import Log
@@ -141,7 +141,7 @@ def rate(core: Core, entries: int, batch: int, alone: bool = False) -> float:
     began = time.process_time()
     cluster.commit(entries // batch, batch, alone)
     cluster.run_until_idle()
-    seconds = time.process_time() - began
+    seconds = processor_seconds_since(began)
     done = {cluster.applied[n] - before[n] for n in NODES}
     if done != {entries // batch * batch}:
         raise BenchmarkError(f"not all entries were applied everywhere: {done}")

@@ -20,13 +20,18 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, TypeAlias
 
+import psutil
+
 from benchmarks.machines import with_named_machines
 from ionian.model_check.shared.process.resources import usable_cores
 
 ROOT = Path(__file__).parents[1]
 PERFORMANCE = ROOT / "docs" / "reference" / "performance.md"
-LOAD = os.getloadavg()[0]
-"""The average number of runnable programs in the minute before the first measurement."""
+LOAD = os.getloadavg()[0] if hasattr(os, "getloadavg") else None
+"""The average number of runnable programs in the minute before the first measurement.
+
+Windows has no such figure.
+"""
 _QUIET_LOAD = 0.5
 
 Row: TypeAlias = Sequence[str]
@@ -75,7 +80,12 @@ def call(
 def timed(function: Callable[..., Any], *arguments: Any) -> tuple[Any, float]:
     """The result of a call, and its seconds of processor time."""
     began = time.process_time()
-    return function(*arguments), time.process_time() - began
+    return function(*arguments), processor_seconds_since(began)
+
+
+def processor_seconds_since(began: float) -> float:
+    """Never 0, so that a rate can be computed. The clock of Windows ticks 64 times a second."""
+    return time.process_time() - began or 1 / 64
 
 
 def ionian(
@@ -131,7 +141,7 @@ def machine(**versions: str) -> dict[str, str]:
     It names the processor, the cores that this process may use, the memory and the operating
     system.
     """
-    memory = os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES")
+    memory = psutil.virtual_memory().total
     information = Path("/proc/cpuinfo")
     lines = information.read_text(encoding="utf-8").splitlines() if information.is_file() else []
     processor = next(
@@ -153,7 +163,8 @@ def machine(**versions: str) -> dict[str, str]:
 def conditions(**versions: str) -> str:
     """The date, the machine and its load, as a sentence."""
     described = ", ".join(f"{name} {value}" for name, value in machine(**versions).items())
-    return f"Measured on {today()} at load {LOAD:.2f}: {described}."
+    load = "an unknown load" if LOAD is None else f"load {LOAD:.2f}"
+    return f"Measured on {today()} at {load}: {described}."
 
 
 def table(header: Row, rows: Iterable[Row]) -> str:
@@ -210,7 +221,7 @@ def publish(
     )
     choice.add_argument("--write", action="store_true", help=f"replace this section of {file.name}")
     asked = parser.parse_args(arguments)
-    if LOAD > _QUIET_LOAD:
+    if LOAD is not None and LOAD > _QUIET_LOAD:
         print(f"the machine is busy (load {LOAD:.2f}): figures will be too low", flush=True)
     try:
         page, failed = measure(asked.quick)

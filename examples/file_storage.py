@@ -27,8 +27,10 @@ class FileStorage(MemoryStorage):
         self.path, self.owner, self.failed = folder / "journal", owner, False
         if not new and not self.path.exists():
             raise StorageError(f"{self.path} is missing; this node needs a new id")
+        if not hasattr(os, "lockf"):
+            raise StorageError("this storage locks its folder as Unix does; on Windows, use WSL")
         self.lock = (folder / "lock").open("ab")
-        os.lockf(self.lock.fileno(), os.F_TLOCK, 0)  # Windows has no such lock; use WSL
+        os.lockf(self.lock.fileno(), os.F_TLOCK, 0)
         if not self.path.exists():
             self.replace([])
         end = self.replay(self.path.read_bytes())

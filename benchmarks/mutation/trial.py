@@ -5,7 +5,6 @@ from __future__ import annotations
 import gc
 import json
 import os
-import resource
 import shutil
 import signal
 import subprocess
@@ -58,6 +57,8 @@ def run(file: str, source: str, seeds: range) -> Trial:
 
 
 def _try_here(seeds: range) -> Trial:
+    import resource  # noqa: PLC0415  # Windows has none, but may read the results
+
     gc.set_threshold(100_000)
     resource.setrlimit(resource.RLIMIT_DATA, (_MEMORY, _MEMORY))
     try:

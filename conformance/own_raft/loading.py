@@ -5,6 +5,7 @@ from __future__ import annotations
 import functools
 import importlib
 import importlib.util
+import os
 import sys
 from pathlib import Path
 from types import ModuleType
@@ -33,6 +34,8 @@ def load(reference: str) -> MakeNode:
     if reference in _given:
         return _given[reference]
     place, _, name = reference.rpartition(":")
+    if os.path.splitdrive(reference)[0] == f"{place}:":  # on Windows, the colon of a drive
+        raise IonianError(f"`{reference}` names no function; write {reference}:Node")
     if not place:
         raise IonianError(f"`{reference}` names no file; write path/to/file.py:{name}")
     module = _load_file(Path(place).resolve()) if place.endswith(".py") else _load_module(place)

@@ -21,7 +21,7 @@ from ionian.conformance.refactor_check.source_diff.digests import (
     functions_in,
     plain_tree,
 )
-from ionian.conformance.refactor_check.source_diff.revision import Files, Revision
+from ionian.conformance.refactor_check.source_diff.revision import Files, Revision, with_lf
 from ionian.conformance.refactor_check.source_diff.statements import Version, module_of
 from ionian.conformance.scenarios.runs import Runs
 from ionian.folders import FOLDERS, folder_of, path_of
@@ -167,7 +167,7 @@ class Versions:
                     and not file.startswith(_IN_NO_RUN)
                     and path.is_file()
                 ):
-                    found[file] = path.read_bytes()
+                    found[file] = with_lf(path.read_bytes())
         return found
 
     def checker_reads(self, name: str) -> bool:

@@ -24,6 +24,11 @@ def _is_windows() -> bool:
     return sys.platform == "win32"
 
 
+def _can_continue_lines() -> bool:
+    """PowerShell and cmd continue a line in different ways."""
+    return not _is_windows()
+
+
 def quoted(word: object) -> str:
     """One argument of a command, such as a path."""
     text = str(word)
@@ -64,11 +69,8 @@ def in_folder(folder: object, command: str) -> list[str]:
 
 
 def wrapped(command: str, width: int) -> str:
-    """A command that continues on further lines if it is long.
-
-    On Windows it stays one line, because PowerShell and cmd continue a line in different ways.
-    """
-    if _is_windows():
+    """A command that continues on further lines if it is long, except on Windows."""
+    if not _can_continue_lines():
         return command
     whole = _QUOTED.sub(lambda found: found[0].replace(" ", _KEPT_SPACE), command)
     lines = textwrap.wrap(

@@ -74,7 +74,8 @@ def is_shipped(file: str) -> bool:
 def short_path(file: str) -> str:
     """A file as a message shows it, such as `spec/raft.py`.
 
-    The path is relative to the current folder, or to Ionian's own.
+    The path is relative to the current folder, or to Ionian's own. It then has forward slashes,
+    which Windows accepts too, so a message is the same on every system.
     """
     return _relative_to(os.getcwd(), file)
 
@@ -91,7 +92,7 @@ def _relative_to(current: str, file: str) -> str:
     is_packaged = _INSTALLED.parent.name.endswith("-packages")
     for folder in (_INSTALLED, current) if is_packaged else (current, _INSTALLED):
         if path.is_relative_to(folder):
-            return str(path.relative_to(folder))
+            return path.relative_to(folder).as_posix()
     return file
 
 

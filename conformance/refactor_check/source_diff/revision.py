@@ -57,7 +57,12 @@ def read_working_tree(root: Path) -> Files:
     paths = [path for folder in _FOLDERS for path in sorted((root / folder).rglob("*.py"))]
     # An editor's lock file may be a link that leads nowhere.
     files = [path for path in paths if path.is_file() and path.stem.isidentifier()]
-    return {file.relative_to(root).as_posix(): file.read_bytes() for file in files}
+    return {file.relative_to(root).as_posix(): with_lf(file.read_bytes()) for file in files}
+
+
+def with_lf(source: bytes) -> bytes:
+    """Python reads both line ends alike. On Windows, git checks out CRLF where it stores LF."""
+    return source.replace(b"\r\n", b"\n")
 
 
 def _commit(root: Path, name: str) -> str:
@@ -82,7 +87,7 @@ def _contents(root: Path, blobs: list[bytes]) -> list[bytes]:
         size = stream.readline().split()[-1]
         if not size.isdigit():
             raise IonianError(f"the repository at {root} lacks {blob.decode()}; run `git fsck`")
-        contents.append(stream.read(int(size)))
+        contents.append(with_lf(stream.read(int(size))))
         stream.readline()
     return contents
 

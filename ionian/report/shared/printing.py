@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import sys
 import textwrap
 from collections.abc import Iterable
 from typing import IO
@@ -26,12 +27,16 @@ def console(
     file: IO[str] | None = None, *, stderr: bool = False, width: int | None = None
 ) -> Console:
     """A console that prints text unchanged. Without a terminal, it has 80 columns."""
+    stream = file or (sys.stderr if stderr else sys.stdout)
+    # On Windows, rich takes a pipe or a file for an old console, and would leave out a column.
+    is_old_console = None if stream and stream.isatty() else False
     # In a notebook, rich would write into the cell instead of the file, and would force colours.
     return TextConsole(
         file=file,
         stderr=stderr,
         width=width,
         force_jupyter=False,
+        legacy_windows=is_old_console,
         force_terminal=None if file is None else file.isatty(),
         highlight=False,
         markup=False,

@@ -117,13 +117,17 @@ def file_of(reference: str) -> Path:
 
 def _located(reference: str) -> tuple[Path | str, str]:
     """The user's file or the shipped module's name, and the class's name if SPEC has one."""
-    path, _, name = (
-        reference.rpartition(":")
-        if ":" in reference and not reference.endswith(".py")
-        else (reference, "", "")
-    )
+    drive, rest = os.path.splitdrive(reference)  # on Windows, its colon names no class
+    has_class = ":" in rest and not rest.endswith(".py")
+    path, _, name = rest.rpartition(":") if has_class else (rest, "", "")
+    path = drive + path
     shipped = reference.replace("_", "-") in SHIPPED
-    if path.endswith(".py") or os.sep in path or (not shipped and Path(path).exists()):
+    if (
+        path.endswith(".py")
+        or os.sep in path
+        or "/" in path
+        or (not shipped and Path(path).exists())
+    ):
         if Path(path).is_dir() and Path(path).parts[-2:] in _IMPLEMENTATIONS:
             raise SpecError(
                 f"{path} is an implementation, not a spec; "

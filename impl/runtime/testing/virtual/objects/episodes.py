@@ -12,6 +12,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Callable, Collection
 from functools import partial
+from pathlib import Path
 from random import Random
 from typing import cast
 
@@ -39,7 +40,8 @@ _NEED_THREE = ("lag", "canary")
 _SECONDS = 3.0
 """The duration of a claim."""
 _LONGEST = 200.0
-_BACKUP = "/backups/backup"
+_BACKUP = str(Path("/backups/backup"))
+"""A virtual disk knows a file by its path as this system writes it."""
 
 
 def play(seed: int, nodes: int, faults: Collection[str], outcome: Outcome) -> None:
