@@ -12,7 +12,29 @@ jobs:
             3.x
             3.11
           check-latest: true
-      - run: sudo --preserve-env=PATH .ci/run
+      # The oldest supported Python. Without the variable, .ci/run would take the system's.
+      - run: sudo --preserve-env=PATH CI_PYTHON="$(command -v python3.11)" .ci/run
+  # The two lines of the README's quick start, in each system's own shell.
+  macos:
+    runs-on: macos-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-python@v5
+        with:
+          python-version: "3.11"
+      - run: python3 -m venv .venv && .venv/bin/pip install -q --prefer-binary -e . && .venv/bin/ionian check raft
+      - run: python3 -m venv .venv && .venv/bin/pip install -q --prefer-binary -e '.[test]' && .venv/bin/pytest
+  windows:
+    runs-on: windows-latest
+    timeout-minutes: 45
+    defaults:
+      run:
+        shell: powershell # 5.1, which every Windows has
+    steps:
+      - uses: actions/checkout@v4
+      - run: py -m venv .venv; .venv\Scripts\pip install -q --prefer-binary -e .; .venv\Scripts\ionian check raft
+      - run: py -m venv .venv; .venv\Scripts\pip install -q --prefer-binary -e ".[test]"; .venv\Scripts\pytest
   # The newest Python has other stubs, and gets newer packages.
   newest-python:
     runs-on: ubuntu-latest

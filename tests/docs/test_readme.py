@@ -16,13 +16,14 @@ import pytest
 
 from ionian.model_check.shared.process.cache_folder import cache_root
 from tests.ionian.explorer import test_shown_commands
+from tests.needs import link_or_copy
 
 ROOT = Path(__file__).parents[2]
 README = (ROOT / "README.md").read_text(encoding="utf-8")
 BLOCKS = re.findall(r"^```(\w+)\n(.*?)^```", README, flags=re.DOTALL | re.MULTILINE)
 QUICK_START = [
-    "python3 -m venv .venv && .venv/bin/pip install -q -e . && .venv/bin/ionian check raft",
-    "python3 -m venv .venv && .venv/bin/pip install -q -e '.[test]' && .venv/bin/pytest",
+    f"python3 -m venv .venv && .venv/bin/pip install -q --prefer-binary -e {rest}"
+    for rest in (". && .venv/bin/ionian check raft", "'.[test]' && .venv/bin/pytest")
 ]
 
 
@@ -111,7 +112,7 @@ def ionian(tmp_path: Path):
     written to.
     """
     for package in ("spec", "model_check", "proofs", "impl", "conformance", "tests"):
-        (tmp_path / package).symlink_to(ROOT / package)
+        link_or_copy(tmp_path / package, ROOT / package)
 
     def run(command: str) -> tuple[int, str]:
         environment = {
@@ -165,6 +166,7 @@ def _agree(shown: list[str], printed: str) -> None:
     assert at == len(there) or gap, f"left out in the README, at the end: {there[at:]}"
 
 
+@pytest.mark.needs("unix shell")
 def test_the_quick_start_is_two_lines_and_the_job_reads_them() -> None:
     block = README.split("<!-- quick start -->\n", 1)[1]
     language, text = re.findall(r"\A```(\w+)\n(.*?)^```", block, flags=re.DOTALL | re.MULTILINE)[0]
@@ -175,6 +177,19 @@ def test_the_quick_start_is_two_lines_and_the_job_reads_them() -> None:
         ["awk", program, str(ROOT / "README.md")], capture_output=True, text=True, check=True
     )
     assert read.stdout.splitlines() == QUICK_START
+
+
+def test_windows_gets_the_same_two_lines() -> None:
+    (text,) = (text for language, text in BLOCKS if language == "powershell")
+    translated = "\n".join(QUICK_START).replace("python3", "py").replace(" &&", ";")
+    assert text.strip() == translated.replace("/bin/", "\\Scripts\\").replace("'", '"')
+
+
+def test_the_workflow_runs_the_quick_start_on_macos_and_windows() -> None:
+    workflow = (ROOT / ".github" / "workflows" / "ci.yml").read_text(encoding="utf-8")
+    (windows,) = (text for language, text in BLOCKS if language == "powershell")
+    for line in (*QUICK_START, *windows.splitlines()):
+        assert f"- run: {line}\n" in workflow
 
 
 def test_the_other_ways_to_install_are_tried_by_the_job() -> None:
