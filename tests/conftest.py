@@ -17,6 +17,7 @@ from hypothesis import settings
 
 from ionian.model_check.explore.search.walks import time_share
 from ionian.model_check.shared.loading import spec_modules
+from ionian.platforms import shell
 from tests import needs
 from tests.spec_files import load
 from tests.tiers import is_all_slow, knows_the_inside, looks_inside, may_depend_on_the_inside
@@ -112,6 +113,14 @@ def _temporary_modules_forgotten(tmp_path_factory):
             del imported[name]
             if sys.modules.get(name) is module:
                 del sys.modules[name]
+
+
+@pytest.fixture(scope="module", autouse=True)
+def long_commands_wrapped():
+    """Tests compare reports with the manual, and with a width. Only Windows would not wrap them."""
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(shell, "_can_continue_lines", lambda: True)
+        yield
 
 
 @pytest.fixture

@@ -2,20 +2,24 @@
 
 A test declares it with `@pytest.mark.needs("replicas")`. A file declares it for all its tests with
 `pytestmark = pytest.mark.needs(...)`, and is then not imported where it could not run. A folder is
-listed in `_FOLDERS`. No test asks for the system itself in order to skip.
+listed in `_FOLDERS`, and a helper calls `require`. No test asks for the system in order to skip.
 """
 
 import ast
 import importlib.util
 import os
 import re
+import shutil
 import signal
 import sys
 import tempfile
+import time
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
+
+import pytest
 
 TESTS = Path(__file__).parent
 
@@ -46,6 +50,7 @@ NEEDS = {
     "limits": Need("the module `resource`", lambda: _has_module("resource")),
     "terminal": Need("a pseudoterminal", lambda: _has_module("termios")),
     "unix files": Need("the permissions and special files of Unix", lambda: os.name == "posix"),
+    "unix clocks": Need("`time.clock_gettime`", lambda: hasattr(time, "clock_gettime")),
     "unix shell": Need("a Unix shell and its tools", lambda: os.name == "posix"),
     "links": Need("symbolic links", _makes_links),
     "linux": Need("Linux", lambda: sys.platform == "linux"),
@@ -65,6 +70,20 @@ def why_skipped(names):
     """The reason to skip a test with some needs. Empty if this system meets them all."""
     missing = [NEEDS[name].what for name in dict.fromkeys(names) if not _is_met(name)]
     return f"needs {' and '.join(missing)}" if missing else ""
+
+
+def require(*names):
+    """For a helper or a fixture: skip the running test if the system lacks something."""
+    if reason := why_skipped(names):
+        pytest.skip(reason)
+
+
+def link_or_copy(name, folder):
+    """Give a folder a further name, for a test that only reads it."""
+    if _is_met("links"):
+        name.symlink_to(folder, target_is_directory=True)
+    else:
+        shutil.copytree(folder, name, ignore=shutil.ignore_patterns("__pycache__"))
 
 
 def of_path(path):

@@ -11,7 +11,7 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-import pytest
+from tests import needs
 
 ROOT = Path(__file__).parents[1]
 # A session's leader takes its terminal, and is interrupted as a program in the foreground is.
@@ -27,8 +27,8 @@ def interrupted(command: list[str], cache: Path, ready: Callable[[str], bool]) -
     """Run a command at a terminal of its own, press Ctrl-C once it is `ready` (judged by what it
     has shown); its exit status and all it showed.
     """
-    pty = pytest.importorskip("pty", reason="terminals of Unix")
-    ours, theirs = pty.openpty()
+    needs.require("terminal")
+    ours, theirs = os.openpty()
     process = subprocess.Popen(
         [sys.executable, "-c", IN_FOREGROUND, *command],
         stdin=theirs,

@@ -9,6 +9,8 @@ import pytest
 from benchmarks.page import call
 from tests.ionian.serve.clients import needs_etcd
 
+pytestmark = pytest.mark.needs("replicas")
+
 
 @needs_etcd
 @pytest.mark.skipif(not shutil.which("h2load"), reason="on Debian: apt-get install nghttp2-client")

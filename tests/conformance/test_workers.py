@@ -45,6 +45,7 @@ def test_the_first_failing_seed_is_reported_although_a_later_one_is_faster(each_
     assert (campaign.seed, campaign.runs, str(campaign.failure.error)) == (3, 2, "wrong")
 
 
+@pytest.mark.needs("fork")
 @pytest.mark.parametrize("workers", [1, 2])
 def test_no_seed_sees_the_state_of_another(workers, each_seed):
     seen = []
@@ -52,12 +53,14 @@ def test_no_seed_sees_the_state_of_another(workers, each_seed):
     assert campaign_with(workers).events == 3
 
 
+@pytest.mark.needs("fork")
 def test_a_failure_that_cannot_be_repeated_stays_a_failure(each_seed):
     parent = os.getpid()
     each_seed(lambda _: PASSED if os.getpid() == parent else FAILED)
     assert "could not be repeated" in campaign_with(2).to_json()["divergence"]["error"]
 
 
+@pytest.mark.needs("fork")
 @pytest.mark.parametrize(("deaths", "verdict"), [(1, "conforms"), (2, "inconclusive")])
 def test_a_dead_workers_seed_is_tried_once_more(deaths, verdict, each_seed, tmp_path):
     def run(seed):

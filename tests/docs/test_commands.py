@@ -11,6 +11,7 @@ import pytest
 from ionian.cli.main import run
 from tests.docs import test_evidence, test_readme
 from tests.docs.pages import DOCS
+from tests.needs import link_or_copy
 
 OTHER_PAGES = [
     DOCS.parent / page
@@ -87,7 +88,7 @@ def test_commands_are_found_in_prose_blocks_and_help():
 def test_a_command_works(command, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     for folder in ("docs", "examples", "spec"):
-        Path(folder).symlink_to(DOCS.parent / folder)
+        link_or_copy(Path(folder), DOCS.parent / folder)
     expected = int(any(option in command for option in VIOLATES))
     for many, few in FEWER_RUNS.items():
         command = command.replace(many, few)

@@ -6,6 +6,7 @@ tests/ionian/explorer/test_shown_commands.py runs its commands.
 from __future__ import annotations
 
 import re
+import socket
 from pathlib import Path
 
 import pytest
@@ -52,7 +53,9 @@ def test_a_port_that_is_taken_is_an_error_with_the_fix(capsys: pytest.CaptureFix
     with listen("127.0.0.1", (0,)) as taken:
         port = taken.getsockname()[1]
         assert run(["explore", "consensus", "--port", str(port)]) == 2
+        with socket.socket() as second, pytest.raises(OSError) as in_use:  # noqa: PT011  # each system has its own words
+            second.bind(("127.0.0.1", port))
     assert capsys.readouterr().err == (
-        f"error: cannot listen at 127.0.0.1, port {port}: Address already in use; "
+        f"error: cannot listen at 127.0.0.1, port {port}: {in_use.value.strerror}; "
         "choose others with --host and --port\n"
     )

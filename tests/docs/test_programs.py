@@ -99,6 +99,7 @@ def test_a_choice_of_tests_finds_some(selection):
     assert "::test_" in subprocess.check_output(command, cwd=ROOT, text=True)
 
 
+@pytest.mark.needs("unix shell")
 @pytest.mark.long
 def test_the_hook_refuses_a_commit_that_ruff_refuses(tmp_path):
     """Only this hook: `.ci/run` has the other two, and they need the whole checkout."""

@@ -2,6 +2,8 @@
 
 import re
 
+import pytest
+
 from tests.docs.pages import outside, section
 
 
@@ -20,5 +22,6 @@ def test_a_membership_change():
     assert names["members"].voters == (2, 3, 4)
 
 
+@pytest.mark.needs("unix clocks")
 def test_a_host_with_a_lease_ticks():
     assert names_after(section("how-to/use-leases.md", "Raft"))["host"].node.election_elapsed == 1

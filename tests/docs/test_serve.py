@@ -14,6 +14,8 @@ from ionian.cli.main import run
 from tests.docs.pages import DOCS
 from tests.ionian.serve.clients import etcdctl, needs_etcd
 
+pytestmark = pytest.mark.needs("replicas")
+
 PAGE = (DOCS / "how-to/serve-etcd-api.md").read_text(encoding="utf-8")
 FIRST_STEPS, REAL_MEMBER, BACKUP = re.findall(r"```sh\n(.*?)```", PAGE, flags=re.DOTALL)
 

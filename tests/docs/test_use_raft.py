@@ -78,11 +78,13 @@ def follow_the_terminals(python, folder, environment):
     assert sorted(path.name for path in (folder / "data").iterdir()) == ["1", "2", "4"]
 
 
+@pytest.mark.needs("replicas")
 def test_the_counter(tmp_path):
     shutil.copy(ROOT / "examples" / "counter.py", tmp_path)
     follow_the_terminals(sys.executable, tmp_path, os.environ | {"PYTHONPATH": str(ROOT)})
 
 
+@pytest.mark.needs("replicas")
 @pytest.mark.long
 @pytest.mark.parametrize("is_small", [False, True], ids=["whole", "with msgspec alone"])
 def test_the_counter_from_a_wheel_outside_the_checkout(tmp_path, is_small):
@@ -130,10 +132,12 @@ def count_on_after_a_kill(tmp_path, option=""):
         assert any(int(line) > seen + 3 for line in nodes[1].stdout)
 
 
+@pytest.mark.needs("replicas")
 def test_the_counter_of_the_readme(tmp_path):
     count_on_after_a_kill(tmp_path)
 
 
+@pytest.mark.needs("replicas")
 @pytest.mark.slow
 def test_a_recorded_cluster_is_checked_as_the_page_says(tmp_path):
     count_on_after_a_kill(tmp_path, 'record="traces", ')
@@ -144,6 +148,7 @@ def test_a_recorded_cluster_is_checked_as_the_page_says(tmp_path):
     assert re.search("^VALID", printed, flags=re.MULTILINE)
 
 
+@pytest.mark.needs("replicas")
 def test_the_programs(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     names = {"__name__": "page"}

@@ -155,7 +155,7 @@ def test_a_command_finds_the_users_module_and_then_ours(tmp_path, monkeypatch, f
 )
 def test_a_module_of_the_user_off_the_path_is_not_replaced(tmp_path, program, folder):
     write(tmp_path / "project", {"spec/paxos.py": WRONG, "tests/program.py": program})
-    with pytest.raises(AssertionError, match="`spec.paxos` may mean .*project/spec/paxos.py"):
+    with pytest.raises(AssertionError, match="`spec.paxos` may mean .*project.spec.paxos.py"):
         output(tmp_path / folder, tmp_path / "project/tests/program.py")
 
 

@@ -48,6 +48,7 @@ def failure_of(run, **given):
     return ""
 
 
+@pytest.mark.needs("replicas")
 @pytest.mark.slow
 def test_the_example_of_the_manual_passes():
     page = (Path(__file__).parents[2] / "docs" / "how-to" / "embed-the-raft-core.md").read_text(

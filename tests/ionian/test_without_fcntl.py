@@ -17,8 +17,13 @@ import os, signal, sys, time
 sys.modules.update(dict.fromkeys(["fcntl", "termios", "uvloop"]))
 import asyncio, concurrent.futures.thread, psutil  # on Linux, these need what goes next
 sys.modules["resource"] = None
-del os.fork, os.register_at_fork, os.O_DIRECTORY, os.pread, os.pwrite, os.fdatasync
-del time.clock_gettime, time.CLOCK_MONOTONIC, time.CLOCK_BOOTTIME, signal.SIGSTOP, signal.SIGCONT
+for module, names in (
+    (os, "fork register_at_fork O_DIRECTORY pread pwrite fdatasync"),
+    (time, "clock_gettime CLOCK_MONOTONIC CLOCK_BOOTTIME"),
+    (signal, "SIGSTOP SIGCONT"),
+):
+    for name in names.split():
+        vars(module).pop(name, None)  # macOS and Windows lack some of them already
 """
 COMMANDS = """
 from ionian.cli.main import run

@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
+from tests.needs import link_or_copy
 
 SMALL = "--nodes 2 --terms 1 --index 1"
 ETCD, CONSUL = "tests/data/etcd/crash-1.ndjson.gz", "tests/data/consul/stale-commit.ndjson.gz"
@@ -59,7 +60,7 @@ AS_SHOWN = [
 @pytest.mark.slow
 @pytest.mark.parametrize(("command", "more"), QUICK + AS_SHOWN)
 def test_a_command_ends_as_it_did(command, more, tmp_path, monkeypatch):
-    (tmp_path / "tests").symlink_to(Path(__file__).parents[1])
+    link_or_copy(tmp_path / "tests", Path(__file__).parents[1])
     monkeypatch.chdir(tmp_path)
     assert run(shlex.split(f"{command} {more}")) == (command in VIOLATING)
     for file, reader in READERS.items():

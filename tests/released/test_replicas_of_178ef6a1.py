@@ -28,6 +28,7 @@ STORED = Path(__file__).parents[1] / "data" / "stored" / "178ef6a1"
 ALL = (1, 2, 3)
 
 
+@pytest.mark.needs("replicas")
 @pytest.mark.parametrize("source", ["folder", "backup"])
 def test_the_stored_data_opens(tmp_path, source):
     options = {"folder": tmp_path / "node"}
@@ -145,6 +146,7 @@ async def test_a_cluster_upgrades_and_rolls_back_one_node_at_a_time(cluster, cap
     assert "closed a connection" not in caplog.text
 
 
+@pytest.mark.needs("replicas")
 @pytest.mark.long
 @with_cluster
 async def test_a_difference_between_the_releases_is_unknown(cluster, capsys):
@@ -174,6 +176,7 @@ async def test_a_difference_between_the_releases_is_unknown(cluster, capsys):
         assert await mixed.ask(1, "replica.status().error") is None
 
 
+@pytest.mark.needs("replicas")
 @pytest.mark.long
 @with_cluster
 async def test_the_release_neither_ends_a_quarantine_nor_counts_a_vote_from_it(cluster):

@@ -146,6 +146,7 @@ def write(number):
     return (number, "write", "key", (number,))
 
 
+@pytest.mark.needs("replicas")
 @pytest.mark.slow
 def test_the_release_reads_a_present_folder_and_its_backup_opens_whole(release, tmp_path):
     with BlockingReplica(Store(), folder=tmp_path / "node", timeout=PATIENCE) as replica:
@@ -158,6 +159,7 @@ def test_the_release_reads_a_present_folder_and_its_backup_opens_whole(release, 
         assert replica.read(Store.snapshot) == ({"key": 2}, {1: 1, 2: 1})
 
 
+@pytest.mark.needs("replicas")
 @pytest.mark.slow
 @pytest.mark.parametrize("by_snapshot", [False, True])
 def test_the_release_stops_before_a_later_version(release, tmp_path, by_snapshot):

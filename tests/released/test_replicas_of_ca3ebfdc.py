@@ -31,6 +31,7 @@ def version_of(folder):
     return records.version_in((folder / "raft-log").read_bytes())
 
 
+@pytest.mark.needs("replicas")
 @pytest.mark.parametrize("source", ["folder", "backup"])
 def test_the_record_of_a_withdrawn_release_is_reported(tmp_path, caplog, source):
     options = {"folder": tmp_path / "node"}
@@ -43,6 +44,7 @@ def test_the_record_of_a_withdrawn_release_is_reported(tmp_path, caplog, source)
     assert "User.is_admin is False here, but old data without that field gets True" in caplog.text
 
 
+@pytest.mark.needs("replicas")
 def test_a_folder_gets_version_3_only_once_a_default_has_changed(tmp_path):
     folder = shutil.copytree(STORED / "withdrawn-default", tmp_path / "node")
     for is_admin, version in ((True, 2), (False, 3), (True, 3)):
@@ -51,6 +53,7 @@ def test_a_folder_gets_version_3_only_once_a_default_has_changed(tmp_path):
         assert version_of(folder) == version
 
 
+@pytest.mark.needs("replicas")
 def test_a_cluster_that_a_retired_default_has_stopped_is_told_how_to_recover(tmp_path):
     folder = shutil.copytree(STORED / "retired-default", tmp_path / "node")
     with pytest.raises(Outdated, match=r"default of Job\.status .*'DRAFT'.*put back"):

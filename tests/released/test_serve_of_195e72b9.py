@@ -3,9 +3,13 @@
 import shutil
 from pathlib import Path
 
+import pytest
+
 from benchmarks.serve.clusters import IONIAN, Cluster, until
 from tests.ionian.serve.clients import EVERYTHING, Client, Watch, refusal
 from tests.ionian.serve.test_operation import page
+
+pytestmark = pytest.mark.needs("replicas")
 
 STORED = Path(__file__).parents[1] / "data" / "stored" / "195e72b9" / "serve"
 

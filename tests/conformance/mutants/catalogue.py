@@ -7,12 +7,12 @@ from __future__ import annotations
 
 import json
 import os
-import resource
 import subprocess
 import sys
 import tempfile
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -68,7 +68,7 @@ def _catch(mutant: Replacement, limit: int, *options: str) -> Catch | None:
                 cwd=folder,
                 env=environment,
                 timeout=PATIENCE,
-                preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_CPU, (limit, limit)),
+                preexec_fn=partial(_limit_processor, limit) if os.name == "posix" else None,
                 capture_output=True,
                 check=False,
             )
@@ -81,10 +81,16 @@ def _catch(mutant: Replacement, limit: int, *options: str) -> Catch | None:
         return Catch(_by(result["divergence"]), seconds, result["length"], result)
 
 
+def _limit_processor(seconds: int) -> None:
+    import resource
+
+    resource.setrlimit(resource.RLIMIT_CPU, (seconds, seconds))
+
+
 def _processor_seconds() -> float:
-    """The processor time of all finished child processes."""
-    used = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return used.ru_utime + used.ru_stime
+    """The processor time of all finished child processes. Windows reports 0."""
+    used = os.times()
+    return used.children_user + used.children_system
 
 
 def _by(divergence: dict[str, Any]) -> str:

@@ -20,6 +20,7 @@ from tests.impl.runtime.disk.test_disk import LogStorage
 IDS = (1, 2, 3)
 
 
+@pytest.mark.needs("replicas")
 def test_a_replicas_log_opens_after_two_replaced_writes_and_a_compaction(tmp_path):
     with closing(LogStorage(tmp_path, node=3)) as storage:
         host = RaftHost(Config(3, IDS), lambda _: 0, disk=storage.log)
@@ -35,6 +36,7 @@ def test_a_replicas_log_opens_after_two_replaced_writes_and_a_compaction(tmp_pat
         assert Log(folder).storage.entries(2, 2).terms == [3]
 
 
+@pytest.mark.needs("replicas")
 @pytest.mark.parametrize(("storage", "file"), [(LogStorage, NAME), (FileStorage, "journal")])
 def test_the_shipped_storages_write_entries_all_or_nothing(storage, file, tmp_path):
     """So a node that wrote acknowledged entries again did not lose them on these."""

@@ -138,4 +138,4 @@ def with_cluster(test):
 
     first, *others = inspect.signature(test).parameters.values()
     plain.__signature__ = inspect.Signature([first.replace(name="tmp_path"), *others])
-    return plain
+    return pytest.mark.needs("replicas")(plain)

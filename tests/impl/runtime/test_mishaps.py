@@ -117,6 +117,7 @@ async def test_the_last_folder_of_a_cluster_gives_all_its_commands(cluster, snap
     assert await restored.read(items) == list(range(11))
 
 
+@pytest.mark.needs("replicas")
 @pytest.mark.filterwarnings("ignore:.*fork:DeprecationWarning")
 def test_a_forked_process_gets_an_error_and_does_not_hang(tmp_path):
     with BlockingReplica(Journal(), folder=tmp_path) as replica:

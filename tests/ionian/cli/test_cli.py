@@ -418,8 +418,8 @@ def test_simulate_repeats_itself_and_finds_a_violation(capsys, tmp_path):
 
 
 def test_output_to_a_device_leaves_the_device_alone(tmp_path):
-    assert run(["check", *SMALL, "--json", "/dev/null"]) == 0
-    assert stat.S_ISCHR(Path("/dev/null").stat().st_mode)
+    assert run(["check", *SMALL, "--json", os.devnull]) == 0
+    assert stat.S_ISCHR(Path(os.devnull).stat().st_mode)
 
 
 @pytest.mark.slow
@@ -438,18 +438,13 @@ def test_a_file_is_replaced_whole_or_not_at_all(tmp_path, monkeypatch):
 
 
 def test_a_reader_that_leaves_early_is_no_error():
-    command = (
-        f"{sys.executable} -m ionian check {' '.join(SMALL)} | head -n 1; exit ${{PIPESTATUS[0]}}"
-    )
-    done = subprocess.run(
-        ["bash", "-c", command],
-        capture_output=True,
-        text=True,
-        env={**os.environ, "PYTHONPATH": "."},
-        check=False,
-    )
-    assert done.stdout.startswith("paxos")
-    assert "Traceback" not in done.stderr
+    command = [sys.executable, "-m", "ionian", "check", *SMALL]
+    pipes = {"stdout": subprocess.PIPE, "stderr": subprocess.PIPE}
+    with subprocess.Popen(command, env={**os.environ, "PYTHONPATH": "."}, **pipes) as process:
+        assert process.stdout.readline().startswith(b"paxos")
+        process.stdout.close()
+        assert b"Traceback" not in process.stderr.read()
+    assert process.returncode in (0, 3)
 
 
 def test_reports_and_files_name_a_shipped_spec_as_the_command_line_does() -> None:

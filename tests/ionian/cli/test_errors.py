@@ -1,5 +1,6 @@
 """Wrong usage and wrong files end with one message and exit status 2."""
 
+import tempfile
 from pathlib import Path
 
 import pytest
@@ -7,6 +8,17 @@ import pytest
 from ionian.cli.main import run
 from tests.ionian.cli.test_cli import TOGGLE, refused
 
+
+def _why_no_folder_is_made(path):
+    """Each system has its own words."""
+    try:
+        Path(path).mkdir()
+    except FileNotFoundError as error:
+        return error.strerror
+
+
+TEMP = Path(tempfile.gettempdir())
+NO_FOLDER = _why_no_folder_is_made("/no/such/folder")
 REFUSALS = [
     (
         ["check", "nothing"],
@@ -97,7 +109,7 @@ REFUSALS = [
     (["check", "paxos", "--workers", "0"], ["0 is not in the range 1<=x<=256"]),
     (["check", "paxos", "--workers", "100000"], ["100000 is not in the range 1<=x<=256"]),
     (
-        ["check", "paxos", "--json", "/tmp/one", "--itf", "/tmp/../tmp/one"],
+        ["check", "paxos", "--json", f"{TEMP}/one", "--itf", f"{TEMP}/../{TEMP.name}/one"],
         ["--itf", "another option writes the same file"],
     ),
     (["check", "paxos", "--max-depth", "-1"], ["-1 is not in the range x>=0"]),
@@ -123,7 +135,7 @@ REFUSALS = [
     (["check", "etcd-raft", "--quorums", "majorities"], ["has no quorums; leave the option out"]),
     (
         ["check", "paxos", "--json", "/no/such/folder/r.json"],
-        ["--json", "/no/such/folder/r.json cannot be written: No such file or directory"],
+        ["--json", f"{Path('/no/such/folder/r.json')} cannot be written: {NO_FOLDER}"],
     ),
     (["check", "paxos", "--itf", "/"], ["cannot be written: it is a folder"]),
     (["replay", "no-such-file"], ["no-such-file: cannot be read: No such file or directory"]),

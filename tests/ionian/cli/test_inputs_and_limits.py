@@ -175,7 +175,7 @@ def test_a_closed_pipe_is_no_violation():
         assert _replay(stdout=closed).returncode == 3
 
 
-@pytest.mark.skipif(not Path("/dev/full").exists(), reason="only Linux has a full device")
+@pytest.mark.needs("linux")
 def test_a_full_disk_is_no_internal_error():
     with Path("/dev/full").open("wb") as full:
         assert _replay(stdout=full).returncode == 2

@@ -127,6 +127,7 @@ def test_other_exceptions_in_destructors_are_still_reported() -> None:
     assert err.count("ZeroDivisionError") == 1
 
 
+@pytest.mark.needs("signals")
 def test_the_solver_s_destructors_lose_no_interrupt() -> None:
     """Z3's wrapper of a term is destroyed thousands of times in a check.
 
@@ -164,6 +165,7 @@ ionian.main()
     assert "INCONCLUSIVE  stopped: interrupted; no violation within 1 step\n" in out
 
 
+@pytest.mark.needs("signals")
 def test_the_solver_leaves_ctrl_c_to_python() -> None:
     """Z3's own way of ending a call loses an interrupt that comes as the call ends; the check would
     then run to its end.
@@ -228,6 +230,7 @@ ionian.main()
 """
 
 
+@pytest.mark.needs("signals")
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("command", "begun", "covered"),
@@ -313,6 +316,7 @@ def test_an_interrupt_after_the_search_does_not_lose_its_result(
     assert json.loads(file.read_text())["verdict"] == verdict
 
 
+@pytest.mark.needs("signals")
 @pytest.mark.parametrize("afterwards", ["return 0", "raise OSError('the solver is gone')"])
 def test_a_second_ctrl_c_ends_at_once(afterwards) -> None:
     """Here the first one ends nothing: what it interrupts waits for a solver in another process.

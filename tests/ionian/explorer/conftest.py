@@ -14,6 +14,7 @@ from typing import Any
 import pytest
 
 ROOT = Path(__file__).parents[3]
+IS_ROOT = hasattr(os, "geteuid") and os.geteuid() == 0
 PATIENCE = 600_000
 """In milliseconds. It only ends a test that hangs; a busy machine must not reach it."""
 
@@ -62,7 +63,7 @@ def chromium() -> Iterator[Any]:
     with sync_playwright() as playwright:
         # As root, Chromium starts only without its sandbox.
         browser = playwright.chromium.launch(
-            executable_path=found, chromium_sandbox=os.geteuid() != 0, timeout=PATIENCE
+            executable_path=found, chromium_sandbox=not IS_ROOT, timeout=PATIENCE
         )
         yield browser
         browser.close()

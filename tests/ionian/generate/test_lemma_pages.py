@@ -77,7 +77,7 @@ def test_a_page_is_up_to_date_and_has_every_lemma_once(name: str) -> None:
     assert sorted(re.findall(r"^### `(\w+)`$", text, flags=re.MULTILINE)) == sorted(
         lemma for lemma in needs_of(name).stated if home_of(name, lemma) == name
     )
-    assert f"]({page_of(name).relative_to(FOLDER)})" in TEXT
+    assert f"]({page_of(name).relative_to(FOLDER).as_posix()})" in TEXT
 
 
 def test_the_picture_is_up_to_date_and_its_boxes_lead_to_the_lemmas() -> None:

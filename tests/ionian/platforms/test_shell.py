@@ -15,6 +15,11 @@ WORDS = ["plain", "two words", "", ".[explorer]", "a,b", "a&b", "it's", "(x)", "
 ECHO = "import json, sys; print(json.dumps(sys.argv[1:]))"
 
 
+@pytest.fixture(scope="module")
+def long_commands_wrapped():
+    """Replaces that of `conftest.py`: these tests see what users see."""
+
+
 @pytest.fixture
 def windows(monkeypatch):
     monkeypatch.setattr(shell, "_is_windows", lambda: True)

@@ -132,7 +132,7 @@ def test_the_parent_of_the_data_folder_need_not_be_readable(tmp_path, monkeypatc
 
 
 @pytest.mark.slow
-@pytest.mark.skipif(not hasattr(resource, "prlimit"), reason="needs Linux")
+@pytest.mark.needs("linux")
 def test_defragmenting_without_room_fails_alone(tmp_path):
     with Cluster(IONIAN, tmp_path, 1) as cluster, Client(cluster.nodes[0].client) as client:
         client.Put(key=b"a", value=bytes(1 << 20))

@@ -386,7 +386,7 @@ def test_an_unread_response_is_dropped_but_watchers_stay(hasty):
 
 
 @pytest.mark.slow
-@pytest.mark.skipif(sys.platform != "linux", reason="it needs Linux's filters for sockets")
+@pytest.mark.needs("linux")
 @pytest.mark.parametrize("has_event", [False, True])
 def test_a_client_whose_machine_has_vanished_is_dropped(hasty, has_event):
     until(lambda: hasty.metric(WATCHERS) == 0)

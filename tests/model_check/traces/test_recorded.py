@@ -76,7 +76,7 @@ INVALID = {
 
 
 def _name(path: Path) -> str:
-    return str(path.relative_to(DATA)).partition(".ndjson")[0]
+    return path.relative_to(DATA).as_posix().partition(".ndjson")[0]
 
 
 PATHS = sorted(

@@ -14,6 +14,8 @@ from examples.file_storage import FileStorage, record
 from ionian.conformance.raft.storage import StorageContract
 from ionian.impl.raft import Entries, MemoryStorage, StorageError
 
+pytestmark = pytest.mark.needs("replicas")
+
 TESTS = [name for name in vars(StorageContract) if name.startswith("test_")]
 WRITTEN, BEGINNING, GOES_ON = CHECKS = [name for name in TESTS if "sequence" not in name]
 

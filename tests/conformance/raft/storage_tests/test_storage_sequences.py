@@ -14,6 +14,8 @@ from ionian.conformance.raft.storage import StorageContract
 from ionian.conformance.raft.storage_tests.write_sequences import ALPHABET, short_sequences
 from ionian.impl.raft import Entries, MemoryStorage
 
+pytestmark = pytest.mark.needs("replicas")
+
 
 def contract(storage, **settings) -> StorageContract:
     return type("Contract", (StorageContract,), {"open": storage, **settings})()

@@ -45,6 +45,7 @@ class LogStorage:
         return self.log.storage.compact(index, data)
 
 
+@pytest.mark.needs("replicas")
 class TestTheLog(StorageContract):
     locks = shrinks = True
     depth, long_sequences = 3, 20
@@ -60,6 +61,7 @@ class TestTheLog(StorageContract):
             storage.log._replace_file()
 
 
+@pytest.mark.needs("replicas")
 @pytest.mark.long
 def test_the_log_holds_every_sequence_of_writes():
     class Contract(StorageContract):
@@ -86,6 +88,7 @@ def flips(path):
             os.pwrite(file.fileno(), bytes([byte]), at)
 
 
+@pytest.mark.needs("replicas")
 def test_every_flipped_bit_is_refused_even_in_the_last_record(tmp_path):
     *_, data = written(tmp_path, [b"a" * 300, b"b", b"c\0\0" * 20])
     (tmp_path / NAME).write_bytes(data + bytes(600))
@@ -103,6 +106,7 @@ def test_every_flipped_bit_is_refused_even_in_the_last_record(tmp_path):
     assert list(snapshots.parts_of(tmp_path / "s")) == [b"one", b"two"]
 
 
+@pytest.mark.needs("replicas")
 def test_a_lost_sector_is_torn_only_in_the_last_record(tmp_path):
     _, second, third = written(
         tmp_path, [b"a" * 1500, b"b" * 1500, records.record(b"c" * 40, 0, 0) * 30]

@@ -20,6 +20,8 @@ from ionian.impl.runtime.replica.node.startup import read_folder
 from tests.impl.runtime.clusters import Journal, items, until, with_cluster
 from tests.impl.runtime.power import Power, fill
 
+pytestmark = pytest.mark.needs("replicas")
+
 
 def command(number):
     return f"{number:04}" * 200

@@ -113,6 +113,7 @@ async def test_a_changed_default_waits_until_all_members_can_hold_it(virtual, ol
         await roll_out(virtual, bank(*old), 3)
 
 
+@pytest.mark.needs("replicas")
 def test_salvage_restores_with_the_first_default(tmp_path):
     folder, backup = tmp_path / "node", tmp_path / "backup"
     with BlockingReplica(bank(has_rows=True)(), folder=folder) as replica:
@@ -147,6 +148,7 @@ def test_only_omitted_fields_are_replaced_and_only_within_the_call(slots):
     assert make() == [(1, 1), (1, 1), (1, 1), (1, 2)]
 
 
+@pytest.mark.needs("replicas")
 def test_all_readers_of_an_object_fill_in_the_same_default(tmp_path):
     async def race(home):
         await Dict(home, "notes", Old).set("old", Old(text="a"))

@@ -120,6 +120,7 @@ async def test_only_the_first_default_may_be_dropped(virtual):
     await virtual[1].submit(Thousand(text="e"))
 
 
+@pytest.mark.needs("replicas")
 @pytest.mark.parametrize("has_snapshot", [False, True])
 def test_salvage_and_its_backup_keep_the_first_default(tmp_path, has_snapshot):
     folder, backup = tmp_path / "node", tmp_path / "backup"

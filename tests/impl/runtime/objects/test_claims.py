@@ -2,6 +2,7 @@
 
 import asyncio
 from functools import partial
+from pathlib import Path
 
 import pytest
 
@@ -23,7 +24,7 @@ async def restore(virtual):
     names = virtual.node(1).computer.disk.names
     backup = names["backup"]
     names.clear()
-    names["/backups/backup"] = backup
+    names[str(Path("/backups/backup"))] = backup
     virtual.nodes._options["from_backup"] = "/backups/backup"
     await virtual.start(1)
 

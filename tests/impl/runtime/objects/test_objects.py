@@ -303,6 +303,7 @@ def test_the_store_is_deterministic_and_its_snapshot_is_whole():
     assert assert_replicates(Objects, command, runs=1).raised == 0
 
 
+@pytest.mark.needs("replicas")
 def test_threads_use_objects_and_wrong_homes_are_refused(tmp_path):
     with BlockingReplica(Objects(), folder=tmp_path, timeout=PATIENCE) as replica:
         replica.run(lambda home: Dict(home, "d").set("a", 1))

@@ -252,6 +252,7 @@ async def test_raft_continues_during_a_snapshot_and_after_one_that_fails(cluster
     assert "snapshot() failed" in caplog.text
 
 
+@pytest.mark.needs("replicas")
 def test_threads_share_a_blocking_replica(tmp_path):
     with (
         BlockingReplica(Journal(), folder=tmp_path, timeout=PATIENCE) as replica,

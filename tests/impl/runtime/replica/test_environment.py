@@ -33,6 +33,7 @@ async def test_a_requested_snapshot_fails_alone_on_a_full_disk(virtual):
     assert virtual.status(1).error is None
 
 
+@pytest.mark.needs("replicas")
 def test_a_snapshot_and_a_backup_leave_room_for_the_log(tmp_path, monkeypatch):
     monkeypatch.setattr(Files, "free_bytes", lambda *_: 150_000)
     with BlockingReplica(Journal(), folder=tmp_path / "node") as replica:

@@ -34,6 +34,8 @@ from tests.impl.runtime.clusters import PATIENCE, Journal, files_in, items, unti
 from tests.impl.runtime.network.test_network import certified
 from tests.impl.runtime.worlds import in_virtual_time
 
+pytestmark = pytest.mark.needs("replicas")
+
 # --- A command that stops every node
 
 

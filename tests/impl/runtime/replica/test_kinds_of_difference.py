@@ -223,6 +223,7 @@ async def test_a_method_that_fails_stops_nobody(virtual):
     assert "in comparable_state(): ZeroDivisionError" in found.skipped[3]
 
 
+@pytest.mark.needs("replicas")
 @pytest.mark.parametrize(
     ("method", "message"),
     [(lambda _: object(), r"\(\): cannot replicate"), (property(lambda _: 1), " must be a func")],

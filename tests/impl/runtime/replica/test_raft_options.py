@@ -22,6 +22,7 @@ class Counter:
         self.total = total
 
 
+@pytest.mark.needs("replicas")
 def test_the_core_gets_the_options(tmp_path):
     async def main():
         options = {"max_inflight": 3, "pre_vote": False}

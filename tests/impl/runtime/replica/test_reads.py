@@ -83,6 +83,7 @@ async def test_errors_end_only_their_own_wait(virtual):
     assert type(closed.exception()) is Stopped
 
 
+@pytest.mark.needs("replicas")
 def test_threads_wait_too(tmp_path):
     with BlockingReplica(Journal(), folder=tmp_path, timeout=PATIENCE) as replica:
         assert replica.run(lambda at: asyncio.gather(at.wait_for(items), at.submit("a"))) == [

@@ -73,6 +73,7 @@ async def test_such_a_removal_can_be_undone_only_while_the_values_are_there(virt
         assert "have lost Note.limit" in await refusal(virtual, Thousand, 3)
 
 
+@pytest.mark.needs("replicas")
 def test_a_backup_remembers_the_loss(tmp_path):
     for kind in (Hundred, Thousand, Old):
         with BlockingReplica(journal_of(kind)(), folder=tmp_path / "node") as replica:
@@ -87,6 +88,7 @@ def test_a_backup_remembers_the_loss(tmp_path):
         pass
 
 
+@pytest.mark.needs("replicas")
 def test_a_backup_remembers_the_removal(tmp_path):
     for kind in (Hundred, Old):
         with BlockingReplica(journal_of(kind)(), folder=tmp_path / "node") as replica:
@@ -110,6 +112,7 @@ def test_a_backup_remembers_the_removal(tmp_path):
         assert len(replica.read(items)) == 4
 
 
+@pytest.mark.needs("replicas")
 def test_a_field_with_another_value_than_a_default_cannot_be_removed(tmp_path):
     with BlockingReplica(journal_of(Hundred)(), folder=tmp_path) as replica:
         replica.submit(Hundred(text="a", limit=7))

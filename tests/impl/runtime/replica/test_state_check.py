@@ -324,6 +324,7 @@ async def test_a_slow_snapshot_is_not_called_unasked_even_after_a_restart(virtua
     assert (await virtual[1].compare_states()).answer == "equal"
 
 
+@pytest.mark.needs("replicas")
 @pytest.mark.parametrize("is_alias", [False, True])
 def test_a_start_calls_nothing_slow_for_the_comparison(tmp_path, is_alias):
     calls = []

@@ -96,6 +96,7 @@ async def test_an_older_node_restores_no_newer_snapshot_or_backup(cluster):
     assert await cluster.agreed() == ["new"]
 
 
+@pytest.mark.needs("replicas")
 @pytest.mark.parametrize("version", [0, "2", 2.0, None])
 def test_a_version_is_a_positive_integer(tmp_path, version):
     machine = Journal()
@@ -109,6 +110,7 @@ def test_a_version_is_a_positive_integer(tmp_path, version):
         replica.submit(1, version=version)
 
 
+@pytest.mark.needs("replicas")
 def test_a_method_of_that_name_declares_nothing(tmp_path):
     class Dispatching(Journal):
         def apply_version(self):
@@ -148,6 +150,7 @@ async def test_a_snapshot_on_demand_does_not_wait_for_a_slow_follower(cluster):
     assert await cluster[1].snapshot() == cluster[1].status().last_index
 
 
+@pytest.mark.needs("replicas")
 def test_a_snapshot_on_demand_reports_the_error_of_the_object(tmp_path):
     with BlockingReplica(Journal(), folder=tmp_path, timeout=PATIENCE) as replica:
         replica.read(lambda journal: journal.items.append(object()))

@@ -124,6 +124,7 @@ def inject(patch, function, right, wrong):
     patch.setattr(function, "__code__", mutated[function.__name__].__code__)
 
 
+@pytest.mark.needs("replicas")
 @pytest.mark.mutants
 @pytest.mark.parametrize("bug", BUGS)
 def test_an_injected_bug_is_found(tmp_path, monkeypatch, bug):

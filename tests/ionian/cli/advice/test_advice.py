@@ -81,6 +81,7 @@ def test_a_new_suggestion_is_noticed(string, lacking, tmp_path):
     assert list(found.values()) == ([] if lacking is None else [lacking])
 
 
+@pytest.mark.needs("unix shell")
 @pytest.mark.parametrize("options", ["", "--continue"])
 def test_the_shell_command_shows_the_invalid_line(user, options):
     file = shutil.copy(ROOT / "tests/data/etcd/bad-ack-plus-one-line289.ndjson.gz", "my trace.gz")

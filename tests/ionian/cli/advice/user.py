@@ -14,6 +14,7 @@ from pathlib import Path
 from pkgutil import resolve_name
 
 from ionian.cli.main import run
+from tests import needs
 from tests.ionian.cli.advice.messages import ROOT
 
 FILES = {
@@ -51,6 +52,8 @@ class User:
         """A method of this class, or a function of `servers.py`."""
         name, *words = shlex.split(line.replace("\\n", "\n"))
         servers = "tests.ionian.cli.advice.servers"
+        if not hasattr(self, name):
+            needs.require("replicas")
         method = getattr(self, name, None) or partial(getattr(import_module(servers), name), self)
         method(*words)
 

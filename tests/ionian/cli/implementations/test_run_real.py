@@ -10,6 +10,8 @@ import pytest
 from ionian.cli.main import run
 from ionian.impl.runtime.testing import processes
 
+pytestmark = pytest.mark.needs("replicas")
+
 
 @pytest.fixture
 def real(tmp_path, monkeypatch):

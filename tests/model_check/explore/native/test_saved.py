@@ -343,7 +343,7 @@ COMMAND = [
 
 
 @pytest.mark.slow
-@pytest.mark.skipif(sys.platform == "win32", reason="Windows has no limit for files")
+@pytest.mark.needs("limits")
 def test_a_full_disk_ends_the_search_with_its_figures(tmp_path: Path) -> None:
     """A limit for files represents the disk: the system's own error, in the middle of a write."""
     limited = (

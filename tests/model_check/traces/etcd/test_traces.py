@@ -227,6 +227,7 @@ def test_what_is_no_trace_hinders_no_other_verdict(
     assert [found["verdict"] for found in json.loads(written.read_text())] == ["valid", "invalid"]
 
 
+@pytest.mark.needs("unix files")
 def test_a_pipe_is_read_like_a_file(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     """A trace is read more than once: to tell its format, and to show a line."""
     os.mkfifo(pipe := tmp_path / "pipe")
