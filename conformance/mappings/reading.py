@@ -45,6 +45,8 @@ class Vocabulary:
     """The names that a function may use."""
 
     spec: ir.ProtocolIR
+    reserved_actions: Collection[str]
+    """Those that only the checkers may take, because they say what really happened to a node."""
     own_variables: Collection[str]
     """The spec's maps whose entries for a node change only in the calls of that node."""
     growing_sets: Collection[str]
@@ -223,6 +225,9 @@ class _Reader:
 
     def _step(self, at: ast.stmt, action: str, arguments: list[ast.expr], names: set[str]) -> None:
         self._unknown(at, "an action of the spec", action, [a.name for a in self._spec.actions])
+        if action in self._vocabulary.reserved_actions:
+            reason = "it must follow a real write, crash, request or clock"
+            self._fail(at, f"a mapping cannot take `{action}`, because {reason}; remove this step")
         wanted = [each.name for each in self._spec.action(action).parameters]
         if len(arguments) != len(wanted):
             takes = f"{count(len(wanted), 'argument')} ({', '.join(wanted)})"

@@ -38,17 +38,21 @@ from ionian.spec.language.errors import short_path
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
 from ionian.spec.raft_family.durable_raft import DurableRaft
 
-TAKEN_BY_CHECKERS = frozenset(
-    """
-    abdicate acknowledge_committed adopt_term answer_probe answer_read append_entries become_leader
-    begin_lease_wait begin_read begin_write bootstrap change_members choose_next_index
-    client_request compact confirm_read expire_lease finish_write forget_follower
-    handle_append_entries handle_append_reply handle_request_vote handle_vote_reply let_time_pass
-    lose_unwritten read_by_lease recall_snapshot restart restore_in_silence send_snapshot
-    store_in_silence timeout vote_in_silence write_hard_state write_log
-    advance_commit send_probe
-    """.split()  # noqa: SIM905  # a list would take 37 lines
-)
+_OF_THE_ENVIRONMENT = frozenset({
+    *("begin_write", "write_hard_state", "write_log", "finish_write", "compact"),
+    *("restart", "recall_snapshot", "lose_unwritten"),
+    *("vote_in_silence", "store_in_silence", "restore_in_silence"),
+    *("bootstrap", "client_request", "change_members"),
+    *("begin_read", "confirm_read", "answer_read", "read_by_lease"),
+    *("let_time_pass", "begin_lease_wait", "expire_lease"),
+})  # fmt: skip
+"""A mapping that took `write_log` early could get a node proved that counts an unwritten entry."""
+TAKEN_BY_CHECKERS = _OF_THE_ENVIRONMENT | {
+    *("timeout", "adopt_term", "abdicate", "become_leader"),
+    *("handle_request_vote", "handle_vote_reply", "handle_append_entries", "handle_append_reply"),
+    *("choose_next_index", "append_entries", "send_snapshot", "acknowledge_committed"),
+    *("advance_commit", "forget_follower", "send_probe", "answer_probe"),
+}  # fmt: skip
 """The actions for which the tests and the proof choose steps by themselves. All others are new."""
 _THE_SPECS_ROLE = (
     "in a mapping, `node.role` is the spec's role; import Role from ionian.spec.raft instead"
@@ -173,7 +177,9 @@ def _functions_in(
 ) -> list[MappingFunction]:
     kinds = {kind.__name__: kind for kind in get_args(messages.Message)}
     refused: dict[type, str] = {raft.Role: _THE_SPECS_ROLE}
-    words = Vocabulary(spec, own_variables(spec), growing_sets(spec), kinds, examples, refused)
+    words = Vocabulary(
+        spec, _OF_THE_ENVIRONMENT, own_variables(spec), growing_sets(spec), kinds, examples, refused
+    )
     return [read_function(marked, words) for marked in _marked_in(module)]
 
 

@@ -30,9 +30,11 @@ _BETWEEN_CALLS = (
 _RESERVED = (
     *("ready_term", "ready_vote", "ready_log", "ready_commit", "written", "snapshot_index"),
     *("disk_term", "disk_vote", "disk_log", "sent_round", "expired", "true_time", "old_before"),
-    *("lease_began", "wait_began", "noticed_index", "noticed_term"),
+    *("lease_began", "wait_began", "noticed_index", "noticed_term", "reading"),
 )
-"""The arguments for writes, rounds and leases know each step that changes one of these."""
+"""The arguments for writes, reads and leases know each step that changes one of these."""
+_APPROXIMATED = ("next_index", "expired", "true_time", "old_before", "lease_began", "wait_began")
+"""A path has only a part of these, or other values. A true lemma about them may be false there."""
 
 
 def proof_of_the_spec() -> ir.ProtocolIR:
@@ -84,11 +86,16 @@ class Basis:
         ) - {"next_index"}
 
     def _check_lemmas(self) -> None:
-        known = [lemma.name for lemma in self.proof().of_kind("invariant")]
+        known = {lemma.name: lemma for lemma in self.proof().of_kind("invariant")}
+        exact = {each.name for each in self.variant.durable.ir.variables} - {*_APPROXIMATED}
         for function in self.variant.own_functions:
             for name in sorted({*function.uses} - {*known}):
                 advice = nearest_or(name, known, "add it to the variant's proof, with `@lemma`")
                 raise function.place.error(f"the spec's proof has no lemma `{name}`; {advice}")
+            for name in function.uses:
+                if others := ir.reads(known[name].body) - exact:
+                    problem = f"`{name}` reads `{min(others)}`, which the proof of the code lacks"
+                    raise function.place.error(f"{problem}; prove and use a lemma without it")
 
     @contextmanager
     def in_use(self) -> Iterator[None]:

@@ -132,6 +132,11 @@ _ACTION = "@action\ndef {}(self, n: Node) -> None:\n    {}\n"
             "`expire_lease` happens between the calls",
         ),
         (ACTIONS, CARRIES.replace("@carries", "@carries(uses=['x'])"), "has no lemma `x`"),
+        (
+            ACTIONS,
+            CARRIES.replace("@carries", "@carries(uses=['logs_follow_leaders'])"),
+            "which the proof of the code lacks",
+        ),
         (ACTIONS, PROOF, "changes the action `tell`"),
     ],
 )

@@ -172,6 +172,7 @@ def clause(*lines):
         (function("@explains", "node, spec", "spec.tell(node.id, 1)"), "name a variable"),
         (function('@explains("log")', "node, spec", "a = 1"), "`log` is not a variable with"),
         (function('@explains("highest")', "node, spec", "a = 1"), "Raft has no field `highest`"),
+        (explains("spec.write_hard_state(node.id)"), "cannot take `write_hard_state`"),
         (explains("a = 1"), "takes no step"),
         (explains("assert node.id"), "allows only `if`"),
         (explains("spec.tell(node.leader, 1)"), "write `node.id` as the first"),
