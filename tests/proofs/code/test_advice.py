@@ -231,6 +231,7 @@ IN_CLASSES = {
 }  # fmt: skip
 """The package, the call, and the edits before and after. A change of a class needs a process."""
 NO_REWRITES = [
+    "in a step of its own",  # for a variant, which the tutorial writes in that way
     # About the machine, or a command. `tests/ionian/cli/advice` follows the options.
     "prove the source", "start Python again", "define the function in a file", "start again with",
     "raise --timeout", "use fewer --nodes", "report this as a bug",
