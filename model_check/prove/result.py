@@ -127,7 +127,7 @@ class Proof(BaseResult):
             "not_checked": list(temporal_names(self.protocol.ir)),
             "cross_check": None if self.cross_check is None else self.cross_check.to_json(),
             "seconds": round(self.seconds, 2),
-            **({"false_lemma": _false_lemma(self.false_lemma)} if self.false_lemma else {}),
+            "false_lemma": _false_lemma(self.false_lemma) if self.false_lemma else None,
             **({"inherited": self.inherited.to_json(self.protocol)} if self.inherited else {}),
         }
 
