@@ -10,7 +10,7 @@ from functools import partial
 
 from ionian.conformance.oracles.checks import promise, safety
 from ionian.conformance.oracles.steady_load.requests import Change
-from ionian.conformance.raft.actions.situations import lose_all
+from ionian.conformance.raft.actions.situations import lose_all, snapshot_under_way
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.raft.refinement.mapping import members_of
 from ionian.conformance.scenarios.contract import stabilized
@@ -139,7 +139,8 @@ def new_voter_falls_behind(c: RaftCluster) -> None:
 def snapshot_replaces_a_change(c: RaftCluster) -> None:
     """A deposed leader has begun a change, after entries that its successor's snapshot ends before.
 
-    The first such snapshot is of the first voters, and the second has a configuration.
+    The first such snapshot is of the first voters, and the second has a configuration. Before it
+    writes a third one, the node compacts its old log.
     """
     leader, *_ = stabilized(c)
     for has_configuration in (False, True):
@@ -161,6 +162,12 @@ def snapshot_replaces_a_change(c: RaftCluster) -> None:
         c.compact(former)
         for voters in () if has_configuration else (others, c.ids):
             _complete(c, leader, _change(c, leader, voters), c.ids)
+    c.replicate(leader, c.ids, 5)
+    _change(c, leader, c.ids)
+    snapshot_under_way(c, leader, former)
+    c.deliver_all(leader, former)
+    c.tick(former)
+    c.compact(former)
 
 
 MEMBERSHIP_CHANGES = (
