@@ -79,7 +79,8 @@ def test_the_specs_have_every_kind_of_node_and_every_style(tmp_path):
     missing = {kind for kind in nodes if kind.__module__.startswith(ir.__name__)}
     missing -= {ir.Fits, ir.Within}  # engines get these from `spec/language/scope_bounds`
     assert len(missing) > 50
-    missing |= {*STYLES, *KINDS} - {"column"}  # no engine reads a column
+    # No engine reads a column, or sees an inline helper: `parsing/test_inline.py` compares the IR.
+    missing |= {*STYLES, *KINDS} - {"column", "inline"}
     for seed in (*range(IDIOMS_FROM, IDIOMS_FROM + 5), *range(500)):
         try:
             draft = Draft(seed, 0, tmp_path)
