@@ -17,7 +17,7 @@ from typing import NoReturn
 
 from ionian.conformance.mappings.decorators import Kind, Marked
 from ionian.spec.language import SpecError, ir, types
-from ionian.spec.language.errors import nearest_or, shown_place
+from ionian.spec.language.errors import did_you_mean, nearest_or, shown_place
 from ionian.spec.language.source import (
     count,
     docstring,
@@ -343,7 +343,7 @@ class _Reader:
             if found is None:
                 return
             if not hasattr(found, name):
-                advice = nearest_or(name, _public(dir(found)), "change the code first")
+                advice = _missing(name, _public(dir(found)))
                 self._fail(at, f"{type(found).__name__} has no field `{name}`; {advice}")
             found = getattr(found, name)
         if not isinstance(found, _SCALARS):
@@ -354,7 +354,7 @@ class _Reader:
     ) -> None:
         declared = {each.name: str(each.type) for each in dataclasses.fields(kind)}
         if path[0] not in declared:
-            advice = nearest_or(path[0], declared, "change the code first")
+            advice = _missing(path[0], declared)
             self._fail(at, f"{kind.__name__} has no field `{path[0]}`; {advice}")
         if not path[1:] and not is_whole and declared[path[0]] not in ("int", "bool", "bytes"):
             self._fail(at, f"`m.{path[0]}` is a {declared[path[0]]}; {_ALLOWED}")
@@ -394,6 +394,10 @@ def _root(node: ast.expr) -> str:
     while isinstance(node, ast.Attribute | ast.Subscript):
         node = node.value
     return node.id if isinstance(node, ast.Name) else ""
+
+
+def _missing(name: str, known: Iterable[str]) -> str:
+    return f"add it to the code first{did_you_mean(name, known)}"
 
 
 def _public(names: Iterable[str]) -> list[str]:

@@ -156,7 +156,7 @@ class RaftSearch(StepSearch):
             for command in e.appended.commands:
                 self._append(n, command)
         commits = view.role is LEADER and run.peek("commit_index", n) < view.commit_index
-        if commits and s.host.config.lease_ticks:
+        if commits and s.host.config.lease_ticks and self._commits_own_entry(n, view):
             self._end_old_leases(n)
         for step in e.chosen:
             self._take_chosen(n, step)
@@ -180,6 +180,11 @@ class RaftSearch(StepSearch):
         self.translation.configurations.add(value)
         voters = Set(Node(voter - 1) for voter in members.voters)
         self.take("change_members", n, value, voters, bool(members.old_voters))
+
+    def _commits_own_entry(self, n: Node, view: View) -> bool:
+        """Only then has a leader waited. A variant may let it learn of an earlier commit."""
+        log = self.run.peek("log", n)
+        return view.commit_index > len(log) or log[view.commit_index - 1].term == view.current_term
 
     def _end_old_leases(self, n: Node) -> None:
         """End the leases in a leader's log. `rules/leases.py` has checked that it has waited."""

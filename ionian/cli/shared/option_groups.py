@@ -37,7 +37,7 @@ GROUPS = {
     "Input": "format initial-values key",
     "What to check": """
         without quorums property liveness constraint no-deadlock unfair from at
-        action membership-changes candidates max-set-size waive variant
+        action membership-changes candidates max-set-size waive variant call
         """,
     "Runs": """
         duration model clients leases drift clock-error real virtual kills

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import textwrap
 from collections.abc import Sequence
 
 from ionian.model_check.symbolic.proving.obligations import Obligation, ProofTarget
 from ionian.spec.language import IonianError
 from ionian.spec.language.errors import did_you_mean
+
+_WIDTH = 78
 
 
 def selected(target: ProofTarget, calls: Sequence[str]) -> list[Obligation]:
@@ -31,9 +34,10 @@ def _of_call(target: ProofTarget, call: str) -> list[Obligation]:
     if found := by_name or by_method:
         return found
     known = dict.fromkeys(part for each in target.obligations for part in _parts(each.name))
+    names = textwrap.fill("; ".join(known), _WIDTH, initial_indent="  ", subsequent_indent="  ")
     raise IonianError(
-        f"the proof of {target.name} has no call {call!r}{did_you_mean(call, known) or '.'} "
-        f"Write one of these, or several with commas to narrow the choice: {'; '.join(known)}"
+        f"the proof of {target.name} has no call {call!r}{did_you_mean(call, known) or '.'}\n"
+        f"Write one of these, or several with commas to narrow the choice:\n{names}"
     )
 
 

@@ -46,7 +46,10 @@ class Lease:
         for index in range(before.last_index + 1, after.last_index + 1):
             self._made[after.current_term, index] = now
         waited = now - self._received
-        if after.commit_index > before.commit_index and waited < self._wait - _ROUNDING:
+        # A leader decides only entries of its term. A variant may let it learn of earlier commits,
+        # which the old leader's reads see anyway. The spec's guards check those.
+        is_own = (after.current_term, after.commit_index) in self._made
+        if is_own and after.commit_index > before.commit_index and waited < self._wait - _ROUNDING:
             wrong = f"{self._name} commits {waited:.2f} ticks after it saw its last old entry"
             raise WrongEvent(f"{wrong}, whose lease may last for {self._wait:.2f}", _WAIT)
 

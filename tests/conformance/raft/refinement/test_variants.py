@@ -7,13 +7,18 @@ import pytest
 
 from ionian.cli.main import run
 from ionian.conformance.campaign import find_implementation
+from ionian.conformance.oracles.checker import WrongEvent
 from ionian.conformance.oracles.invariant_sampling import FAILED
 from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.raft import RaftCluster
 from ionian.conformance.raft.refinement import variants
+from ionian.conformance.raft.refinement.mapping import View
+from ionian.conformance.raft.refinement.rules.leases import Lease
 from ionian.conformance.raft.refinement.variants import TAKEN_BY_CHECKERS, variant_for
+from ionian.impl.raft import Config
 from ionian.model_check.shared.loading.spec_modules import import_file
 from ionian.spec.language import SpecError
+from ionian.spec.raft import Role
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
 from ionian.spec.raft_family.durable_raft import DurableRaft
 from tests.conformance.raft.refinement.variant_files import (
@@ -119,6 +124,16 @@ def test_wrong_code_diverges_and_the_report_keeps_the_variant(tmp_path, capsys, 
     assert found["variant"] == file
 
 
+def test_a_new_leader_may_learn_of_an_old_commit_during_its_wait_for_leases():
+    lease = Lease(Config(1, (1, 2, 3), lease_ticks=10))
+    candidate = View(2, 1, Role.CANDIDATE, commit_index=0, last_index=1, last_term=1)
+    leader = View(2, 1, Role.LEADER, commit_index=1, last_index=2, last_term=2)
+    lease.observe(0, candidate, candidate)
+    lease.observe(1, candidate, leader)
+    with pytest.raises(WrongEvent, match="whose lease may last"):
+        lease.observe(2, leader, leader._replace(commit_index=2))
+
+
 def test_an_edit_of_the_file_is_read_again(tmp_path):
     first = variant_for("raft", write_variant(tmp_path))
     second = variant_for("raft", write_variant(tmp_path, CARRIES))
@@ -152,7 +167,7 @@ def clause(*lines):
 @pytest.mark.parametrize(
     ("functions", "message"),
     [
-        (carries("assert m.leader_comit > 0"), "no field `leader_comit`; did you mean"),
+        (carries("assert m.leader_comit > 0"), "no field `leader_comit`; add it to the code first"),
         (carries("assert m.entries"), "`m.entries` is a Entries"),
         (carries("assert node.commit_index > 0"), "`node` is not defined here"),
         (carries("assert spec.highest[m.sender] > 0"), "only a clause can read"),
