@@ -151,7 +151,7 @@ def machine(**versions: str) -> dict[str, str]:
     cores = usable_cores()
     system = f"{platform.system()} {platform.machine()}"
     return {
-        "processor": processor,
+        "processor": processor.replace(",", ""),  # a comma separates the parts
         "cores": str(cores),
         "memory": f"{memory / 1e9:.1f} GB",
         "system": system,
@@ -163,8 +163,8 @@ def machine(**versions: str) -> dict[str, str]:
 def conditions(**versions: str) -> str:
     """The date, the machine and its load, as a sentence."""
     described = ", ".join(f"{name} {value}" for name, value in machine(**versions).items())
-    load = "an unknown load" if LOAD is None else f"load {LOAD:.2f}"
-    return f"Measured on {today()} at {load}: {described}."
+    load = "unknown" if LOAD is None else f"{LOAD:.2f}"
+    return f"Measured on {today()} at load {load}: {described}."
 
 
 def table(header: Row, rows: Iterable[Row]) -> str:
