@@ -27,3 +27,8 @@ def load(text: str, folder: Path) -> ModuleType:
         del sys.modules[name]
         raise
     return module
+
+
+def line_in(message: str) -> int:
+    """The line of the first place in a message. On Windows, its path has a colon, too."""
+    return int(message.partition(".py:")[2].partition(":")[0])

@@ -84,6 +84,11 @@ def test_windows_gets_nothing_that_only_unix_has():
 
 
 @pytest.mark.usefixtures("unix")
+def test_a_command_in_another_folder_on_unix():
+    assert shell.in_folder("my out", "java") == ["cd 'my out'; java"]
+
+
+@pytest.mark.usefixtures("unix")
 @pytest.mark.parametrize("width", range(12, 40, 3))
 def test_a_long_command_is_not_broken_within_quotes(width):
     lines = shell.wrapped(shell.joined(["ionian", *WORDS]), width).split(" \\\n")

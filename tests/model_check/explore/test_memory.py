@@ -70,6 +70,7 @@ def test_a_search_ends_below_its_limit(engine: str, workers: int, limit: int) ->
     assert 1_000 < found["states"] == found["new"] + 1
 
 
+@pytest.mark.needs("linux")
 def test_a_growing_table_gives_back_what_it_has_moved() -> None:
     """Both copies together never take more than the larger one."""
     before, after = in_new_process("""

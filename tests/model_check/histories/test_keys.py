@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from ionian.platforms import shell
 from tests.model_check.histories.commands import linearize, op
 
 
@@ -287,7 +288,7 @@ def test_a_key_may_be_a_bool(seen, status, tmp_path):
 )
 def test_a_key_in_the_prefix(prefix, word, seen, status, tmp_path):
     text = prefixed(prefix, seen)
-    assert f"Add --key '(word {word})'" in linearize(tmp_path, text).said
+    assert f"Add --key {shell.quoted(f'(word {word})')}" in linearize(tmp_path, text).said
     assert linearize(tmp_path, text, key=f"(word {word})").status == status
 
 

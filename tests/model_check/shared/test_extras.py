@@ -6,6 +6,7 @@ import sys
 import pytest
 
 from ionian.model_check.shared.process import extras
+from ionian.platforms import shell
 from ionian.spec.language import errors
 
 CLONE = extras._ROOT
@@ -13,8 +14,10 @@ CLONE = extras._ROOT
 
 @pytest.fixture
 def activated(tmp_path, monkeypatch):
-    """An environment whose `pip` is on the PATH."""
-    (tmp_path / "pip").touch(mode=0o755)
+    """An environment whose `pip` is on the PATH. Commands are quoted as in the manual."""
+    monkeypatch.setattr(shell, "_is_windows", lambda: False)
+    for name in ("pip", "pip.exe"):
+        (tmp_path / name).touch(mode=0o755)
     monkeypatch.setenv("PATH", str(tmp_path))
     monkeypatch.setattr(sys, "executable", str(tmp_path / "python"))
 

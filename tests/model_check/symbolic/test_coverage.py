@@ -46,7 +46,7 @@ def prove(tmp_path, monkeypatch):
 
 
 def named_lines(proof):
-    places = [gap.place.split(":") for gap in proof.gaps]
+    places = [gap.place.rsplit(":", 1) for gap in proof.gaps]
     return [Path(file).read_text().splitlines()[int(line) - 1] for file, line in places]
 
 

@@ -22,6 +22,7 @@ from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
 from ionian.model_check.shared.running.evaluation import abstraction
 from ionian.model_check.shared.running.history import without_history
 from ionian.model_check.tla import export
+from ionian.platforms.shell import in_folder
 from ionian.spec.language import Protocol, Scope, SpecError, ir
 from ionian.spec.paxos import Paxos
 from ionian.spec.paxos_family.multi_paxos import MultiPaxos
@@ -30,6 +31,8 @@ from ionian.spec.raft import Raft
 from ionian.spec.raft_family.etcd_raft.protocol import EtcdRaft
 from tests.model_check.odd_corners import Counting, Lamp, MeetingNames, OddCorners, Painted, Watched
 from tests.model_check.tlc import JAR, Entry, ask, entries
+
+TLC_COMMAND = "java -cp /path/to/tla2tools.jar tlc2.TLC -config Paxos.cfg Paxos"
 
 SMALL = 3_000
 """Distinct states up to which the interpreter is done with an entry before the compiler is."""
@@ -440,7 +443,7 @@ def test_the_command_writes_what_is_refined(tmp_path: Path, capsys: pytest.Captu
         "Wrote "
         f"{', '.join(str(tmp_path / name) for name in ('Paxos.tla', 'Paxos.cfg', 'Voting.tla'))}",
         "To check Paxos with TLC:",
-        f"  cd {tmp_path}; java -cp /path/to/tla2tools.jar tlc2.TLC -config Paxos.cfg Paxos",
+        *(f"  {line}" for line in in_folder(tmp_path, TLC_COMMAND)),
     ]
     module, configuration, abstract = (
         (tmp_path / name).read_text() for name in ("Paxos.tla", "Paxos.cfg", "Voting.tla")

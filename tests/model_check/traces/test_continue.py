@@ -6,6 +6,7 @@ from __future__ import annotations
 
 import gzip
 import json
+import os
 from pathlib import Path
 
 import pytest
@@ -127,7 +128,7 @@ def test_a_later_bug_is_found(capsys: pytest.CaptureFixture[str], tmp_path: Path
         "and a majority is 2." in shown
     )
     assert f"INVALID 3 lines of 2 kinds in {path}" in shown
-    assert shown.endswith(f"gzip -dc {path} | sed -n 14p")
+    assert shown.endswith(f"gzip -dc {path} | sed -n 14p") == (os.name == "posix")
     assert [found["line"] for found in json.loads(written.read_text())[0]["invalid_lines"]] == [
         14,
         18,

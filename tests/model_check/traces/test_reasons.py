@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 from pathlib import Path
 from typing import Any
 
@@ -223,9 +224,9 @@ def test_a_report_fits_into_a_terminal_and_ends_with_the_next_command(
     assert len(shown) < 24
     assert shown[-3].startswith(f"INVALID  at line {len(lines) + 1} of ")
     assert shown[-2].startswith("next: see what ")
-    assert shown[-1].startswith(
-        ("  ionian break raft --rule ", f"  head -n {len(lines) + 1} {tmp_path}")
-    )
+    on_unix, on_windows = f"head -n {len(lines) + 1} {tmp_path}", f"gc -LiteralPath '{tmp_path}"
+    earlier_lines = on_unix if os.name == "posix" else on_windows
+    assert shown[-1].startswith(("  ionian break raft --rule ", f"  {earlier_lines}"))
 
 
 def test_valid_traces_say_what_was_not_checked(

@@ -13,6 +13,7 @@ from ionian.model_check.explore.prepare.normal_form.steps import normalized
 from ionian.model_check.explore.prepare.reduction.messages import message_sets
 from ionian.model_check.explore.prepare.stage import prepare
 from tests.model_check.explore.native.differential import compare
+from tests.spec_files import line_in
 
 SPEC = """
 from ionian import *
@@ -106,7 +107,7 @@ def test_an_equal_condition_visits_the_same_states(body, load_spec):
 def test_a_warning_names_the_cause(body, words, load_spec):
     (warning,) = prepare(Request(load_spec(spec_with(body)).P(), REDUCED)).warnings
     assert words in warning
-    assert int(warning.split(":")[1]) == SPEC.count("\n") + 1
+    assert line_in(warning) == SPEC.count("\n") + 1
 
 
 def random_search(chance):

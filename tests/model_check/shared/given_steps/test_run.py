@@ -134,7 +134,7 @@ def test_a_refusal_names_its_rule_and_place():
     assert refusal.rule == "ignore stale-term messages"
     assert refusal.conjunct == "m.term >= self.current_term[n]"
     assert refusal.values == (("m.term", "1"), ("self.current_term[n]", "2"), ("n", "n1"))
-    file, line = refusal.place.split(":")
+    file, line = refusal.place.rsplit(":", 1)
     source = Path(ionian.spec.raft.__file__)
     assert source.samefile(file)
     assert (

@@ -18,6 +18,7 @@ from tests.spec.language.errors.refusals import (
     EXAMPLE,
     check_case,
 )
+from tests.spec_files import line_in
 
 PROTOCOL = "class P(Protocol):\n    x: bool\n    def init(self) -> None: self.x = False\n    @action\n    def act(self) -> None: pass\n"
 RECORD = "@record\nclass R:\n    n: Node\nclass P(Protocol):\n    x: Set[R]\n    def init(self) -> None: self.x = set()\n    @action\n    def act(self) -> None: pass\n"
@@ -181,7 +182,7 @@ def test_all_errors_are_reported_at_once(load_spec: Callable[[str], ModuleType])
             ["`3` is a plain number", "`n` has", "`nope`", "number 1"], messages, strict=True
         )
     ] == [True] * 4
-    assert [int(message.split(":")[1]) - caught.value.line for message in messages] == [0, 1, 2, 7]
+    assert [line_in(message) - caught.value.line for message in messages] == [0, 1, 2, 7]
 
 
 def test_errors_in_declarations_guards_and_conditions_hide_no_others(
@@ -208,7 +209,7 @@ def test_errors_in_declarations_guards_and_conditions_hide_no_others(
     marked = DECLARATIONS + EXAMPLE + text
     with pytest.raises(SpecError) as caught:
         load_spec(marked.replace("«", ""))
-    lines = [int(message.split(":")[1]) for message in str(caught.value).split("\nerror: ")]
+    lines = [line_in(message) for message in str(caught.value).split("\nerror: ")]
     assert lines == [
         number for number, line in enumerate(marked.splitlines(), start=1) if "«" in line
     ]

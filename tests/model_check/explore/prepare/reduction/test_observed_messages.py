@@ -15,7 +15,7 @@ from ionian.model_check.explore.prepare.stage import prepare
 from ionian.spec.language import Scope
 from tests.model_check.explore.search.boxes import random_clusters as clusters
 from tests.model_check.explore.search.boxes.random_clusters import action, claim, cluster
-from tests.spec_files import load
+from tests.spec_files import line_in, load
 
 COVER = Options(eager=True, cover=True)
 PAIRS = "for x in self.asks for y in self.asks"
@@ -151,7 +151,7 @@ def test_the_plan_names_the_line_that_costs_a_reduction(part, words, load_spec):
     (warning,) = prepared.warnings + choose(prepared)[0].warnings
     assert words in warning
     assert ". Instead, " in warning
-    assert int(warning.split(":")[1]) > cluster(*STEPS).count("\n")
+    assert line_in(warning) > cluster(*STEPS).count("\n")
 
 
 class Author(clusters.Author):
