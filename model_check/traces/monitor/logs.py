@@ -26,32 +26,56 @@ class Logs:
         self._shared: defaultdict[int, dict[int, int]] = defaultdict(dict)
         """For each term, how many entries its leader shares with the leaders of earlier terms."""
         self._shortcuts: dict[Prefix, int] = {}
+        self._walked: dict[Prefix, int] = {}
+        """Results of `_walk`. Without them, endless elections would take quadratic time."""
+        self._latest_walked = 0
 
     def note_entry(self, index: int, term: int) -> None:
         """Note that some log has an entry of this term at this index."""
         if 0 < index < self._first.get(term, index + 1):
             self._first[term] = index
+            self._forget_walks(term)
 
     def note_prefix(self, term: int, prefix: Prefix) -> None:
         """Note that the log of the leader of a term begins with a prefix."""
         if prefix.term < term and prefix.length > self._shared[term].get(prefix.term, 0):
             self._shared[term][prefix.term] = prefix.length
+            self._forget_walks(term)
 
     def forget(self, term: int) -> None:
         """Forget the log of a term."""
         self._first.pop(term, None)
         self._shared.pop(term, None)
         self._shortcuts.clear()
+        self._forget_walks(term)
+
+    def _forget_walks(self, changed_term: int) -> None:
+        """A walk reads only its own term and earlier ones."""
+        if changed_term <= self._latest_walked:
+            self._walked.clear()
+            self._latest_walked = 0
 
     def origin(self, index: int, term: int) -> int:
         """The earliest term whose leader is known to share the log of `term` up to an index."""
         asked = Prefix(index, term)
-        term = self._shortcuts.get(asked, term)
+        found = self._walk(index, self._shortcuts.get(asked, term))
+        if found != term:
+            self._shortcuts[asked] = found
+        return found
+
+    def _walk(self, index: int, start: int) -> int:
+        term = start
         while not self._has_own_entry(term, index):
+            if (known := self._walked.get(Prefix(index, term))) is not None:
+                term = known
+                break
             earlier = [other for other, length in self._shared[term].items() if length >= index]
             if not earlier:
                 break
-            term = self._shortcuts[asked] = min(earlier)
+            term = min(earlier)
+        if term != start:
+            self._walked[Prefix(index, start)] = term
+            self._latest_walked = max(self._latest_walked, start)
         return term
 
     def terms_at(self, index: int, term: int) -> range:
