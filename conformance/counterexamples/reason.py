@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from functools import reduce
 from typing import Final
 
-from ionian.conformance.oracles.describe import capitalized, name_nodes
+from ionian.conformance.oracles.describe import name_nodes
 from ionian.conformance.oracles.failed_check import check_of
 from ionian.conformance.oracles.liveness import Stuck
 from ionian.conformance.oracles.violation import NOT_SENT, RefinementViolation
@@ -81,7 +81,7 @@ def finding_of(error: Exception) -> str:
         reason = name_nodes(str(error))
     else:
         reason = f"the implementation raised {type(error).__name__}: {name_nodes(str(error))}"
-    return f"Check: {check.name} ({check.kind}), {check.place}\n{capitalized(reason)}."
+    return f"Check: {check.name} ({check.kind}), {check.place}\nBefore shortening: {reason}."
 
 
 def decisive_refusal(d: RefinementViolation) -> Refusal | None:

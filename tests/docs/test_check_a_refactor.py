@@ -37,7 +37,7 @@ WRONG_PAXOS = ("impl/paxos/acceptor.py", *ROUNDS)
 
 # The parts of the reports that the tutorial leaves out.
 EXPLANATION = """\
-The run, shortened from 78 events to 11, of which 6 are shown:
+The run, shortened from 201 events to 11, of which 6 are shown:
   ...
   n1 has written, sends RequestVote to n2
   n2 receives RequestVote(term=1) from n1
