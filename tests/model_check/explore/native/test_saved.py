@@ -317,7 +317,9 @@ def test_a_folder_that_cannot_be_made(tmp_path: Path) -> None:
 
 def test_one_search_at_a_time(tmp_path: Path) -> None:
     first = saved.Checkpoints(Save(tmp_path), {})
-    with pytest.raises(IonianError, match=r"in use by another search, process \d+ on \S+"):
+    # On Windows, nobody else can read a locked file.
+    holder = "; stop" if sys.platform == "win32" else r", process \d+ on \S+"
+    with pytest.raises(IonianError, match=f"in use by another search{holder}"):
         saved.Checkpoints(Save(tmp_path, resume=True), {})
     first.close()
     saved.Checkpoints(Save(tmp_path, resume=True), {}).close()

@@ -114,7 +114,10 @@ def test_equal_proofs_give_equal_pictures(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize(
     ("name", "message"),
-    [("g.png", "the file name must end in .svg"), ("no/such/folder/g.svg", "No such file")],
+    [
+        ("g.png", "the file name must end in .svg"),
+        ("no/such/folder/g.svg", "No such file|not found|cannot find"),
+    ],
 )
 def test_what_cannot_be_written_is_said(tmp_path: Path, name: str, message: str) -> None:
     with pytest.raises(IonianError, match=message):
