@@ -28,7 +28,7 @@ def test_in_the_clone_the_command_is_that_of_the_manual(activated, monkeypatch):
 
 
 def test_in_another_folder_the_command_names_the_clone(activated, tmp_path, monkeypatch):
-    monkeypatch.chdir(tmp_path)
+    monkeypatch.chdir(tmp_path.parent)
     assert shlex.split(extras.install_command("ray")) == ["pip", "install", "-e", f"{CLONE}[ray]"]
 
 
