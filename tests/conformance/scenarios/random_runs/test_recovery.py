@@ -28,7 +28,9 @@ QUICK = (LAX[3], CANDIDATES[0], UNDER_PERMANENT_FAULTS[0], OF_MULTI_PAXOS[3], LA
 def failures(bug):
     runs = IMPLEMENTATIONS.get(bug.package, IMPLEMENTATIONS["raft"])
     for seed in range(SEEDS):
-        yield runs.run(seed, MIX[seed % len(MIX)]).failure
+        failure = runs.run(seed, MIX[seed % len(MIX)]).failure
+        if failure and not failure.scenario:  # the calls alone do not repeat a script's demand
+            yield failure
 
 
 @pytest.mark.slow

@@ -28,6 +28,8 @@ from tests.model_check.explore.native.test_compiler import either  # noqa: F401
 
 PAXOS = Paxos(Scope(acceptor=3, ballot=2, value=2))
 RAFT = Raft(Scope(node=3, term=1, index=1, value=1))
+TWO_TERMS = Raft(Scope(node=3, term=2, index=1, value=1))
+"""With one term, there is only one task at a time, and so no pool."""
 REDUCED = {"symmetry": True, "eager": True, "cover": True}
 BOXES = {**REDUCED, "boxes": True, "rounds": False}
 SIZE = 1 << 23
@@ -102,7 +104,12 @@ def facts(found):
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("protocol", "options"),
-    [(PAXOS, {"diagrams": True}), (PAXOS, {}), (RAFT, BOXES), (RAFT, {**BOXES, "rounds": True})],
+    [
+        (PAXOS, {"diagrams": True}),
+        (PAXOS, {}),
+        (TWO_TERMS, BOXES),
+        (RAFT, {**BOXES, "rounds": True}),
+    ],
 )
 def test_a_pool_without_further_heaps_has_the_same_result(monkeypatch, protocol, options):
     expected = facts(check(protocol, workers=1, **options))
@@ -118,7 +125,7 @@ def test_a_pool_without_further_heaps_has_the_same_result(monkeypatch, protocol,
     ("protocol", "options", "owner", "method"),
     [
         (PAXOS, {"diagrams": True}, task.Heap, "do"),
-        (RAFT, BOXES, worker_pool.BoxWorker, "_result"),
+        (TWO_TERMS, BOXES, worker_pool.BoxWorker, "_result"),
         (RAFT, BOXES, checking.Checker, "_take"),
     ],
 )
