@@ -287,10 +287,10 @@ def test_a_field_that_no_clause_reads_needs_no_shape(prove, init, add, caplog):
 
 
 def test_a_claim_that_depends_on_such_a_field_is_open(prove):
-    parts = {"init": "self.extra = 0", "add": "self.count += self.extra"}
+    parts = {"init": "self.bonus = 0", "add": "self.count += self.bonus"}
     assert prove(**parts)
-    (doubt,) = prove(**parts, clear="self.extra = 0").doubts
-    assert doubt.reason == f"no clause reads Tally.extra, but this claim depends on it: {COUNTS}"
+    (doubt,) = prove(**parts, clear="self.bonus = 0").doubts
+    assert doubt.reason == f"no clause reads Tally.bonus, but this claim depends on it: {COUNTS}"
 
 
 def test_a_field_outside_its_inferred_shape_is_inconclusive_at_its_line(prove):
