@@ -24,7 +24,7 @@ from __future__ import annotations
 from ionian.spec.language import *
 from ionian.spec.raft import *
 
-class Variant(Raft):
+class Variant(Raft, variant=True):
     @action
 """
 _ACTIONS = {
