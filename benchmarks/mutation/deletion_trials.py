@@ -18,6 +18,7 @@ from typing import Any, NamedTuple
 
 from benchmarks.mutation.deletions import Deletion, Place
 from benchmarks.mutation.effects import Probes
+from benchmarks.mutation.import_time import repeat_assignments
 from benchmarks.page import BenchmarkError
 from ionian.conformance.campaign import MIX
 from ionian.conformance.scenarios.outcome import Outcome
@@ -60,6 +61,8 @@ def covered_runs(
         return runs.make(planned)
 
     with probes.inserted(loaded):
+        repeat_assignments(runs.cluster.package())
+        at_import = dict.fromkeys(probes.effects, 0)  # these mutants could change any run
         for seed in seeds:
             nodes, positions = MIX[seed % len(MIX)], count()
             for outcome in runs.outcomes(seed, nodes, make):
@@ -72,7 +75,7 @@ def covered_runs(
                     name = f"{planned.args[0].__name__}/{nodes}"
                 else:
                     name = f"{seed}.{next(positions)}"
-                yield CoveredRun(name, method, planned.args, cost, dict(probes.effects))
+                yield CoveredRun(name, method, planned.args, cost, at_import | probes.effects)
 
 
 def runs_for(number: int, covered: Sequence[CoveredRun]) -> list[CoveredRun]:
@@ -133,6 +136,8 @@ def _try_here(
         writer.send(Finding(run.name, ENDLESS))
         signal.setitimer(signal.ITIMER_PROF, _SECONDS_FOR_A_RUN)
         try:
+            if run is chosen[0]:
+                repeat_assignments(runs.cluster.package())
             failure = run.make(runs).failure
         except Exception as error:
             writer.send(Finding(run.name, type(error).__name__))

@@ -96,6 +96,17 @@ def test_the_command_finds_a_mutant_names_a_survivor_and_resumes(monkeypatch, tm
     assert capsys.readouterr().out == printed
 
 
+def test_a_function_that_runs_at_the_import_gets_its_mutants(monkeypatch, tmp_path, capsys):
+    only = partial(IMPLEMENTATIONS["raft"].scenario, transfers_take_one_election, 3)
+    words = ["raft", "_rule_for: return _BY_TYPE", "_rule_for: return _commands", "--seeds=1"]
+    monkeypatch.setattr(Runs, "plan", lambda *_: [only])
+    monkeypatch.setattr(sys, "argv", ["exhaustive", *words, f"--folder={tmp_path}"])
+    monkeypatch.setattr(gc, "set_threshold", lambda *_: None)
+    monkeypatch.setattr(gc, "freeze", lambda: None)
+    assert exhaustive.main() == 0
+    assert "survives" not in capsys.readouterr().out
+
+
 @pytest.mark.parametrize(
     ("core", "name"),
     [
@@ -104,6 +115,8 @@ def test_the_command_finds_a_mutant_names_a_survivor_and_resumes(monkeypatch, tm
         ("raft", "Log.restore: self.unchanged = 0"),
         ("raft", "Members.is_settled: and not self.old_voters"),
         ("raft", "sticks_to_leader: and may_ignore"),
+        ("raft", "Progress.replicate: self.flow = Flow.REPLICATE"),
+        ("raft", "Raft._leader_tick: return"),
         ("multi_paxos", "Node.advance: and done.lease_vote.ballot == self._leadership.ballot"),
         ("multi_paxos", "Node.advance: and done.max_bal == self._candidacy.ballot"),
         ("multi_paxos", "Node._lease_request: self._follow(m)"),

@@ -19,6 +19,7 @@ from ionian.impl.raft import Members
 from ionian.impl.raft.messages import TimeoutNow
 
 _TIMEOUT = 4
+_LEASE = 8
 _ROUNDS = 10
 """A change that adds a voter takes about this many rounds of messages."""
 _INDEX = safety("returned-index", "A leader returns the index of a change's first entry.")
@@ -86,6 +87,21 @@ def removed_leader_is_cut_off(c: RaftCluster) -> None:
     c.answer(leader, *others)
     c.propose(leader)
     c.pass_time([leader], 3 * _TIMEOUT)
+
+
+@_changing(lease_ticks=_LEASE)
+def leader_leaves_while_it_reads(c: RaftCluster) -> None:
+    """Before each tick of a leader that removes itself, a read asks for a new lease."""
+    leader, *others = stabilized(c)
+    c.pause(2 * _LEASE)
+    _change(c, leader, tuple(others))
+    for _ in range(2 * _ROUNDS):
+        if c.role(leader) != "leader":
+            return
+        c.pause(_LEASE)
+        c.read(leader)
+        c.tick(leader)
+        c.talk(c.ids, waiting=[TimeoutNow])
 
 
 @_changing()
@@ -173,6 +189,7 @@ def snapshot_replaces_a_change(c: RaftCluster) -> None:
 MEMBERSHIP_CHANGES = (
     transfers_interrupt_changes,
     removed_leader_is_cut_off,
+    leader_leaves_while_it_reads,
     voter_leaves_step_by_step,
     new_voter_falls_behind,
     snapshot_replaces_a_change,

@@ -84,6 +84,31 @@ def snapshot_is_slow(c: RaftCluster) -> None:
     c.demand(copies <= 1, f"n1 has {copies} snapshots under way to n3", _ONE_SNAPSHOT)
 
 
+@with_settings(**_BRISK)
+def snapshot_is_answered_with_a_later_term(c: RaftCluster) -> None:
+    """Its receiver has committed more, and answers before the caller reports the transfer."""
+    c.elect(1)
+    c.propose(1)
+    c.pass_time((1, 2), 2)
+    c.transfer(1, 2)
+    c.pass_time((1, 2), 4)
+    c.isolate(3)
+    held = c.hosts[2].disk.storage.last_index()
+    for _ in range(4):
+        c.pass_time([2], 1)
+        c.receive(2, 3)
+        if c.hosts[3].disk.storage.last_index() >= held:
+            break
+        c.deliver_all(3, 2)
+    c.isolate(3)
+    c.compact(2, keep=1)
+    c.pass_time([2], 1)
+    if c.links[2, 3]:
+        c.deliver(2, 3, again=True)  # a copy, of whose arrival the caller does not hear
+    c.tell(3, 2)
+    c.pass_time([2], 1)
+
+
 @with_settings(**_BRISK, max_inflight=1)
 def narrow_window(c: RaftCluster) -> None:
     """A follower's first batch fills its window, and is lost."""
@@ -139,6 +164,7 @@ STALE_STATE = {
         conflict_right_after_a_restart,
         snapshot_reaches_a_candidate,
         snapshot_is_slow,
+        snapshot_is_answered_with_a_later_term,
         narrow_window,
         window_opens_at_compacted_entries,
     ),
