@@ -9,7 +9,8 @@ means less when it is claimed than when it is assumed would then prove wrong cod
 read from its source, and has no way to assume anything.
 
 - `decorators.py`: `carries`, `explains` and `clause`, which only mark a function.
-- `reading.py` checks a function's source against the spec and the code.
+- `reading.py` checks a function's source against the spec and the code, and `spec_types.py` its
+  values against the spec's types.
 - `evaluation.py` computes its steps and facts, from plain values or from formulas.
 """
 

@@ -15,7 +15,7 @@ from functools import partial, reduce
 from typing import Any, NamedTuple
 
 from ionian.conformance.mappings.reading import MappingFunction
-from ionian.spec.language import ir
+from ionian.spec.language import SpecError, ir
 
 _OPERATORS: Mapping[type, Callable[[Any, Any], Any]] = {
     ast.Add: operator.add,
@@ -161,7 +161,10 @@ class _Evaluation:
                 return logic.not_(self._test(operand))
             case ast.Compare(left, operators, others):
                 values = [*map(self._value, (left, *others))]
-                return logic.all_of(*map(self._compare, operators, values, values[1:]))
+                try:
+                    return logic.all_of(*map(self._compare, operators, values, values[1:]))
+                except TypeError as error:  # such as `node.role > 0`
+                    raise self._has_no_value(node, error) from None
         return logic.truth(self._value(node))
 
     def _compare(self, how: ast.cmpop, a: object, b: object) -> bool:
@@ -177,8 +180,10 @@ class _Evaluation:
         try:
             return self._computed(node)
         except (AttributeError, TypeError) as error:
-            problem = f"`{ast.unparse(node)}` has no value: {error}"
-            raise self._place(node).error(problem) from None
+            raise self._has_no_value(node, error) from None
+
+    def _has_no_value(self, node: ast.expr, error: Exception) -> SpecError:
+        return self._place(node).error(f"`{ast.unparse(node)}` has no value: {error}")
 
     def _computed(self, node: ast.expr) -> object:
         subject, logic = self.subject, self.subject.logic

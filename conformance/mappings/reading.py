@@ -8,6 +8,7 @@ the node's own variables, and sets that never lose a member.
 from __future__ import annotations
 
 import ast
+import builtins
 import dataclasses
 import enum
 from collections.abc import Collection, Iterable, Mapping, Sequence
@@ -16,6 +17,7 @@ from types import FunctionType
 from typing import NoReturn
 
 from ionian.conformance.mappings.decorators import Kind, Marked
+from ionian.conformance.mappings.spec_types import Mismatch, mismatches, type_of_part
 from ionian.spec.language import SpecError, ir, types
 from ionian.spec.language.errors import did_you_mean, nearest_or, shown_place
 from ionian.spec.language.source import (
@@ -92,6 +94,22 @@ def can_be_explained(variable: ir.Variable) -> bool:
     return len(variable.keys) == 1 and not isinstance(variable.value_type, types.SeqType)
 
 
+def refuse_repeated_names(file: str) -> None:
+    """Raise SpecError if a `def` replaces a marked function, which would then be lost silently."""
+    lines: dict[str, int] = {}
+    for tree in module_tree(file).body:
+        if isinstance(tree, ast.FunctionDef):
+            if tree.name in lines:
+                problem = f"`{tree.name}` replaces the function in line {lines[tree.name]}"
+                raise SpecError(f"{problem}; give each its own name", file, tree.lineno, 1)
+            if any(_decorator_name(each) in _PARAMETERS for each in tree.decorator_list):
+                lines[tree.name] = tree.lineno
+
+
+def _decorator_name(node: ast.expr) -> str:
+    return ast.unparse(node).partition("(")[0].rpartition(".")[2]
+
+
 def read_function(marked: Marked, vocabulary: Vocabulary) -> MappingFunction:
     """Check a function. Raises SpecError, with the place of the first fault."""
     function = marked.function
@@ -114,6 +132,7 @@ class _Reader:
         self._messages: tuple[type, ...] = ()
         self._follower = ""
         self._constants: dict[ast.expr, object] = {}
+        self._assigned: dict[str, ast.expr] = {}
         self._actions: set[str] = set()
         self._variables: set[str] = set()
         self._fields: set[str] = set()
@@ -173,6 +192,8 @@ class _Reader:
         """Only the last name counts, because the spec has records of the same names."""
         if isinstance(annotation, ast.BinOp):
             return self._classes_in(annotation.left) + self._classes_in(annotation.right)
+        if isinstance(annotation, ast.Constant) and isinstance(annotation.value, str):
+            self._fail(annotation, "write the class of `m` without quotes")
         name = ast.unparse(annotation).rpartition(".")[2]
         self._unknown(annotation, "a message of the code", name, self._vocabulary.messages)
         return (self._vocabulary.messages[name],)
@@ -189,6 +210,7 @@ class _Reader:
     def _block(self, body: Sequence[ast.stmt], outer: Collection[str]) -> None:
         names, kind = {*outer}, self._kind
         for statement in body:
+            self._refuse_keywords(statement)
             match statement:
                 case ast.If(test, then, otherwise):
                     self._value(test, names)
@@ -197,6 +219,7 @@ class _Reader:
                 case ast.Assign([ast.Name(name)], value):
                     self._value(value, names)
                     names.add(self._new_name(statement, name, names))
+                    self._assigned[name] = value
                 case ast.Assert(test) if kind is not Kind.EXPLAINS:
                     self._assertion(test, names)
                 case ast.Expr(ast.Call(ast.Attribute(ast.Name("spec"), action), arguments, [])) if (
@@ -209,6 +232,12 @@ class _Reader:
                     self._loop(statement, name, inner, names)
                 case _:
                     self._fail(statement, f"`@{kind}` allows only {_STATEMENTS[kind]}")
+
+    def _refuse_keywords(self, statement: ast.stmt) -> None:
+        for call in ast.walk(statement):
+            if isinstance(call, ast.Call) and call.keywords:
+                name = ast.unparse(call.func)
+                self._fail(call, f"pass the arguments of `{name}` by position, without names")
 
     def _new_name(self, at: ast.stmt, name: str, names: Collection[str]) -> str:
         if name in names or name in ("node", "m", "max", "min", "len"):
@@ -228,7 +257,8 @@ class _Reader:
         if action in self._vocabulary.reserved_actions:
             reason = "it must follow a real write, crash, request or clock"
             self._fail(at, f"a mapping cannot take `{action}`, because {reason}; remove this step")
-        wanted = [each.name for each in self._spec.action(action).parameters]
+        parameters = self._spec.action(action).parameters
+        wanted = [each.name for each in parameters]
         if len(arguments) != len(wanted):
             takes = f"{count(len(wanted), 'argument')} ({', '.join(wanted)})"
             self._fail(at, f"`{action}` takes {takes}; got {len(arguments)}")
@@ -238,8 +268,8 @@ class _Reader:
                 at, f"a node takes only its own steps; write `{actor}` as the first argument"
             )
         self._actions.add(action)
-        for argument in arguments[1:]:
-            self._value(argument, names)
+        for argument, parameter in zip(arguments[1:], parameters[1:], strict=True):
+            self._value_of_type(argument, parameter.type, names)
 
     def _assertion(self, test: ast.expr, names: set[str]) -> None:
         match test:
@@ -247,11 +277,19 @@ class _Reader:
                 what = "a set of the spec from which no step removes anything"
                 self._unknown(test, what, variable, self._vocabulary.growing_sets)
                 self._variables.add(variable)
-                self._value(member, names)
+                whole = self._spec.variable(variable).type
+                assert isinstance(whole, types.SetType), "it is among the growing sets"
+                self._value_of_type(member, whole.of, names)
             case _:
                 self._value(test, names)
 
     # --- Expressions
+
+    def _value_of_type(self, node: ast.expr, wanted: types.Type, names: set[str]) -> None:
+        self._value(node, names)
+        assigned = {name: value for name, value in self._assigned.items() if name in names}
+        for at, problem in mismatches(node, wanted, self._constants, assigned):
+            self._fail(at, problem)
 
     def _value(self, node: ast.expr, names: set[str]) -> None:
         for part in self._parts_of(node, names):
@@ -287,7 +325,8 @@ class _Reader:
         self._fail(node, f"a mapping cannot use `{ast.unparse(node)}`; {_ALLOWED}")
 
     def _record(self, at: ast.expr, function: ast.expr, given: int) -> None:
-        found = self._global(function) if _root(function) in self._globals else None
+        is_other_call = not _root(function) or hasattr(builtins, _root(function))
+        found = None if is_other_call else self._global(function)
         if not isinstance(found, type) or not dataclasses.is_dataclass(found):
             self._fail(at, f"`{ast.unparse(function)}` is not a record of the spec; {_ALLOWED}")
         wanted = [each.name for each in dataclasses.fields(found)]
@@ -299,7 +338,9 @@ class _Reader:
         """A name with any attributes and indexes. Returns the indexes that remain to be checked."""
         root, path = _root(node), ast.unparse(node)
         if root == "spec":
-            return self._variable(node)
+            indexes: list[ast.expr] = []
+            self._variable(node, indexes)
+            return indexes
         if any(isinstance(part, ast.Subscript) for part in ast.walk(node)) or not root:
             self._fail(node, f"a mapping cannot use `{path}`; {_ALLOWED}")
         if root not in names:
@@ -318,13 +359,23 @@ class _Reader:
     def _global(self, node: ast.expr) -> object:
         root, *attributes = ast.unparse(node).split(".")
         if root not in self._globals:
-            self._fail(node, f"`{root}` is not defined here; an `if` hides the names that it sets")
+            self._fail(node, f"`{root}` is not defined here; {self._how_to_define(root)}")
         found = self._globals[root]
         for name in attributes:
             if not hasattr(found, name):
                 self._unknown(node, f"a part of `{root}`", name, _public(dir(found)))
             found = getattr(found, name)
         return found
+
+    def _how_to_define(self, name: str) -> str:
+        if name in self._assigned:
+            return "a name that is set within an `if` or a `for` ends with it, so set it before"
+        if name == "m" and self._kind is Kind.EXPLAINS:
+            return "write the parameters `(node, m, spec)`"
+        if name in ("node", "m"):
+            return f"`@{self._kind}` has only the parameters `({_PARAMETERS[self._kind][0]})`"
+        known = _public([*self._assigned, *self._globals])
+        return nearest_or(name, known, "assign it first, or import it")
 
     def _fields_of(
         self, at: ast.stmt | ast.expr, root: str, path: list[str], is_whole: bool = False
@@ -359,8 +410,11 @@ class _Reader:
         if not path[1:] and not is_whole and declared[path[0]] not in ("int", "bool", "bytes"):
             self._fail(at, f"`m.{path[0]}` is a {declared[path[0]]}; {_ALLOWED}")
 
-    def _variable(self, node: ast.expr) -> list[ast.expr]:
-        """`spec.x[node.id]`, `spec.x[node.id, p.id]`, or a part of such a value."""
+    def _variable(self, node: ast.expr, indexes: list[ast.expr]) -> types.Type:
+        """The type of `spec.x[node.id]`, `spec.x[node.id, p.id]`, or a part of such a value.
+
+        It adds each index into a log to `indexes`.
+        """
         if self._kind is not Kind.CLAUSE:
             self._fail(node, "only a clause can read the spec's variables; use the code's fields")
         match node:
@@ -375,12 +429,17 @@ class _Reader:
                     advice = f"write `spec.{name}[{', '.join(wanted)}]`{where}"
                     self._fail(node, f"a clause reads only the node's own variables; {advice}")
                 self._variables.add(name)
-                return []
-            case ast.Subscript(ast.Subscript() as log, index):
-                return [*self._variable(log), index]
-            case ast.Attribute(ast.Subscript() | ast.Attribute() as whole):
-                return self._variable(whole)
-        self._fail(node, "read a variable of the spec as `spec.NAME[node.id]`")
+                return self._spec.variable(name).value_type
+            case ast.Subscript(ast.Subscript(), index):
+                indexes.append(index)
+                found = type_of_part(self._variable(node.value, indexes), node)
+            case ast.Attribute(ast.Subscript() | ast.Attribute()):
+                found = type_of_part(self._variable(node.value, indexes), node)
+            case _:
+                self._fail(node, "read a variable of the spec as `spec.NAME[node.id]`")
+        if isinstance(found, Mismatch):
+            self._fail(*found)
+        return found
 
 
 _ALLOWED = (

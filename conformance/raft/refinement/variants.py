@@ -21,6 +21,7 @@ from ionian.conformance.mappings.reading import (
     Vocabulary,
     can_be_explained,
     read_function,
+    refuse_repeated_names,
 )
 from ionian.conformance.raft.refinement import shipped_mapping
 from ionian.conformance.raft.refinement.variant_limits import (
@@ -136,6 +137,8 @@ def variant_for(implementation: str, file: str | os.PathLike[str]) -> Variant:
     if implementation != "raft":
         raise IonianError(f"only raft can be checked against a variant, but not {implementation}")
     if not isinstance(file, str | os.PathLike) or not (name := os.fspath(file)).endswith(".py"):
+        if ".py@" in str(file):
+            raise IonianError(f"each command chooses the base of {file}; omit the part from `@` on")
         example = "examples/follower_commit/variant.py"
         raise IonianError(f"a variant is a Python file, such as {example}; got {str(file)!r}")
     if not Path(name).is_file():
@@ -184,13 +187,13 @@ def _functions_in(
 
 
 def _marked_in(module: ModuleType) -> Iterator[Marked]:
+    refuse_repeated_names(module.__file__ or "")
     for name, found in vars(module).items():
         if isinstance(found, Marked):
             if not isinstance(found.function, FunctionType):
                 place = short_path(module.__file__ or "")
-                raise IonianError(
-                    f"{place}: `@{found.kind}` must mark a function, but not `{name}`"
-                )
+                problem = f"`@{found.kind}` does not directly mark a function in `{name}`"
+                raise IonianError(f"{place}: {problem}; give each `def` exactly one decorator")
             yield found
 
 

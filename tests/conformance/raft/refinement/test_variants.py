@@ -17,7 +17,7 @@ from ionian.conformance.raft.refinement.rules.leases import Lease
 from ionian.conformance.raft.refinement.variants import TAKEN_BY_CHECKERS, variant_for
 from ionian.impl.raft import Config
 from ionian.model_check.shared.loading.spec_modules import import_file
-from ionian.spec.language import SpecError
+from ionian.spec.language import IonianError, SpecError
 from ionian.spec.raft import Role
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
 from ionian.spec.raft_family.durable_raft import DurableRaft
@@ -90,6 +90,23 @@ def test_a_false_assertion_about_a_message_diverges(tmp_path):
     file = write_variant(tmp_path, CARRIES + "    assert m.leader_commit == 0\n")
     with pytest.raises(RefinementViolation, match="n1's AppendEntries fails the `assert` at"):
         short_request(file)
+
+
+def test_a_comparison_without_a_value_is_not_blamed_on_the_code(tmp_path):
+    file = write_variant(tmp_path, clause("assert node.role > 0"))
+    with pytest.raises(SpecError, match=r"changed\.py:\d+:\d+: `node.role > 0` has no value"):
+        short_request(file)
+
+
+def test_a_record_may_be_named_or_chosen(tmp_path):
+    chosen = "told if m.term > 0 else Told(1, m.sender, 0)"
+    lines = ["told = Told(m.term, m.sender, m.leader_commit)", f"assert ({chosen}) in spec.told"]
+    short_request(write_variant(tmp_path, carries("spec.tell(m.sender, m.leader_commit)", *lines)))
+
+
+def test_a_variant_takes_no_base():
+    with pytest.raises(IonianError, match="omit the part from `@` on"):
+        variant_for("raft", "variant.py@durable-raft")
 
 
 @pytest.mark.parametrize(("bound", "is_noted"), [(1, True), (2, False)])
@@ -169,7 +186,7 @@ def clause(*lines):
     [
         (carries("assert m.leader_comit > 0"), "no field `leader_comit`; add it to the code first"),
         (carries("assert m.entries"), "`m.entries` is a Entries"),
-        (carries("assert node.commit_index > 0"), "`node` is not defined here"),
+        (carries("assert node.commit_index > 0"), "has only the parameters `(m, spec)`"),
         (carries("assert spec.highest[m.sender] > 0"), "only a clause can read"),
         (carries("spec.tell(m.receiver, 1)"), "write `m.sender` as the first"),
         (carries("spec.tel(m.sender, 1)"), "`tel` is not an action"),
@@ -180,7 +197,23 @@ def clause(*lines):
         (carries("assert Index(1) > 0"), "`Index` is not a record"),
         (carries("return True"), "allows only `if`"),
         (carries("a = 1", "a = 2"), "`a` is taken"),
-        (carries("if m.term:", "    a = 1", "assert a"), "`a` is not defined here"),
+        (carries("if m.term:", "    a = 1", "assert a"), "`a` is not defined here; a name that is"),
+        (carries("assert Tld(1, 2, 3) in spec.told"), "not defined here; did you mean `Told`?"),
+        (carries("assert abs(m.term)"), "`abs` is not a record"),
+        (carries("spec.tell(m.sender, i=1)"), "arguments of `spec.tell` by position"),
+        (carries("assert Told(1, 2, index=3) in spec.told"), "arguments of `Told` by position"),
+        (carries("assert m.term in spec.told"), "write `Told(term, leader, index)`"),
+        (carries("assert Told(1, 2, 3) in spec.echoes"), "wrong type; write `Echo("),
+        (carries("a = Told(1, 2, 3)", "spec.tell(m.sender, a)"), "a plain value for `Index`"),
+        (
+            "from ionian.spec.raft_family.durable_raft import Echo\n"
+            + carries("assert Echo(1, Told(1, 2, 3), 3) in spec.echoes"),
+            "`Told(1, 2, 3)` has the wrong type; write a plain value for `Node`",
+        ),
+        (explains("spec.commit_own_term(node.id, node.log.last_index, 1)"), "write `Told("),
+        (explains("spec.tell(node.id, m.term)"), "write the parameters `(node, m, spec)`"),
+        (carries("assert m.term") + clause("assert node.id"), "`f` replaces the function in line"),
+        (function("@carries", "m: 'messages.AppendReply', spec", "a = 1"), "without quotes"),
         (function("@carries", "m, spec", "assert True"), "name the class of `m`"),
         (function("@carries", "m: Told, spec", "assert True"), "`Told` is not a message"),
         (function("@carries", "message", "assert True"), "has the parameters `(m, spec)`"),
@@ -192,6 +225,10 @@ def clause(*lines):
         (explains("assert node.id"), "allows only `if`"),
         (explains("spec.tell(node.leader, 1)"), "write `node.id` as the first"),
         (clause("assert node.log.last_indx"), "Log has no field `last_indx`"),
+        (clause("assert spec.log[node.id][1].trem"), "no field `trem`; did you mean `term`?"),
+        (clause("assert spec.log[node.id].size"), "no field `size`; write one of last"),
+        (clause("assert spec.log[node.id][node.lst].term"), "Raft has no field `lst`"),
+        (clause("assert spec.highest[node.id][1]"), "`spec.highest[node.id]` is not a log"),
         (clause("assert node.votes"), "`node.votes` is a dict"),
         (clause("assert node.has_ready()"), "cannot use `node.has_ready()`"),
         (clause("assert spec.role[node.leader] is None"), "only the node's own variables"),
