@@ -315,7 +315,9 @@ def _check_fixed(asked: dict[str, Any]) -> None:
         has_leases = bool(asked["fixed"]["lease_ticks"])
         asks_for_leases = asked["drift"] is not None or asked.get("clock_error") is not None
         if asked["leases"] not in (None, has_leases) or (asks_for_leases and not has_leases):
-            raise click.UsageError("--set: lease_ticks contradicts the other options", context)
+            state = "on" if has_leases else "off"
+            problem = f"lease_ticks turns leases {state}, which contradicts the other options"
+            raise click.UsageError(f"--set: {problem}; give only one of them", context)
         asked["leases"] = has_leases
 
 

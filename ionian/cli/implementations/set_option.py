@@ -11,6 +11,13 @@ from ionian.impl.options import find_option
 from ionian.impl.simulation.cluster import CONFIGS, check_fixed
 from ionian.spec.language.errors import IonianError
 
+_TIMERS = ("election_ticks", "lease_ticks", "retry_ticks", "backoff_ticks")
+_MAXIMA = {**dict.fromkeys(_TIMERS, 100), "max_drift": 0.5}
+"""The checks wait 1,000 ticks for an answer, so longer waits would make correct code look stuck.
+
+With this drift, a new leader waits three times as long as a lease lasts.
+"""
+
 set_option = click.option(
     "--set",
     "assignments",
@@ -36,6 +43,10 @@ def parse_assignments(protocol: str, assignments: Iterable[str]) -> dict[str, An
                 raise ValueError(f"{option.name} is given two values")
         if fixed:
             check_fixed(protocol, fixed)
+        for name, most in _MAXIMA.items():
+            if fixed.get(name, 0) > most:
+                why = "or the nodes wait too long for a simulated run"
+                raise ValueError(f"{name} must be at most {most}, {why}; got {fixed[name]}")
     except ValueError as error:
         raise IonianError(f"--set: {error}") from None
     return fixed

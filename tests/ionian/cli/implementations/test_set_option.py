@@ -91,6 +91,11 @@ def test_correct_code_passes_each_script_with_each_value(name):
         ("run raft --set max_inflight=1 --virtual", "cannot be combined with --virtual"),
         ("run raft --set max_inflight=1 --real", "cannot be combined with --real"),
         ("run raft --set lease_ticks=5 --no-leases", "contradicts the other options"),
+        ("run raft --set election_ticks=101", "election_ticks must be at most 100"),
+        ("run paxos --set retry_ticks=2000", "retry_ticks must be at most 100"),
+        ("refine impl multi-paxos --set lease_ticks=500", "lease_ticks must be at most 100"),
+        ("run raft --set max_drift=0.99", "max_drift must be at most 0.5"),
+        ("latency --set election_ticks=100000", "election_ticks must be at most 100"),
         ("latency --set lease_ticks=5", "each method chooses lease_ticks"),
         ("latency --set forward_proposals=false", "needs forward_proposals"),
     ],
@@ -98,6 +103,19 @@ def test_correct_code_passes_each_script_with_each_value(name):
 def test_a_wrong_option_is_refused(command, message, capsys):
     assert run(command.split()) == 2
     assert message in " ".join(capsys.readouterr().err.split())
+
+
+@pytest.mark.parametrize(
+    ("protocol", "timers"),
+    [
+        ("raft", "election_ticks=100 lease_ticks=100 max_drift=0.5"),
+        ("multi-paxos", "election_ticks=100 lease_ticks=100"),
+        ("paxos", "retry_ticks=100 backoff_ticks=100"),
+    ],
+)
+def test_clients_are_served_with_the_longest_timers(protocol, timers):
+    options = [word for timer in timers.split() for word in ("--set", timer)]
+    assert run(["run", protocol, "--duration", "2", "--runs", "3", *options]) == 0
 
 
 def test_an_option_without_values_is_named(configs, monkeypatch, capsys, tmp_path):
