@@ -3,6 +3,20 @@
 `raft/` and `paxos/` each have the invariant of a node in `invariant.py`, and the scope of their
 proof in `scope.py`. They relate the code to the spec through the mappings in `conformance/`.
 
+The proof runs the real code on *symbolic* values: variables, each of which represents all values of
+its type. These terms recur in the whole package:
+
+- A *path* is one way through the branches of a call, for all inputs that take it.
+- A path may *assume* a formula, or *claim* it. Z3 must prove each claim from the assumptions. So
+  wrong code can be proved only if a path assumes too much, or claims too little.
+- A *replay* runs a path again in CPython, with plain values that Z3 has chosen.
+- A *shape* says which values a field may hold (`raft/fields.py`).
+- A *frame* is the invariant of a loop (`raft/loop_invariants.py`).
+- A *summary* is a formula in place of some code, and its *contract* is the obligation that the two
+  agree (`raft/membership/`).
+
+After this page, read `world.py`, `invariant.py`, `obligations.py` and `refinement.py` in `raft/`.
+
 **1. The spec has disks.** In `durable-raft`, each node has its memory, its last Ready and its disk.
 A write takes several steps, and a crash may follow any of them. The spec is safe for any size.
 

@@ -43,7 +43,13 @@ def proof_of_the_spec() -> ir.ProtocolIR:
 
 
 class Basis:
-    """A spec with its mapping, and with the lemmas of its proof. Raises SpecError."""
+    """A spec with its mapping, and with the lemmas of its proof. Raises SpecError.
+
+    A changed core may call `commit_to` where the shipped spec has no step, so `--variant` replaces
+    the spec. But a core is only as safe as the spec that it follows. So this class refuses a
+    variant that changes a property, the history that it reads, or a step of the disk. Otherwise a
+    variant could stop recording its commits, and a core that loses one would be proved.
+    """
 
     def __init__(self, variant: Variant, proof: Callable[[], ir.ProtocolIR]) -> None:
         self.variant, self.proof = variant, cache(proof)

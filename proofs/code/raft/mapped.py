@@ -97,7 +97,9 @@ class Carried:
     """What one message carries, for its sender and for its receiver.
 
     `handle_append_reply` trusts `read_round`, which no message of Figure 2 has. The receiver may
-    assume the spec's record for it, because the sender has claimed the same record.
+    assume the spec's record for it, because the sender has claimed the same record. Without that
+    claim, a follower that echoes a round which it never got would be proved, although its leader
+    could then answer a stale read.
     """
 
     def __init__(self, variant: Variant, w: World, m: Message) -> None:
@@ -134,7 +136,13 @@ class Carried:
 
 @dataclass(frozen=True)
 class Chosen:
-    """A step that a function has chosen, with the variable whose change it explains."""
+    """A step that a function has chosen, with the variable whose change it explains.
+
+    A function sees only the state after a call, so it chooses its step whether or not the core has
+    changed the field, as `advance_commit` may change `commit_index`. The spec needs the step only
+    if the two differ. This class cannot prove anything wrongly: each step's guards are claims, and
+    a missing step leaves a clause false.
+    """
 
     step: Step
     variable: str
@@ -161,6 +169,10 @@ def chosen_steps(variant: Variant, w: World, m: Message | None) -> list[Chosen]:
 
 class Clauses(Invariant[World]):
     """A variant's part of the invariant.
+
+    A changed core has fields that `invariant.py` does not know, such as `leader_stable` in
+    `examples/follower_commit`. A call assumes the variant's clauses about them, and claims them
+    again. Without the claim, a `take_role` that keeps the last leader's value would be proved.
 
     Besides its clauses, each `@explains("x")` without a message gives one: while the function
     chooses a step, the node's `x` is the spec's. Without it, each call would begin with unrelated

@@ -82,7 +82,8 @@ class _Bound(hooks.Trusted):
     """A method of the code, with a summary as its `self`.
 
     The core may add a method to `Members` or `Voters`, as it has `is_settled`. That method runs as
-    real code, and so stays under the proof without a summary of its own.
+    real code, and so stays under the proof without a summary of its own. This class assumes
+    nothing. Without it, a call of such a method would leave the proof open.
     """
 
     function: FunctionType
