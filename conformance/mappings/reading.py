@@ -325,7 +325,8 @@ class _Reader:
         self._fail(node, f"a mapping cannot use `{ast.unparse(node)}`; {_ALLOWED}")
 
     def _record(self, at: ast.expr, function: ast.expr, given: int) -> None:
-        is_other_call = not _root(function) or hasattr(builtins, _root(function))
+        root = _root(function)
+        is_other_call = not root or (hasattr(builtins, root) and root not in self._globals)
         found = None if is_other_call else self._global(function)
         if not isinstance(found, type) or not dataclasses.is_dataclass(found):
             self._fail(at, f"`{ast.unparse(function)}` is not a record of the spec; {_ALLOWED}")

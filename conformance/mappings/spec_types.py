@@ -32,7 +32,7 @@ def mismatches(
         wanted = wanted.of
     record = wanted if isinstance(wanted, types.RecordType) else None
     match node:
-        case ast.Name(name) if name in assigned:
+        case ast.Name(name) if name in assigned and node not in constants:
             yield from mismatches(assigned[name], wanted, constants, assigned)
         case ast.IfExp(_, then, otherwise):
             yield from mismatches(then, wanted, constants, assigned)

@@ -13,7 +13,7 @@ from ionian.spec.language.errors import IonianError
 
 _TIMERS = ("election_ticks", "lease_ticks", "retry_ticks", "backoff_ticks")
 _MAXIMA = {**dict.fromkeys(_TIMERS, 100), "max_drift": 0.5}
-"""The checks wait 1,000 ticks for an answer, so much longer waits would make correct code look stuck.
+"""The checks wait 1,000 ticks for an answer, so with longer timers correct code may look stuck.
 
 With this drift, a new leader waits three times as long as a lease lasts.
 """
