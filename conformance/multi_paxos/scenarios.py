@@ -18,10 +18,17 @@ from ionian.conformance.oracles.checks import (
 from ionian.conformance.oracles.elections import RESTARTS
 from ionian.conformance.oracles.liveness import World
 from ionian.conformance.scenarios.contract import CONTRACT_RUNS, demand_backpressure
-from ionian.conformance.scenarios.first_attempt import FIRST_ATTEMPTS
+from ionian.conformance.scenarios.first_attempt import DEADLINE, FIRST_ATTEMPTS, applied_by, within
 from ionian.conformance.scenarios.random_runs.situations import SITUATIONS
+from ionian.conformance.scenarios.resource_use import (
+    BRISK,
+    ELECTION_TICKS,
+    RESOURCE_USE,
+    demand_bounded_memory,
+    demand_few_copies,
+)
 from ionian.conformance.scenarios.runs import Runs, with_settings
-from ionian.impl.multi_paxos import Config
+from ionian.impl.multi_paxos import Accepted, Config
 from ionian.impl.options import draw_tested
 from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 
@@ -259,6 +266,36 @@ def idle_leader(c: MultiPaxosCluster) -> None:
         c.demand(c.links[1, 2] and c.links[1, 3], "n1's heartbeat is late", _HEARTBEATS)
 
 
+@with_settings(**SETTINGS, max_batch_bytes=1)
+def catching_up_under_load(c: MultiPaxosCluster) -> None:
+    """A follower lacks many batches, and each new commit makes it ask for them again.
+
+    If its votes say that it has committed a batch, the next one must not wait for a heartbeat.
+    """
+    c.lead(1, 2)
+    c.propose_batch(1, 16)
+    c.talk((1, 2), 4)
+    has_caught_up = applied_by(c, [3])
+    c.isolate(3)
+    for _ in range(8):
+        c.replicate(1, c.ids)
+    demand_few_copies(c, 1, 3, 4)
+    if any(type(m) is Accepted and m.commit_index == m.last_slot for m in c.history[3, 1]):
+        within(c, DEADLINE, has_caught_up, "n3 did not catch up")
+
+
+@with_settings(**BRISK)
+def reads_without_a_quorum(c: MultiPaxosCluster) -> None:
+    """A node is cut off. Its client asks again after each timeout (requirement 9)."""
+
+    def read() -> None:
+        c.read(1)
+        c.pass_time([1], ELECTION_TICKS)
+        c.isolate(1)
+
+    demand_bounded_memory(c, 1, read, "unanswered read")
+
+
 SCENARIOS = {
     3: (
         late_vote,
@@ -281,6 +318,9 @@ SCENARIOS = {
         *FIRST_ATTEMPTS,
         idle_leader,
         *ELECTION_SCENARIOS,
+        *RESOURCE_USE,
+        catching_up_under_load,
+        reads_without_a_quorum,
     ),
     5: (far_behind,),
 }

@@ -22,8 +22,15 @@ from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.raft.model_based_runs.follow import stored_routes
 from ionian.conformance.raft.refinement.rules.monitor import OPTIONAL_CHECKS
 from ionian.conformance.raft.scripted_runs.contract import CONTRACT_RUNS
-from ionian.conformance.raft.scripted_runs.first_attempt import FIRST_ATTEMPTS
-from ionian.conformance.raft.scripted_runs.membership_changes import MEMBERSHIP_CHANGES
+from ionian.conformance.raft.scripted_runs.first_attempt import (
+    FIRST_ATTEMPTS,
+    refusal_follows_a_vote,
+)
+from ionian.conformance.raft.scripted_runs.membership_changes import (
+    MEMBERSHIP_CHANGES,
+    next_voter_leads,
+)
+from ionian.conformance.raft.scripted_runs.resource_use import RESOURCE_USE
 from ionian.conformance.raft.scripted_runs.stale_state import STALE_STATE
 from ionian.conformance.scenarios.cluster import MAX_TICKS
 from ionian.conformance.scenarios.runs import Runs, with_settings
@@ -248,12 +255,15 @@ SCENARIOS = {
         *FIRST_ATTEMPTS,
         *MEMBERSHIP_CHANGES,
         *STALE_STATE[3],
+        *RESOURCE_USE,
     ),
     5: (
         read_in_a_minority,
         acknowledgement_of_replaced_entries,
         *CONTRACT_RUNS[5],
         *STALE_STATE[5],
+        refusal_follows_a_vote,
+        next_voter_leads,
     ),
 }
 """The scenarios, by the number of nodes."""

@@ -3,8 +3,9 @@
 - `runs.py` plans and executes the runs of a seed, and `outcome.py` holds their result.
 - `cluster.py` is the cluster, and `replay.py` replays and prints its calls.
 - `random_runs/` is the generator of random runs.
-- `contract.py` and `first_attempt.py` are scripted runs, which only seeds 0 and 1 have. They check
-  what the spec does not: the limits of the Config, and a quick recovery from one fault.
+- `contract.py`, `first_attempt.py` and `resource_use.py` are scripted runs, which only seeds 0 and
+  1 have. They check what the spec does not: the limits of the Config, a quick recovery from one
+  fault, and traffic and memory.
 - `worst_case_caller.py` has callers and storages that do all that their contracts permit.
 - `compared_machine.py` checks a user's state machine in a run, and `narration.py` describes it.
 - `limits.py` lowers limits in the code, such as a batch size. `large_numbers.py` finds them.

@@ -34,6 +34,8 @@ from ionian.model_check.shared.words.wording import listed
 
 LONG = 60
 """Ticks: three of the longest election timeouts, with the default settings."""
+_WORK = ("committed", "read_states", "messages", "messages_after_write", "soft_state")
+"""The fields of a Ready for which a client or another node waits."""
 
 _ELECTS = time_bound(
     "election-time", "Election timeouts are random, so split votes end (Raft, section 5.2)."
@@ -53,6 +55,9 @@ _YIELDS = promise(
     "ignore-candidates", "Without check_quorum, a node that hears a leader may still vote."
 )
 _ONE_ANSWER = promise("one-answer", "While no message is repeated, each read is answered once.")
+_NO_LOST_READ = promise(
+    "one-answer", "A node without a leader refuses a read, or answers it later."
+)
 _NAMES_LEADER = promise(
     "forward-proposals", "Without forward_proposals, a follower refuses, and names the leader."
 )
@@ -109,22 +114,25 @@ def messages_are_limited(c: ScriptedCluster) -> None:
     )
 
 
+def demand_no_hidden_work(c: ScriptedCluster, n: int) -> None:
+    """If a node says that it has no Ready, then a Ready would be empty."""
+    host = c.hosts[n]
+    if c.follows_script and not host.has_work():  # a node with a clock cannot be copied
+        ready = deepcopy(host.node).ready()
+        hidden = [name for name in _WORK if getattr(ready, name, None)]
+        wrong = f"n{n}'s has_ready() is false, but its Ready has {listed(hidden)}"
+        c.demand(not hidden, wrong, _HAS_READY)
+
+
 @with_settings(max_batch_bytes=1)
 def no_work_is_hidden(c: ScriptedCluster) -> None:
-    """Clients write and read at each node. A node that reports no work must hold back no result."""
+    """Clients write and read at each node. A node that reports no work must hold nothing back."""
     for asked, request in product(stabilized(c), ("propose_batch", "read")):
         c.call([(request, asked)])
-        for _, (n, host) in product(range(8), c.hosts.items()):
+        for _, n in product(range(8), c.hosts):
             for sender in c.hosts:
                 c.deliver_all(sender, n)
-            if c.follows_script and not host.has_work():  # a node with a clock cannot be copied
-                ready = deepcopy(host.node).ready()
-                hidden = [name for name in ("committed", "read_states") if getattr(ready, name)]
-                c.demand(
-                    not hidden,
-                    f"n{n}'s has_ready() is false, but its Ready has {listed(hidden)}",
-                    _HAS_READY,
-                )
+            demand_no_hidden_work(c, n)
             c.work(n)
 
 
@@ -172,6 +180,15 @@ def reads_end_once(c: ScriptedCluster) -> None:
         c.pass_time(c.ids, 2)
         demand_rest(c, n)
     demand_single_answers(c)
+
+
+@with_settings()
+def read_before_the_first_election(c: ScriptedCluster) -> None:
+    """A client that gets neither a refusal nor an answer waits for a whole timeout."""
+    if c.read(1):
+        c.calm()
+        stabilized(c)
+        c.demand(c.hosts[1].answered, "n1 has accepted a read, and dropped it", _NO_LOST_READ)
 
 
 @with_settings(forward_proposals=False)
@@ -256,5 +273,6 @@ CONTRACT_RUNS = (
     work_arrives_during_a_write,
     reads_end_once,
     followers_name_the_leader,
+    read_before_the_first_election,
 )
 """The runs, for three nodes."""

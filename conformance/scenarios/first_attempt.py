@@ -4,13 +4,14 @@ The liveness check of a random run waits for 1,000 ticks, so it accepts a needle
 delay. Here an election timeout is many heartbeats long, and a deadline is a few heartbeats. A node
 may still postpone each message until its next tick. Without faults, `oracles/steady_load/` applies.
 
-These runs and those of each protocol require the following. `timing_mutants.py` in the tests has a
-mutant for each requirement.
+These runs and those of each protocol require the following. The tests have a mutant for each
+requirement, in `timing_mutants.py` or among the generated deletions.
 
 - The first candidate wins, also one timeout after its leader has crashed. Raft draws a new timeout
   for each election.
 - With CheckQuorum, a leader stays for one timeout after its election, and after a quorum's answers.
 - A leadership transfer takes one request and one election, also after an abandoned one.
+- A leader's command does not wait for a heartbeat. The news of its commit may, and so may a read.
 - A lost command, reply, commit or snapshot is repaired within seven heartbeats.
 - A new leader commits within seven heartbeats after the old lease has certainly ended.
 - A Paxos proposer repairs a loss in one `retry_ticks`, and a refusal in one `backoff_ticks`.
@@ -22,6 +23,7 @@ from collections.abc import Callable, Sequence
 
 from ionian.conformance.oracles.checks import (
     Check,
+    promise,
     time_bound,
 )
 from ionian.conformance.scenarios.cluster import ScriptedCluster
@@ -30,6 +32,9 @@ from ionian.conformance.scenarios.runs import with_settings
 TIMEOUT, DEADLINE, _LEASE = 16, 7, 40
 """In ticks."""
 FIRST_ATTEMPT = time_bound("first-attempt", "While no message is lost, the first attempt succeeds.")
+_COMMANDS_LEAVE = promise(
+    "commit-time", "A leader sends a command without waiting for a heartbeat."
+)
 timed = with_settings(election_ticks=TIMEOUT, heartbeat_ticks=1)
 
 
@@ -97,5 +102,15 @@ def failover_takes_one_election(c: ScriptedCluster) -> None:
     within(c, DEADLINE, applied_by(c, (2, 3)), "the old lease has ended, but nothing was applied")
 
 
-FIRST_ATTEMPTS = (one_retry_repairs_a_loss, failover_takes_one_election)
+@with_settings(election_ticks=TIMEOUT, heartbeat_ticks=TIMEOUT - 4)
+def heartbeats_are_rare(c: ScriptedCluster) -> None:
+    """A command follows the commit of another. At most one of them meets a heartbeat in time."""
+    elect_at_once(c, 1)
+    for _ in range(2):
+        if c.propose(1):
+            late = "n1 did not apply its command"
+            within(c, DEADLINE - 2, applied_by(c, [1]), late, bound=_COMMANDS_LEAVE)
+
+
+FIRST_ATTEMPTS = (one_retry_repairs_a_loss, failover_takes_one_election, heartbeats_are_rare)
 """The runs that apply to every replicated log, for three nodes."""

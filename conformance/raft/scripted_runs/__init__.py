@@ -1,5 +1,6 @@
 """The scripted runs that only Raft has.
 
 - `contract.py`: guarantees beyond safety. `first_attempt.py`: timing.
+- `resource_use.py`: traffic and memory.
 - `membership_changes.py`, `stale_state.py`: orders of events that random runs miss.
 """

@@ -23,6 +23,7 @@ from ionian.conformance.scenarios.contract import (
     commands_in,
     demand_backpressure,
     demand_deaf_leader_is_replaced,
+    demand_no_hidden_work,
     demand_recovery,
     demand_single_answers,
     stabilized,
@@ -255,6 +256,17 @@ def leader_that_cannot_receive(c: RaftCluster) -> None:
     demand_deaf_leader_is_replaced(c)
 
 
+@with_settings(election_ticks=3, pre_vote=False, check_quorum=False)
+def candidate_is_refused(c: RaftCluster) -> None:
+    """If the node gives up, only its role changes. Its caller must hear of that, too."""
+    c.elect(1)
+    c.replicate(1, (1, 2))
+    c.isolate(3)
+    c.campaign(3)
+    c.round_trip(3, 1, 2)
+    demand_no_hidden_work(c, 3)
+
+
 @with_settings()
 def transfer_at_a_follower(c: RaftCluster) -> None:
     """An operator asks the wrong node for a transfer, and must learn the right one."""
@@ -376,6 +388,7 @@ CONTRACT_RUNS = {
         leader_that_cannot_receive,
         snapshot_is_missing_at_a_start,
         state_that_looks_like_members,
+        candidate_is_refused,
     ),
     5: (
         old_acknowledgement,

@@ -21,6 +21,7 @@ from ionian.conformance.scenarios.first_attempt import (
 from ionian.conformance.scenarios.runs import with_settings
 from ionian.impl.raft.messages import InstallSnapshot
 
+_LEASE = 40
 _RANDOM_TIMEOUTS = promise(
     "random-timeouts",
     "Each election has a new random timeout, so that split votes end (Raft, section 5.2).",
@@ -72,10 +73,39 @@ def timeouts_vary(c: RaftCluster) -> None:
     c.demand(varies, f"a node's timeout never changes: {c.elections}", _RANDOM_TIMEOUTS)
 
 
+@with_settings(election_ticks=TIMEOUT, pre_vote=False, check_quorum=False, lease_ticks=_LEASE)
+def lease_ends_before_the_election(c: RaftCluster) -> None:
+    """An idle leader crashes long after its last entry. Its successor has nothing to wait for."""
+    elect_at_once(c, 1)
+    c.pass_time(c.ids, 3)
+    c.pause(1.2 * _LEASE)
+    c.crash(1)
+    elect_at_once(c, 2)
+    c.propose(2)
+    within(c, DEADLINE, applied_by(c, [2]), "the old lease has ended, but nothing was applied")
+
+
+@with_settings(election_ticks=TIMEOUT, pre_vote=False)
+def refusal_follows_a_vote(c: RaftCluster) -> None:
+    """Of five nodes, one votes, and then refuses the candidate's request of an earlier term."""
+    for _ in range(2):
+        c.campaign(1)
+        c.pass_time([1], 1)
+    c.mute(1, but=(2, 3))
+    while len(c.links[1, 2]) > 1:
+        c.deliver(1, 2, 1)
+    for voter in (2, 3):
+        c.deliver_all(1, voter)
+        c.pass_time([voter], 1)
+        c.deliver_all(voter, 1)
+    within(c, 3, lambda: c.role(1) == "leader", "n1 has the votes of a majority, but did not win")
+
+
 FIRST_ATTEMPTS = (
     *first_attempt.FIRST_ATTEMPTS,
     transfers_take_one_election,
     quorum_waits_for_a_snapshot,
     votes_are_slow,
     timeouts_vary,
+    lease_ends_before_the_election,
 )

@@ -9,14 +9,14 @@ from collections.abc import Sequence
 from functools import partial
 
 from ionian.conformance.oracles.checks import promise, safety
-from ionian.conformance.oracles.steady_load.requests import Change
+from ionian.conformance.oracles.steady_load.requests import Change, Command
 from ionian.conformance.raft.actions.situations import lose_all, snapshot_under_way
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.raft.refinement.mapping import members_of
 from ionian.conformance.scenarios.contract import stabilized
 from ionian.conformance.scenarios.runs import with_settings
 from ionian.impl.raft import Members
-from ionian.impl.raft.messages import TimeoutNow
+from ionian.impl.raft.messages import RequestVote, TimeoutNow
 
 _TIMEOUT = 4
 _LEASE = 8
@@ -27,6 +27,7 @@ _IS_MEMBER = safety("is-member", "`is_member` is true at each voter and each lea
 _LEARNS = promise("removal-time", "A removed node that reaches a member learns of its removal.")
 _KEEPS_UP = promise("catch-up", "A new voter is at most about an election timeout behind.")
 _LEARNERS_WAIT = promise("only-voters-campaign", "A learner ignores a late TimeoutNow.")
+_STAYS_OUT = promise("only-voters-campaign", "A node that knows of its removal starts no election.")
 _changing = partial(with_settings, spares=0, election_ticks=_TIMEOUT)
 
 
@@ -128,6 +129,48 @@ def voter_leaves_step_by_step(c: RaftCluster) -> None:
     c.demand(not is_unaware, f"n{leaving} still says that it is a member", _LEARNS)
 
 
+@_changing()
+def voter_misses_its_removal(c: RaftCluster) -> None:
+    """Its log still names it as a voter, so only the answer of a member can stop its elections."""
+    leader, voter, leaving = stabilized(c)
+    _complete(c, leader, _change(c, leader, (leader, voter)), (leader, voter))
+    c.isolate(leaving)
+    c.pass_time(c.ids, 5 * _TIMEOUT)
+    if not c.subject().is_member(leaving):
+        c.isolate(leaving)
+        c.pass_time([leaving], 2 * _TIMEOUT + 1)
+        campaigns = any(type(m) is RequestVote for m in c.links[leaving, voter])
+        c.demand(not campaigns, f"n{leaving} says that it is no member, but campaigns", _STAYS_OUT)
+
+
+@_changing(spares=2, pre_vote=False, check_quorum=False)
+def next_voter_leads(c: RaftCluster) -> None:
+    """Of five nodes, n4 is elected while its change waits for n5, which is down.
+
+    Then a voter with the whole log crashes. A leader that only offers it a transfer serves nobody.
+    """
+    c.crash(5)
+    c.elect(1)
+    _change(c, 1, c.ids)
+    c.pass_time(c.ids, 3)
+    c.campaign(4)
+    c.talk(c.ids, _ROUNDS, waiting=[TimeoutNow])
+    c.crash(1)
+    command = b"after the crash"
+
+    def is_served() -> bool:
+        return command in c.hosts[4].machine.commands
+
+    def tick() -> None:
+        c.propose(4, command)
+        c.pass_time(c.ids, 1)
+
+    for _ in range(5 * _TIMEOUT):
+        if not is_served():
+            tick()
+    c.demand_by_now(is_served, "n4 hears a quorum, but applies no command", Command.bound, tick)
+
+
 @_changing(spares=1)
 def new_voter_falls_behind(c: RaftCluster) -> None:
     """A learner's acknowledgement is slow. When it arrives, the others have committed much more."""
@@ -191,6 +234,7 @@ MEMBERSHIP_CHANGES = (
     removed_leader_is_cut_off,
     leader_leaves_while_it_reads,
     voter_leaves_step_by_step,
+    voter_misses_its_removal,
     new_voter_falls_behind,
     snapshot_replaces_a_change,
 )
