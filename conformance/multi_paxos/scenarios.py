@@ -293,7 +293,7 @@ def reads_without_a_quorum(c: MultiPaxosCluster) -> None:
         c.pass_time([1], ELECTION_TICKS)
         c.isolate(1)
 
-    demand_bounded_memory(c, 1, read, "unanswered read")
+    demand_bounded_memory(c, 1, read, bytes, "contexts of old reads")
 
 
 SCENARIOS = {

@@ -63,13 +63,20 @@ _NAMES_LEADER = promise(
 )
 
 
+def elected(c: ScriptedCluster, nodes: ScriptedCluster) -> int:
+    """Time passes in this cluster or a second one, until it has a leader. Returns that."""
+    nodes.elect_among(nodes.ids)
+    late = "all messages arrived, but no node was elected"
+    c.demand_by_now(
+        lambda: leadership(nodes), late, _ELECTS, partial(nodes.pass_time, nodes.ids, 1)
+    )
+    return nodes.elect_among(nodes.ids)
+
+
 def stabilized(c: ScriptedCluster) -> Sequence[int]:
     """Let the cluster elect a leader and become idle. Returns the nodes, the leader first."""
     c.stabilize()
-    c.elect_among(c.ids)
-    late = "all messages arrived, but no node was elected"
-    c.demand_by_now(lambda: leadership(c), late, _ELECTS, lambda: c.pass_time(c.ids, 1))
-    leader = c.elect_among(c.ids)
+    leader = elected(c, c)
     c.pass_time(c.ids, 4)
     return leader, *c.others(leader)
 

@@ -80,6 +80,23 @@ def applied_by(c: ScriptedCluster, nodes: Sequence[int]) -> Callable[[], bool]:
     return lambda: all(command in c.hosts[n].machine.commands for n in nodes)
 
 
+def served_by(c: ScriptedCluster, n: int, nodes: Sequence[int]) -> Callable[[], bool]:
+    """A client sends node n a command. The result says whether some nodes have applied it.
+
+    After a refusal, each call of the result sends another one. No wait would help a refused one.
+    """
+    is_applied: Callable[[], bool] | None = None
+
+    def is_served() -> bool:
+        nonlocal is_applied
+        if is_applied is None and c.propose(n):
+            is_applied = applied_by(c, nodes)
+        return is_applied is not None and is_applied()
+
+    is_served()
+    return is_served
+
+
 @timed
 def one_retry_repairs_a_loss(c: ScriptedCluster) -> None:
     """Messages are lost once: requests for votes, a command, its replies, and its commit."""
@@ -98,8 +115,8 @@ def failover_takes_one_election(c: ScriptedCluster) -> None:
     c.crash(1)
     c.call([("tick", 3)] * TIMEOUT)
     elect_at_once(c, 2)
-    c.call([("pause", 1.2 * _LEASE), ("propose", 2)])
-    within(c, DEADLINE, applied_by(c, (2, 3)), "the old lease has ended, but nothing was applied")
+    c.call([("pause", 1.2 * _LEASE)])
+    within(c, DEADLINE, served_by(c, 2, (2, 3)), "the old lease has ended, but nothing was applied")
 
 
 @with_settings(election_ticks=TIMEOUT, heartbeat_ticks=TIMEOUT - 4)

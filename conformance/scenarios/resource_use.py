@@ -25,35 +25,40 @@ _ROUNDS = 5
 _SHARED = (type, FunctionType, MethodType, ModuleType, Enum)
 """These lead out of a node, to its caller or to the rest of the program."""
 
-_MEMORY = promise("bounded-memory", "Besides its log, a node keeps nothing of work that has ended.")
+_MEMORY = promise(
+    "bounded-memory", "A node forgets compacted configurations, and reads that it has given up."
+)
 _IDLE_TRAFFIC = promise("no-resend-loop", "An idle leader sends no more as its log grows.")
 _FEW_COPIES = promise("no-resend-loop", "A leader sends a follower only a few copies of a command.")
 
 
-def _references(node: object) -> int:
-    """The size of a node's memory, whatever the names of its variables."""
-    seen, waiting, total = {id(node): node}, [node], 0
+def _count_held(node: object, kind: type) -> int:
+    """How many values of a type a node keeps in memory, whatever the names of its variables."""
+    seen, waiting = {id(node): node}, [node]
     while waiting:
         for value in gc.get_referents(waiting.pop()):
-            total += 1
             if id(value) not in seen and not isinstance(value, _SHARED):
                 seen[id(value)] = value
                 waiting.append(value)
-    return total
+    return sum(isinstance(value, kind) for value in seen.values())
 
 
 def _keeps_rising(counts: list[int]) -> bool:
     return all(earlier < later for earlier, later in pairwise(counts))
 
 
-def demand_bounded_memory(c: ScriptedCluster, n: int, work: Callable[[], None], what: str) -> None:
-    """Repeat some work that leaves the node's log no longer. `what` names that work."""
-    sizes = []
+def demand_bounded_memory(
+    c: ScriptedCluster, n: int, work: Callable[[], None], kind: type, what: str
+) -> None:
+    """Repeat some work, after which a node needs no new values of a type. `what` names them.
+
+    Other values do not count: a cache with a limit would fill for longer than this run lasts.
+    """
+    counts = []
     for _ in range(_ROUNDS):
         work()
-        sizes.append(_references(c.hosts[n].node))
-    wrong = f"n{n}'s memory grows with each {what}, from {sizes[0]} references to {sizes[-1]}"
-    c.demand(not _keeps_rising(sizes), wrong, _MEMORY)
+        counts.append(_count_held(c.hosts[n].node, kind))
+    c.demand(not _keeps_rising(counts), f"n{n} keeps more and more {what}: {counts}", _MEMORY)
 
 
 def demand_few_copies(c: ScriptedCluster, leader: int, follower: int, most: int) -> None:

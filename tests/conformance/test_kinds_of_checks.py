@@ -4,7 +4,7 @@ import json
 import re
 from collections import defaultdict
 from contextlib import ExitStack
-from dataclasses import dataclass, fields, replace
+from dataclasses import dataclass, field, fields, make_dataclass, replace
 from functools import partial
 from pathlib import Path
 
@@ -20,6 +20,8 @@ from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.raft import RaftCluster
 from ionian.conformance.raft.refinement.rules.flow_control import HEARTBEATS
 from ionian.conformance.scenarios.runs import Runs, with_settings
+from ionian.impl.raft import Config, Overloaded
+from ionian.impl.simulation.cluster import CONFIGS
 from ionian.report.implementations.conformance import text
 from ionian.spec.language.errors import IonianError
 from tests.conformance.mutants.catalogue import named
@@ -122,6 +124,18 @@ def test_the_runs_continue_after_a_broken_promise(refine, tmp_path):
     assert len(lines) < 24
     assert (result["verdict"], result["check"]["kind"]) == ("diverges", "promise")
     assert [(p["name"], p["runs"]) for p in result["broken_promises"]] == [("max-inflight", 2)]
+
+
+def test_a_broken_promise_hides_no_untried_option(refine, monkeypatch):
+    more = [("max_hints", int, field(default=8))]
+    extended = make_dataclass("Config", more, bases=(Config,), frozen=True)
+    monkeypatch.setitem(CONFIGS, "raft", extended)
+    with NO_WINDOW.in_place():
+        _, lines, _ = refine(scripted("raft", overfills_the_window), "--set", "pre_vote=false")
+    at = lines.index("DIVERGES  promise: 1 run matches the spec, but max-inflight is broken")
+    assert lines[at + 1].startswith("never varied: max_hints")
+    assert any(line.startswith("not covered: other values of pre_vote") for line in lines)
+    assert len(lines) < 24
 
 
 def test_a_broken_promise_hides_no_unsafe_step_later_in_its_run():
@@ -257,6 +271,33 @@ def test_a_cluster_that_never_answers_gets_the_verdict_of_liveness(refine):
     assert "DIVERGES  liveness: impl/raft gets stuck (seed 0)" in lines
     assert "Another 4,000 ticks did not help." in " ".join(" ".join(lines).split())
     assert "promise" not in early
+
+
+def starts_late(start, node, *arguments):
+    start(node, *arguments)
+    node.timeout += 5 * node.config.election_ticks
+
+
+def refuses_until_its_first_commit(take, node, commands):
+    if node.commit_index < node.term_start:
+        raise Overloaded(0, 0)
+    take(node, commands)
+
+
+@pytest.mark.parametrize(
+    ("function", "instead", "script"),
+    [
+        ("state.State.__init__", starts_late, "values_of_a_replica"),
+        ("core.Raft._take", refuses_until_its_first_commit, "failover_takes_one_election"),
+    ],
+)
+def test_a_refused_request_of_a_script_is_no_failure_of_liveness(function, instead, script):
+    runs = replace(IMPLEMENTATIONS["raft"], waived=promises_of("raft"))
+    (happens,) = [s for s in runs.scenarios[3] if s.__name__ == script]
+    with Replacement(script, function, instead).in_place():
+        outcome = runs.scenario(happens, 3)
+    assert outcome.failure is None
+    assert outcome.broken
 
 
 # --- Causes

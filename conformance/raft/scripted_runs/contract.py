@@ -26,6 +26,7 @@ from ionian.conformance.scenarios.contract import (
     demand_no_hidden_work,
     demand_recovery,
     demand_single_answers,
+    elected,
     stabilized,
 )
 from ionian.conformance.scenarios.runs import with_settings
@@ -337,7 +338,7 @@ def values_of_a_replica(c: RaftCluster) -> None:
     """
     ids = (70, 2**63 - 1, 9, 300)
     other = c.with_ids(ids, spares=1)
-    leader = other.elect_among(ids)
+    leader = elected(c, other)
     other.change_members(leader, ids[:-1], ids[-1:])
     other.pass_time(ids, 6)
     commands = [b"\0", b"\xff" * 4, b"\xff" * 4, b" \x80\0"]

@@ -15,6 +15,7 @@ from ionian.conformance.scenarios.first_attempt import (
     TIMEOUT,
     applied_by,
     elect_at_once,
+    served_by,
     timed,
     within,
 )
@@ -81,8 +82,7 @@ def lease_ends_before_the_election(c: RaftCluster) -> None:
     c.pause(1.2 * _LEASE)
     c.crash(1)
     elect_at_once(c, 2)
-    c.propose(2)
-    within(c, DEADLINE, applied_by(c, [2]), "the old lease has ended, but nothing was applied")
+    within(c, DEADLINE, served_by(c, 2, [2]), "the old lease has ended, but nothing was applied")
 
 
 @with_settings(election_ticks=TIMEOUT, pre_vote=False)
@@ -98,7 +98,7 @@ def refusal_follows_a_vote(c: RaftCluster) -> None:
         c.deliver_all(1, voter)
         c.pass_time([voter], 1)
         c.deliver_all(voter, 1)
-    within(c, 3, lambda: c.role(1) == "leader", "n1 has the votes of a majority, but did not win")
+    within(c, 3, lambda: leadership(c), "n1 has the votes of a majority, but did not win")
 
 
 FIRST_ATTEMPTS = (

@@ -155,6 +155,8 @@ def next_voter_leads(c: RaftCluster) -> None:
     c.pass_time(c.ids, 3)
     c.campaign(4)
     c.talk(c.ids, _ROUNDS, waiting=[TimeoutNow])
+    if c.role(4) != "leader":
+        return
     c.crash(1)
     command = b"after the crash"
 

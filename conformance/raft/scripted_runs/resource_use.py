@@ -12,6 +12,7 @@ from ionian.conformance.scenarios.resource_use import (
     demand_bounded_memory,
 )
 from ionian.conformance.scenarios.runs import with_settings
+from ionian.impl.raft import Members
 
 _SLOW_LINK = promise(
     "no-resend-loop", "Not each heartbeat repeats a probe's entries. They would fill a slow link."
@@ -62,7 +63,7 @@ def members_change_and_logs_are_compacted(c: RaftCluster) -> None:
         c.compact(leader)
         c.pass_time(c.ids, 1)
 
-    demand_bounded_memory(c, leader, change, "compacted membership change")
+    demand_bounded_memory(c, leader, change, Members, "compacted configurations")
     c.pass_time(c.ids, 3 * ELECTION_TICKS)
     c.cut(leader, other)
     c.pass_time((leader, voter), 2)

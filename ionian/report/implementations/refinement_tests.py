@@ -167,6 +167,7 @@ def print_divergence(out: Console, campaign: Campaign, full: bool) -> None:
     out.print()
     print_promises(out, campaign)
     out.print(verdict_line(campaign.verdict, failure_summary(campaign)))
+    print_untried_options(out, campaign.caveats)
     if not full:
         out.print(
             f"next: {command_for(campaign)} --seed {campaign.seed} --full (this run as Python)",
@@ -188,15 +189,20 @@ def print_promises(out: Console, campaign: Campaign) -> None:
     put(out, f"broken promises: {', '.join(counts)}", 0)
     options = " ".join(f"--waive {name}" for name in campaign.broken)
     put(out, f"if that is intended, add {options}", 2)
-    if campaign.stopped:
-        put(out, f"{NOT_COVERED}: the remaining runs ({campaign.stopped})", 0)
+    # The verdict says that the runs match the spec. These gaps are not those of every test.
+    gaps = [f"the remaining runs ({campaign.stopped})"] if campaign.stopped else []
     if campaign.waive:
-        put(out, f"{NOT_COVERED}: the waived {listed(campaign.waive)}", 0)
+        gaps.append(f"the waived {listed(campaign.waive)}")
+    gaps += [f"other values of {name}" for name in campaign.system.fixed]
+    if gaps := gaps + campaign.checks_off:
+        put(out, f"{NOT_COVERED}: {'; '.join(gaps)}", 0)
 
 
 def _promise_lines(campaign: Campaign, width: int) -> int:
     text = io.StringIO()
-    print_promises(console(text, width=width), campaign)
+    trial = console(text, width=width)
+    print_promises(trial, campaign)
+    print_untried_options(trial, campaign.caveats)
     return text.getvalue().count("\n")
 
 
