@@ -240,7 +240,7 @@ class Campaign(BaseResult):
         yield from naming("assumed", self.invariant_fails, self.invariant_failures[:1])
         fix = f'in {system.place}/config.py, write field(default=..., metadata={{"tested": (...)}})'
         yield from naming("never_reached", NEVER_VARIED, self.never_varied, fix)
-        if system.proof:
+        if system.proof and not system.variant:
             command = f"ionian prove {system.proof}"
             yield Caveat("assumed", PROOF_NOT_RUN, (command,), routine=True)
 
@@ -261,13 +261,16 @@ class Campaign(BaseResult):
         if undecided := self.covered[UNDECIDED]:
             runs = counted(undecided, "run")
             yield from not_covered("skipped", f"liveness in {runs} with too many messages")
-        yield from not_covered("switched_off", *self.checks_off)
+        if self.runs:  # without a run, no node could have shown anything
+            yield from not_covered("switched_off", *self.checks_off)
         if system.draw_features:
             yield from not_covered("skipped", f"clocks beyond {system.clock_bound}", "lost disks")
         if system.make_node:
             yield from not_covered("skipped", "reads", "crashes within a write")
         if system.make_node and not system.outage_runs:
             yield from not_covered("skipped", "links that stay cut (add --liveness)")
+        if system.variant:  # unlike a shipped spec, it may have none
+            yield from not_covered("skipped", f"a proof of this spec (ionian prove {system.proof})")
         if not system.proof:
             yield from not_covered("skipped", "a proof of this spec")
         yield from not_covered("skipped", "malformed messages", "real networks, disks and threads")

@@ -196,7 +196,7 @@ def refine_impl(
     campaign = Campaign(runs, nodes, workers=workers, waive=waive)
     output = Output(**output_options)
     chosen = range(seeds) if seed is None else [seed]
-    line = partial(progress_line, seeds)
+    line = partial(progress_line, len(chosen), first=seed or 0)
     if against is not None:
         return _compare(campaign, against, same, chosen, line, output)
     return _test(campaign, chosen, line, output)

@@ -38,11 +38,11 @@ _RAREST = 3
 """The report names this many of the rarest situations."""
 
 
-def progress_line(seeds: int, now: Campaign) -> Text:
-    """The counts so far, while the tests run."""
+def progress_line(seeds: int, now: Campaign, first: int = 0) -> Text:
+    """The counts so far, while the tests run. `first` is the seed with which they began."""
     rate = now.events / now.seconds if now.seconds else 0
     return Text(
-        f"seed {number(now.seed + 1)} of {number(seeds)}  {number(now.runs)} runs  "
+        f"seed {number(now.seed - first + 1)} of {number(seeds)}  {number(now.runs)} runs  "
         f"{number(now.events)} events checked  {number(round(rate))} events/s"
     )
 
@@ -76,13 +76,14 @@ def print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
         f"{number(times)} with {counted(nodes, 'node')}"
         for nodes, times in sorted(campaign.sizes.items())
     ]
-    put(out, f"runs: {', '.join(sizes)}", 2)
+    if sizes:
+        put(out, f"runs: {', '.join(sizes)}", 2)
     if any(campaign.situations.values()):
         rarest = sorted(campaign.situations.items(), key=lambda item: item[1])[:_RAREST]
         counts = ", ".join(f"{_words(name)} ({times})" for name, times in rarest)
         put(out, f"least covered situations: {counts}", 2)
     if kinds := [
-        f"{number(campaign.covered[kind])} {kind}"
+        counted(campaign.covered[kind], kind.replace("runs", "run"), kind)
         for kind in (SCRIPTED, MODEL_BASED, WITH_OUTAGE)
         if campaign.covered[kind]
     ]:

@@ -1,5 +1,6 @@
 """The scripted runs on time, traffic and memory leave room for ordinary optimizations."""
 
+from collections import Counter
 from contextlib import ExitStack
 from dataclasses import replace
 
@@ -38,7 +39,35 @@ def spares_the_silent(send_snapshot, node, p):
         replication._send_append(node, p, log.last_index, log.last_term, replication.NO_ENTRIES)
 
 
+def restarts_the_heartbeat(send_append, node, p, *arguments):
+    SILENT_TICKS[p] = 0
+    send_append(node, p, *arguments)
+
+
+def heartbeats_only_after_silence(leader_tick, node):
+    leader_tick(node)
+    for p in node.followers:
+        SILENT_TICKS[p] += 1
+        if SILENT_TICKS[p] >= node.config.heartbeat_ticks:
+            node.to_replicate, p.append_due, p.awaiting = True, True, False
+
+
+def one_round_of_reads(begin, node, requester, context):
+    is_under_way = node.reads and not node.read_round_open
+    due = [(p, p.append_due, p.awaiting) for p in node.followers]
+    begin(node, requester, context)
+    for p, *before in due if is_under_way else ():
+        p.append_due, p.awaiting = before
+
+
+SILENT_TICKS = Counter()
 OPTIMIZATIONS = {
+    "one round of reads is in flight": [("reads._begin", one_round_of_reads)],
+    "no heartbeat follows entries": [
+        ("replication._send_append", restarts_the_heartbeat),
+        ("replication.send_heartbeats", lambda send_heartbeats, node: None),
+        ("core.Raft._leader_tick", heartbeats_only_after_silence),
+    ],
     "a commit rides with the next message": [("replication._stream", commit_rides)],
     "one batch is in flight": [("replication._stream", one_batch)],
     "a quorum gets entries first": [("replication._stream", quorum_first)],
