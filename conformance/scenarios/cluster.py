@@ -321,7 +321,7 @@ class ScriptedCluster(AdaptableCluster):
         if holds or not self.follows_script:
             return
         if not (isinstance(rule, Check) and self.promises.excuses(rule, otherwise)):
-            raise self._unmet(otherwise, rule)
+            raise _unmet(self.checker.events, otherwise, rule)
         self.follows_script = False
 
     def demand_by_now(
@@ -330,6 +330,7 @@ class ScriptedCluster(AdaptableCluster):
         """Demand that something has happened. If the bound is waived, `tick` lets time pass."""
         if is_done() or not self.follows_script:
             return
+        noted, events = len(self.moves), self.checker.events
         try:
             wait = LongWait(self, bound, Stuck(otherwise))
             while not is_done():
@@ -337,11 +338,8 @@ class ScriptedCluster(AdaptableCluster):
                 tick()
         except Stuck as stuck:
             more = f"; {stuck.waited:,} more ticks did not help" if stuck.waited else ""
-            raise self._unmet(otherwise + more, stuck.rule) from None
-
-    def _unmet(self, otherwise: str, rule: str) -> ContractViolation:
-        reason = Reason(otherwise, rule)
-        return ContractViolation(self.checker.events, "the run ends", reason=reason)
+            del self.moves[noted:]  # thousands of idle ticks would hide the cause
+            raise _unmet(events, otherwise + more, stuck.rule) from None
 
     def recover(self, world: World | None = None) -> bool:
         """End all faults except the permanent ones of `world`, and check liveness.
@@ -371,6 +369,10 @@ class ScriptedCluster(AdaptableCluster):
 
 
 hurried = ScriptedCluster.hurrying
+
+
+def _unmet(events: int, otherwise: str, rule: str) -> ContractViolation:
+    return ContractViolation(events, "the run ends", reason=Reason(otherwise, rule))
 
 
 def create_hosts(

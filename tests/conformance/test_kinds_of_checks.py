@@ -19,6 +19,7 @@ from ionian.conformance.oracles.promises import promises_of
 from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.raft import RaftCluster
 from ionian.conformance.raft.refinement.rules.flow_control import HEARTBEATS
+from ionian.conformance.scenarios.contract import read_outlives_a_former_leader
 from ionian.conformance.scenarios.runs import Runs, with_settings
 from ionian.impl.raft import Config, Overloaded
 from ionian.impl.simulation.cluster import CONFIGS
@@ -382,3 +383,10 @@ def test_a_follower_may_grant_a_pre_vote_only_to_its_own_leader(candidate, is_al
         else:
             with pytest.raises(RefinementViolation, match="grants n3 a pre-vote"):
                 c.tell(candidate, 2)
+
+
+def test_a_script_that_waits_in_vain_is_shown_only_up_to_its_bound():
+    with named("a reader waits only for the slot of the last reply", "multi_paxos").in_place():
+        failure = finished(scripted("multi_paxos", read_outlives_a_former_leader)).failure
+    assert (failure.check.kind, "4,000 more ticks" in str(failure.error)) == (Kind.LIVENESS, True)
+    assert len(failure.play.moves) < 1_000
