@@ -45,5 +45,6 @@ and refused calls, to the checker.
 **Variants.** A change of the protocol needs no edit here. Its file has the new actions, and mapping
 functions (`conformance/mappings`) that choose their steps. `variants.py` loads that file, and
 `variant_limits.py` says what it must keep. `mapped_steps.py` evaluates its functions in a run, and
-those of `shipped_mapping.py`. The proof of the code reads the same functions.
+those of `shipped_mapping.py`; `explanations.py` remembers their results. The proof of the code
+reads the same functions.
 """

@@ -338,7 +338,8 @@ class Checker(RefinementChecker):
         self, t: TrackedNode, batch: Iterable[NodeEvent], sent: Sequence[messages.Message] = ()
     ) -> None:
         for e in batch:
-            self.search.make_records(t.state.node, sent, is_last=False)
+            if self.mapped.has_carriers:
+                self.search.make_records(t.state.node, sent, is_last=False)
             mark = self.run.mark()
             self.search.explain(t.state, e, sent)
             self.comparison.note_written(t.state, e)
@@ -398,6 +399,8 @@ class Checker(RefinementChecker):
     def _of_messages(
         self, s: NodeState, mark: int, sent: Sequence[messages.Message]
     ) -> list[Difference]:
+        if not self.mapped.has_carriers:
+            return self.comparison.of_messages(mark, sent)
         self.search.make_records(s.node, sent, is_last=True)
         carried = [record for each in self.mapped.carried_by(sent) for record in each.records]
         return self.comparison.of_messages(mark, sent, carried)

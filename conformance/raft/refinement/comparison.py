@@ -69,12 +69,12 @@ class Comparison:
 
     def of_event(self, s: NodeState, e: NodeEvent) -> list[Difference]:
         """Compare the view after an event, and the other variables that its steps explain."""
-        values = {
-            step.variable: step.value
-            for step in e.chosen
-            if step.variable and step.variable not in View._fields
-        }
-        return self.of_view(s, e.view) + self._of_variables(s, [*values], [*values.values()])
+        found = self.of_view(s, e.view)
+        for step in e.chosen:
+            if step.variable and step.variable not in View._fields:
+                differences = self._of_variables(s, [step.variable], [step.value])
+                found += [each for each in differences if each not in found]
+        return found
 
     def of_node(self, s: NodeState) -> list[Difference]:
         """Compare all variables of one node."""

@@ -6,7 +6,7 @@ each of them means there: the same 2 is the second node, or an index.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any, NamedTuple
 
@@ -14,6 +14,7 @@ from ionian.conformance.mappings.decorators import Kind
 from ionian.conformance.mappings.evaluation import Effect, Logic, Member, Step, Subject, evaluate
 from ionian.conformance.mappings.reading import MappingFunction
 from ionian.conformance.oracles.checker import WrongEvent
+from ionian.conformance.raft.refinement.explanations import explanations_of
 from ionian.conformance.raft.refinement.mapping import RaftNode, View
 from ionian.conformance.raft.refinement.translation import Translation
 from ionian.conformance.raft.refinement.variants import Variant
@@ -62,47 +63,51 @@ class MappedSteps:
 
     def __init__(self, variant: Variant, run: Run, translation: Translation) -> None:
         self._run, self._translation, self._spec = run, translation, run.protocol.ir
-        self._explanations, self._carriers, self._clauses = (
+        self._carriers, self._clauses = (
             [each for each in variant.marked(kind) if each.fits(self._spec)]
-            for kind in (Kind.EXPLAINS, Kind.CARRIES, Kind.CLAUSE)
+            for kind in (Kind.CARRIES, Kind.CLAUSE)
         )
-        self._fields = sorted({each.variable for each in self._explanations} - {"", *View._fields})
-        self._arrivals = {kind for each in self._explanations for kind in each.messages}
+        self.has_carriers = bool(self._carriers)
+        self._explanations = [e for e in explanations_of(variant) if e.function.fits(self._spec)]
+        functions = [each.function for each in self._explanations]
+        self._fields = sorted({each.variable for each in functions} - {"", *View._fields})
+        self._arrivals = {kind for each in functions for kind in each.messages}
         self._values: dict[int, list[object]] = {}
         self._carried: dict[int, tuple[Message, list[Carried]]] = {}
 
     def choose(
         self, n: int, node: RaftNode, view: View, m: Message | None, has_changed: bool
-    ) -> list[Chosen]:
+    ) -> Sequence[Chosen]:
         """The steps for an event. They are chosen now, because the node may change again."""
         if self._fields:
             values = [getattr(node, name) for name in self._fields]
             has_changed |= values != self._values.get(n)
             self._values[n] = values
         if not has_changed and type(m) not in self._arrivals:
-            return []
-        subject = Subject(_PLAIN, node, m, {"id": n, "role": view.role})
-        return [
-            self._chosen(function, step, subject)
-            for function in self._explanations
-            if not function.messages or type(m) in function.messages
-            for step in evaluate(function, subject)
-            if isinstance(step, Step)
-        ]
+            return ()
+        chosen = []
+        special: dict[str, object] = {"id": n, "role": view.role}
+        for each in self._explanations:
+            function = each.function
+            if not function.messages or type(m) in function.messages:
+                for step in each.steps(node, m, special):
+                    field = special.get(function.variable, getattr(node, function.variable, None))
+                    chosen.append(self._chosen(function, step, field))
+        return chosen
 
     def carried_by(self, sent: Iterable[Message]) -> Iterator[Carried]:
         """What some messages carry. Raises WrongEvent if one breaks another assertion."""
-        for m in sent if self._carriers else ():
+        for m in sent:
             if id(m) not in self._carried:  # the message is kept, so that no other gets its id
                 functions = [each for each in self._carriers if type(m) in each.messages]
                 self._carried[id(m)] = m, [self._carry(each, m) for each in functions]
             yield from self._carried[id(m)][1]
 
     def _carry(self, function: MappingFunction, m: Message) -> Carried:
-        found, subject = Carried([], []), Subject(_PLAIN, m=m)
-        for effect in evaluate(function, subject):
+        found = Carried([], [])
+        for effect in evaluate(function, Subject(_PLAIN, m=m)):
             if isinstance(effect, Step):
-                found.steps.append(self._chosen(function, effect, subject))
+                found.steps.append(self._chosen(function, effect, None))
             elif isinstance(effect, Member):
                 found.records.append((effect.variable, self._record(function, effect)))
             elif not effect.formula:
@@ -133,13 +138,14 @@ class MappedSteps:
 
     # --- From the code to the spec
 
-    def _chosen(self, function: MappingFunction, step: Step, subject: Subject) -> Chosen:
+    def _chosen(self, function: MappingFunction, step: Step, field: object) -> Chosen:
+        """`field` is the node's value of the function's variable, if it has one."""
         _, *parameters = self._spec.action(step.action).parameters
         pairs = zip(step.arguments, parameters, strict=True)
         arguments = tuple(self._in_spec(function, value, each.type) for value, each in pairs)
         if not (name := function.variable):
             return Chosen(step.action, arguments)
-        value = self._in_spec(function, subject.field(name), self._spec.variable(name).value_type)
+        value = self._in_spec(function, field, self._spec.variable(name).value_type)
         return Chosen(step.action, arguments, name, value)
 
     def _record(self, function: MappingFunction, member: Member) -> object:
