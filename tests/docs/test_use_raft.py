@@ -78,6 +78,7 @@ def follow_the_terminals(python, folder, environment):
     assert sorted(path.name for path in (folder / "data").iterdir()) == ["1", "2", "4"]
 
 
+@pytest.mark.slow
 @pytest.mark.needs("replicas")
 def test_the_counter(tmp_path):
     shutil.copy(ROOT / "examples" / "counter.py", tmp_path)

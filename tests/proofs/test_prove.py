@@ -120,6 +120,7 @@ def test_a_part_of_a_proof_proves_nothing_by_itself(tmp_path, capsys) -> None:
     assert following.endswith("leave out --action")
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("action", "means"),
     [

@@ -76,6 +76,7 @@ def test_the_limit_ends_the_audit(monkeypatch):
     assert "its audit by CPython did not finish" in result.caveats[0].fix
 
 
+@pytest.mark.slow
 def test_the_limit_ends_an_explanation_and_the_verdict_stays(monkeypatch):
     monkeypatch.setattr("ionian.model_check.shared.explaining.explain.narrow", for_ever)
     result = check(BROKEN, engine="interpreter", max_time=1)
@@ -83,6 +84,7 @@ def test_the_limit_ends_an_explanation_and_the_verdict_stays(monkeypatch):
     assert "time limit" in result.warnings[0]
 
 
+@pytest.mark.slow
 def test_a_violation_is_not_reported_before_it_is_confirmed(monkeypatch):
     monkeypatch.setattr(verdict, "violation", for_ever)
     result = check(BROKEN, engine="interpreter", max_time=1)

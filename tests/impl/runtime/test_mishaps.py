@@ -72,6 +72,7 @@ async def test_a_used_object_is_refused(cluster):
     assert journal.items == ["once"]
 
 
+@pytest.mark.slow
 @with_cluster
 async def test_a_removal_must_leave_a_majority_that_runs(cluster):
     await cluster.start(1, 2)

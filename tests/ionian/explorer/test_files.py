@@ -91,6 +91,7 @@ def test_a_truncated_archive_is_refused() -> None:
         open_file(Behaviours(Voting()), "run", truncated)
 
 
+@pytest.mark.slow
 def test_another_file_can_be_chosen_after_a_wrong_one(raft: str, page: Any) -> None:
     answer = page.request.post(
         f"{raft}/open",

@@ -135,6 +135,7 @@ def retyped(value, choose):
     return value
 
 
+@pytest.mark.slow
 @settings(max_examples=40, deadline=None, derandomize=True)
 @given(STATES, st.randoms(use_true_random=True))
 def test_the_mark_tells_each_tuple_from_a_list(state, random):

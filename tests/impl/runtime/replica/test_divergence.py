@@ -113,6 +113,7 @@ async def test_an_exception_of_all_nodes_is_a_result(cluster):
     assert await cluster.agreed() == []
 
 
+@pytest.mark.slow
 @with_cluster
 async def test_an_unconfirmed_state_gets_into_no_read_snapshot_or_backup(cluster, monkeypatch):
     muffler = Muffler(monkeypatch)
@@ -154,6 +155,7 @@ async def test_a_snapshot_replaces_what_an_odd_node_holds_back(cluster, monkeypa
     assert (await submitting, await reading) == (1, ["odd", "missed"])
 
 
+@pytest.mark.slow
 @with_cluster
 async def test_the_odd_node_stops_again_until_its_code_is_fixed(cluster):
     await start_with(cluster, Miscounting)
@@ -257,6 +259,7 @@ async def test_all_stop_if_there_is_no_majority(cluster, size):
     await until(lambda: not list(cluster.root.glob("*/diverged")))
 
 
+@pytest.mark.slow
 @with_cluster
 async def test_two_that_differ_wait_for_the_third(cluster, caplog):
     await cluster.start(1)

@@ -133,6 +133,7 @@ async def test_the_deepest_command_fits_into_a_snapshot_and_a_failed_one_is_show
 # --- Snapshots
 
 
+@pytest.mark.slow
 @with_cluster
 async def test_nodes_take_their_snapshots_in_turns(cluster):
     busy, most, may_end = set(), [], threading.Semaphore(0)
@@ -305,6 +306,7 @@ async def test_a_node_continues_while_no_thread_can_be_started(cluster, monkeypa
     await cluster.kill(1, 2, 3)
 
 
+@pytest.mark.slow
 @with_cluster
 async def test_a_disk_that_hangs_within_a_snapshot_is_reported(cluster, monkeypatch):
     replica, may_end = await cluster.start(1, members=None), threading.Event()

@@ -55,6 +55,7 @@ def test_it_runs_within_another_event_loop():
     assert asyncio.run(main()).history
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("seed", "runs", "nodes"),
     [
