@@ -85,6 +85,7 @@ MIX = (3, 5, 3, 1, 4, 3, 2, 5, 3, 7)
 UNSEEN_BY_MONITOR = "not checked"
 NEVER_VARIED = "never varied"
 PROOF_NOT_RUN = "the spec is proved separately by"
+_MAY_HAVE_NO_PROOF = "the variant's spec is only assumed to be safe; to prove it"
 
 
 @dataclass
@@ -240,9 +241,10 @@ class Campaign(BaseResult):
         yield from naming("assumed", self.invariant_fails, self.invariant_failures[:1])
         fix = f'in {system.place}/config.py, write field(default=..., metadata={{"tested": (...)}})'
         yield from naming("never_reached", NEVER_VARIED, self.never_varied, fix)
-        if system.proof and not system.variant:
+        if system.proof:
             command = f"ionian prove {system.proof}"
-            yield Caveat("assumed", PROOF_NOT_RUN, (command,), routine=True)
+            what = _MAY_HAVE_NO_PROOF if system.variant else PROOF_NOT_RUN
+            yield Caveat("assumed", what, (command,), routine=True)
 
     def _gaps(self) -> Iterator[Caveat]:
         system = self.system
@@ -261,7 +263,7 @@ class Campaign(BaseResult):
         if undecided := self.covered[UNDECIDED]:
             runs = counted(undecided, "run")
             yield from not_covered("skipped", f"liveness in {runs} with too many messages")
-        if self.runs:  # without a run, no node could have shown anything
+        if self.runs or not self.stopped:  # before the first run, no node has shown anything
             yield from not_covered("switched_off", *self.checks_off)
         if system.draw_features:
             yield from not_covered("skipped", f"clocks beyond {system.clock_bound}", "lost disks")
@@ -269,8 +271,6 @@ class Campaign(BaseResult):
             yield from not_covered("skipped", "reads", "crashes within a write")
         if system.make_node and not system.outage_runs:
             yield from not_covered("skipped", "links that stay cut (add --liveness)")
-        if system.variant:  # unlike a shipped spec, it may have none
-            yield from not_covered("skipped", f"a proof of this spec (ionian prove {system.proof})")
         if not system.proof:
             yield from not_covered("skipped", "a proof of this spec")
         yield from not_covered("skipped", "malformed messages", "real networks, disks and threads")
