@@ -15,9 +15,14 @@ from tests.proofs.code.editing import Edit, edited, prove_calls
 
 pytestmark = pytest.mark.slow
 
+# A proposer that backs off also changes its round, and Z3 could choose that counterexample.
+SPENDS = "if self.phase is not Phase.BACKING_OFF: self.allowance -= 1"
 ALLOWANCE = [
-    Edit("paxos.proposer", line, f"{line}        self.allowance {change}\n")
-    for line, change in [("        self._wait = 0\n", "= 0"), ("        self._wait -= 1\n", "-= 1")]
+    Edit("paxos.proposer", line, f"{line}        {added}\n")
+    for line, added in [
+        ("        self._wait = 0\n", "self.allowance = 0"),
+        ("        self._wait -= 1\n", SPENDS),
+    ]
 ]
 
 
