@@ -133,6 +133,7 @@ def count_on_after_a_kill(tmp_path, option=""):
         assert any(int(line) > seen + 3 for line in nodes[1].stdout)
 
 
+@pytest.mark.slow
 @pytest.mark.needs("replicas")
 def test_the_counter_of_the_readme(tmp_path):
     count_on_after_a_kill(tmp_path)

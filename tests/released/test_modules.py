@@ -37,6 +37,7 @@ def test_a_former_name_is_the_present_module():
         assert import_module(f"{package}.{name}") is present
 
 
+@pytest.mark.slow
 def test_a_star_gives_the_former_names_too():
     for module, names in {**RENAMED, "proofs.paxos": ["PaxosProof"]}.items():
         if module.endswith(".on_ray") and not find_spec("ray"):

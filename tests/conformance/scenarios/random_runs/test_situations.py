@@ -13,7 +13,7 @@ from ionian.conformance.raft.actions import situations as raft_situations
 from ionian.conformance.raft.scenarios import RUNS as RAFT
 
 
-@pytest.mark.parametrize("nodes", [2, 3, 5])
+@pytest.mark.parametrize("nodes", [3, *(pytest.param(n, marks=pytest.mark.slow) for n in (2, 5))])
 @pytest.mark.parametrize(
     ("make", "situation"),
     [(runs.cluster, s) for runs in (RAFT, MULTI_PAXOS) for s in runs.situations],

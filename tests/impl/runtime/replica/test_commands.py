@@ -36,6 +36,7 @@ async def test_every_node_serves_and_all_survives_a_restart(cluster):
     assert await cluster.agreed() == [(1, {1}), (2, {2}), (3, {3}), "again"]
 
 
+@pytest.mark.slow
 @with_cluster
 async def test_once_and_in_order_across_lost_and_doubled_proposals_and_new_leaders(cluster):
     random = Random(1)
