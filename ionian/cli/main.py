@@ -23,6 +23,7 @@ from ionian.cli.shared.internal_error import report_internal_error
 from ionian.cli.shared.size_synonyms import same_size
 from ionian.model_check import __version__
 from ionian.model_check.shared.process.progress import live_line
+from ionian.model_check.shared.process.threads import ThreadRefused
 from ionian.platforms.shell import quoted
 from ionian.platforms.standard_output import OutputFailed, guarded_output
 from ionian.report.shared.sources import check_sources, elsewhere
@@ -188,6 +189,9 @@ def _status_of(words: Sequence[str]) -> int:
         return report_error(f"{short_path(str(error.filename))}:{error.lineno}: {error.msg}")
     except (click.Abort, KeyboardInterrupt):
         click.echo("interrupted", err=True)
+        return INCONCLUSIVE
+    except ThreadRefused:
+        click.echo("the system refuses a thread: allow more memory, or more processes", err=True)
         return INCONCLUSIVE
     except MemoryError:
         click.echo(

@@ -12,10 +12,12 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterable, Iterator
-from concurrent.futures import ThreadPoolExecutor, wait
+from concurrent.futures import wait
 from typing import Any, TypeAlias
 
 import z3
+
+from ionian.model_check.shared.process.threads import ThreadPool
 
 Literal: TypeAlias = int
 
@@ -225,7 +227,7 @@ class Solver:
 
         This thread waits in Python, so it handles Ctrl-C at once.
         """
-        with ThreadPoolExecutor(1) as pool:
+        with ThreadPool(1) as pool:
             answer = pool.submit(self._solver.check, assumption)
             try:
                 return answer.result()

@@ -32,6 +32,7 @@ from pathlib import Path
 
 from ionian.model_check.explore.common.time_limit import searching, seconds_with_preparation
 from ionian.model_check.shared.process.interrupts import report
+from ionian.model_check.shared.process.threads import shortage
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.verdicts.verdict import EngineError, EngineResult
 from ionian.spec.language import ScopeError, State, ir
@@ -336,8 +337,8 @@ def ending_in_order(found: Figures | EngineResult) -> Iterator[None]:
         found.stopped = str(reason)
     except KeyboardInterrupt:
         found.stopped = "interrupted"
-    except MemoryError:
-        found.stopped = "out of memory"
+    except MemoryError as error:
+        found.stopped = shortage(error)
 
 
 @contextmanager

@@ -49,6 +49,11 @@ def as_many_as_fit(most: int, make: Callable[[], T]) -> list[T]:
     return made
 
 
+def workers_that_fit(most: int, bytes_each: int) -> int:
+    """The same for workers whose memory is one array, so that their number must be known first."""
+    return len(as_many_as_fit(most, lambda: committed(bytes_each)))
+
+
 def if_it_fits(make: Callable[[], T]) -> T | None:
     """The memory of a further worker, or None if the system would then refuse `HEADROOM`."""
     try:

@@ -21,6 +21,8 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import TypeVar
 
+from ionian.model_check.shared.process import threads
+
 T = TypeVar("T")
 
 LEAST_PREPARATION = 1.0
@@ -76,7 +78,7 @@ class TimeLimit:
         timer = threading.Thread(target=self._watch, args=(self._ended,), daemon=True)
         token = _present.set(self)
         try:
-            timer.start()
+            threads.start(timer)
             yield
         finally:
             try:

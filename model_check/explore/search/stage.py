@@ -18,6 +18,7 @@ from ionian.model_check.explore.common.stages import (
 )
 from ionian.model_check.explore.search.former_scope_bounds import may_lack_steps
 from ionian.model_check.shared.process.progress import announce, doing
+from ionian.model_check.shared.process.threads import shortage
 from ionian.spec.language import Protocol
 
 
@@ -58,8 +59,8 @@ def _ending(entry: Entry, first: Callable[[], None]) -> Ending:
         return Unsuited.after_audit(error)
     except KeyboardInterrupt:
         return LimitReached(Outcome(stopped="interrupted"))
-    except MemoryError:
-        return LimitReached(Outcome(stopped="out of memory"))
+    except MemoryError as error:
+        return LimitReached(Outcome(stopped=shortage(error)))
 
 
 def _unless_steps_were_skipped(protocol: Protocol, ending: Ending) -> Ending:

@@ -2,6 +2,7 @@
 
 - `workers.py`: shares the jobs of a proof among processes.
 - `worker_pool.py`: runs each seed of `refine impl` in a fork, and keeps their order.
+- `threads.py`: threads, and pools that continue if the system refuses one.
 - `resources.py`: the usable cores and memory, and the default number of workers.
 - `progress.py`, `interrupts.py`, `deadline.py`: the progress line, Ctrl-C, and time limits for Z3.
 - `files.py`, `cache_folder.py`: output files, and the place of the cache.

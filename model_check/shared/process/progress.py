@@ -18,6 +18,8 @@ from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, TypeVar
 
+from ionian.model_check.shared.process import threads
+
 if TYPE_CHECKING:  # only commands that show something need them
     from rich.console import Console
     from rich.text import Text
@@ -135,7 +137,7 @@ def display(
     over, early = threading.Event(), _EarlyVerdict(with_verdict)
     target = _at_terminal if out.is_terminal else _elsewhere
     show = threading.Thread(target=target, args=(out, line, over, early), daemon=True)
-    show.start()
+    threads.start(show)
     _verdicts.append(early)
     _consoles.append(out)
     if not continues:

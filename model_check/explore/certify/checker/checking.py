@@ -6,7 +6,7 @@ import gc
 import threading
 import time
 from collections.abc import Callable
-from concurrent.futures import FIRST_EXCEPTION, ThreadPoolExecutor, wait
+from concurrent.futures import FIRST_EXCEPTION, wait
 
 import numpy as np
 
@@ -21,6 +21,7 @@ from ionian.model_check.explore.certify.checker.worker import Worker
 from ionian.model_check.explore.common.certificate import Certificate, TooLarge
 from ionian.model_check.explore.common.memory import as_many_as_fit
 from ionian.model_check.explore.native.compiling import compiler
+from ionian.model_check.shared.process.threads import ThreadPool
 
 _REASONS = {
     Failure.MALFORMED: "it is malformed",
@@ -102,7 +103,7 @@ class Checker:
     def _side_by_side(self, loop: Loop, idle: list[Worker], poll: Callable[[], None]) -> None:
         workers = len(idle)
         self._left = [range(self._count), *[range(0)] * (workers - 1)]
-        with ThreadPoolExecutor(workers) as pool:
+        with ThreadPool(workers) as pool:
             try:
                 running = {pool.submit(self._work, loop, own, idle) for own in range(workers)}
                 while running:

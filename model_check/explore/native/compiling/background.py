@@ -14,6 +14,8 @@ from collections.abc import Callable
 from concurrent.futures import Future
 from dataclasses import dataclass, field
 
+from ionian.model_check.shared.process import threads
+
 _SWITCH_SECONDS = 0.0002
 """A job needs the GIL after each of about fifty calls. By default, it would wait 5 ms each time."""
 
@@ -43,7 +45,7 @@ class _Queue:
     def start_thread(self) -> None:
         if self.jobs and self.thread is None:
             thread = threading.Thread(target=self._run, name="compiler", daemon=False)
-            thread.start()
+            threads.start(thread)
             self.thread = thread  # only now, so that the next job tries again after a failure
 
     def _run(self) -> None:

@@ -6,7 +6,7 @@ import time
 import traceback
 from collections import deque
 from collections.abc import Callable, Generator, Iterator, Sequence
-from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
+from concurrent.futures import FIRST_COMPLETED, Future, wait
 from contextlib import closing, suppress
 from dataclasses import dataclass, field
 
@@ -23,6 +23,7 @@ from ionian.model_check.explore.search.boxes.worker import (
     Report,
     Task,
 )
+from ionian.model_check.shared.process.threads import ThreadPool
 
 Work = Callable[[Sequence[Page], Sequence[Task]], Report]
 """`BoxWorker.work`, wherever that worker is. It may raise WorkerLost."""
@@ -116,7 +117,7 @@ class WorkerPool:
     def _side_by_side(self, waiting: deque[Task]) -> Iterator[tuple[_Member, Report]]:
         """Keep all members busy, until no task or no member is left."""
         running: dict[Future[Report], _Member] = {}
-        pool = ThreadPoolExecutor(len(self.members))
+        pool = ThreadPool(len(self.members))
         try:
             while True:
                 for member in self.members:

@@ -11,7 +11,6 @@ path back.
 from __future__ import annotations
 
 import time
-from concurrent.futures import ThreadPoolExecutor
 
 import numpy as np
 
@@ -42,6 +41,7 @@ from ionian.model_check.explore.search.storing.chunks import (
 )
 from ionian.model_check.explore.search.storing.table import Table, Words
 from ionian.model_check.shared.explaining.deadlock import is_deadlock
+from ionian.model_check.shared.process.threads import ThreadPool
 from ionian.model_check.shared.running.evaluation import DEADLOCK
 from ionian.model_check.shared.running.fairness import Fairness
 from ionian.spec.language import Protocol, State
@@ -86,7 +86,7 @@ class Explorer(ParallelSearch):
     def run(self) -> Outcome:
         """Explore level by level, up to the last new state, a violation or a limit."""
         self.began = time.perf_counter()
-        with ThreadPoolExecutor(self.worker_count) as self.pool:
+        with ThreadPool(self.worker_count) as self.pool:
             with ending_in_order(self.outcome):
                 self.enter()
                 self._levels()

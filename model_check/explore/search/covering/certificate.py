@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Iterator, Sequence
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
 
 import numpy as np
@@ -19,6 +18,7 @@ from ionian.model_check.explore.search.covering.export import MAX_MESSAGES, SENT
 from ionian.model_check.explore.search.covering.loops import HALF
 from ionian.model_check.explore.search.covering.search import CoveringSearch
 from ionian.model_check.explore.search.program.dead_messages import answer_code, word_of
+from ionian.model_check.shared.process.threads import ThreadPool
 from ionian.model_check.shared.running.evaluation import in_scope
 from ionian.spec.language import Protocol
 from ionian.spec.language.types import SortType, elements_of
@@ -63,7 +63,7 @@ def certificate_of_covering(search: CoveringSearch) -> Certificate:
         part = slice(start, start + _STATES_PER_CALL)
         search.code.export_states(kept, offsets[part], codes, notes, data, entries[part])
 
-    with ThreadPoolExecutor(len(search.workers)) as pool:
+    with ThreadPool(len(search.workers)) as pool:
         list(pool.map(export, range(0, len(offsets), _STATES_PER_CALL)))
     words = tuple(word_of(layout, m.variable, m.code) for m in messages)
     return Certificate(frozenset(names), words, tuple(sorts), data, entries)

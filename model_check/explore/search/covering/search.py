@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterator, Sequence
-from concurrent.futures import ThreadPoolExecutor
+from dataclasses import replace
 
 import numpy as np
 
@@ -29,6 +29,7 @@ from ionian.model_check.explore.search.program.arena import Arena
 from ionian.model_check.explore.search.program.engine import PROGRESS_SECONDS
 from ionian.model_check.explore.search.program.parallel import ParallelSearch
 from ionian.model_check.explore.search.storing.table import Words
+from ionian.model_check.shared.process.threads import ThreadPool
 from ionian.spec.language import Protocol, State
 
 FEWEST_STEPS, MAX_STEPS = 1 << 15, 1 << 18
@@ -37,6 +38,8 @@ FIRST_PARENTS = 16
 FEW_PARENTS = 64
 """A round with fewer parents is not worth waking threads."""
 LOOK_SECONDS = 0.05
+WORKER_BYTES = 32 << 20
+"""What a worker commits at first: its part of the successors, its blocks, and its stack."""
 
 
 class CoveringSearch(ParallelSearch):
@@ -46,6 +49,7 @@ class CoveringSearch(ParallelSearch):
     program: CoveringProgram
 
     def __init__(self, protocol: Protocol, options: Options) -> None:
+        options = replace(options, workers=memory.workers_that_fit(options.workers, WORKER_BYTES))
         super().__init__(protocol, options, None)
         self.first = tuple(self.initial_states())
         self.arena = Arena()
@@ -82,7 +86,7 @@ class CoveringSearch(ParallelSearch):
     def run(self) -> Outcome:
         """Explore until all states are covered, a property is violated, or a limit is reached."""
         out = self.outcome
-        with ThreadPoolExecutor(len(self.workers)) as self.pool:
+        with ThreadPool(len(self.workers)) as self.pool:
             with ending_in_order(out):
                 self._rounds()
             self._report()

@@ -6,7 +6,7 @@ import queue
 import threading
 from collections import Counter, defaultdict
 from collections.abc import Callable, Sequence
-from concurrent.futures import Future, ThreadPoolExecutor, wait
+from concurrent.futures import Future, wait
 from dataclasses import dataclass
 from typing import TypeVar
 
@@ -23,6 +23,7 @@ from ionian.model_check.explore.search.decision_diagrams.task import (
     Orders,
     Report,
 )
+from ionian.model_check.shared.process.threads import ThreadPool
 
 T = TypeVar("T")
 
@@ -46,7 +47,7 @@ class WorkerPool:
         self._idle = queue.LifoQueue[Heap]()
         for heap in self._heaps:
             self._idle.put(heap)
-        self._pool = ThreadPoolExecutor(len(self._heaps), "diagrams")
+        self._pool = ThreadPool(len(self._heaps), "diagrams")
 
     def submit(self, work: Callable[[Heap], T]) -> Future[T]:
         """Let a thread do some work."""

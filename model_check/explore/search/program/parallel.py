@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Sequence
-from concurrent.futures import ThreadPoolExecutor, wait
+from concurrent.futures import wait
 
 import numpy as np
 
@@ -12,6 +12,7 @@ from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.contract import Options, Outcome, Progress
 from ionian.model_check.explore.common.estimate import estimate
 from ionian.model_check.explore.search.storing.table import Words
+from ionian.model_check.shared.process.threads import ThreadPool
 from ionian.model_check.shared.running.fairness import Fairness
 from ionian.spec.language import Protocol
 
@@ -21,7 +22,7 @@ from .engine import Engine
 class ParallelSearch(Engine):
     """A search whose workers go through the same phases together."""
 
-    pool: ThreadPoolExecutor
+    pool: ThreadPool
 
     def __init__(self, protocol: Protocol, options: Options, fairness: Fairness | None) -> None:
         self.began = self.reported_at = time.perf_counter()

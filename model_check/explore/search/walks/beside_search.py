@@ -8,7 +8,6 @@ turns at these moments, on as many threads as the search has.
 from __future__ import annotations
 
 import time
-from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from functools import partial
 
@@ -29,6 +28,7 @@ from ionian.model_check.explore.search.program.engine import generating
 from ionian.model_check.explore.search.walks.corpus import WALKER_BYTES, CorpusEngine, CorpusWalker
 from ionian.model_check.explore.search.walks.time_share import seconds_for_walks
 from ionian.model_check.shared.process.progress import doing
+from ionian.model_check.shared.process.threads import ThreadPool
 from ionian.spec.language import Protocol
 
 _LONGEST_TURN, _SHORTEST_TURN, _CALL_SECONDS = 0.5, 0.05, 0.01
@@ -91,7 +91,7 @@ class WalksBesideSearch:
             self._least_turn = _COMPILING * (time.perf_counter() - began)
         elif self._walkers:
             self._least_turn = _SHORTEST_TURN
-            with ThreadPoolExecutor(len(self._walkers)) as pool, generating():
+            with ThreadPool(len(self._walkers)) as pool, generating():
                 list(pool.map(partial(self._walk, until), self._walkers))
 
     def _new_walkers(self) -> list[CorpusWalker]:

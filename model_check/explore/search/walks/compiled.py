@@ -9,7 +9,7 @@ import itertools
 import time
 from collections import deque
 from collections.abc import Collection, Iterator
-from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
+from concurrent.futures import FIRST_COMPLETED, Future, wait
 from contextvars import copy_context
 from functools import partial
 
@@ -23,6 +23,7 @@ from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.search.program.engine import PROGRESS_SECONDS
 from ionian.model_check.explore.search.storing.table import Table
 from ionian.model_check.explore.search.walks.batch import WalkBatch, WalkEngine
+from ionian.model_check.shared.process.threads import ThreadPool
 from ionian.spec.language import Protocol
 
 SLICE = 4_096
@@ -69,7 +70,7 @@ class CompiledWalks:
     def run(self) -> Walked:
         """Run all walks, up to the first violation, an interruption, or a limit."""
         running: dict[Future[None], WalkBatch] = {}
-        with ending_in_order(self.walked), ThreadPoolExecutor(self.task.workers) as pool:
+        with ending_in_order(self.walked), ThreadPool(self.task.workers) as pool:
             while self.walked.violation is None:
                 for batch in self._next_batches(list(running.values())):
                     # Uncompiled code, as for a debugger, needs the caller's settings of NumPy.

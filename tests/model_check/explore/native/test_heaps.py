@@ -107,6 +107,7 @@ def facts(found):
     [
         (PAXOS, {"diagrams": True}),
         (PAXOS, {}),
+        (RAFT, {**REDUCED, "boxes": False}),
         (TWO_TERMS, BOXES),
         (RAFT, {**BOXES, "rounds": True}),
     ],
@@ -212,15 +213,16 @@ def test_diagrams_that_get_no_heap_say_so(monkeypatch, asked):
 @pytest.mark.slow
 @pytest.mark.needs("linux")
 @pytest.mark.parametrize(
-    ("command", "expected"),
+    ("command", "megabytes", "expected"),
     [
-        ("paxos --diagrams", "(in decision diagrams)"),
-        ("raft --nodes 3 --terms 2", "certified"),
+        ("paxos --diagrams", 2500, "(in decision diagrams)"),
+        ("raft --nodes 3 --terms 2", 2500, "certified"),
+        ("paxos --eager --no-boxes --no-diagrams", 700, "certified"),
     ],
 )
-def test_many_workers_fit_a_small_commit_limit(command, expected):
+def test_many_workers_fit_a_small_commit_limit(command, megabytes, expected):
     """`ulimit -d` counts writable memory, touched or not, as the commit limit of Windows does."""
-    limited = f'ulimit -d 2500000; exec "$0" -m ionian check {command} --workers 16'
+    limited = f'ulimit -d {megabytes}000; exec "$0" -m ionian check {command} --workers 16'
     words = ["sh", "-c", limited, sys.executable]
     done = subprocess.run(words, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr

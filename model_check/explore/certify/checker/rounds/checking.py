@@ -6,7 +6,6 @@ import functools
 import gc
 from collections import deque
 from collections.abc import Callable, Iterator, Sequence
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
@@ -27,6 +26,7 @@ from ionian.model_check.explore.common.round_certificate import (
     RoundCertificate,
 )
 from ionian.model_check.explore.native.compiling import compiler
+from ionian.model_check.shared.process.threads import ThreadPool
 
 BOXES_FOR_TWO_WORKERS = 2000
 _BOXES_PER_POLL = 16
@@ -68,7 +68,7 @@ class RoundChecker:
         first, second = _Worker(self, tasks), if_it_fits(lambda: _Worker(self, tasks))
         if second is None:
             return first.run(poll, is_first=True)
-        with ThreadPoolExecutor(1) as pool:
+        with ThreadPool(1) as pool:
             helper = pool.submit(second.run, lambda: None, is_first=False)
             try:
                 first.run(poll, is_first=True)

@@ -1,0 +1,43 @@
+"""Starts threads on a system that may refuse one.
+
+A thread needs memory for its stack, and a container may limit their number. Python reports both
+refusals as the same RuntimeError, which would look like a bug in Ionian.
+"""
+
+from __future__ import annotations
+
+import threading
+from concurrent.futures import ThreadPoolExecutor
+
+
+class ThreadRefused(MemoryError):
+    """Work cannot begin without a thread. It ends as it would for lack of memory."""
+
+
+def shortage(error: MemoryError) -> str:
+    """Why some work has stopped, for a verdict."""
+    return "out of memory or threads" if isinstance(error, ThreadRefused) else "out of memory"
+
+
+def start(thread: threading.Thread) -> None:
+    """Start a new thread. Raises ThreadRefused."""
+    try:
+        thread.start()
+    except RuntimeError as error:
+        raise ThreadRefused from error
+
+
+class ThreadPool(ThreadPoolExecutor):
+    """Continues with the threads that it has, so no job may wait for a later one.
+
+    `submit` raises ThreadRefused if the pool gets no thread at all.
+    """
+
+    def _adjust_thread_count(self) -> None:
+        # `submit` calls this after it has queued the job. An error would lose the job's future.
+        try:
+            super()._adjust_thread_count()
+        except RuntimeError as error:
+            if not self._threads:
+                raise ThreadRefused from error
+            self._max_workers = len(self._threads)
