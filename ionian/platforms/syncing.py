@@ -8,7 +8,9 @@ import os
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
+from functools import lru_cache
 from pathlib import Path
+from types import ModuleType
 from typing import Any
 
 try:
@@ -44,25 +46,52 @@ def sync_folder(folder: Path) -> None:
             os.close(descriptor)
 
 
+_replacements: list[Callable[[int], None]] = []
+
+
 @contextmanager
 def syncs_replaced_by(sync: Callable[[int], None]) -> Iterator[None]:
-    """For tests: each system call that syncs a file calls a function with its descriptor."""
-    from unittest.mock import patch  # noqa: PLC0415  # a replica need not load it
+    """For tests: each system call that syncs a file calls a function with its descriptor.
 
-    def with_descriptor(file: Any) -> None:
-        sync(file if isinstance(file, int) else file.fileno())
-
-    def control(file: Any, command: int, *arguments: Any) -> Any:
-        if command != fcntl.F_FULLFSYNC:
-            return real_control(file, command, *arguments)
-        with_descriptor(file)
-        return 0
-
-    with ExitStack() as patches:
-        for name in ("fsync", "fdatasync"):
-            if hasattr(os, name):
-                patches.enter_context(patch.object(os, name, with_descriptor))
-        if hasattr(fcntl, "F_FULLFSYNC"):
-            real_control = fcntl.fcntl
-            patches.enter_context(patch.object(fcntl, "fcntl", control))
+    This includes the names that modules have imported, as in `from os import fsync`.
+    """
+    with ExitStack() as undo:
+        if not _replacements:
+            _replace_calls(undo)
+        _replacements.append(sync)
+        undo.callback(_replacements.pop)
         yield
+
+
+def _replace_calls(undo: ExitStack) -> None:
+    commands = {getattr(os, name): None for name in ("fsync", "fdatasync") if hasattr(os, name)}
+    if hasattr(fcntl, "F_FULLFSYNC"):
+        commands[fcntl.fcntl] = fcntl.F_FULLFSYNC
+    modules = tuple(map(id, sys.modules.copy().values()))
+    for real, command in commands.items():
+        for names, name in _names_of(real, modules):
+            if names.get(name) is real:
+                names[name] = _replacement(real, command)
+                undo.callback(names.update, {name: real})
+
+
+def _replacement(real: Callable[..., object], command: int | None) -> Callable[..., object]:
+    def call(file: Any, *arguments: object) -> object:
+        # A module that is imported during a test keeps this function afterwards.
+        if not _replacements or (command is not None and arguments[:1] != (command,)):
+            return real(file, *arguments)
+        _replacements[-1](file if isinstance(file, int) else file.fileno())
+        return None if command is None else 0
+
+    return call
+
+
+@lru_cache(maxsize=3)
+def _names_of(function: object, _modules: tuple[int, ...]) -> list[tuple[dict[str, object], str]]:
+    """Where modules have a function. A check asks this thousands of times between two imports."""
+    found = []
+    for module in sys.modules.copy().values():
+        if issubclass(type(module), ModuleType):  # some objects there only claim to be modules
+            names = object.__getattribute__(module, "__dict__")  # `vars` would load a lazy module
+            found += [(names, name) for name, value in names.copy().items() if value is function]
+    return found

@@ -84,7 +84,9 @@ class Run:
                     if content and self._on_disk.get(inode) != content
                 ]
                 assert not lost, (
-                    f"sync returned, but {lost[0]} was not handed to os.fsync after its last change"
+                    f"sync returned, but {lost[0]} was not handed to os.fsync after its last "
+                    "change, as far as Python shows; ionian.platforms.syncing.sync_file chooses "
+                    "the durable call for each system"
                 )
             self.files.append(_files(self.folder))
             self.synced.append(number if synced(number) else self.synced[-1])
