@@ -108,6 +108,13 @@ class Commands(click.Group):
                 click.Command, getattr(importlib.import_module(f"ionian.cli.{module}"), name)
             )
 
+    def invoke(self, ctx: click.Context) -> object:
+        """Run the command. A file that the user has named may be a pipe, like standard output."""
+        try:
+            return super().invoke(ctx)
+        except BrokenPipeError as error:  # click would exit with status 1, which means "violated"
+            raise OutputFailed(error) from error
+
     def format_help(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         """Write one line for each command, so that all of it fits a terminal of 80 by 24."""
         formatter.write(f"Usage: ionian [--version] COMMAND [--help] [ARGS]...\n{self.help}\n")
@@ -201,12 +208,6 @@ def _status_of(words: Sequence[str]) -> int:
         return INCONCLUSIVE
     except OutputFailed:
         raise
-    except (BrokenPipeError, SystemExit) as error:
-        # A file that the user has named may be a pipe, too. If its reader ends, click exits with
-        # status 1, which would mean "violated".
-        if isinstance(error, SystemExit) and not isinstance(error.__context__, BrokenPipeError):
-            raise
-        return INCONCLUSIVE
     except Exception as error:
         if isinstance(error, OSError) and error.errno == errno.ENOSPC:
             return report_error(

@@ -90,6 +90,15 @@ def test_an_error_of_another_file_is_not_taken_for_one_of_the_output():
         raise OSError(errno.EINVAL, "elsewhere")
 
 
+def test_another_closed_pipe_does_not_look_like_a_violation(monkeypatch, capsys):
+    def write_to_a_named_pipe(**_):
+        raise BrokenPipeError(errno.EPIPE, "Broken pipe")
+
+    monkeypatch.setattr(main.ionian.get_command(None, "list"), "callback", write_to_a_named_pipe)
+    assert main.run(["list"]) == 3
+    assert capsys.readouterr().err == ""
+
+
 def test_a_closed_standard_error_keeps_the_status(failing):
     failing("stderr", errno.EPIPE)
     assert main.run(["no-such-command"]) == 2
