@@ -1,8 +1,8 @@
 """Writes the commands that Ionian prints, so that the user's shell can run them.
 
 A program cannot tell whether a Windows user types into PowerShell or into cmd. So a command is
-written in a form that both accept. If a word has a `"`, a `$` or a backtick, there is no such form,
-and the command is for PowerShell.
+written in a form that both accept. If a word has a `"`, a `$`, a backtick or two `%`, there is no
+such form, and the command is for PowerShell.
 """
 
 from __future__ import annotations
@@ -14,8 +14,8 @@ import textwrap
 from collections.abc import Iterable
 
 _PLAIN_ON_WINDOWS = re.compile(r"[\w+=:./\\-]+")
-_ONLY_FOR_POWERSHELL = re.compile('["$`\u201c-\u201e]')
-"""PowerShell also takes typographic quotes for quotes."""
+_ONLY_FOR_POWERSHELL = re.compile('["$`\u201c-\u201e]|%.*%')
+"""PowerShell also takes typographic quotes for quotes, and cmd expands `%NAME%` within quotes."""
 _QUOTED = re.compile(r"""(?<!\S)(?:'[^']*'|"[^"]*")+""")
 _KEPT_SPACE = "\0"
 

@@ -30,7 +30,7 @@ from ionian.report.implementations.conformance import print_failure
 from ionian.report.implementations.settings import set_options
 from ionian.report.implementations.variants import variant_option
 from ionian.report.shared.caveats import uncovered
-from ionian.report.shared.printing import console, print_findings, put, verdict_line
+from ionian.report.shared.printing import console, print_findings, print_next, put, verdict_line
 
 _MORE = 10
 """The next command suggests this many times the number of seeds."""
@@ -89,11 +89,8 @@ def print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
     ]:
         put(out, f"including {listed(kinds)}", 2)
     _print_caveats(out, campaign.caveats)
-    put(
-        out,
-        f"next: {command_for(campaign)} --seeds {asked if campaign.stopped else _MORE * asked}",
-        0,
-    )
+    seeds = asked if campaign.stopped else _MORE * asked
+    print_next(out, f"next: {command_for(campaign)} --seeds {seeds}", style="")
 
 
 def print_untried_options(out: Console, caveats: Sequence[Caveat]) -> None:
@@ -109,7 +106,7 @@ def _print_caveats(out: Console, caveats: Sequence[Caveat]) -> None:
         if caveat.what == UNSEEN_BY_MONITOR:
             put(out, f"safety monitor: no violation; {caveat}", 2)
         elif caveat.routine:
-            put(out, str(caveat), 0)
+            print_next(out, str(caveat), style="")
         else:
             put(out, f"note: {caveat}", 2)
     put(out, f"{NOT_COVERED}: {'; '.join(uncovered(caveats))}", 0)

@@ -106,13 +106,13 @@ def _print_command(out: Console, command: str, style: str) -> None:
     out.print(Text(wrapped(_as_shown(command), out.width), style=style), soft_wrap=True)
 
 
-def print_next(out: Console, text: str) -> None:
+def print_next(out: Console, text: str, *, style: str = "dim") -> None:
     """Print the next useful command, if there is one."""
     for line in text.splitlines():
         if ": ionian " in line:
-            _print_command(out, line, "dim")
+            _print_command(out, line, style)
         else:
-            put(out, line, 0, style="dim")
+            put(out, line, 0, style=style)
 
 
 def verdict_line(verdict: str, where: str) -> Text:

@@ -52,6 +52,8 @@ def test_the_shell_of_this_system_passes_each_word(tmp_path):
         ("a b\\", '"a b\\\\"'),
         ("", '""'),
         ("$it's", "'$it''s'"),
+        ("100%", '"100%"'),
+        ("a%PATH%b", "'a%PATH%b'"),
     ],
 )
 def test_a_word_on_windows(word, written):

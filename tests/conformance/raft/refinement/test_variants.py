@@ -2,6 +2,7 @@
 
 import json
 import re
+import shlex
 
 import pytest
 
@@ -121,6 +122,18 @@ def test_a_false_clause_is_noted(bound, is_noted, tmp_path):
     """
     covered = short_request(write_variant(tmp_path, clause)).checker.covered()
     assert any(name.startswith(f"{FAILED}Logs are short.") for name in covered) == is_noted
+
+
+@pytest.mark.needs("unix shell")
+def test_suggested_commands_with_a_long_path_can_be_pasted(tmp_path, capsys):
+    (folder := tmp_path / "Anna's long folder of new specs for Raft").mkdir()
+    file = write_variant(folder)
+    words = ["refine", "impl", "raft", "--variant", file, "--nodes", "1", "--seeds"]
+    assert run([*words, "1"]) == 0
+    lines = capsys.readouterr().out.replace("\\\n", "").splitlines()
+    commands = [shlex.split(line.partition(": ionian ")[2]) for line in lines]
+    assert ["prove", file] in commands
+    assert [*words, "10"] in commands
 
 
 @pytest.mark.long
