@@ -14,8 +14,11 @@ from collections.abc import Callable
 from concurrent.futures import Future
 from dataclasses import dataclass, field
 
+from ionian.model_check.explore.common.memory import committed
 from ionian.model_check.shared.process import threads
 
+COMPILER_BYTES = 32 << 20
+"""LLVM ends the process if it gets no memory. So a job fails early if less than this is left."""
 _SWITCH_SECONDS = 0.0002
 """A job needs the GIL after each of about fifty calls. By default, it would wait 5 ms each time."""
 
@@ -53,6 +56,7 @@ class _Queue:
         while job := self._next():
             sys.setswitchinterval(min(usual, _SWITCH_SECONDS))
             try:
+                committed(COMPILER_BYTES).close()
                 job.work()
             except BaseException as error:
                 job.ended.set_exception(error)

@@ -16,7 +16,7 @@ from ionian.model_check.explore.certify.checker import checking
 from ionian.model_check.explore.certify.checker import worker as checker_worker
 from ionian.model_check.explore.certify.checker.rounds import graph
 from ionian.model_check.explore.common import memory
-from ionian.model_check.explore.native.compiling import compiler, pages
+from ionian.model_check.explore.native.compiling import background, compiler, pages
 from ionian.model_check.explore.native.compiling.compiler import Entry
 from ionian.model_check.explore.native.compiling.lowering import lower
 from ionian.model_check.explore.native.kernel_types import Array, Word
@@ -95,6 +95,13 @@ def test_a_further_worker_must_leave_room(monkeypatch):
     assert memory.as_many_as_fit(3, list) == [[], [], []]
     monkeypatch.setattr(memory, "HEADROOM", 1 << 60)
     assert memory.as_many_as_fit(3, list) == [[]]
+
+
+def test_the_compiler_does_not_begin_without_memory(monkeypatch):
+    background.finish()
+    monkeypatch.setattr(background, "COMPILER_BYTES", 1 << 60)
+    with pytest.raises(MemoryError):
+        background.submit(lambda: pytest.fail("LLVM would end the process")).wait()
 
 
 def facts(found):
