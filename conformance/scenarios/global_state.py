@@ -18,11 +18,21 @@ from functools import cached_property, partial
 from operator import attrgetter, is_, itemgetter
 from typing import NamedTuple
 
+
+class _Holder(NamedTuple):
+    name: str
+    value: object
+    contents: list[object]
+
+
 _IMMUTABLE = (int, float, complex, str, bytes, range, type(None), re.Pattern, struct.Struct)
-_ACCESSORS = (types.MemberDescriptorType, types.GetSetDescriptorType, attrgetter, itemgetter)
+_FIELD_OF_A_TUPLE = type(vars(_Holder)["name"])
+"""Its module is not the same in every version of Python."""
+_DESCRIPTORS = (types.MemberDescriptorType, types.GetSetDescriptorType, _FIELD_OF_A_TUPLE)
+_ACCESSORS = (*_DESCRIPTORS, attrgetter, itemgetter)
 _DECLARATIONS = (types.GenericAlias, types.UnionType)
 _STATELESS = (*_IMMUTABLE, *_ACCESSORS, *_DECLARATIONS, types.ModuleType)
-_STATELESS_MODULES = ("typing", "__future__", "_abc", "_collections", "dataclasses")
+_STATELESS_MODULES = ("typing", "__future__", "_abc", "dataclasses")
 
 _CONTAINERS = (tuple, list, set, frozenset, deque, dict, defaultdict, OrderedDict, Counter)
 _WRAPPERS = (property, cached_property, staticmethod, classmethod, partial, types.MappingProxyType)
@@ -32,15 +42,10 @@ _TRANSPARENT = (*_CONTAINERS, *_WRAPPERS, *_CALLABLES, object)
 _PLAIN_BASES = ("enum", "typing", "abc")
 _OF_PYTHON = (
     *("__builtins__", "__loader__", "__spec__", "__path__", "__warningregistry__"),
-    *("__slotnames__", "__annotations__", "__dataclass_fields__"),
+    *("__slotnames__", "__annotations__", "__annotations_cache__", "__dataclass_fields__"),
+    *("__annotate__", "__annotate_func__", "__classdictcell__", "__conditional_annotations__"),
     "__compared__",  # reading a variant marks the modules that it imports
 )
-
-
-class _Holder(NamedTuple):
-    name: str
-    value: object
-    contents: list[object]
 
 
 class GlobalState:

@@ -1,0 +1,60 @@
+"""Declarations are no state, on any Python. `.ci/newest-python` runs this file, too."""
+
+import importlib
+import sys
+from types import ModuleType
+
+import pytest
+
+from ionian.conformance.scenarios.global_state import GlobalState
+
+DECLARATIONS = """
+import abc, collections, dataclasses, enum, typing
+class Ballot(typing.NamedTuple):
+    round: int = 0
+Pair = collections.namedtuple("Pair", "first second")
+@dataclasses.dataclass(frozen=True, slots=True)
+class Vote:
+    ballot: Ballot = Ballot()
+@dataclasses.dataclass
+class Log:
+    entries: list[int] = dataclasses.field(default_factory=list)
+class Role(enum.Enum):
+    LEADER = 1
+class Base(abc.ABC):
+    term: int
+T = typing.TypeVar("T")
+class Storage(typing.Protocol[T]):
+    def read(self) -> T: ...
+Message = Vote | None
+LIMIT: typing.Final[int] = 3
+"""
+
+
+def state_of(source, monkeypatch):
+    module = ModuleType("declared")
+    monkeypatch.setitem(sys.modules, module.__name__, module)
+    exec(source, vars(module))
+    return module, GlobalState([module.__name__])
+
+
+@pytest.mark.parametrize("header", ["", "from __future__ import annotations"])
+def test_declarations_are_no_state(header, monkeypatch):
+    module, state = state_of(header + DECLARATIONS, monkeypatch)
+    assert module.Vote(module.Ballot(1)) != module.Log()
+    assert module.Role(1).name == "LEADER"
+    for owner in (module, module.Base, module.Vote):
+        assert owner.__annotations__
+    assert state.changed() == ""
+
+
+def test_an_iterator_over_a_deque_is_state(monkeypatch):
+    _, state = state_of("import collections\nIDS = iter(collections.deque([1]))", monkeypatch)
+    assert state.changed() == "declared.IDS"
+
+
+@pytest.mark.parametrize("core", ["raft", "paxos", "multi_paxos"])
+def test_all_state_of_a_core_can_be_seen(core):
+    importlib.import_module(f"ionian.impl.{core}")
+    own = (f"ionian.impl.{core}", "ionian.impl.host", "ionian.impl.paxos")
+    assert GlobalState([name for name in [*sys.modules] if name.startswith(own)]).changed() == ""
