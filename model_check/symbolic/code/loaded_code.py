@@ -40,6 +40,7 @@ _NOT_BEHAVIOUR = {
     "__annotations__", "__builtins__", "__cached__", "__dataclass_fields__", "__dataclass_params__",
     "__doc__", "__file__", "__firstlineno__", "__loader__", "__path__", "__spec__", "__slotnames__",
     "__static_attributes__", "__annotate_func__", "__annotations_cache__", "__warningregistry__",
+    "__classdictcell__", "__conditional_annotations__",
     "__compared__",  # reading a spec marks the modules that it imports
 }  # fmt: skip
 _NAMES = ("__module__", "__name__", "__qualname__")

@@ -307,7 +307,8 @@ def type_of_class(source: Source, node: ast.AST, cls: Any) -> Type:
             return _read_record(cls)
         finally:
             _open.pop()
-    if vars(cls).get("__annotations__") and not hasattr(cls, "init"):
+    has_fields = vars(cls).get("__annotations__") or vars(cls).get("__annotate_func__")
+    if has_fields and not hasattr(cls, "init"):
         _refuse(source, node, f"decorate `{name}` with @record, and give it no base class")
     _refuse(source, node)
 

@@ -93,9 +93,14 @@ def _wrapped(member: object) -> Iterator[object]:
 
 
 def is_generated(member: object) -> bool:
-    """Whether Ionian has put a member into the class: a fault of a channel, or a constant."""
+    """Whether the author has not written a member of the class.
+
+    Ionian adds the faults of channels, and constants. Python 3.14 adds a function for annotations.
+    """
     function = member.fget if isinstance(member, property) else member
-    return isinstance(function, FunctionType) and "__generated__" in vars(function)
+    if not isinstance(function, FunctionType):
+        return False
+    return "__generated__" in vars(function) or function.__name__ == "__annotate__"
 
 
 def generated(function: T) -> T:
