@@ -55,6 +55,15 @@ def begin_in_thread(work: Callable[[], T]) -> asyncio.Future[T]:
     return last_work(system().worker("ionian-work"), work)
 
 
+async def shielded(future: asyncio.Future[T]) -> T:
+    """The result of a future, which continues if this call is cancelled.
+
+    On Python 3.14, `asyncio.shield` reports a later error to the loop, even if the caller takes it.
+    """
+    await asyncio.wait([future])
+    return future.result()
+
+
 async def in_thread(work: Callable[[], T]) -> T:
     """Do blocking work in a new thread.
 
@@ -62,7 +71,7 @@ async def in_thread(work: Callable[[], T]) -> T:
     """
     done = begin_in_thread(work)
     try:
-        return await asyncio.shield(done)
+        return await shielded(done)
     finally:
         while not done.done():
             with suppress(asyncio.CancelledError):

@@ -20,6 +20,7 @@ from ionian.impl.runtime.objects.claiming import Claim, check_period
 from ionian.impl.runtime.objects.decoding import decoder_for
 from ionian.impl.runtime.objects.store import LOCK, QUEUE
 from ionian.impl.runtime.system.current import system
+from ionian.impl.runtime.tasks import shielded
 
 T = TypeVar("T")
 
@@ -185,7 +186,7 @@ class Lock:
         is_done = True
         owner = self._owner(token)
         ending = self._access.do("end", LOCK, self.name, owner.name if owner else token, is_done)
-        return bool(await asyncio.shield(self._access.in_background(ending)))
+        return bool(await shielded(self._access.in_background(ending)))
 
     async def _take(self, timeout: float) -> Claim:
         claim = Claim(self._access, LOCK, self.name, self._seconds)

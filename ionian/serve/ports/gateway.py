@@ -130,7 +130,9 @@ def _from_json(method: Method, body: bytes) -> list[bytes]:
             request = json_format.ParseDict(value, method.request())
             _check_base64(value, request.DESCRIPTOR)
             requests.append(request.SerializeToString())
-    except (ValueError, RecursionError, json_format.ParseError) as error:
+    except RecursionError:
+        raise invalid("the JSON exceeds the limit of recursion; nest it less deeply") from None
+    except (ValueError, json_format.ParseError) as error:
         raise invalid(" ".join(str(error).split())) from None
     return requests
 

@@ -15,6 +15,7 @@ from pathlib import Path
 from typing import BinaryIO
 
 from ionian import DiskError
+from ionian.impl.runtime.tasks import shielded
 from ionian.serve.api import messages as pb
 from ionian.serve.api.errors import CallError, Code
 from ionian.serve.services.member import Member
@@ -55,7 +56,7 @@ class Backups:
         file = self._folder / "backup"
         writing = asyncio.create_task(member.replica.backup(file, stale=member.leader is None))
         try:
-            await asyncio.shield(writing)
+            await shielded(writing)
         finally:  # the replica keeps writing if the client leaves, so the next backup must wait
             await asyncio.gather(writing, return_exceptions=True)
         return file
@@ -65,7 +66,7 @@ class Backups:
         delete = asyncio.to_thread(shutil.rmtree, self._folder, ignore_errors=True)
         deleting = asyncio.create_task(delete)
         try:
-            await asyncio.shield(deleting)
+            await shielded(deleting)
         finally:  # the thread keeps deleting if the client leaves, so the next backup must wait
             await deleting
 

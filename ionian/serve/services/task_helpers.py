@@ -13,8 +13,12 @@ _TURN = 0.005
 async def race(*works: Coroutine[object, None, object]) -> None:
     """Run all until the first ends, and raise its error if it has one. No task is left behind."""
     tasks = [asyncio.create_task(work) for work in works]
+    # On Python 3.14, a task that is cancelled in `asyncio.wait` remains as a cycle of garbage.
+    one_has_ended = asyncio.Event()
+    for task in tasks:
+        task.add_done_callback(lambda _: one_has_ended.set())
     try:
-        await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
+        await one_has_ended.wait()
     finally:
         for task in tasks:
             task.cancel()
