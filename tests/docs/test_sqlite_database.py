@@ -214,7 +214,8 @@ def test_the_rest_is_refused_with_one_message_and_has_no_effect(statement):
 def test_no_change_of_the_schema_lets_the_largest_rowid_in(changes):
     database = EXAMPLE["Database"]()
     for change in changes:
-        assert outcome(database, change) == []
+        # Newer versions of SQLite refuse one change themselves.
+        assert outcome(database, change) in ([], "cannot add rowid alias: _rowid_")
     passing = f"replace into t (rowid, u) values ({LARGEST}, 1), (null, 1)"
     assert outcome(database, passing) == EXAMPLE["REFUSAL"]
 

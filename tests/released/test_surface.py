@@ -7,7 +7,7 @@ import json
 import pkgutil
 import sys
 from pathlib import Path
-from types import GenericAlias
+from typing import get_origin
 
 import pytest
 
@@ -46,7 +46,7 @@ def lost_of(name, recorded):
     except (ImportError, AttributeError):
         return [name]
     present = surface.describe(value, anywhere=True)
-    if isinstance(value, GenericAlias):  # only some releases of Python give it this signature
+    if get_origin(value):  # only some releases of Python give a type alias this signature
         present[""] = "(*args, **kwargs)"
     return [
         f"{name} {member}{old}"

@@ -44,7 +44,7 @@ def test_a_caption_that_fails(ionian, changed):
 @pytest.mark.parametrize("command", ["bmc --depth 2", "induct", "export tla -o {}"])
 def test_a_spec_that_is_too_deep_to_translate(command, ionian, changed, tmp_path):
     branch = "        elif self.has[n]:\n            return False\n"
-    helper = "\n    def free(self, n: Node) -> bool:\n" + (branch * 400).replace("elif", "if", 1)
+    helper = "\n    def free(self, n: Node) -> bool:\n" + (branch * 550).replace("elif", "if", 1)
     helper += "        else:\n            return True\n"
     path = changed("simple.py", {"require(not": "require(self.free(n) and not"}, helper)
     status, text = ionian(f"{command.format(tmp_path)} {path}")

@@ -335,7 +335,8 @@ def run():
     solver.kill = lambda: (kill(), time.sleep(1))
     try:
         print("ready", flush=True)
-        time.sleep(600)
+        while True:  # Python 3.14 handles a signal that comes just before a sleep only after it
+            time.sleep(0.1)
     except KeyboardInterrupt:
         print("waiting", flush=True)
         solver.join()
