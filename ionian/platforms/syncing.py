@@ -64,7 +64,8 @@ def syncs_replaced_by(sync: Callable[[int], None]) -> Iterator[None]:
 
 
 def _replace_calls(undo: ExitStack) -> None:
-    commands = {getattr(os, name): None for name in ("fsync", "fdatasync") if hasattr(os, name)}
+    syncs = [getattr(os, name) for name in ("fsync", "fdatasync") if hasattr(os, name)]
+    commands: dict[Callable[..., object], int | None] = dict.fromkeys(syncs)
     if hasattr(fcntl, "F_FULLFSYNC"):
         commands[fcntl.fcntl] = fcntl.F_FULLFSYNC
     modules = tuple(map(id, sys.modules.copy().values()))
