@@ -124,8 +124,8 @@ def test_a_false_clause_is_noted(bound, is_noted, tmp_path):
     assert any(name.startswith(f"{FAILED}Logs are short.") for name in covered) == is_noted
 
 
-@pytest.mark.needs("unix shell")
-def test_suggested_commands_with_a_long_path_can_be_pasted(tmp_path, capsys):
+def test_suggested_commands_with_a_long_path_can_be_pasted(tmp_path, capsys, monkeypatch):
+    monkeypatch.setattr("ionian.platforms.shell._is_windows", lambda: False)
     (folder := tmp_path / "Anna's long folder of new specs for Raft").mkdir()
     file = write_variant(folder)
     words = ["refine", "impl", "raft", "--variant", file, "--nodes", "1", "--seeds"]
