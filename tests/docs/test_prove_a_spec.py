@@ -122,6 +122,7 @@ def test_a_false_lemma_is_reported_as_shown(capsys, monkeypatch) -> None:
     assert_shown(shown, capsys.readouterr().out)
 
 
+@pytest.mark.slow
 def test_each_lemma_is_needed(load_spec: Load) -> None:
     methods = [
         m

@@ -182,6 +182,7 @@ def test_a_lone_candidate_loses_if_an_old_entry_overtakes_its_request():
         assert any(each.refutation(trace, 8) for each in instances(protocol, stated)) == is_false
 
 
+@pytest.mark.slow
 def test_the_switch_changes_nothing_while_it_is_off():
     scope = Scope(node=2, term=2, index=1, value=1)
     plain, switched = Raft(scope), RaftWithPreVote(scope)

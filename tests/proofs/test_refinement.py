@@ -110,6 +110,7 @@ def test_the_lemmas_hold_in_all_reachable_states_of_a_small_scope(protocol: Prot
     assert check(protocol, engine="interpreter", symmetry=True).verdict == "holds"
 
 
+@pytest.mark.slow
 def test_a_leader_that_adopts_no_vote_proposes_what_no_quorum_shows_to_be_safe() -> None:
     assert results(PaxosProof, "proposals_rest_on_a_quorum")["phase_2a"]
     assert not results(

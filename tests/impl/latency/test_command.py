@@ -25,6 +25,7 @@ def figures(file: Path, *arguments: str) -> dict[str, Any]:
     return json.loads(file.read_text(encoding="utf-8"))
 
 
+@pytest.mark.slow
 def test_the_answer_fits_a_terminal_and_begins_with_the_cost_of_a_write(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:

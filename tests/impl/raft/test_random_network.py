@@ -96,6 +96,7 @@ def one_event(c: Watched, rng: random.Random, number: int) -> None:
         c.seen["transfer"] += 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(40))
 def test_safety_holds_and_the_cluster_recovers(seed):
     rng = random.Random(seed)

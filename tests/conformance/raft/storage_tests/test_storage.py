@@ -160,6 +160,7 @@ def test_a_journal_without_a_header_opens(tmp_path):
     assert (storage.snapshot().data, storage.entries(2, 2).commands) == (b"state", [b"b"])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("storage", WRONG)
 def test_a_wrong_storage_is_found(storage: type[FileStorage]) -> None:
     class Contract(StorageContract):

@@ -78,6 +78,7 @@ def test_it_continues_as_if_it_had_not_ended(protocol: Paxos, slices: int, tmp_p
     assert (whole.violation is None) == (protocol is PAXOS)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("protocol", [PAXOS, WITHOUT], ids=["holds", "violated"])
 def test_without_memory_everything_is_on_disk(protocol: Paxos, tmp_path: Path) -> None:
     spilled: list[Path] = []

@@ -20,6 +20,7 @@ def options(folder=None, resume=True, **more):
     return Options(symmetry=True, deadlock=True, save=folder and Save(folder, resume), **more)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("name", "search"), [("halfway", in_parts), ("finished", explore)])
 def test_an_old_folder_continues_with_its_spec_only(name, search, load_spec, tmp_path):
     folder = shutil.copytree(OLD / name, tmp_path / name)

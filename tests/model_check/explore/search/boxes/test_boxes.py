@@ -66,6 +66,7 @@ def test_a_spec_without_a_step_does_not_pass(load_spec):
     assert (found.verdict, found.boxes) == ("inconclusive", True)
 
 
+@pytest.mark.slow
 def test_a_step_of_relaxed_boxes_alone_is_neither_taken_nor_blocked_by_the_scope(load_spec):
     stuck = action("stuck", "n: Node", ["self.on[n]"], ["self.on[n] = False"])
     effects = ["self.round[n] = self.round[n] + 1", "self.done = True"]
