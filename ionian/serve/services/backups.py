@@ -15,7 +15,6 @@ from pathlib import Path
 from typing import BinaryIO
 
 from ionian import DiskError
-from ionian.impl.runtime.tasks import shielded
 from ionian.serve.api import messages as pb
 from ionian.serve.api.errors import CallError, Code
 from ionian.serve.services.member import Member
@@ -56,7 +55,8 @@ class Backups:
         file = self._folder / "backup"
         writing = asyncio.create_task(member.replica.backup(file, stale=member.leader is None))
         try:
-            await shielded(writing)
+            await asyncio.wait([writing])  # on Python 3.14, `shield` would log a later error
+            writing.result()
         finally:  # the replica keeps writing if the client leaves, so the next backup must wait
             await asyncio.gather(writing, return_exceptions=True)
         return file
@@ -66,7 +66,7 @@ class Backups:
         delete = asyncio.to_thread(shutil.rmtree, self._folder, ignore_errors=True)
         deleting = asyncio.create_task(delete)
         try:
-            await shielded(deleting)
+            await asyncio.shield(deleting)
         finally:  # the thread keeps deleting if the client leaves, so the next backup must wait
             await deleting
 
