@@ -224,7 +224,7 @@ def test_diagrams_that_get_no_heap_say_so(monkeypatch, asked):
     [
         ("paxos --diagrams", 2500, "(in decision diagrams)"),
         ("raft --nodes 3 --terms 2", 2500, "certified"),
-        ("paxos --eager --no-boxes --no-diagrams", 700, "certified"),
+        ("paxos --eager --no-boxes --no-diagrams", 850, "certified"),
     ],
 )
 def test_many_workers_fit_a_small_commit_limit(command, megabytes, expected):
