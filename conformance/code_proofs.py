@@ -64,7 +64,8 @@ def subject_of(name: str, nodes: int, members: bool = False, variant: str = "") 
                 nodes, *basis
             )
     except (ImportError, AttributeError, NameError, TypeError) as error:
-        return replace(_unreadable(name, nodes, unfit(error)), variant=variant)
+        doubt = error.__cause__ if isinstance(error.__cause__, Undecided) else unfit(error)
+        return replace(_unreadable(name, nodes, doubt), variant=variant)
     return found
 
 

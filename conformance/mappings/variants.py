@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import hashlib
 import os
+import sys
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cache, cached_property, lru_cache
@@ -226,6 +227,8 @@ def _functions_in(
     core: Core, module: ModuleType, spec: ir.ProtocolIR, examples: Mapping[str, object]
 ) -> list[MappingFunction]:
     kinds = {kind.__name__: kind for kind in get_args(core.messages)}
+    for kind in get_args(core.messages):  # a renamed class may keep its old name as an alias
+        kinds |= {name: kind for name, x in vars(sys.modules[kind.__module__]).items() if x is kind}
     words = Vocabulary(
         spec,
         core.reserved_actions,

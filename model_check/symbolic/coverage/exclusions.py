@@ -195,12 +195,22 @@ class _Owners:
                 self._add(words, [tree])
             waiting = [each for each in waiting if each.tree not in found]
 
+    def _uses_of(self, name: str, function: Marked) -> Iterator[ast.AST]:
+        """An alias in a module, such as `Old = New`, runs nothing. Its own uses count instead."""
+        names = self._names
+        for node in names.uses_of(name, function):
+            match names.parents.get(node):
+                case ast.Assign([ast.Name(alias)]) if type(names.scope_of(node)) is ast.Module:
+                    yield from names.uses_of(alias, function)
+                case _:
+                    yield node
+
     def _of_function(self, function: Marked) -> str:
         """A method also needs an object, so it cannot run unless its class is used."""
         *owner, name = path_of(function)
         named = [w for w, each in self._exclusions.items() if _matches(function, each.functions)]
         for each in [*owner[:1], name] if named or name == "__init__" else [name]:
-            uses = self._names.uses_of(each, function)
+            uses = [*self._uses_of(each, function)]
             if named and (not uses or self.of(uses)):
                 return named[0]
             if self.of(uses):

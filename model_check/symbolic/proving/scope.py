@@ -129,7 +129,12 @@ class Scope:
             methods |= dict.fromkeys(bodies_of(kind), _methods_in(parts))
         new = [each for each in self.unknown_parts().values() if isinstance(each, FunctionType)]
         excluded = {
-            limit.words: replace(limit.code, queries=frozenset(map(_full_name, new)))
+            limit.words: replace(
+                limit.code,
+                holders=self._as_defined(limit.code.holders),
+                functions=self._as_defined(limit.code.functions),
+                queries=frozenset(map(_full_name, new)),
+            )
             for limit in (*self.assumptions, *self.exclusions)
             if limit.code
         }
@@ -150,6 +155,16 @@ class Scope:
         )
 
     @property
+    def _exported(self) -> dict[str, Any]:
+        found = vars(importlib.import_module(self.package)).items()
+        return {name: value for name, value in found if isinstance(value, type | FunctionType)}
+
+    def _as_defined(self, text: str) -> str:
+        """A public name may be an alias. The source knows only the name in the definition."""
+        names = {name: value.__name__ for name, value in self._exported.items()}
+        return re.sub(r"\w+", lambda word: names.get(word[0], word[0]), text)
+
+    @property
     def names(self) -> list[str]:
         """All parts that are proved or excluded."""
         limits = (*self.assumptions, *self.exclusions)
@@ -159,10 +174,14 @@ class Scope:
         """The parts of the interface that are neither proved nor excluded, with their sources."""
         named = self.names
         patterns = [name for name in named if "*" in name]
+        exported, heads = self._exported, set(map(_head_of, named))
+        known = [value for name, value in exported.items() if name in heads]
+        aliases = {name for name, value in exported.items() if value in known} - heads
         return {
             part: source
             for part, source in interface_of(self.package)
             if part not in named and not any(fnmatchcase(part, each) for each in patterns)
+            if _head_of(part) not in aliases
         }
 
     def check_interface(self) -> None:
@@ -187,7 +206,7 @@ class Scope:
     def _is_a_new_record(self, source: object) -> bool:
         """A new class in a union such as `Message` is an input, which needs an obligation."""
         exported = vars(importlib.import_module(self.package))
-        known = [exported.get(re.split(r"[.(]", name)[0]) for name in self.names]
+        known = [exported.get(_head_of(name)) for name in self.names]
         known += [each for value in exported.values() for each in get_args(value)]
         return isinstance(source, type) and source not in known
 
@@ -201,11 +220,17 @@ class Scope:
 def with_view(target: ProofTarget, view: View) -> ProofTarget:
     """A proof that reads the code through a view. If that does not fit, nothing is solved."""
 
+    def run(body: Callable[[], None]) -> None:
+        for guess in view.guesses:
+            now.run.note_guess(guess)
+        with view.in_use():
+            body()
+
     def in_use(obligation: Obligation) -> Obligation:
         def prepare() -> Callable[[], None]:
             if view.problem is not None:
                 raise view.problem
-            return view.in_use()(obligation.prepare())
+            return partial(run, obligation.prepare())
 
         return replace(obligation, prepare=prepare, instances=[*map(in_use, obligation.instances)])
 
@@ -236,6 +261,10 @@ def _is_harmless(source: object, inner_class: str) -> bool:
         return True
     is_called = any(map(names.is_called, names.uses_of(source.__name__, function)))
     return is_called and not is_a_property(function.tree) and path_of(function)[0] == inner_class
+
+
+def _head_of(part: str) -> str:
+    return re.split(r"[.(]", part)[0]
 
 
 def _full_name(function: FunctionType) -> str:

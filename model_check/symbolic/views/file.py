@@ -6,7 +6,7 @@ import ast
 import builtins
 import enum
 import importlib
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -75,8 +75,8 @@ class ViewFile:
     builders: dict[str, Function] = field(default_factory=dict)
 
 
-def read_view(file: Path, package: str) -> ViewFile:
-    """The view of a package. Raises Undecided."""
+def read_view(file: Path, package: str, find: Callable[[str], object]) -> ViewFile:
+    """The view of a package. `find` gives what is no longer in its module. Raises Undecided."""
     try:
         text = file.read_text(encoding="utf-8")
         tree = ast.parse(text, file)
@@ -85,7 +85,7 @@ def read_view(file: Path, package: str) -> ViewFile:
         place = f"{short_path(str(file))}:{getattr(error, 'lineno', None) or 1}"
         reason = f"the view cannot be read: {getattr(error, 'msg', error)}"
         raise Undecided(reason, EDIT_THE_VIEW, place) from None
-    return _Reading(code, package).of(tree, ViewFile(text))
+    return _Reading(code, package, find).of(tree, ViewFile(text))
 
 
 def _public_names(module: ModuleType) -> list[str]:
@@ -94,8 +94,8 @@ def _public_names(module: ModuleType) -> list[str]:
 
 
 class _Reading:
-    def __init__(self, code: CodeType, package: str) -> None:
-        self._code, self._package = code, package
+    def __init__(self, code: CodeType, package: str, find: Callable[[str], object]) -> None:
+        self._code, self._package, self._find = code, package, find
         allowed = {name: getattr(builtins, name) for name in _BUILT_INS}
         self._names: dict[str, object] = {"__name__": "view", "__builtins__": allowed}
 
@@ -139,7 +139,8 @@ class _Reading:
             try:
                 value = getattr(importlib.import_module(module), alias.name)
             except (ImportError, AttributeError):
-                raise self._error(statement, f"{module} has no `{alias.name}`") from None
+                if (value := self._find(alias.name)) is None:
+                    raise self._error(statement, f"{module} has no `{alias.name}`") from None
             name = alias.asname or alias.name
             if isinstance(value, ModuleType) or "__" in (name[:2], alias.name[:2]):
                 reason = f"a view imports classes, functions and constants, and not `{alias.name}`"

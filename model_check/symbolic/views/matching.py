@@ -32,6 +32,7 @@ from ionian.model_check.symbolic.views.file import (
     ViewFile,
     read_view,
 )
+from ionian.model_check.symbolic.views.inner_names import InnerNames
 from ionian.model_check.symbolic.views.likeness import Kind, fits, kind_of, returned_path, word_of
 from ionian.model_check.symbolic.views.placement import (
     Placement,
@@ -47,13 +48,14 @@ _NEEDED = (Use.READ, Use.PUBLIC, Use.STORED)
 
 
 def load_view(
-    file: Path, package: str, abstractions: Sequence[Abstraction], values: tuple[type, ...] = ()
+    file: Path, inner: InnerNames, abstractions: Sequence[Abstraction], values: tuple[type, ...]
 ) -> View:
     """The view in a file, for the classes as they are now. It may have a `problem`."""
-    view = View(package, {each.real: Placement(each) for each in abstractions}, values)
+    view = View(inner.package, {each.real: Placement(each) for each in abstractions}, values)
     try:
-        written = read_view(file, package)
+        written = read_view(file, inner.package, inner.get)
         view.text = written.text
+        _take_inner_names(view, written, inner)
         _check_classes(written, [each.name for each in view.all])
         matches = [_Match(view, each, written, short_path(str(file))) for each in view.all]
         if any(each.missing for each in matches):
@@ -62,6 +64,18 @@ def load_view(
     except Undecided as problem:
         view.problem = problem
     return view
+
+
+def _take_inner_names(view: View, written: ViewFile, inner: InnerNames) -> None:
+    """Their lines have had their effect when the proof was imported."""
+    view.inner_names, view.guesses = inner.found, inner.guesses
+    view.notes += [f"{guess.meant} is taken to be `{guess.field}` now" for guess in inner.guesses]
+    for label in [label for label in inner.found if label in written.moved]:
+        line = written.moved.pop(label)
+        if label not in inner.lines or inner.lines[label].value != line.value:
+            reason = f"the line for `{label}` has changed since the proof was imported"
+            raise Undecided(reason, "start Python again", line.place)
+        view.edited.append(line.place)
 
 
 def _check_classes(written: ViewFile, known: list[str]) -> None:

@@ -6,7 +6,7 @@ along a path: the object itself, whose path is empty, or one that it owns, such 
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
@@ -131,6 +131,10 @@ class View:
     """The places of the lines that the shipped view lacks. A failure may be their fault."""
     drafts: dict[str, str] = field(default_factory=dict)
     """For each new field without a builder, as in `Log._cache`: the lines of one."""
+    inner_names: Mapping[str, str] = field(default_factory=dict)
+    """The present name of each inner class, function and member that the proof needs."""
+    guesses: Sequence[Guess] = ()
+    """Those among them. Any obligation may depend on one."""
     problem: Undecided | None = None
     """Why no proof can begin."""
 
@@ -138,7 +142,7 @@ class View:
     def digest(self) -> str:
         """All that decides the meaning of an abstract field. No proof is reused across a change."""
         found = [(p.paths, p.properties, [*p.builders], [*p.holders]) for p in self.all]
-        return repr((self.text, found))
+        return repr((self.text, found, self.inner_names))
 
     @property
     def reads_real_states(self) -> bool:

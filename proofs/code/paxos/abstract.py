@@ -29,6 +29,7 @@ from ionian.model_check.symbolic.views.abstract import (
     Stored,
     Unread,
 )
+from ionian.model_check.symbolic.views.inner_names import InnerNames
 from ionian.model_check.symbolic.views.matching import load_view
 from ionian.model_check.symbolic.views.placement import View
 
@@ -93,4 +94,5 @@ def paxos_view() -> View:
         Abstraction(real.Proposer, Proposer, lambda: real.Proposer(_config(), lambda _: 0)),
         Abstraction(real.Learner, Learner, lambda: real.Learner(_config())),
     ]
-    return load_view(VIEW, "ionian.impl.paxos", classes, (Ready, *get_args(Message)))
+    inner = InnerNames(VIEW, "ionian.impl.paxos")
+    return load_view(VIEW, inner, classes, (Ready, *get_args(Message)))

@@ -27,7 +27,6 @@ from ionian.impl.paxos import (
     Ready,
     UsageError,
 )
-from ionian.impl.paxos.checks import LIMIT
 from ionian.model_check.symbolic.code import hooks
 from ionian.model_check.symbolic.code.loops import Frame
 from ionian.model_check.symbolic.proving.obligations import (
@@ -55,7 +54,7 @@ from ionian.model_check.symbolic.values.choices import (
     resolve,
     same,
 )
-from ionian.model_check.symbolic.values.clusters import Cluster, any_member, size_of_cluster
+from ionian.model_check.symbolic.values.clusters import LIMIT, Cluster, any_member, size_of_cluster
 from ionian.model_check.symbolic.values.lists import added_to, is_empty, length
 from ionian.model_check.symbolic.values.per_node_containers import all_members
 from ionian.model_check.symbolic.values.run import now
@@ -87,7 +86,7 @@ OF_KNOWN_MESSAGES = ("one_proposal_per_ballot", "one_promise_per_ballot")
 _SHOWN = (
     "state", "phase", "chosen", "_proposed", "_promises", "_accepted", "_highest_seen", "_votes",
 )  # fmt: skip
-_ROLES: tuple[type, ...] = (Proposer, Acceptor, Learner)
+_ROLES: dict[type, str] = {Proposer: "Proposer", Acceptor: "Acceptor", Learner: "Learner"}
 _KNOWS_ITS_DISK = Claim("The machine knows which state its disk has, or will have.")
 
 
@@ -119,7 +118,7 @@ class _Template:
 
 def _any_nodes(role: type, count: int, is_own: bool) -> tuple[int, ...]:
     at_least = 0 if role is Learner and not is_own else 1
-    found = any_ids(role.__name__.lower(), count, lowest=0, at_least=at_least)
+    found = any_ids(_ROLES[role].lower(), count, lowest=0, at_least=at_least)
     if isinstance(found, Cluster):
         found.has_a_spare = role is not Proposer  # a machine takes no message from its own role
         now.run.define(ids_are_below(IDS))
@@ -164,7 +163,7 @@ class PreState(Frame):
         self._template, sizes = self._any_quorums(role, make, size_of_cluster(ids[Acceptor]))
         self.config = self._template.config
         self.fields = fields.Fields(ids[Proposer], ids[Acceptor], basis.fields)
-        self._table: Table = getattr(self.fields, role.__name__.lower())
+        self._table: Table = getattr(self.fields, _ROLES[role].lower())
         self._table = {**self.fields.of_new_ballots(self._template.machine), **self._table}
         self._sends = role is not Learner
         self._senders = ids[Proposer if role is Acceptor else Acceptor]
@@ -173,7 +172,7 @@ class PreState(Frame):
         spec = new_state(ids[Acceptor], own_first, basis, sizes)
         names = SymbolicTranslation(ids[Proposer], is_of_any_size=not count)
         self.w: World[Any] = World(None, spec, self.config, names, needed_promises=sizes[0])
-        self.steps = Steps(self.w, basis, role.__name__)
+        self.steps = Steps(self.w, basis, _ROLES[role])
         self._message: Message | None = None
         self._is_after_a_loop = False
         self.take_steps: Callable[[], None] = lambda: None
@@ -188,7 +187,7 @@ class PreState(Frame):
         has_sizes = self._basis.kinds is not None and flag("has quorum sizes")
         sizes = _any_sizes(acceptors, has_sizes)
         cases = [(not_(has_sizes), partial(make)), (has_sizes, partial(make, **sizes))]
-        templates = constant(role.__name__, lambda: in_each_case(cases))
+        templates = constant(_ROLES[role], lambda: in_each_case(cases))
         template = next(each for when, each in templates if when)
         return template, [*sizes.values()] if has_sizes else [acceptors // 2 + 1] * 2
 

@@ -7,10 +7,10 @@ here, run `python -m ionian.generate`.
 from __future__ import annotations
 
 from dataclasses import fields, replace
-from typing import Any
 
+from ionian.impl import paxos
 from ionian.impl.options import options_of
-from ionian.impl.paxos import AcceptorState, Config, ProposerState
+from ionian.impl.paxos import Config
 from ionian.model_check.symbolic.coverage.exclusions import Excluded
 from ionian.model_check.symbolic.proving.scope import (
     DEFENSIVE_CHECKS,
@@ -30,8 +30,8 @@ SIZES = ("phase_1_quorum", "phase_2_quorum")
 _COMPUTED = [each.name for each in fields(Config) if not each.init]
 
 
-def _fields_of(cls: Any) -> str:
-    return " ".join(f"{cls.__name__}.{each.name}" for each in fields(cls))
+def _fields_of(name: str) -> str:
+    return " ".join(f"{name}.{each.name}" for each in fields(getattr(paxos, name)))
 
 
 SCOPE = Scope(
@@ -44,12 +44,12 @@ SCOPE = Scope(
             for name in ("id", "proposers", "acceptors", "learners", *OPTIONS, *SIZES, *_COMPUTED)
         ),
         "acceptor": f"""Acceptor(state) Acceptor.step Acceptor.has_ready Acceptor.ready
-            Acceptor.advance {_fields_of(AcceptorState)} Ready.state Ready.messages Prepare.*
+            Acceptor.advance {_fields_of("AcceptorState")} Ready.state Ready.messages Prepare.*
             Accept.* *.step(message:Message)""",
         "proposer": f"""Proposer(state) Proposer.step Proposer.propose Proposer.tick
-            Proposer.has_ready Proposer.ready Proposer.advance {_fields_of(ProposerState)} Promise.*
-            Nack.* majority majority(acceptors:* Ballot.round Ballot.proposer Proposal.ballot
-            Proposal.value""",
+            Proposer.has_ready Proposer.ready Proposer.advance {_fields_of("ProposerState")}
+            Promise.* Nack.* majority majority(acceptors:* Ballot.round Ballot.proposer
+            Proposal.ballot Proposal.value""",
         "learner": "Learner Learner.step Accepted.*",
         "first start": "Acceptor Proposer",
     },

@@ -5,6 +5,7 @@ invariant, makes one call, takes the spec's steps for it, and claims the invaria
 
 - `scope.py`: what the proof covers, assumes and leaves out.
 - `abstract.py`: the fields that the proof knows. `view.py` relates them to the real ones.
+- `inner.py` finds the inner classes and functions of the core, also after a rename.
 - `fields.py`: which values each field of a node may hold. `invariant.py`: how the fields relate.
 - `world.py`: a node, its storage and its part of the spec's state.
 - `pre_state.py`: the symbolic pre-state of a call.

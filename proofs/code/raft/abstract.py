@@ -14,12 +14,7 @@ from typing import get_args
 
 from ionian.impl import raft as real
 from ionian.impl.raft import Config, HardState, ReadState, Role, Snapshot, SoftState
-from ionian.impl.raft import lease as real_lease
-from ionian.impl.raft import progress as real_progress
-from ionian.impl.raft.configurations import Configurations
 from ionian.impl.raft.messages import Message
-from ionian.impl.raft.progress import Flow
-from ionian.impl.raft.quorum import Voters
 from ionian.model_check.symbolic.views.abstract import (
     Abstract,
     Abstraction,
@@ -30,6 +25,8 @@ from ionian.model_check.symbolic.views.abstract import (
 )
 from ionian.model_check.symbolic.views.matching import load_view
 from ionian.model_check.symbolic.views.placement import View
+from ionian.proofs.code.raft import inner
+from ionian.proofs.code.raft.inner import Configurations, Flow, Voters
 
 VIEW = Path(__file__).with_name("view.py")
 
@@ -66,7 +63,7 @@ class Raft(Abstract):
     votes: dict[int, bool]
     removed_index: int
     removed_term: int
-    read_lease: Stored[real_lease.Lease | None]
+    read_lease: Stored[inner.Lease | None]
     election_elapsed: Unread[int]
     heartbeat_elapsed: Unread[int]
     timeout: Unread[int]
@@ -79,7 +76,7 @@ class Raft(Abstract):
     _handed_hard_state: HardState
     _handed_soft_state: Unread[SoftState]
     _writing: tuple[int, int, HardState, Snapshot | None] | None
-    progress: dict[int, real_progress.Progress]
+    progress: dict[int, inner.Progress]
     term_start: int
     uncommitted_bytes: Unread[int]
     transfer_target: int | None
@@ -142,9 +139,9 @@ def raft_view() -> View:
     """`view.py`, for the classes as they are now."""
     classes = [
         Abstraction(real.Raft, Raft, _new_node, usually_built=("followers", "log._run")),
-        Abstraction(real_progress.Progress, Progress, lambda: real_progress.Progress(2, 1)),
-        Abstraction(real_lease.Lease, Lease, lambda: real_lease.Lease(_new_node().config, float)),
+        Abstraction(inner.Progress, Progress, lambda: inner.Progress(2, 1)),
+        Abstraction(inner.Lease, Lease, lambda: inner.Lease(_new_node().config, float)),
         Abstraction(real.MemoryStorage, MemoryStorage, real.MemoryStorage),
     ]
     values = (real.Entries, real.Ready, *get_args(Message), real.Members, Voters, Configurations)
-    return load_view(VIEW, "ionian.impl.raft", classes, values)
+    return load_view(VIEW, inner.NAMES, classes, values)

@@ -12,14 +12,13 @@ from itertools import pairwise
 from types import BuiltinMethodType
 from typing import Any
 
-from ionian.conformance.raft.refinement.rules.removal_contexts import REMOVAL_CONTEXTS
-from ionian.impl.raft import members
-from ionian.impl.raft.members import MARK
+from ionian.conformance.raft.refinement.rules.removal_contexts import MARK, REMOVAL_CONTEXTS
 from ionian.model_check.symbolic.paths.inputs import SMALL
 from ionian.model_check.symbolic.values import terms
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.summaries import Summaries
 from ionian.model_check.symbolic.values.terms import all_of
+from ionian.proofs.code.raft.inner import ENCODED
 
 _AFTER_THE_MARK = MARK[:-1] + bytes([MARK[-1] + 1])
 """The first string after all those that begin with the mark."""
@@ -37,7 +36,7 @@ def has_the_mark(rank: Any) -> Any:
 
 def is_the_pattern(function: object) -> bool:
     """Whether a function tests for a configuration. A bound method has no lasting id."""
-    return isinstance(function, BuiltinMethodType) and function == members._ENCODED.match
+    return isinstance(function, BuiltinMethodType) and function == ENCODED.match
 
 
 class ByteStrings(Summaries):

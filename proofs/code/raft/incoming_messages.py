@@ -13,16 +13,17 @@ from typing import Any
 
 from ionian.conformance.raft.refinement.rules.removal_contexts import REMOVAL_ANSWER
 from ionian.conformance.raft.refinement.translation import spec_message
-from ionian.impl.raft import Entries, messages
-from ionian.impl.raft.messages import LIMIT, Message
+from ionian.impl.raft import Entries, Snapshot, messages
+from ionian.impl.raft.messages import Message
 from ionian.model_check.symbolic.shapes import BYTES, FLAG, NUMBER, ListOf, UnknownField, build
 from ionian.model_check.symbolic.values.choices import type_of
-from ionian.model_check.symbolic.values.clusters import is_unseen
+from ionian.model_check.symbolic.values.clusters import LIMIT, is_unseen
 from ionian.model_check.symbolic.values.lists import holds_item
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, implies, not_, number
 from ionian.model_check.symbolic.values.writes import fields_of
 from ionian.proofs.code.mapped import Carried
+from ionian.proofs.code.raft.inner import INDEX
 from ionian.proofs.code.raft.pre_state import PreState, any_log, columns
 from ionian.proofs.code.raft.world import SymbolicNames
 
@@ -85,7 +86,8 @@ def from_outside(pre_state: PreState, kind: type[Message]) -> Arrival:
     is_from_peer = holds_item(w.peers, m.sender)
     now.run.assume(not_(all_of(is_from_peer, m.receiver == w.me, _has_usual_numbers(m))))
     # A node whose members may change answers each valid id. So each such sender is a peer.
-    may_change = any_of(w.node.config.dynamic_members, w.node.log.configurations.index > 0)
+    has_changed = getattr(w.node.log.configurations, INDEX) > 0
+    may_change = any_of(w.node.config.dynamic_members, has_changed)
     is_known = any_of(is_from_peer, m.sender == w.me, m.sender <= 0, m.sender >= LIMIT)
     now.run.assume(implies(may_change, is_known))
     if isinstance(m, messages.AppendEntries):
@@ -113,9 +115,9 @@ def _any_field(
 ) -> object:
     if type_ == "int":
         return now.run.new(f"m.{name}", int, 1 if name == "term" else 0)
-    if type_ == "Entries":
+    if type_ in ("Entries", Entries.__name__):
         return _any_entries(before["prev_log_index"])
-    if type_ == "Snapshot":
+    if type_ in ("Snapshot", Snapshot.__name__):
         return pre_state.any_snapshot("m.snapshot")
     shapes = {
         "bool": FLAG,

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from ionian.impl.raft import Config
+from ionian.impl.raft import Config, Raft, TraceLines, messages
 from ionian.model_check.symbolic.coverage.exclusions import Excluded
 from ionian.model_check.symbolic.proving.scope import (
     DEFENSIVE_CHECKS,
@@ -48,6 +48,13 @@ def is_excluded(config: Config) -> bool:
     return any_of(*[n >= LIMIT for n in (config.id, *config.voters)])
 
 
+def _module_of(cls: type) -> str:
+    return cls.__module__.rpartition(".")[2]
+
+
+_BASES = Raft.__mro__[1:-1]
+_STATE = _BASES[0].__name__ if len(_BASES) == 1 else "State"
+"""An assumption is about this class, so the view has no say in which one it is."""
 _OF_CHANGES = {
     "encoding": "Members.encode members_in Snapshot.members",
     "members": """Members.voters Members.old_voters Members.learners Members.next_voters
@@ -99,7 +106,7 @@ SCOPE = Scope(
             "`StorageContract` tests a storage.",
         ),
         Limit(
-            "the caller sets no field of a node, and calls no method of State (13)",
+            f"the caller sets no field of a node, and calls no method of {_STATE} (13)",
             "Only the modules of the core may call the methods of `State`.",
             """Raft.append Raft.become_follower Raft.begin_term Raft.commit_to Raft.quorum=
             Raft.reset_election_timer Raft.send Raft.send_after_write Raft.take_role
@@ -146,7 +153,9 @@ SCOPE = Scope(
             "The node has no tracer.",
             "Raft(tracer) TraceLines TraceLines(* TraceLines.*",
             Excluded(
-                off={"tracer": None}, holders="State Raft", functions="trace_lines:* *:TraceLines.*"
+                off={"tracer": None},
+                holders=f"{_STATE} Raft",
+                functions=f"{_module_of(TraceLines)}:* *:TraceLines.*",
             ),
         ),
         Limit(
@@ -163,13 +172,13 @@ SCOPE = Scope(
             "repeated checks",
             "The slow check of a message runs only if the fast one has failed. So some of its "
             "branches, which do nothing, never run.",
-            code=Excluded(checks="messages:* *check*:*"),
+            code=Excluded(checks=f"messages:* {_module_of(messages.AppendEntries)}:* *check*:*"),
         ),
         DEFENSIVE_CHECKS,
         PROPERTIES,
         THE_IMPORT,
     ),
-    inner_class="State",
+    inner_class=_STATE,
 )
 CHANGES = Limit(
     "membership changes, and bytes that encode members",

@@ -11,7 +11,7 @@ from ionian.impl.raft.progress import Progress
 from ionian.proofs.code.marks import builds, caches
 
 MOVED: dict[str, str] = {}
-"""The path of each field that has moved, as in `"Raft.reads": "queue.reads"`."""
+"""New paths and names, as in `"Raft.reads": "queue.reads"` or `"Progress": "Follower"`."""
 SHARED = ["Raft.log._run"]
 """Earlier messages and Readys may hold the lists in these fields."""
 

@@ -384,17 +384,3 @@ def test_the_manual_adds_a_field(tmp_path):
         ),
     )
     assert _ionian(tmp_path, "prove", "impl", "raft", "--nodes", "1").returncode == 0
-
-
-@pytest.mark.slow
-def test_a_renamed_class_leaves_the_proof_open_and_the_runs_right(tmp_path):
-    _copy_with(
-        tmp_path,
-        *[(f"impl/raft/{file}.py", "Flow", "Mode") for file in ("progress", "replication")],
-    )
-    ended = _ionian(tmp_path, "prove", "impl", "raft", "--jobs", "1")
-    assert ended.returncode == 3
-    assert re.match(r"proofs/code/raft/\w+.py:\d+: the proof raises ImportError", ended.stdout)
-    ended = _ionian(tmp_path, "refine", "impl", "raft", "--seed", "3")
-    assert ended.returncode == 0
-    assert re.search("was not evaluated .* import name 'Flow'", " ".join(ended.stdout.split()))

@@ -12,7 +12,6 @@ from math import inf
 from typing import Any
 
 from ionian.impl.raft import Config
-from ionian.impl.raft.lease import Lease
 from ionian.model_check.symbolic.code.loaded_code import EVERYTHING
 from ionian.model_check.symbolic.shapes import FLAG, NUMBER, TIME, Deadline, ListOf, Table
 from ionian.model_check.symbolic.shapes.records import Part, Parts
@@ -20,6 +19,7 @@ from ionian.model_check.symbolic.values.choices import type_of
 from ionian.model_check.symbolic.values.records import parts_of
 from ionian.model_check.symbolic.values.run import now, running
 from ionian.model_check.symbolic.views.placement import current_view, home_of, value_at
+from ionian.proofs.code.raft.inner import Lease
 
 BATCH = Parts(
     Part(int, "first_index"),

@@ -10,8 +10,6 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from ionian.impl.raft import Entries, Members, StorageError
-from ionian.impl.raft.configurations import Configurations
-from ionian.impl.raft.quorum import Voters
 from ionian.model_check.symbolic.code.loops import Frame
 from ionian.model_check.symbolic.paths.pairs import for_all_pairs
 from ionian.model_check.symbolic.proving.obligations import Refused, call, result
@@ -25,6 +23,14 @@ from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.terms import all_of, implies, not_, number
 from ionian.proofs.code.raft.fields import SNAPSHOT
+from ionian.proofs.code.raft.inner import (
+    INDEX,
+    LATEST,
+    OF_CONFIGURATIONS,
+    VOTERS,
+    Configurations,
+    Voters,
+)
 from ionian.proofs.code.raft.invariant import Facts
 from ionian.proofs.code.raft.membership.configurations_summary import (
     Rows,
@@ -47,9 +53,9 @@ from ionian.proofs.code.raft.pre_state import any_log, columns
 
 _POSITIONS = "positions"
 _FIELDS: Table = {
-    "index": NUMBER,
-    "latest": Scalar(Members),
-    "voters": Scalar(Voters),
+    INDEX: NUMBER,
+    LATEST: Scalar(Members),
+    VOTERS: Scalar(Voters),
 }
 _ANSWERS = "`Configurations` answers by the last configuration up to an index."
 _KEEPS = "`Configurations` keeps exactly the configurations that were added and not deleted."
@@ -73,6 +79,9 @@ class _Table:
     def shaped(self) -> Shaped:
         return Shaped(self.real, self._fields, self._new)
 
+    def method(self, name: str) -> Any:
+        return getattr(self.real, OF_CONFIGURATIONS[name])
+
     def become_any(self, rows: Rows) -> None:
         """Any object with these rows. A further field, such as a counter, has any value."""
         given = _any_fields("lists", self.layout) if now.is_symbolic else plain_fields(rows)
@@ -85,6 +94,7 @@ class _Table:
         real, agree = self.real, self.encoding.agree
         indexes, members = self.layout.columns(real)
         size, index = indexes.size, indexes.read
+        last, latest, voters = (getattr(real, name) for name in (INDEX, LATEST, VOTERS))
 
         def is_a_row(position: int, _: int) -> bool:
             found = rows.at(index(position))
@@ -98,9 +108,9 @@ class _Table:
             return implies(is_between, not_(is_marked(rows.read(i))))
 
         yield all_of(size > 0, members.size == size)
-        yield all_of(index(0) == rows.first, index(size - 1) == rows.last, real.index == rows.last)
-        yield agree(real.latest, members.read(size - 1))
-        yield count_alike(real.voters, real.latest)
+        yield all_of(index(0) == rows.first, index(size - 1) == rows.last, last == rows.last)
+        yield agree(latest, members.read(size - 1))
+        yield count_alike(voters, latest)
         yield for_all_pairs(_POSITIONS, size, 0, is_a_row)
         yield for_all_pairs(_POSITIONS, size, size - 1, rises)
         yield for_all_pairs(_POSITIONS, size - 1, rows.last, skips_none)
@@ -132,9 +142,9 @@ def _any_fields(name: str, layout: Layout) -> dict[str, object]:
 
     return {
         **layout.lists(size, index_at, lambda position: AnyMembers.of(strings(position))),
-        "index": index_at(size - 1),
-        "latest": AnyMembers.of(strings(size - 1)),
-        "voters": AnyVoters.of(strings(size - 1)),
+        INDEX: index_at(size - 1),
+        LATEST: AnyMembers.of(strings(size - 1)),
+        VOTERS: AnyVoters.of(strings(size - 1)),
     }
 
 
@@ -186,7 +196,7 @@ class _Storing(Frame):
 
 
 def _at(table: _Table, rows: Rows, index: int) -> Rows:
-    found = result(table.real.at, index, quietly=False)
+    found = result(table.method("at"), index, quietly=False)
     wanted = rows.read(rows.in_force(index))
     now.run.claim(_ANSWERS, type_of(found) is Members and table.encoding.agree(found, wanted))
     return rows
@@ -195,13 +205,13 @@ def _at(table: _Table, rows: Rows, index: int) -> Rows:
 def _changed_by(table: _Table, rows: Rows, index: int) -> Rows:
     if now.is_symbolic:
         now.path.note(_POSITIONS, 1)  # the second row says whether there was a change
-    found, row = result(table.real.changed_by, index, quietly=False), rows.in_force(index)
+    found, row = result(table.method("changed_by"), index, quietly=False), rows.in_force(index)
     now.run.claim(_ANSWERS, type_of(found) is bool and found == all_of(row > 0, row <= index))
     return rows
 
 
 def _replaced_by(table: _Table, rows: Rows, index: int) -> Rows:
-    found = result(table.real.replaced_by, index, quietly=False)
+    found = result(table.method("replaced_by"), index, quietly=False)
     is_first = rows.in_force(index) == rows.first
     now.run.claim(_ANSWERS, type_of(found) is int and all_of(found >= 0, (found == 0) == is_first))
     return rows
@@ -210,7 +220,7 @@ def _replaced_by(table: _Table, rows: Rows, index: int) -> Rows:
 def _add(table: _Table, rows: Rows, index: int) -> Rows:
     members = BYTES.any("members")
     now.run.assume(all_of(rows.last < index, is_marked(members)))
-    _do(table.real.add, index, decoded(members))
+    _do(table.method("add"), index, decoded(members))
     return rows.with_row(index, members)
 
 
@@ -221,18 +231,18 @@ def _store(table: _Table, rows: Rows, index: int) -> Rows:
     entries = frozen(build(Entries, first_index=index, terms=terms, commands=commands))
     if now.is_symbolic:
         now.path.frame = _Storing(table, rows, entries)
-    _do(table.real.store, entries)
+    _do(table.method("store"), entries)
     return rows.with_commands(*commands_of(entries))
 
 
 def _truncate(table: _Table, rows: Rows, index: int) -> Rows:
-    _do(table.real.truncate, index)
+    _do(table.method("truncate"), index)
     return rows.before(index)
 
 
 def _forget_compacted(table: _Table, rows: Rows, index: int) -> Rows:
     snapshot, kept = SNAPSHOT.any("snapshot", last_index=index), rows.since(index)
-    found = call(table.real.forget_compacted, snapshot, may_raise=(StorageError,))
+    found = call(table.method("forget_compacted"), snapshot, may_raise=(StorageError,))
     lacks_them = all_of(kept.first != rows.first, not_(is_marked(snapshot.data)))
     is_right = lacks_them if isinstance(found, Refused) else found is None and not_(lacks_them)
     now.run.claim("`Configurations` refuses just a snapshot that lacks its members.", is_right)
@@ -260,8 +270,8 @@ def configurations(nodes: int) -> None:
     if not name:
         table.claim(Rows(lambda _: encoding.first, 0, 0))
         return
-    if now.is_symbolic and not is_summarized(name):
-        raise Undecided(f"`Configurations.{name}` differs from its summary", _ADVICE)
+    if now.is_symbolic and not is_summarized(present := OF_CONFIGURATIONS[name]):
+        raise Undecided(f"`Configurations.{present}` differs from its summary", _ADVICE)
     rows = Rows.any("configurations")
     table.become_any(rows)
     now.run.show("state", lambda: describe(table.real))

@@ -12,12 +12,10 @@ import inspect
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from itertools import pairwise
-from types import MemberDescriptorType
+from types import FunctionType, MemberDescriptorType
 from typing import Any, NoReturn, cast
 
 from ionian.impl.raft import Entries, Members, Snapshot, StorageError, members_in
-from ionian.impl.raft.configurations import Configurations
-from ionian.impl.raft.quorum import Voters
 from ionian.model_check.symbolic.code import hooks
 from ionian.model_check.symbolic.paths.last_index import last_where
 from ionian.model_check.symbolic.shapes import build
@@ -29,12 +27,20 @@ from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.terms import Bytes, Opaque, Text, all_of, ite, not_, number
 from ionian.model_check.symbolic.values.writes import fields_of
+from ionian.proofs.code.raft.inner import (
+    INDEX,
+    LATEST,
+    OF_CONFIGURATIONS,
+    VOTERS,
+    Configurations,
+    Voters,
+)
 from ionian.proofs.code.raft.membership.encoding import is_marked
 from ionian.proofs.code.raft.membership.layout import Layout
 from ionian.proofs.code.raft.membership.summaries import (
     AnyMembers,
     AnyVoters,
-    call_as,
+    Bound,
     count_alike,
     own_attribute,
     string_in,
@@ -130,7 +136,7 @@ def plain_fields(rows: Rows) -> dict[str, object]:
     latest = members[-1]
     voters = Voters(latest.voters, latest.old_voters)
     lists = Layout.of_the_code().lists(len(indexes), indexes.__getitem__, members.__getitem__)
-    return {**lists, "index": rows.last, "latest": latest, "voters": voters}
+    return {**lists, INDEX: rows.last, LATEST: latest, VOTERS: voters}
 
 
 def rows_in(table: Configurations | AnyConfigurations) -> Rows:
@@ -143,10 +149,11 @@ def rows_in(table: Configurations | AnyConfigurations) -> Rows:
             return terms.make(Bytes, _at_row, term, index)
 
         return Rows(read, first, last)
-    (indexes, members), latest = Layout.of_the_code().plain_columns(table), table.latest
+    indexes, members = Layout.of_the_code().plain_columns(table)
+    index, latest, voters = (getattr(table, name) for name in (INDEX, LATEST, VOTERS))
     rises = len(indexes) == len(members) and all(a < b for a, b in pairwise(indexes))
-    now.run.claim(IN_ORDER, rises and (indexes[-1:], members[-1:]) == ([table.index], [latest]))
-    now.run.claim(IN_ORDER, alike(table.voters, Voters(latest.voters, latest.old_voters)))
+    now.run.claim(IN_ORDER, rises and (indexes[-1:], members[-1:]) == ([index], [latest]))
+    now.run.claim(IN_ORDER, alike(voters, Voters(latest.voters, latest.old_voters)))
     strings = {index: each.encode() for index, each in zip(indexes, members, strict=True)}
     return Rows(lambda index: strings.get(index, b""), indexes[0], indexes[-1])
 
@@ -159,9 +166,8 @@ def checked_rows(table: Configurations | AnyConfigurations) -> Rows:
     """The same, with the claim that `voters` are those of the last row. The code may set them."""
     rows = rows_in(table)
     if now.is_symbolic:
-        now.run.claim(
-            IN_ORDER, count_alike(_of(Voters, table.voters), cast("Members", table.latest))
-        )
+        voters = _of(Voters, getattr(table, VOTERS))
+        now.run.claim(IN_ORDER, count_alike(voters, getattr(table, LATEST)))
     return rows
 
 
@@ -169,7 +175,7 @@ def set_rows(table: AnyConfigurations, rows: Rows) -> None:
     """Replace the rows, without recording the write for joins and loops."""
     latest = AnyMembers.of(rows.read(rows.last))
     setattr(table, _FIELD, (*_as_field(rows), latest))
-    vars(table)["voters"] = AnyVoters.of(latest)
+    vars(table)[VOTERS] = AnyVoters.of(latest)
 
 
 def _as_field(rows: Rows) -> tuple[bytes, int, int]:
@@ -193,7 +199,7 @@ class AnyConfigurations(hooks.Trusted):
 
     def __init__(self, rows: Rows) -> None:
         set_rows(self, rows)
-        now.path.writes.allow(self, {_FIELD, "voters"})
+        now.path.writes.allow(self, {_FIELD, VOTERS})
 
     def _refuse(self, *_: object) -> NoReturn:
         raise Undecided("an operator on Configurations has no model")
@@ -201,12 +207,12 @@ class AnyConfigurations(hooks.Trusted):
     __bool__ = __eq__ = __hash__ = __repr__ = _refuse
 
     def __getattr__(self, name: str) -> object:
-        if name == "index":
+        if name == INDEX:
             return rows_in(self).last
-        if name == "latest":
+        if name == LATEST:
             return getattr(self, _FIELD)[-1]
         if is_summarized(name):
-            return _Summary(self, name)
+            return Bound(getattr(Configurations, name), Methods(self), _SUMMARIES[name])
         if isinstance(vars(Configurations).get(name), MemberDescriptorType) and name[0] == "_":
             return Opaque()
         return own_attribute(Configurations, self, name)
@@ -220,27 +226,16 @@ def new_configurations(first_voters: tuple[int, ...]) -> AnyConfigurations:
 
 def is_summarized(name: str) -> bool:
     """Whether a method has a summary with the types of its parameters."""
-    summary, real = vars(Methods).get(name), getattr(Configurations, name, None)
-    if name.startswith("_") or summary is None or not inspect.isfunction(real):
+    summary, real = _SUMMARIES.get(name), getattr(Configurations, name, None)
+    if summary is None or not inspect.isfunction(real):
         return False
     now.path.search.dependencies.add(f".{name}")
-    return [*summary.__annotations__.values()] == [*real.__annotations__.values()]
+    return _types_of(summary) == _types_of(real)
 
 
-@dataclass
-class _Summary(hooks.Trusted):
-    """One of `Methods`, under the names that the real method gives its parameters.
-
-    A call with a keyword that the real method lacks must raise TypeError here too, or it would be
-    proved.
-    """
-
-    table: AnyConfigurations
-    name: str
-
-    def __call__(self, *given: object, **named: object) -> object:
-        real, summary = getattr(Configurations, self.name), getattr(Methods, self.name)
-        return call_as(real, summary, Methods(self.table), *given, **named)
+def _types_of(function: FunctionType) -> list[object]:
+    """A class may have two names."""
+    return [function.__globals__.get(each, each) for each in function.__annotations__.values()]
 
 
 def _of(kind: type, value: Any) -> Any:
@@ -304,6 +299,12 @@ class Methods(hooks.Trusted):
         if all_of(kept.first != rows.first, not_(is_marked(snapshot.data))):
             raise StorageError(Text())
         self._set(kept)
+
+
+_SUMMARIES: dict[str, FunctionType] = {
+    new: vars(Methods)[old] for old, new in OF_CONFIGURATIONS.items() if old in vars(Methods)
+}
+"""By the names that the real methods have now."""
 
 
 def describe(table: Configurations) -> str:

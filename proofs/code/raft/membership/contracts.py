@@ -8,13 +8,10 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 from itertools import combinations, product
-from typing import cast
+from typing import Any, cast
 
-from ionian.conformance.raft.refinement.rules.removal_contexts import REMOVAL_CONTEXTS
-from ionian.impl.raft import Config, MemoryStorage, Raft, Snapshot
-from ionian.impl.raft import members as real
-from ionian.impl.raft.members import MARK, Members
-from ionian.impl.raft.quorum import Voters
+from ionian.conformance.raft.refinement.rules.removal_contexts import MARK, REMOVAL_CONTEXTS
+from ionian.impl.raft import Config, Members, MemoryStorage, Raft, Snapshot, members_in
 from ionian.model_check.symbolic.code.loaded_code import EVERYTHING
 from ionian.model_check.symbolic.proving.obligations import result, run_test
 from ionian.model_check.symbolic.shapes import BYTES, NUMBER, DictOf, ListOf, SetOf
@@ -30,6 +27,7 @@ from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Claim
 from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, implies, not_
 from ionian.model_check.symbolic.values.writes import fields_of
+from ionian.proofs.code.raft.inner import ENCODED, OF_VOTERS, Voters, has_members, without_members
 from ionian.proofs.code.raft.membership import quorums as formulas
 from ionian.proofs.code.raft.membership import summaries
 from ionian.proofs.code.raft.membership.encoding import ROLE, Flags, Groups, is_marked
@@ -56,6 +54,10 @@ def _any_groups(nodes: int) -> tuple[tuple[int, ...], Groups]:
 
 def _holds_just(ids: Sequence[int], found: tuple[int, ...], wanted: Flags) -> bool:
     return same_flags(summaries.subset_of(ids, found).flags, wanted)
+
+
+def _member(voters: Voters, name: str) -> Any:
+    return getattr(voters, OF_VOTERS[name])
 
 
 def _show(thing: object) -> None:
@@ -92,9 +94,9 @@ def quorums(nodes: int) -> None:
         del given[1]
     voters = frozen(result(Voters, *given, quietly=False))
     _show(voters)
-    has_them = _holds_just(ids, voters.nodes, groups.deciding)
+    has_them = _holds_just(ids, _member(voters, "nodes"), groups.deciding)
     now.run.claim("`Voters.nodes` has each voter and each old voter once.", has_them)
-    now.run.claim(_QUORUM, voters.majority == groups.voters.size() // 2 + 1)
+    now.run.claim(_QUORUM, _member(voters, "majority") == groups.voters.size() // 2 + 1)
     if flag("asks for a quorum"):
         _is_quorum(ids, groups, voters)
     else:
@@ -125,10 +127,10 @@ def _is_quorum(ids: tuple[int, ...], groups: Groups, voters: Voters) -> None:
         some = result(tuple if is_a_list else frozenset, some)
     some = frozen(some)
     flags = formulas.flags_of(ids, some)
-    is_quorum = result(voters.is_quorum, some, quietly=False)
+    is_quorum = result(_member(voters, "is_quorum"), some, quietly=False)
     if not formulas.is_exact(groups):
         _claim_majorities(_QUORUM, ids, groups, flags, when=is_quorum)
-    is_veto = result(voters.is_veto, some)
+    is_veto = result(_member(voters, "is_veto"), some)
     now.run.claim(_QUORUM, type_of(is_quorum) is type_of(is_veto) is bool)
     if formulas.is_exact(groups):
         now.run.claim(_QUORUM, is_quorum == formulas.is_quorum(groups, flags))
@@ -140,7 +142,7 @@ def _reached_by_quorum(ids: tuple[int, ...], groups: Groups, voters: Voters) -> 
     reached = frozen(DictOf(ids, NUMBER).any("reached"))
     now.run.assume(all_of(*map(implies, groups.deciding, formulas.flags_of(ids, reached))))
     values = formulas.values_of(ids, reached)
-    found = result(voters.reached_by_quorum, reached, quietly=False)
+    found = result(_member(voters, "reached_by_quorum"), reached, quietly=False)
     now.run.claim(_REACHED, type_of(found) is int)
     if formulas.is_exact(groups):
         now.run.claim(_REACHED, found == formulas.reached_by_quorum(groups, values))
@@ -165,11 +167,11 @@ def batches(nodes: int) -> None:
     """`has_members` finds a configuration at any place in a list of any length."""
     summaries.any_encoding(nodes)
     if now.is_symbolic:
-        del summaries.summaries().functions[id(real.has_members)]
+        del summaries.summaries().functions[id(has_members)]
     commands = frozen(ListOf(BYTES).any("commands"))
     items = items_of(commands)
     now.run.assume(items.size > 0)
-    found = result(real.has_members, commands, quietly=False)
+    found = result(has_members, commands, quietly=False)
     first = now.run.first(0, items.size - 1, lambda i: is_marked(items.read(i)))
     is_right = type_of(found) is bool and found == (first is not None)
     now.run.claim("`has_members` says whether a batch has a configuration.", is_right)
@@ -194,7 +196,7 @@ def _test_true_as_an_id() -> None:
             found = _after_a_change(first, voters, learners)
         except Exception:  # a refusal, or a fault that the obligation of its call reports
             continue
-        if result(real.members_in, result(found.encode)) != found:
+        if result(members_in, result(found.encode)) != found:
             now.run.show("members", found.__repr__)
             now.run.claim("A node refuses an id that it cannot encode.", False)
 
@@ -231,6 +233,6 @@ def _test_encoding() -> None:
 
 
 def _read(data: bytes) -> tuple[Members | None, bytes, bool]:
-    parts, snapshot = (real.members_in(data), real.without_members(data)), Snapshot(1, 1, data)
+    parts, snapshot = (members_in(data), without_members(data)), Snapshot(1, 1, data)
     now.run.claim("A snapshot reads its own data.", (snapshot.members, snapshot.state) == parts)
-    return *parts, bool(real._ENCODED.match(data))
+    return *parts, bool(ENCODED.match(data))

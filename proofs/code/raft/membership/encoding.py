@@ -35,7 +35,7 @@ from typing import Any, NamedTuple, cast
 
 import z3
 
-from ionian.impl.raft.members import Members, members_in, without_members
+from ionian.impl.raft import Members, members_in
 from ionian.model_check.symbolic.paths.inputs import SMALL
 from ionian.model_check.symbolic.values import terms
 from ionian.model_check.symbolic.values.clusters import LIMIT, Subset, is_zero, unseen_in
@@ -52,6 +52,7 @@ from ionian.model_check.symbolic.values.terms import (
     not_,
 )
 from ionian.proofs.code.raft.byte_strings import has_the_mark
+from ionian.proofs.code.raft.inner import without_members
 
 ROLE = "node"
 """The name of the cluster's ids among the inputs."""
@@ -141,7 +142,7 @@ def rest_of(data: bytes) -> bytes:
     """A string without its first configuration."""
     if now.is_symbolic:
         return terms.make(Bytes, _rest, data)
-    return without_members(data)
+    return cast("bytes", without_members(data))
 
 
 @cache

@@ -7,7 +7,6 @@ from dataclasses import dataclass
 from typing import Any
 
 from ionian.impl.raft import Members
-from ionian.impl.raft.configurations import Configurations
 from ionian.model_check.symbolic.shapes import NUMBER, ListOf, Shape, UnknownField
 from ionian.model_check.symbolic.shapes.kinds import Scalar
 from ionian.model_check.symbolic.shapes.records import Part, Parts
@@ -16,6 +15,7 @@ from ionian.model_check.symbolic.values.records import is_record
 from ionian.model_check.symbolic.values.run import now, running
 from ionian.model_check.symbolic.values.signals import Guess
 from ionian.model_check.symbolic.values.writes import fields_of
+from ionian.proofs.code.raft.inner import Configurations
 
 _TO_EDIT = "`Layout` in proofs/code/raft/membership/layout.py"
 _ROW = Parts(Part(int, "index"), Part(Members, "members"), to_edit=_TO_EDIT)

@@ -34,9 +34,10 @@ from ionian.model_check.symbolic.values.terms import (
 )
 from ionian.proofs.code.raft import obligations, writes
 from ionian.proofs.code.raft.basis import Basis
+from ionian.proofs.code.raft.inner import LATEST, NAMES, OF_VOTERS
 from ionian.proofs.code.raft.membership import contracts
 from ionian.proofs.code.raft.membership.configurations_contract import configurations
-from ionian.proofs.code.raft.membership.encoding import Goal, is_valid
+from ionian.proofs.code.raft.membership.encoding import Goal, Groups, is_valid
 from ionian.proofs.code.raft.membership.invariant import uses_the_latest
 from ionian.proofs.code.raft.membership.loop_invariants import (
     Changing,
@@ -52,6 +53,11 @@ from ionian.proofs.code.raft.scope import SCOPE
 from ionian.proofs.code.raft.world import World
 
 Call = Callable[[World, MembershipRefinement], None]
+NAMES.demand()  # also those that only membership changes need
+
+
+def _latest_groups(w: World, refinement: MembershipRefinement) -> Groups:
+    return refinement.pre_state.encoding.groups(getattr(w.node.log.configurations, LATEST))
 
 
 def change_members(w: World, refinement: MembershipRefinement) -> None:
@@ -62,7 +68,7 @@ def change_members(w: World, refinement: MembershipRefinement) -> None:
     """
     ids, before = refinement.pre_state.voters, w.mine.log.last
     # As in all other calls, the node knows only valid ids. The claim below keeps it so.
-    members = refinement.pre_state.encoding.groups(w.node.log.configurations.latest).nodes
+    members = _latest_groups(w, refinement).nodes
     known = map(any_of, members, flags_of(ids, w.node.progress))
     now.run.assume(all_of(*map(implies, known, map(is_valid, ids))))
     voters, learners = Listed.any(ids, "voters"), Listed.any(ids, "learners")
@@ -93,7 +99,7 @@ def ready(w: World, refinement: MembershipRefinement) -> None:
     """
     node = w.node
     now.run.assume(w.is_idle)
-    refinement.goal = refinement.pre_state.encoding.groups(node.log.configurations.latest).goal
+    refinement.goal = _latest_groups(w, refinement).goal
     refinement.may_renew, to_replicate = True, node.to_replicate
 
     def progress() -> tuple[object, ...]:
@@ -148,7 +154,8 @@ def _questions(w: World, refinement: MembershipRefinement) -> None:
     is_right = encoding.agree(members, spec_of(w).members_at(w.mine.log.last))
     now.run.claim("`members` is the latest configuration in the log.", is_right)
     groups = encoding.groups(members)
-    has_them = same_flags(flags_of(encoding.ids, voters.nodes), groups.deciding)
+    deciding = flags_of(encoding.ids, getattr(voters, OF_VOTERS["nodes"]))
+    has_them = same_flags(deciding, groups.deciding)
     is_right = all_of(has_them, quorum == groups.voters.size() // 2 + 1)
     now.run.claim("`voters` and `quorum` are those of `members`.", is_right)
     now.run.claim("Only a node in `members` is a member.", implies(is_member, groups.nodes[0]))

@@ -16,9 +16,7 @@ from functools import partial
 from types import FunctionType
 from typing import Any, cast
 
-from ionian.impl.raft import members
-from ionian.impl.raft.members import Members
-from ionian.impl.raft.quorum import Voters
+from ionian.impl.raft import Members, members_in
 from ionian.model_check.symbolic.code import hooks
 from ionian.model_check.symbolic.shapes.ids import any_cluster
 from ionian.model_check.symbolic.values import terms
@@ -32,6 +30,7 @@ from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.tables import elements_of
 from ionian.model_check.symbolic.values.terms import Term, all_of, any_of, implies
 from ionian.proofs.code.raft.byte_strings import ByteStrings, is_the_pattern
+from ionian.proofs.code.raft.inner import OF_VOTERS, Voters, has_members, without_members
 from ionian.proofs.code.raft.membership.encoding import (
     ROLE,
     USUAL_MARK,
@@ -78,18 +77,24 @@ def string_in(term: Term) -> bytes:
 
 
 @dataclass
-class _Bound(hooks.Trusted):
+class Bound(hooks.Trusted):
     """A method of the code, with a summary as its `self`.
 
     The core may add a method to `Members` or `Voters`, as it has `is_settled`. That method runs as
-    real code, and so stays under the proof without a summary of its own. This class assumes
-    nothing. Without it, a call of such a method would leave the proof open.
+    real code, and so stays under the proof without a summary of its own.
+
+    A method with a summary keeps the real names of its parameters. A call with a keyword that the
+    real method lacks must raise TypeError here too, or it would be proved.
     """
 
     function: FunctionType
     thing: object
+    summary: Callable[..., object] | None = None
 
     def __call__(self, *given: object, **named: object) -> object:
+        """Call the summary, or else the real method."""
+        if self.summary:
+            return call_as(self.function, self.summary, self.thing, *given, **named)
         return hooks.callee(self.function)(self.thing, *given, **named)
 
 
@@ -105,7 +110,7 @@ def own_attribute(cls: type, thing: object, name: str) -> object:
     if not isinstance(found, FunctionType):
         advice = f"compute it in a method or a property of {cls.__name__}"
         raise Undecided(f"the field `{name}` of {cls.__name__} has no model", advice)
-    return _Bound(found, thing)
+    return Bound(found, thing)
 
 
 def call_as(real: Any, summary: Callable[..., Any], /, *given: object, **named: object) -> Any:
@@ -179,12 +184,13 @@ class AnyVoters(Term):
         """The quorums of a configuration."""
         return cast("Voters", terms.make(cls, _itself, held))
 
-    @property
-    def nodes(self) -> tuple[int, ...]:
-        """The voters and the old voters, in an unknown order."""
-        return _group(_encoding().union(string_in(self), 2))
-
     def __getattr__(self, name: str) -> Any:
+        if name == OF_VOTERS["nodes"]:  # in an unknown order
+            return _group(_encoding().union(string_in(self), 2))
+        if name == OF_VOTERS["majority"]:
+            return _groups(self).voters.size() // 2 + 1
+        if name in _OF_METHODS:
+            return Bound(getattr(Voters, name), self, _OF_METHODS[name])
         if name == "_ids" and has_usual_fields():
             return _group(_groups(self).voters)
         if name == "_old" and has_usual_fields():
@@ -192,28 +198,21 @@ class AnyVoters(Term):
             return _voters(_group(old)) if old.is_filled() else None
         return own_attribute(Voters, self, name)
 
-    @property
-    def majority(self) -> int:
-        """The size of a majority of the voters."""
-        return _groups(self).voters.size() // 2 + 1
 
-    def is_quorum(self, nodes: Collection[int]) -> bool:
-        """Whether a set or a list of ids is a majority of the voters, or of the old voters."""
-        return is_quorum(_groups(self), _supporters(nodes))
-
-    def is_veto(self, nodes: Collection[int]) -> bool:
-        """Whether a set or a list of ids is a majority of the voters, or of the old voters."""
-        return is_veto(_groups(self), _supporters(nodes))
-
-    def reached_by_quorum(self, reached: Mapping[int, int]) -> int:
-        """The highest number that a quorum has reached, given a dict with each voter's."""
-        ids, groups = _encoding().ids, _groups(self)
-        _demand(type_of(reached) is dict and _are_ids(reached), "a dict by the ids of the cluster")
-        has_all = all_of(*map(implies, groups.deciding, flags_of(ids, reached)))
-        now.run.claim("A count has a number for each voter.", has_all)
-        return reached_by_quorum(groups, values_of(ids, reached))
+def _reached_by_quorum(voters: Term, reached: Mapping[int, int]) -> int:
+    """The highest number that a quorum has reached, given a dict with each voter's."""
+    ids, groups = _encoding().ids, _groups(voters)
+    _demand(type_of(reached) is dict and _are_ids(reached), "a dict by the ids of the cluster")
+    has_all = all_of(*map(implies, groups.deciding, flags_of(ids, reached)))
+    now.run.claim("A count has a number for each voter.", has_all)
+    return reached_by_quorum(groups, values_of(ids, reached))
 
 
+_OF_METHODS: dict[str, Callable[..., object]] = {
+    OF_VOTERS["is_quorum"]: lambda voters, nodes: is_quorum(_groups(voters), _supporters(nodes)),
+    OF_VOTERS["is_veto"]: lambda voters, nodes: is_veto(_groups(voters), _supporters(nodes)),
+    OF_VOTERS["reached_by_quorum"]: _reached_by_quorum,
+}
 terms.KINDS.update({AnyMembers: AnyMembers, AnyVoters: AnyVoters})
 
 
@@ -320,9 +319,9 @@ class OfMembers(ByteStrings):
         self.functions: dict[int, Callable[..., Any]] = {
             id(Members): _members,
             id(Voters): _voters,
-            id(members.members_in): _members_in,
-            id(members.without_members): lambda data: rest_of(_string(data)),
-            id(members.has_members): _has_members,
+            id(members_in): _members_in,
+            id(without_members): lambda data: rest_of(_string(data)),
+            id(has_members): _has_members,
         }
 
     def instead_of(self, function: object) -> Callable[..., Any] | None:
@@ -356,4 +355,4 @@ def any_encoding(nodes: int, lowest: int | None = 1) -> Encoding:
 
 def decoded(data: bytes) -> Members:
     """The members in a marked string."""
-    return AnyMembers.of(data) if now.is_symbolic else cast("Members", members.members_in(data))
+    return AnyMembers.of(data) if now.is_symbolic else cast("Members", members_in(data))
