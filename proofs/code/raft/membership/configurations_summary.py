@@ -234,8 +234,9 @@ def is_summarized(name: str) -> bool:
 
 
 def _types_of(function: FunctionType) -> list[object]:
-    """A class may have two names."""
-    return [function.__globals__.get(each, each) for each in function.__annotations__.values()]
+    """An annotation may use an alias of its class."""
+    written = function.__annotations__.values()
+    return [getattr(function.__globals__.get(each), "__name__", each) for each in written]
 
 
 def _of(kind: type, value: Any) -> Any:
