@@ -240,13 +240,12 @@ def test_a_renamed_field_keeps_the_proof(repository):
 
 
 @pytest.mark.long
-def test_a_renamed_class_in_raft_conforms_without_the_proof(repository):
+def test_a_renamed_class_in_raft_keeps_the_proof(repository):
     for file in (repository.folder / "impl" / "raft").glob("*.py"):
         file.write_text(file.read_text().replace("Flow", "Mode"))
     found = repository.ionian("refine impl raft --against HEAD --same --seed 2 --nodes 1")
     assert found.status == 0
-    assert re.search("does not apply .* to do: .*new name", found.text)
-    assert "proofs/code/raft/" in found.text
+    assert "Proof proved for 1 node" in found.text
     assert "no statement is new; 1 name changed" in found.text
 
 

@@ -12,8 +12,9 @@ from ionian.impl.raft import progress
 from ionian.model_check.symbolic.views.inner_names import InnerNames, Like
 from ionian.proofs.code.raft import inner
 from ionian.proofs.code.raft.abstract import raft_view
+from tests.conformance.test_imports import inner_names
 from tests.proofs.code.editing import Edit, edited, prove_calls
-from tests.proofs.code.test_refactors import _copy_with, _ionian, _python, report_after
+from tests.proofs.code.test_refactors import ROOT, _copy_with, _ionian, _python, report_after
 from tests.proofs.code.test_views import viewed
 
 pytestmark = pytest.mark.inside
@@ -67,6 +68,12 @@ def append(folder, file, text):
 
 def into_moved(folder, lines):
     append(folder, "proofs/code/raft/view.py", f"MOVED = {{{lines}}}\n")
+
+
+def test_the_trusted_files_import_only_public_names():
+    files = [file for file in (ROOT / "proofs/code").rglob("*.py") if file.name != "view.py"]
+    assert len(files) > 50
+    assert [name for file in files for name in inner_names(file.read_text())] == []
 
 
 @pytest.mark.slow
