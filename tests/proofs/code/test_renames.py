@@ -32,7 +32,7 @@ OTHERS = {
 }  # fmt: skip
 MODULES = {
     "progress": "follower", "quorum": "electorate", "lease": "read_lease", "members": "encoding",
-    "configurations": "history", "trace_lines": "json_trace",
+    "configurations": "history", "trace_lines": "json_trace", "core": "node",
 }  # fmt: skip
 
 
