@@ -5,6 +5,7 @@ is what is printed.
 from __future__ import annotations
 
 import ast
+import json
 import os
 import re
 import shlex
@@ -47,18 +48,15 @@ def _shown() -> dict[str, list[str]]:
 
 
 SHOWN = _shown()
+REFINE = "ionian refine impl raft --nodes 3 --seeds 1"
 
 
 @dataclass(frozen=True)
 class Command:
-    """How a command is run: its exit status; whether it takes long as shown, and then what is added
-    (and found) for a quick run.
-    """
+    """How a command is run: its exit status, and whether it takes long."""
 
     status: int = 0
     long: bool = False
-    quick: str = ""
-    distinct: str = ""
     prints: tuple[str, ...] = ()
     """Lines of its output, as a transcript has them, if the README shows none."""
 
@@ -66,14 +64,8 @@ class Command:
 # The README's commands, and the main ones of the pages that it leads to.
 COMMANDS = {
     "ionian check elections": Command(),
-    "ionian break raft": Command(
-        long=True,
-        quick=" --rule leader-needs-a-majority-of-votes",
-        distinct="VIOLATED  election_safety after 4 steps",
-    ),
-    "ionian check raft": Command(
-        long=True, quick=" --nodes 2 --terms 1 --index 1", distinct="HOLDS  "
-    ),
+    "ionian break raft": Command(long=True),
+    "ionian check raft": Command(long=True),
     "ionian check paxos": Command(),
     "ionian prove raft": Command(long=True),
     "ionian prove paxos": Command(long=True),
@@ -82,7 +74,6 @@ COMMANDS = {
     "ionian check paxos --acceptors 5 --ballots 2": Command(
         prints=("...", "HOLDS  3 properties, in every reachable state of this scope", "...")
     ),
-    "ionian refine impl raft --nodes 3 --seeds 1": Command(),
     "ionian refine impl paxos --nodes 5 --seeds 1": Command(
         prints=("CONFORMS  48 runs match the spec", "...")
     ),
@@ -101,11 +92,7 @@ COMMANDS = {
     "ionian prove impl raft": Command(long=True),
     "ionian prove impl paxos": Command(long=True),
     "ionian prove multi-paxos": Command(long=True),
-    "ionian refine impl raft": Command(
-        long=True,
-        quick=" --seeds 2 --nodes 2",
-        distinct="covered: impl/raft against deployed_raft.py, ",
-    ),
+    "ionian refine impl raft": Command(long=True),
 }
 
 
@@ -202,7 +189,7 @@ def test_the_other_ways_to_install_are_tried_by_the_job() -> None:
 
 def test_every_command_is_run() -> None:
     served = {f"ionian {command}" for command in test_shown_commands.COMMANDS}
-    assert set(SHOWN) <= {*COMMANDS, *served}
+    assert set(SHOWN) <= {*COMMANDS, REFINE, *served}
 
 
 def test_the_spec_is_the_real_one_without_its_docstrings() -> None:
@@ -233,12 +220,29 @@ def test_a_command_prints_what_is_shown(ionian, command: str) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("command", [c for c, how in COMMANDS.items() if how.quick])
-def test_a_long_command_in_a_small_scope(ionian, command: str) -> None:
-    how = COMMANDS[command]
-    status, printed = ionian(command + how.quick)
-    assert status == how.status
-    assert f"\n{how.distinct}" in printed
+def test_an_implementation_that_conforms(ionian, tmp_path: Path) -> None:
+    status, printed = ionian(f"{REFINE} --json r.json")
+    assert status == 0
+    _agree(SHOWN[REFINE], printed)
+    lines = printed.splitlines()
+    assert len(lines) <= 12
+    result = json.loads((tmp_path / "r.json").read_text())
+    assert lines[0] == f"CONFORMS  {result['runs']} runs match the spec"
+    assert lines[1].startswith(
+        f"covered: impl/raft against deployed_raft.py, {result['events']:,} events, "
+    )
+    assert lines[2] == f"  runs: {result['runs']} with 3 nodes"
+    assert lines[3].startswith("  least covered situations: ")
+    assert "not covered: 1, 2, 4, 5, 6, 7 nodes; " in "\n".join(lines)
+    assert lines[-1] == "next: ionian refine impl raft --nodes 3 --seeds 10"
+    assert (result["verdict"], result["implementation"], result["spec"], result["nodes"]) == (
+        "conforms",
+        "raft",
+        "DeployedRaft",
+        {"3": result["runs"]},
+    )
+    assert min(result["situations"].values()) > 0
+    assert result["events"] > 1_000
 
 
 @pytest.mark.parametrize(

@@ -78,17 +78,10 @@ def follow_the_terminals(python, folder, environment):
     assert sorted(path.name for path in (folder / "data").iterdir()) == ["1", "2", "4"]
 
 
-@pytest.mark.slow
-@pytest.mark.needs("replicas")
-def test_the_counter(tmp_path):
-    shutil.copy(ROOT / "examples" / "counter.py", tmp_path)
-    follow_the_terminals(sys.executable, tmp_path, os.environ | {"PYTHONPATH": str(ROOT)})
-
-
 @pytest.mark.needs("replicas")
 @pytest.mark.long
-@pytest.mark.parametrize("is_small", [False, True], ids=["whole", "with msgspec alone"])
-def test_the_counter_from_a_wheel_outside_the_checkout(tmp_path, is_small):
+def test_the_counter_from_a_wheel_outside_the_checkout(tmp_path):
+    """With msgspec alone. `tests/ionian/test_guest.py` installs all dependencies."""
     environment = {name: value for name, value in os.environ.items() if name != "PYTHONPATH"} | {
         "PIP_NO_COMPILE": "0"
     }
@@ -96,25 +89,24 @@ def test_the_counter_from_a_wheel_outside_the_checkout(tmp_path, is_small):
         ROOT, tmp_path / "checkout", ignore=shutil.ignore_patterns(".*", "tests", "build")
     )
     (small,) = re.findall(r"`(pip install --no-deps .*?)`", PAGE)
-    command = blocks("sh")[0].replace("pip install .", small) if is_small else blocks("sh")[0]
+    command = blocks("sh")[0].replace("pip install .", small)
     subprocess.run(command, shell=True, cwd=checkout, env=environment, check=True)
     shutil.rmtree(checkout)
     programs = tmp_path / "demo/.venv/bin"
-    if is_small:
-        run = partial(subprocess.run, cwd=tmp_path, env=environment, text=True, capture_output=True)
-        installed = run([programs / "pip", "list", "--format=freeze"]).stdout
-        names = set(re.findall(r"(.*)==", installed))
-        assert names - {"pip", "setuptools"} == {"ionian", "msgspec"}
-        everything = "\n".join([*blocks("python"), "test_counter()", *blocks("python", OBJECTS)])
-        assert run([programs / "python", "-c", on_free_ports(everything)]).stderr == ""
-        refusal = run([programs / "ionian", "list"])
-        assert (refusal.returncode, "without --no-deps" in refusal.stderr) == (2, True)
+    run = partial(subprocess.run, cwd=tmp_path, env=environment, text=True, capture_output=True)
+    installed = run([programs / "pip", "list", "--format=freeze"]).stdout
+    names = set(re.findall(r"(.*)==", installed))
+    assert names - {"pip", "setuptools"} == {"ionian", "msgspec"}
+    everything = "\n".join([*blocks("python"), "test_counter()", *blocks("python", OBJECTS)])
+    assert run([programs / "python", "-c", on_free_ports(everything)]).stderr == ""
+    refusal = run([programs / "ionian", "list"])
+    assert (refusal.returncode, "without --no-deps" in refusal.stderr) == (2, True)
     follow_the_terminals(programs / "python", tmp_path / "demo", environment)
 
 
-def count_on_after_a_kill(tmp_path, option=""):
+def count_on_after_a_kill(tmp_path):
     program = (ROOT / "examples/three_counters.py").read_text(encoding="utf-8")
-    program = program.replace("id=n, ", f"id=n, {option}")
+    program = program.replace("id=n, ", 'id=n, record="traces", ')
     options = {
         "cwd": tmp_path,
         "env": os.environ | {"PYTHONPATH": str(ROOT)},
@@ -133,16 +125,10 @@ def count_on_after_a_kill(tmp_path, option=""):
         assert any(int(line) > seen + 3 for line in nodes[1].stdout)
 
 
-@pytest.mark.slow
-@pytest.mark.needs("replicas")
-def test_the_counter_of_the_readme(tmp_path):
-    count_on_after_a_kill(tmp_path)
-
-
 @pytest.mark.needs("replicas")
 @pytest.mark.slow
 def test_a_recorded_cluster_is_checked_as_the_page_says(tmp_path):
-    count_on_after_a_kill(tmp_path, 'record="traces", ')
+    count_on_after_a_kill(tmp_path)
     (shown,) = (block for block in blocks("sh") if block.startswith("ionian trace merge"))
     command = shown.replace("ionian ", f"{sys.executable} -m ionian ")
     environment = os.environ | {"PYTHONPATH": str(ROOT)}

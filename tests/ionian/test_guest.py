@@ -175,7 +175,7 @@ def test_a_file_that_hides_its_own_base_is_told_the_new_name(tmp_path, capsys):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("way", ["wheel", "git", "editable"])
+@pytest.mark.parametrize("way", ["git", "editable"])
 def test_each_install_from_outside_the_checkout(tmp_path, way):
     clone, project = tmp_path / "clone", tmp_path / "project"
     unneeded = shutil.ignore_patterns(".*", "tests", "build", "__pycache__", "*.egg-info")
@@ -187,7 +187,7 @@ def test_each_install_from_outside_the_checkout(tmp_path, way):
         subprocess.run(commit, shell=True, cwd=clone, check=True)
     output(tmp_path, "-m", "venv", "--without-pip", "venv")
     python = tmp_path / "venv/bin/python"
-    source = {"wheel": [clone], "git": [f"git+{clone.as_uri()}"], "editable": ["-e", clone]}[way]
+    source = {"git": [f"git+{clone.as_uri()}"], "editable": ["-e", clone]}[way]
     install = ["-m", "pip", "--python", python, "install", "--no-compile", *source]
     # With the clone on its path, pip would take Ionian for installed.
     output(tmp_path, *install, python=sys.executable)

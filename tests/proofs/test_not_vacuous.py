@@ -68,6 +68,8 @@ def test_paxos_is_not_proved_without_a_rule(rule: str, tmp_path, capsys) -> None
     assert f"open: {PAXOS_RULES[rule]} does not preserve " in capsys.readouterr().out
 
 
+TWO_SERVERS = ("truncate on conflict",)
+"""For every rule, `test_why.py` lets CPython confirm a recorded step."""
 THREE_SERVERS = ("clamp the leader's commit index", "candidate's log must be up to date")
 """Two servers do not show what these prevent; three take longer."""
 
@@ -78,6 +80,7 @@ THREE_SERVERS = ("clamp the leader's commit index", "candidate's log must be up 
     [
         pytest.param(r, o, marks=pytest.mark.long if r in THREE_SERVERS else ())
         for r, o in RAFT_RULES.items()
+        if r in (*TWO_SERVERS, *THREE_SERVERS)
     ],
 )
 def test_a_small_cluster_shows_the_step_without_a_rule_of_raft(

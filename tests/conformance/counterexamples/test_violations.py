@@ -223,45 +223,6 @@ def test_every_sentence_is_for_a_guard_of_a_spec():
 # --- The command
 
 
-@pytest.mark.slow
-def test_an_implementation_that_conforms(capsys, tmp_path):
-    assert (
-        run(
-            [
-                "refine",
-                "impl",
-                "raft",
-                "--seeds",
-                "1",
-                "--nodes",
-                "3",
-                "--json",
-                str(tmp_path / "r.json"),
-            ]
-        )
-        == 0
-    )
-    lines = capsys.readouterr().out.splitlines()
-    assert len(lines) <= 12
-    result = json.loads((tmp_path / "r.json").read_text())
-    assert lines[0] == f"CONFORMS  {result['runs']} runs match the spec"
-    assert lines[1].startswith(
-        f"covered: impl/raft against deployed_raft.py, {result['events']:,} events, "
-    )
-    assert lines[2] == f"  runs: {result['runs']} with 3 nodes"
-    assert lines[3].startswith("  least covered situations: ")
-    assert "not covered: 1, 2, 4, 5, 6, 7 nodes; " in "\n".join(lines)
-    assert lines[-1] == "next: ionian refine impl raft --nodes 3 --seeds 10"
-    assert (result["verdict"], result["implementation"], result["spec"], result["nodes"]) == (
-        "conforms",
-        "raft",
-        "DeployedRaft",
-        {"3": result["runs"]},
-    )
-    assert min(result["situations"].values()) > 0
-    assert result["events"] > 1_000
-
-
 def test_a_divergence_fits_on_a_small_screen_and_ends_with_its_reason(
     told_too_early, capsys, tmp_path
 ):

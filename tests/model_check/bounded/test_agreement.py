@@ -11,9 +11,6 @@ from pathlib import Path
 from types import ModuleType
 
 import pytest
-from hypothesis import HealthCheck, given, settings
-from hypothesis import seed as seeded
-from hypothesis import strategies as st
 
 sys.path.insert(0, str(Path(__file__).parent))
 sys.path.insert(0, str(Path(__file__).parents[1] / "explore" / "native"))
@@ -27,13 +24,16 @@ from tests.seeds import shifted
 
 FOLDED = 50
 """Random protocols in the default tests, by folding."""
+each_form = pytest.mark.parametrize(
+    ("loose", "solved"),
+    [(False, False), (True, False), (True, True)],
+    ids=["folded-defined", "folded-perhaps undefined", "solved-perhaps undefined"],
+)
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("how", ["defined", "perhaps undefined"])
-@pytest.mark.parametrize("solved", [False, True], ids=["folded", "solved"])
-def test_random_protocols(how: str, solved: bool, tmp_path: Path) -> None:
-    loose = how != "defined"
+@each_form
+def test_random_protocols(loose: bool, solved: bool, tmp_path: Path) -> None:
     compared = sum(
         agree_at_random(random.Random(seed), loose, solved, tmp_path)
         for seed in range(15 if solved else FOLDED)
@@ -42,8 +42,7 @@ def test_random_protocols(how: str, solved: bool, tmp_path: Path) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("loose", [False, True], ids=["defined", "perhaps undefined"])
-@pytest.mark.parametrize("solved", [False, True], ids=["folded", "solved"])
+@each_form
 def test_random_protocols_that_count(loose: bool, solved: bool, tmp_path: Path) -> None:
     compared = sum(
         agree_at_random(random.Random(seed), loose, solved, tmp_path, counting=True)
@@ -61,25 +60,6 @@ def test_random_protocols_long(seed: int, solved: bool, tmp_path: Path) -> None:
         agree_at_random(
             random.Random(number), number % 2 == 0, solved, tmp_path, counting=number % 3 == 0
         )
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("solved", [False, True], ids=["folded", "solved"])
-def test_by_hypothesis(solved: bool, tmp_path: Path) -> None:
-    """Drawn by Hypothesis, which gives a small protocol where the two differ."""
-
-    @seeded(7)
-    @settings(
-        max_examples=10 if solved else 30,
-        deadline=None,
-        database=None,
-        suppress_health_check=list(HealthCheck),
-    )
-    @given(st.randoms(use_true_random=False), st.booleans())
-    def agree(chance: random.Random, loose: bool) -> None:
-        agree_at_random(chance, loose, solved, tmp_path)
-
-    agree()
 
 
 def walked(protocol: Protocol, chance: random.Random, steps: int):

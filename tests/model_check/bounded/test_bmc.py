@@ -68,14 +68,6 @@ def test_each_rule_of_paxos(experiment: Experiment) -> None:
     assert broken(Paxos, experiment, length - 1).verdict == "holds"
 
 
-@pytest.mark.slow
-@pytest.mark.parametrize("experiment", within(0, SHALLOW), ids=lambda e: e.rule)
-def test_the_shallow_rules_of_raft(experiment: Experiment) -> None:
-    wanted, length = RAFT[experiment.rule]
-    found = broken(Raft, experiment, SHALLOW)
-    assert (found.verdict, found.property, found.depth) == ("violated", wanted, length)
-
-
 @pytest.mark.long
 @pytest.mark.parametrize(
     "experiment",

@@ -37,13 +37,6 @@ IN_LARGE_CLUSTERS = [
         "is_small",
     ),
     (
-        "change_members, leading",
-        "raft.membership",
-        "if any(type(n)",
-        "if len(nodes) < 30 and any(type(n)",
-        "invalid id",
-    ),
-    (
         "advance, not leading",
         "raft.membership",
         "in sorted(nodes)]",

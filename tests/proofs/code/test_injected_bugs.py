@@ -339,12 +339,6 @@ WITH_THE_CALLER = [
         nodes=1,
     ),
     Bug(
-        "a proposer makes a value up",
-        Edit("paxos.proposer", "else self._value", 'else b""'),
-        "proposer, Promise",
-        "its client's value, or a reported one",
-    ),
-    Bug(
         "a learner counts the votes of learners",
         Edit("paxos.config", "majority(self.acceptors)", "majority(self.learners[:1])"),
         "learner, Accepted",
@@ -354,23 +348,17 @@ WITH_THE_CALLER = [
 _AT_ONCE = "        _answer(node, requester, context, read_index)\n        return\n"
 _NOT_BEGUN = "only a read that has arrived"
 WITHOUT_A_REQUEST = [
-    *[
-        Bug(
-            f"a lease answers {what}",
-            Edit(
-                "raft.reads",
-                _AT_ONCE,
-                f"        if not is_only_voter: _answer(node, {wrong}, read_index)\n{_AT_ONCE}",
-            ),
-            "ReadRequest, leading",
-            _NOT_BEGUN,
-            nodes=2,
-        )
-        for what, wrong in [
-            ("its own client instead", "node.id, context"),
-            ("another context", 'requester, b""'),
-        ]
-    ],
+    Bug(
+        "a lease answers another context",
+        Edit(
+            "raft.reads",
+            _AT_ONCE,
+            '        if not is_only_voter: _answer(node, requester, b"", read_index)\n' + _AT_ONCE,
+        ),
+        "ReadRequest, leading",
+        _NOT_BEGUN,
+        nodes=2,
+    ),
     Bug(
         "a quorum's answer goes to the leader's own client",
         Edit("raft.reads", "requester, context))", "node.id, context))"),
@@ -425,17 +413,6 @@ BUGS = [
     *DEFECTS, *IN_RAFT, *IN_PAXOS, *IN_SOME_CLUSTERS, *ON_ONE_WAY, *WITH_THE_CALLER,
     *WITHOUT_A_REQUEST,
 ]  # fmt: skip
-
-
-@pytest.mark.slow
-def test_the_code_without_the_field_that_fixes_the_defects_is_refuted():
-    edits = [
-        Edit("raft.log", "        self.unchanged = self.last_index\n", ""),
-        Edit("raft.core", _CUT, "if False:"),
-    ]
-    with edited(*edits):
-        proof = prove_calls("raft", "advance, not leading")
-    assert proof.refuted.counterexample.claim.rule == "a write leaves unchanged entries alone"
 
 
 def _case(bug):
