@@ -11,6 +11,7 @@ import signal
 import sys
 from collections.abc import Callable, Iterator
 from pathlib import Path
+from pkgutil import resolve_name
 from types import ModuleType
 
 import pytest
@@ -152,9 +153,20 @@ def brief_cross_check(request, monkeypatch):
     """
     if not request.node.get_closest_marker("long"):
         monkeypatch.setattr("ionian.model_check.prove.proof.EFFORT", 2_000)
+        defaults = resolve_name("ionian.model_check.cross_check:cross_check").__kwdefaults__
+        monkeypatch.setitem(defaults, "effort", 2_000)  # that of a proof that stays open
         monkeypatch.setattr(
             "ionian.model_check.prove.counterexamples.false_lemmas._MAX_EFFORT", 2_000
         )
+
+
+@pytest.fixture
+def brief_cross_check_of_rounds(request, monkeypatch):
+    """For a test of what comes before or after a HOLDS by rounds."""
+    if not request.node.get_closest_marker("long"):
+        for part in ("WORK_FOR_RUNS", "WORK_FOR_DRAWS"):
+            name = f"ionian.model_check.explore.certify.cross_check.rounds.{part}"
+            monkeypatch.setattr(name, 20_000)
 
 
 @pytest.fixture

@@ -2,7 +2,7 @@
 
 import gc
 import sys
-from functools import partial
+from functools import cache, partial
 from itertools import product
 from types import FunctionType, SimpleNamespace
 
@@ -107,6 +107,14 @@ def test_a_function_that_runs_at_the_import_gets_its_mutants(monkeypatch, tmp_pa
     assert "survives" not in capsys.readouterr().out
 
 
+@cache
+def loaded_mutants(core):
+    """Each with the function that it replaces. To find these, all objects must be visited."""
+    mutants = exhaustive.mutants_of(IMPLEMENTATIONS[core])
+    functions = loaded_functions()
+    return [(mutant, functions.get(mutant.function.place)) for mutant in mutants]
+
+
 @pytest.mark.parametrize(
     ("core", "name"),
     [
@@ -140,11 +148,11 @@ def test_a_function_that_runs_at_the_import_gets_its_mutants(monkeypatch, tmp_pa
 )
 def test_a_scripted_run_finds_a_deletion_of_a_guard(core, name, monkeypatch):
     runs = IMPLEMENTATIONS[core]
-    (mutant,) = [m for m in exhaustive.mutants_of(runs) if m.name.endswith(name)]
+    ((mutant, function),) = [(m, f) for m, f in loaded_mutants(core) if m.name.endswith(name)]
     script, nodes = exhaustive.read_finders()[exhaustive._digest(mutant.name.encode())].split("/")
     (happens,) = [s for s in runs.scenarios[int(nodes)] if s.__name__ == script]
     assert runs.scenario(happens, int(nodes)).failure is None
-    monkeypatch.setattr(loaded_functions()[mutant.function.place], "__code__", mutant.code())
+    monkeypatch.setattr(function, "__code__", mutant.code())
     assert runs.scenario(happens, int(nodes)).failure is not None
 
 

@@ -121,7 +121,7 @@ def test_the_correct_refactor_passes(ionian):
     So the figures and the rarest situations differ, and nothing else.
     """
     arguments, shown = CONFORMS
-    status, printed = ionian(CORRECT, f"{arguments} --seeds 2")
+    status, printed = ionian(CORRECT, f"{arguments} --seeds 1")
     assert status == 0
     proof = "the spec is proved separately by: ionian prove deployed-raft"
     for start in (

@@ -142,6 +142,7 @@ def test_the_lemmas_hold_where_the_explorer_looks(load_spec: Load) -> None:
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("brief_cross_check")
 def test_the_templates_complete_the_proof_too(load_spec: Load) -> None:
     found = suggest(proof(load_spec, BEGIN))
     assert found.complete
@@ -150,23 +151,19 @@ def test_the_templates_complete_the_proof_too(load_spec: Load) -> None:
 
 
 @pytest.mark.slow
-def test_the_command_prints_the_suggestion_as_shown(capsys: pytest.CaptureFixture[str]) -> None:
-    assert run(["prove", str(DOCS / "two_phase_commit.py"), "--suggest"]) == 0
-    shown = SUGGESTED.split("\n", 1)[1].split("...\n")
-    assert re.fullmatch(".*".join(map(re.escape, shown)), capsys.readouterr().out, flags=re.DOTALL)
-
-
-@pytest.mark.slow
-def test_an_open_proof_names_the_command_that_completes_it(capsys, monkeypatch) -> None:
+def test_an_open_proof_names_the_command_that_prints_the_suggestion(capsys, monkeypatch) -> None:
     monkeypatch.chdir(DOCS)
     assert run(["prove", "two_phase_commit.py", "--workers", "1"]) == 3
     *_, last = capsys.readouterr().out.splitlines()
     purpose, command = last.split(": ionian ")
     assert purpose == "next, to search for the missing lemmas"
     assert run(command.split()) == 0
+    shown = SUGGESTED.split("\n", 1)[1].split("...\n")
+    assert re.fullmatch(".*".join(map(re.escape, shown)), capsys.readouterr().out, flags=re.DOTALL)
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("brief_cross_check")
 def test_the_command_writes_the_graph(load_spec: Load, tmp_path: Path) -> None:
     file = inspect.getfile(proof(load_spec, BEGIN, DECISION, VOTES))
     assert (

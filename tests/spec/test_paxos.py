@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 
+from ionian import check
 from ionian.spec.abstract.consensus import Consensus
 from ionian.spec.abstract.voting import Voting
 from ionian.spec.language import Protocol, Scope
@@ -30,9 +31,8 @@ Explore = Callable[[Protocol], Any]
         (Voting(SMALL), 599, 2_835, 10),
         # TLC finds as many distinct states of Lamport's Paxos.tla.
         (Paxos(SMALL), 3_921, 23_466, 16),
-        (FlexiblePaxos(SMALL), 3_921, 23_466, 16),  # two of three in both phases
     ],
-    ids=["Consensus", "Voting", "Paxos", "FlexiblePaxos"],
+    ids=["Consensus", "Voting", "Paxos"],
 )
 def test_counts(
     explore: Explore, protocol: Protocol, distinct: int, generated: int, depth: int
@@ -44,6 +44,13 @@ def test_counts(
         depth,
         "",
     )
+
+
+@pytest.mark.slow
+def test_flexible_paxos_with_two_of_three_in_both_phases_has_the_counts_of_paxos() -> None:
+    found = check(FlexiblePaxos(SMALL))
+    assert (found.distinct_states, found.generated_states, found.depth) == (3_921, 23_466, 16)
+    assert found.verdict == "holds"
 
 
 @pytest.mark.slow

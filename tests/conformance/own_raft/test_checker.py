@@ -33,8 +33,9 @@ from tests.model_check.violations import violations
 
 @pytest.mark.slow
 def test_the_example_conforms() -> None:
+    """tests/docs/test_check_your_own_raft.py has three and five nodes."""
     runs = runs_of(f"{EXAMPLE}:Node")
-    for nodes in (1, 2, 3, 5):
+    for nodes in (1, 2):
         outcome = runs.chaos(nodes, nodes)
         assert outcome.failure is None
         assert outcome.steps > 20

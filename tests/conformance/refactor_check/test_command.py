@@ -24,7 +24,7 @@ pytestmark = pytest.mark.inside
 
 PAXOS = "refine impl paxos --against HEAD --seeds 1"
 QUICK = f"{PAXOS} --nodes 2"
-MULTI_PAXOS = "refine impl multi-paxos --against HEAD --seed 2"
+MULTI_PAXOS = "refine impl multi-paxos --against HEAD --seed 2 --nodes 2"
 PROPOSER, ACCEPTOR = "impl/paxos/proposer.py", "impl/paxos/acceptor.py"
 LOST = r"impl/paxos has lost the proof that HEAD \(\w+\) had"
 UNMODELLED = "self._refusals += 1", "self._refusals += len(str(self._refusals).zfill(1)[:1])"
@@ -346,7 +346,7 @@ def test_both_commands_refuse_a_cache_that_two_clusters_share(repository):
     shared = "import functools\n_answers = functools.cache(lambda members: {})\nclass Tally:"
     repository.edit(tally, "class Tally:", shared)
     repository.edit(tally, "dict[int, bool] = {}", "dict[int, bool] = _answers(config.members)")
-    plain = repository.ionian("refine impl multi-paxos --seed 2")
+    plain = repository.ionian("refine impl multi-paxos --seed 2 --nodes 2")
     found = repository.ionian(MULTI_PAXOS)
     assert (plain.status, found.status) == (1, 1)
     assert found.screen.splitlines()[-2:] == plain.screen.splitlines()[-2:]
@@ -355,7 +355,7 @@ def test_both_commands_refuse_a_cache_that_two_clusters_share(repository):
 @pytest.mark.slow
 def test_a_changed_default_is_named_and_fails_same(repository):
     repository.edit("impl/multi_paxos/config.py", "1 << 20", "1 << 30")
-    found = repository.ionian(f"{MULTI_PAXOS} --nodes 1 --same")
+    found = repository.ionian(f"{MULTI_PAXOS} --same")
     assert found.status == 1
     assert "changed default in Config: max_batch_bytes from 1048576 to 1073741824" in found.text
     assert "DIFFERS" in found.text

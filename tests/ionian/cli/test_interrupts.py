@@ -239,7 +239,7 @@ ionian.main()
     [
         (["check", "raft", "--engine", "interpreter"], "distinct of", "distinct_states"),
         (
-            ["refine", "impl", "raft", "--nodes", "2", "--seeds", "1000000"],
+            ["refine", "impl", "paxos", "--nodes", "2", "--seeds", "1000000"],
             "events checked",
             "runs",
         ),

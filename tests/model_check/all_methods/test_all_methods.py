@@ -36,7 +36,9 @@ def assert_all_agree(seeds, folder):
     assert not never_green, f"these have never answered HOLDS: {never_green}\n{total}"
 
 
-def test_the_fixed_seeds(tmp_path):
+def test_the_fixed_seeds(tmp_path, monkeypatch):
+    # `induct` searches in CPython until the process grows, which a worker of pytest hardly does.
+    monkeypatch.setattr("ionian.model_check.bounded.induction._SMALL", -(1 << 20))
     assert_all_agree(itertools.chain(*FIXED_SEEDS.values()), tmp_path)
 
 

@@ -18,6 +18,8 @@ pytestmark = pytest.mark.slow
 NOT_STORED = {types.IntType, types.NoneType}
 """Only expressions have these types."""
 SEEDS = range(600)
+WITH_ALL_KINDS = (32, 37, 41, 46, 63, 86, 129, 152, 156, 209, 229, 246, 266, 322, 362)
+"""Trying these first only saves time. After a change of the generator, other seeds take over."""
 
 
 def subclasses(cls):
@@ -82,7 +84,7 @@ def test_each_kind_is_nested_in_each_place_that_allows_it(load_spec):
     limited = [(p, k) for p in ("key", "parameter") for k in KINDS if is_allowed(k, p, load_spec)]
     assert {place for place, _ in limited} == {"key", "parameter"}
     missing = {(p, k.name) for p, k in (*everywhere, *limited)}
-    for seed in SEEDS:
+    for seed in (*WITH_ALL_KINDS, *SEEDS):
         found = places(load_spec(draft_of(seed).text).Draft.ir)
         missing -= {(place, k.name) for place, t in found for k in KINDS if k.describes(t)}
         if not missing:

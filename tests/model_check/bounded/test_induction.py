@@ -187,7 +187,8 @@ def test_no_lemma_is_advised_if_another_run_violates_the_property(capsys):
 
 
 @pytest.mark.slow
-def test_the_search_for_the_first_state_has_a_limit() -> None:
+def test_the_search_for_the_first_state_has_a_limit(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(induction, "_SMALL", -(1 << 20))  # CPython would run until the worker grows
     found = induct(Paxos(Scope(acceptor=3, ballot=4, value=2)), max_memory=1)
     assert found.counterexample is not None
     assert (found.verdict, found.counterexample.reachable) == ("inconclusive", "not known")

@@ -89,6 +89,7 @@ def test_a_small_scope_pays_for_no_rounds():
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("brief_cross_check_of_rounds")
 def test_what_an_unfinished_search_has_confirmed_is_kept(load_spec, monkeypatch):
     protocol = load_spec(election(nodes=2) + WITNESSES).Election(Scope(node=2, round=3, place=2))
     monkeypatch.setattr("ionian.model_check.explore.search.boxes.search.small_protocol_of", none)
@@ -130,6 +131,7 @@ def test_the_limit_of_a_further_scope_is_counted(load_spec, monkeypatch):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("steps", [100, 40_000], ids=["by boxes", "by width"])
+@pytest.mark.usefixtures("brief_cross_check_of_rounds")
 def test_witnesses_are_replayed_in_the_requested_scope_and_cached(steps, watched, monkeypatch):
     monkeypatch.setattr(witnesses, "ATTEMPTS", 0)
     monkeypatch.setattr(witness_runs, "MAX_STEPS", steps)
@@ -142,6 +144,7 @@ def test_witnesses_are_replayed_in_the_requested_scope_and_cached(steps, watched
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("brief_cross_check_of_rounds")
 def test_the_boxes_of_rounds_guide_a_run_to_a_late_state(load_spec, monkeypatch):
     body = "any(w.round > 2 for w in self.wins)"
     late = f"\n    @witness\n    def late(self) -> bool:\n        return {body}\n"
@@ -180,6 +183,7 @@ def test_a_run_to_a_witness_exposes_a_violation_that_the_boxes_miss(load_spec, m
         "--symmetry --boxes --rounds 3 --nodes 3",
     ],
 )
+@pytest.mark.usefixtures("brief_cross_check_of_rounds")
 def test_print_code_prints_the_program_that_runs(options, load_spec, monkeypatch, capsys):
     command, compiled = ["check", load_spec(election(nodes=2, rounds=1)).__file__], []
     if "--nodes" in options:

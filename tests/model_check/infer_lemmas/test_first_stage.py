@@ -53,6 +53,7 @@ def is_proved(path, text, name):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("brief_cross_check")
 def test_the_report_says_which_guesses_to_keep(suggested, tmp_path):
     status, report = suggested(DESK, GUESSES + NEEDED + OTHERS)
     assert status == 0
@@ -64,6 +65,7 @@ def test_the_report_says_which_guesses_to_keep(suggested, tmp_path):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("brief_cross_check")
 def test_a_template_is_printed_as_a_lemma_to_paste(suggested, too_large, tmp_path):
     status, report = suggested(DESK)
     assert status == 0

@@ -116,6 +116,7 @@ def test_a_lock_service_goes_from_spec_to_proved(tmp_path, capsys):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("spec", ["toy_consensus.py:ToyConsensus", "commit_with_crashes.py:Commit"])
+@pytest.mark.usefixtures("brief_cross_check")
 def test_textbook_specs_are_proved(spec):
     found = infer(find_protocol(str(FOLDER / "textbook" / spec)), max_seconds=PATIENT)
     assert found.verdict == "proved"
@@ -130,6 +131,7 @@ def test_textbook_specs_are_proved(spec):
         for p in PROTOCOLS
     ],
 )
+@pytest.mark.usefixtures("brief_cross_check")
 def test_protocols_of_the_field_are_proved(path):
     found = infer(find_protocol(str(path)), max_seconds=PATIENT)
     assert found.verdict == "proved"
@@ -144,6 +146,7 @@ def test_protocols_of_the_field_are_proved(path):
         *(pytest.param(n, marks=pytest.mark.long) for n in ("fenced_lock", "register")),
     ],
 )
+@pytest.mark.usefixtures("brief_cross_check")
 def test_examples_are_proved(name):
     spec = find_protocol(str(FOLDER.parents[1] / "examples" / "protocols" / f"{name}.py"))
     assert infer(spec, max_seconds=PATIENT).verdict == "proved"
@@ -169,6 +172,7 @@ def test_a_wrong_spec_gets_its_run(tmp_path, capsys):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("brief_cross_check")
 def test_a_failed_search_prints_what_it_has_proved(tmp_path, capsys):
     # No formula of orders says that `odd` alternates.
     (tmp_path / "halves.py").write_text(HALVES)
@@ -244,6 +248,7 @@ def test_a_spec_without_an_initial_state_is_not_proved(load_spec):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("brief_cross_check")
 def test_a_guess_that_is_not_enough_joins_the_search(load_spec):
     module = load_spec(
         LOCK

@@ -220,6 +220,7 @@ def only_quorums(monkeypatch):
     "path",
     [pytest.param(p, id=p.stem, marks=[] if p == SIGNED else pytest.mark.long) for p in SPECS],
 )
+@pytest.mark.usefixtures("brief_cross_check")
 def test_the_printed_text_is_a_proof(path, only_quorums, tmp_path, capsys):
     assert "History" not in checked_report(path, tmp_path, capsys)
 

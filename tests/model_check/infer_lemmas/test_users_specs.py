@@ -170,11 +170,13 @@ def proved_lemmas(capsys, path, text):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("brief_cross_check")
 def test_the_name_of_a_file_need_not_be_that_of_a_module(tmp_path, capsys):
     assert "@lemma" in proved_lemmas(capsys, tmp_path / "help-desk v1.2.py", DESK)
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("brief_cross_check")
 def test_a_variable_may_serve_only_while_a_switch_is_off(tmp_path, capsys):
     text = SWITCHED.replace(
         "require(n in self.asked)", "require(not self.fast and n in self.asked)"
@@ -186,6 +188,7 @@ def test_a_variable_may_serve_only_while_a_switch_is_off(tmp_path, capsys):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("brief_cross_check")
 def test_a_lemma_may_hold_for_one_setting_of_a_switch(tmp_path, capsys):
     text = SWITCHED.replace("require(n in self.asked)", "require(not self.fast or n in self.asked)")
     text = text.replace(
@@ -204,6 +207,7 @@ def test_a_violation_with_a_switch_off_gets_its_run(tmp_path, capsys):
 
 
 @pytest.mark.slow
+@pytest.mark.usefixtures("brief_cross_check")
 def test_a_lemma_may_speak_of_a_set_within_a_message(tmp_path, capsys):
     lemmas = proved_lemmas(capsys, tmp_path / "certificates.py", CERTIFICATES)
     assert "self.vote[n] == m.value for m in self.sent for n in m.signers" in " ".join(

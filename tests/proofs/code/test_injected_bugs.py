@@ -10,7 +10,7 @@ from ionian.conformance.code_proofs import repeat, reproduction
 from ionian.model_check.symbolic.proving.obligations import ProofTarget
 from ionian.model_check.symbolic.proving.results import CodeProof, Counterexample, Outcome
 from ionian.report.assertions.code_proof_result import CodeProofResult
-from tests.proofs.code.editing import Edit, edited, prove_calls
+from tests.proofs.code.editing import Edit, edited, prove_calls, refute_calls
 
 pytestmark = pytest.mark.inside
 
@@ -76,6 +76,7 @@ IN_RAFT = [
         ),
         "propose, leading",
         "Entries that were handed out never change",
+        nodes=1,
     ),
     Bug(
         "a leader commits an entry of an earlier term",
@@ -86,6 +87,7 @@ IN_RAFT = [
         ),
         "advance, leading",
         "commit only entries of the current term",
+        nodes=2,
     ),
     Bug(
         "two of four are a majority",
@@ -114,6 +116,7 @@ IN_RAFT = [
         ),
         "ready, leading",
         "The spec can send the same AppendEntries",
+        nodes=2,
     ),
     Bug(
         "no consistency check above index 10,000",
@@ -169,6 +172,7 @@ IN_RAFT = [
         Edit("raft.reads", "if read_round > confirmed:", "if read_round > confirmed + 1:"),
         "advance, leading",
         "a read needs",
+        nodes=2,
     ),
     Bug(
         "a storage keeps one replaced entry",
@@ -421,8 +425,9 @@ def _case(bug):
 
 @pytest.mark.parametrize("bug", [_case(bug) for bug in BUGS])
 def test_a_bug_is_refuted(bug):
+    prove = prove_calls if bug.mark == "long" else refute_calls
     with edited(bug.edit):
-        proof = prove_calls(bug.edit.module.split(".")[0], bug.call, nodes=bug.nodes)
+        proof = prove(bug.edit.module.split(".")[0], bug.call, nodes=bug.nodes)
         report = str(CodeProofResult(proof))
         assert proof.verdict == "refuted", report
         claim = proof.refuted.counterexample.claim

@@ -53,6 +53,7 @@ ANY_BYTES = [
 
 
 @pytest.mark.parametrize(("call", "module", "old", "new"), ANY_BYTES)
+@pytest.mark.usefixtures("unshortened_counterexamples")
 def test_an_edit_that_is_wrong_only_for_unusual_bytes_is_refuted(call, module, old, new):
     with edited(Edit(f"raft.{module}", old, new)):
         assert refute_calls("raft", call, nodes=ANY_SIZE).refuted
@@ -74,24 +75,31 @@ def test_each_assumption_about_the_caller_is_in_the_contract():
         assert "(tested)" in limit.words or (numbers and set(numbers) <= set(listed)), limit.words
 
 
-def _doubts_in_advance(line, *edits):
-    last = "        self._writing = None\n"
-    with edited(Edit("raft.core", last, f"        {line}\n{last}"), *edits), only_claims():
-        proof = prove_calls("raft", "advance, not leading", nodes=1)
+_A_LINE_OF = {
+    "advance": "        self._writing = None\n",
+    "report_snapshot": "        replication.snapshot_reported(self, follower, delivered)\n",
+}
+
+
+def _doubts_in(call, line, *edits):
+    old = _A_LINE_OF[call]
+    with edited(Edit("raft.core", old, f"        {line}\n{old}"), *edits), only_claims():
+        proof = prove_calls("raft", f"{call}, not leading", nodes=1)
     assert proof.verdict == "inconclusive"
     return " ".join(doubt.reason for doubt in proof.doubts if ".py:" in doubt.place)
 
 
 def test_a_field_that_is_read_as_another_class_refutes_nothing():
-    assert "expects another class" in _doubts_in_advance("self._writing.last_index")
+    assert "expects another class" in _doubts_in("advance", "self._writing.last_index")
 
 
 def test_a_state_against_the_annotations_refutes_nothing(monkeypatch):
     monkeypatch.setattr(ionian.impl.raft.Raft, "__annotations__", {"timeout": "bytes"})
-    assert "Raft.timeout a value of another type" in _doubts_in_advance("self.commit_index += 1")
+    doubts = _doubts_in("report_snapshot", "self.commit_index += 1")
+    assert "Raft.timeout a value of another type" in doubts
 
 
 def test_a_config_that_its_class_refuses_refutes_nothing():
     refusal = Edit("raft.config", "if not 0 <= self.max_drift < 1", "if self.pre_vote")
     harm = "self.commit_index += self.config.pre_vote"
-    assert "a Config that its class refuses" in _doubts_in_advance(harm, refusal)
+    assert "a Config that its class refuses" in _doubts_in("report_snapshot", harm, refusal)

@@ -15,7 +15,7 @@ from tests.conformance.mutants.reported_mutants import MEMBERS_AND_LEASES, UNFIN
 from tests.conformance.mutants.rule_mutants import BREAKING_RULES
 from tests.proofs.code.editing import Edit, doubts_for_any_size, edited, prove_calls, refute_calls
 
-pytestmark = pytest.mark.inside
+pytestmark = [pytest.mark.inside, pytest.mark.usefixtures("unshortened_counterexamples")]
 
 
 def refuted(call):

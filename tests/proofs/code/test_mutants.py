@@ -216,6 +216,7 @@ def _case(package, call, name):
 @pytest.mark.slow
 @pytest.mark.mutants
 @pytest.mark.parametrize(("package", "call", "name"), [_case(*each) for each in CASES])
+@pytest.mark.usefixtures("unshortened_counterexamples")
 def test_an_injected_bug_is_not_proved(package, call, name):
     (bug,) = [m for m in INJECTED if (m.package, m.name) == (package, name)]
     with bug.in_place():

@@ -30,6 +30,12 @@ def often(monkeypatch):
     monkeypatch.setattr(Sampler, "moments", range(1, 10**6, 3))
 
 
+@pytest.fixture
+def early(monkeypatch):
+    """One state is enough to show a false clause."""
+    monkeypatch.setattr(Sampler, "moments", range(1, 200, 3))
+
+
 @pytest.mark.slow
 @pytest.mark.usefixtures("often")
 @pytest.mark.parametrize("seeds", [1, pytest.param(15, marks=pytest.mark.long)])
@@ -39,7 +45,7 @@ def test_the_invariant_holds_in_real_states(name, seeds):
 
 
 @pytest.mark.slow
-@pytest.mark.usefixtures("often")
+@pytest.mark.usefixtures("early")
 def test_a_clause_that_real_states_break_is_named(monkeypatch):
     monkeypatch.setitem(
         INVARIANT.clauses, lambda w: w.is_idle, Claim("No node writes.", place="here")
@@ -48,7 +54,7 @@ def test_a_clause_that_real_states_break_is_named(monkeypatch):
 
 
 @pytest.mark.slow
-@pytest.mark.usefixtures("often")
+@pytest.mark.usefixtures("early")
 def test_a_node_that_forgets_its_write_is_noticed():
     with edited(
         Edit("raft.core", "log.unchanged = log.last_index", "log.unchanged = log.last_index + 1")

@@ -251,8 +251,9 @@ def test_a_worker_that_dies_leaves_its_obligation_open():
             os.kill(worker.pid, signal.SIGSTOP)  # so it gets the next obligation, and never answers
             threading.Timer(0.2, worker.kill).start()
 
-    proof = prove_code("paxos", 1, Settings(jobs=1), kill_the_worker)
-    assert (proof.verdict, len(proof.outcomes)) == ("inconclusive", 23)
+    settings = Settings(jobs=1, calls=("config", "Prepare", "Accept"))
+    proof = prove_code("paxos", 1, settings, kill_the_worker)
+    assert (proof.verdict, len(proof.outcomes), len(proof.proved)) == ("inconclusive", 3, 2)
     assert "process ended (SIGKILL" in next(iter(proof.doubts)).reason
 
 

@@ -36,6 +36,13 @@ BOXES = {**REDUCED, "boxes": True, "rounds": False}
 SIZE = 1 << 23
 
 
+@pytest.fixture(autouse=True)
+def _searches_not_optimized_at_once(request, optimized, monkeypatch):
+    """LLVM would take longer than the searches. The quick tests see optimized code."""
+    if request.node.get_closest_marker("slow"):
+        monkeypatch.delenv("IONIAN_PROGRAM")
+
+
 class Tally(pages.GrowingHeap):
     after_calls: Word
 
@@ -120,6 +127,7 @@ def facts(found):
         (RAFT, {**BOXES, "rounds": True}),
     ],
 )
+@pytest.mark.usefixtures("brief_cross_check_of_rounds")
 def test_a_pool_without_further_heaps_has_the_same_result(monkeypatch, protocol, options):
     expected = facts(check(protocol, workers=1, **options))
     monkeypatch.setattr(worker_pool, "FEW_ROWS", 0)
@@ -169,6 +177,7 @@ def test_the_others_take_over_from_a_worker_without_memory(
         (graph, RAFT, {**BOXES, "rounds": True}),
     ],
 )
+@pytest.mark.usefixtures("brief_cross_check_of_rounds")
 def test_a_heap_that_cannot_grow_gives_no_verdict(monkeypatch, module, protocol, options):
     """The refusal comes within machine code, at ever later allocations."""
     expected, ends = facts(check(protocol, workers=1, **options)), []

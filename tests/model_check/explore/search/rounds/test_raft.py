@@ -108,6 +108,7 @@ def test_plain_boxes_can_overtake_the_rounds(load_spec, monkeypatch):
     assert [each.search for each in result.fallbacks] == ["boxes, briefly", "rounds"]
 
 
+@pytest.mark.usefixtures("brief_cross_check_of_rounds")
 def test_the_command_can_turn_rounds_off(load_spec, tmp_path, monkeypatch):
     monkeypatch.setattr(choice, "_FEW_BOXES", 1)
     file, found = load_spec(election(nodes=2)).__file__, tmp_path / "found.json"
@@ -117,6 +118,7 @@ def test_the_command_can_turn_rounds_off(load_spec, tmp_path, monkeypatch):
         assert json.loads(found.read_text(encoding="utf-8"))["rounds"] is expected
 
 
+@pytest.mark.usefixtures("brief_cross_check_of_rounds")
 def test_a_witness_without_a_run_is_not_called_unreachable(load_spec):
     witness = "\n    @witness\n    def late(self) -> bool:\n        return len(self.wins) > 2\n"
     result = by_rounds(load_spec(election(nodes=2) + witness).Election())
@@ -126,6 +128,7 @@ def test_a_witness_without_a_run_is_not_called_unreachable(load_spec):
     assert "never reached" not in said
 
 
+@pytest.mark.usefixtures("brief_cross_check_of_rounds")
 def test_a_late_step_is_found_although_no_sorted_run_has_it(load_spec):
     witness = """
     @witness
@@ -137,6 +140,7 @@ def test_a_late_step_is_found_although_no_sorted_run_has_it(load_spec):
     assert result.witnesses["late"] is not None
 
 
+@pytest.mark.usefixtures("brief_cross_check_of_rounds")
 def test_assert_holds_lets_plain_boxes_decide_a_witness(load_spec, monkeypatch):
     monkeypatch.setattr(choice, "_FEW_BOXES", 1)
     monkeypatch.setattr(check_module, "with_witness_runs", lambda _, result: result)
