@@ -42,6 +42,8 @@ def refuse_what_needs_a_scope(protocol: ir.ProtocolIR) -> None:
 
 def what_needs_a_scope(protocol: ir.ProtocolIR) -> list[SpecError]:
     """The places in the state, the steps and the claims that have a meaning only in one scope."""
+    if channels := _of_channels(protocol):
+        return channels  # sends and losses become code that the user has not written
     proved = (p.body for p in protocol.safety_properties)
     mapped = (value for r in protocol.refinements for _, value in r.assignments)
     nodes = list(translated((protocol.init, *protocol.actions, *proved, *mapped)))
@@ -54,10 +56,13 @@ def what_needs_a_scope(protocol: ir.ProtocolIR) -> list[SpecError]:
     ]
 
 
+def _of_channels(protocol: ir.ProtocolIR) -> list[SpecError]:
+    instead = "keep the messages in a set"
+    return [refusal(v.place, "`Channels`", instead) for v in protocol.variables if v.channels]
+
+
 def _of_maps(protocol: ir.ProtocolIR) -> Iterator[SpecError]:
     for variable in protocol.variables:
-        if variable.channels:
-            yield refusal(variable.place, "`Channels`", "keep the messages in a set")
         if any(isinstance(t, MapType) for t in closure([variable.value_type])):
             yield refusal(variable.place, *_NESTED_MAP)
         if any(isinstance(key, EnumType) for key in variable.keys):

@@ -30,6 +30,8 @@ from ionian.spec.language.types import MapType
 def refuse_untranslatable(spec: type[Protocol]) -> None:
     """Raise one SpecError for all such places. It translates every step, so it is slow."""
     named = what_needs_a_scope(spec.ir)
+    if any(variable.channels for variable in spec.ir.variables):
+        raise_together(named)  # the trial would refuse each send and each receive as well
     lines = {(each.file, each.line) for each in named}
     raise_together([*named, *(e for e in _trial(spec) if (e.file, e.line) not in lines)])
 

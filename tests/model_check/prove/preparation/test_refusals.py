@@ -19,6 +19,7 @@ from ionian.model_check.prove.proof_obligations.selection import Selection
 from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.spec.language import SpecError
 from tests.spec.language.errors.refusals import DECLARATIONS, wrong_and_right
+from tests.tiers import ROOT
 
 # Copying with `+ 1` gives each node a value of its own: if one name denoted them all, `wrong`
 # would be proved.
@@ -204,6 +205,14 @@ def test_the_advice_works(advice, load_spec):
     with pytest.raises(SpecError, match=re.escape(advice)):
         encode(load_spec(wrong).P)
     encode(load_spec(right).P)
+
+
+def test_channels_are_refused_once_and_not_at_each_use(load_spec):
+    text = (ROOT / "examples/protocols/alternating_bit.py").read_text(encoding="utf-8")
+    with pytest.raises(SpecError) as refused:
+        check_provable(load_spec(text).AlternatingBit)
+    place, _other_commands = str(refused.value).splitlines()
+    assert "cannot translate `Channels`" in place
 
 
 @pytest.mark.parametrize(
