@@ -60,6 +60,8 @@ class Operators(Part):
         value = self.parser.parse(node)
         if isinstance(value.type, OptionType) and _is_always_true(value.type.of):
             return negated(ir.IsNone(type=BOOL, option=value, place=place), place)
+        if isinstance(value.type, OptionType) and value in self.env.known:
+            value = coerce(self.parser, node, value, value.type.of)
         if not isinstance(value.type, SetType | SeqType | WindowType):
             return coerce(self.parser, node, value, BOOL)
         return compare(size_of(value, place), ">", number(0), place)

@@ -34,6 +34,7 @@ class P(Protocol):
     t: Term
     i: Index
     maybe: Option[Term]
+    group: Option[Set[Node]]
     phase: Phase
     some: set[Node]
     terms: set[Term]
@@ -51,6 +52,7 @@ class P(Protocol):
         self.done = self.flag = False
         self.t, self.i, self.some, self.terms = t, 1, some, set()
         self.maybe = t if some else None
+        self.group = some if t > 0 else None
         self.phase = Phase.LATE if t > 0 else Phase.EARLY
         self.x = {k: t if k in some else 1 for k in Node}
         self.y = dict.fromkeys(Node, 0)
@@ -92,6 +94,8 @@ IDIOMS = [
     "self.flag = math.ceil((len(self.some) - 2) / 2) < math.floor(self.t / 2)",
     "if (t := self.maybe) is not None and t > 0: self.y[n] = t\nself.flag = t is None",
     "self.maybe = 1\nself.t = self.maybe",
+    "self.flag = self.group is not None and bool(self.group)",
+    "if self.group is None: return\nif not self.group: self.t = 0",
     "match self.maybe:\n case None: return\n case 0 | 2 if n in self.some: t = 1\n"
     " case _: t = self.t\nself.y[n] = t",
     "match self.phase:\n case Phase.LATE: t = 0\n case _: t = self.x[n]\nself.t = t",
