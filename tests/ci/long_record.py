@@ -35,6 +35,8 @@ class Record:
 
     def __init__(self, folder):
         self.selection_file = Path(folder, "selected.json")
+        self.failures_file = Path(folder, "failures.txt")
+        """pytest prints a failure only when it ends, hours later, and not again after a resume."""
         self._file = Path(folder, "ended.ndjson")
 
     def ended(self):
@@ -45,6 +47,10 @@ class Record:
     def add(self, ended):
         with self._file.open("a", encoding="utf-8") as file:
             file.write(json.dumps(asdict(ended)) + "\n")
+
+    def add_failure(self, test, text):
+        with self.failures_file.open("a", encoding="utf-8") as file:
+            file.write(f"=== {test}\n{text}\n")
 
     def keep_only(self, tests):
         draft = self._file.with_suffix(".draft")
@@ -101,6 +107,8 @@ class _Recorder:
 
     def pytest_runtest_logreport(self, report):
         self._reports[report.nodeid].append(report)
+        if report.failed:
+            self._record.add_failure(report.nodeid, report.longreprtext)
         if report.when in ("setup", "call"):  # otherwise the teardown, or the crash of a worker
             return
         reports = self._reports.pop(report.nodeid)

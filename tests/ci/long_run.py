@@ -77,7 +77,7 @@ def report(ended, left, folder):
     outcomes = ", ".join(f"{counts[word]} {word}" for word in ("passed", "failed", "skipped"))
     yield f"{outcomes}, {left} left; to start again, delete {folder}"
     if counts["failed"]:
-        yield "These commands repeat the failures:"
+        yield f"{Record(folder).failures_file} has the failures. These commands repeat them:"
     for test in (each.test for each in ended if each.outcome == "failed"):
         yield f"IONIAN_SEED={SEED} .venv/bin/pytest -n0 -m long {shlex.quote(test)}"
 

@@ -90,6 +90,8 @@ def test_a_run_resumes_and_remembers_its_failures(project):
     assert project.run() == (1, ["test_waits"])
     assert "2 passed, 1 failed, 0 skipped, 0 left" in project.output
     assert "  tests/a\n" in project.output
+    (failures,) = project.folder.glob(".long-tests/*/failures.txt")
+    assert "assert '5' != '5'" in failures.read_text()
     variable, _, *words = shlex.split(project.output.splitlines()[-1])
     command = ["env", variable, sys.executable, "-m", "pytest", *words]
     repeated = subprocess.run(command, cwd=project.folder, capture_output=True, check=False)
