@@ -3,8 +3,8 @@
 The long tests ask the package index. As a program, this prints the requirements of one system.
 """
 
-import json
 import re
+import shutil
 import subprocess
 import sys
 import tomllib
@@ -25,7 +25,7 @@ class System:
     platform: str
     machine: str
     tags: tuple[str, ...]
-    pythons: tuple[str, ...] = ("3.11", "3.14")
+    pythons: tuple[str, ...] = ("3.11", "3.15")
     """The oldest version and the newest."""
 
 
@@ -68,11 +68,13 @@ def options_of_the_readme():
 
 def chosen_files(system, python, options, folder):
     tags = [f"--platform={tag}" for tag in system.tags]
-    command = [sys.executable, "-m", "pip", "install", "-q", "--dry-run", "--ignore-installed"]
-    command += [f"--report={folder / 'report'}", f"--target={folder}", f"--python-version={python}"]
+    # An older `pip install --dry-run` compares `Requires-Python` with the Python that runs it.
+    command = [sys.executable, "-m", "pip", "download", "-q", f"--dest={folder}"]
+    command.append(f"--python-version={python}")
     subprocess.run([*command, *tags, *options, *requirements_on(system)], check=True)
-    report = json.loads((folder / "report").read_bytes())
-    return [each["download_info"]["url"].rpartition("/")[2] for each in report["install"]]
+    files = [file.name for file in folder.iterdir()]
+    shutil.rmtree(folder)
+    return files
 
 
 def test_the_manual_lists_these_systems():
