@@ -5,6 +5,8 @@ import pytest
 from ionian import Scope, assert_holds, check, prove, refine, simulate
 from ionian.model_check.bounded.bmc import bmc
 from ionian.model_check.bounded.induction import induct
+from ionian.model_check.explore.native.compiling.kernel import UNDEFINED
+from ionian.model_check.explore.search.program.codegen import Program
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.verdicts.spec_caveats import spec_caveats
 from ionian.spec.abstract.consensus import Consensus
@@ -234,6 +236,29 @@ def test_break_still_finds_a_rule_necessary(with_caveats, lock):
 def test_a_stutter_is_checked_in_every_state(options, ionian, tmp_path):
     status, text = ionian(f"check rare_stutter.py {options.format(tmp_path / 'saved')}")
     assert (status, "VIOLATED moves_on after 22 steps" in text) == (1, True)
+
+
+@pytest.mark.parametrize("options", ["--eager", "--eager --no-cover"])
+@pytest.mark.parametrize("where", ["True", "self.y == 2"], ids=["at the start", "later"])
+def test_a_property_may_be_undefined_for_a_stutter_that_never_happens(
+    options, where, ionian, changed
+):
+    edits = {
+        "Set({Echo(True)})": "Set()",
+        "self.x == 9 and self.y == 5 and self.z == 7": where,
+        "after.z != self.z": "after.z != self.z or self.x - 1 < self.x",
+    }
+    status, text = ionian(f"check {changed('rare_stutter.py', edits)} --counts 3 {options}")
+    assert (status, "native engine" in text) == (0, False)
+
+
+def test_an_initial_state_is_not_lost_if_only_machine_code_finds_it_undefined(ionian, monkeypatch):
+    def undefined(program, _, p):
+        program.writer.line(f"notes[{UNDEFINED}] = {program.writer.number(p.place)}")
+
+    monkeypatch.setattr(Program, "_check_stutter", undefined)
+    status, text = ionian("check rare_stutter.py --counts 3 --eager --no-cover")
+    assert (status, "but not in CPython" in " ".join(text.split())) == (0, True)
 
 
 @pytest.mark.slow

@@ -144,6 +144,7 @@ class Explorer(ParallelSearch):
         _, distinct = b.absorb(0, initial.count)
         if b.worker.notes.undefined:
             self.interpret(tuple(states), 0)
+            raise self.undefined(b.worker.notes.undefined)
         self.outcome.distinct_states = self.links.first = self.table.count = distinct.count
         self.outcome.levels = [distinct.count]
         self.frontier = [distinct]

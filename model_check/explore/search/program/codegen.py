@@ -145,12 +145,19 @@ class Program:
         write_type_invariant(self.writer)
         define(self.writer, "check_state(S, o, n, notes, seen)")
         self._check(["well_typed(S, o, n)", *map(call_of, self.invariants)], on_step=False)
-        chosen = self.options.properties
         for i, p in enumerate(self._on_a_stutter):
-            wanted = switch("WANTED_STEPS", i, chosen is None or p.name in chosen)
-            holds = f"{p.kind}_{p.name}(S, o, n, S, o, n, notes)"
-            self.writer.when(f"{wanted} and not {holds}", f"return {1 + len(self.invariants) + i}")
+            self._check_stutter(i, p)
         self.writer.line("return NONE")
+
+    def _check_stutter(self, i: int, p: ir.Property) -> None:
+        """A stutter may never happen. So a property that is undefined for it only forbids it."""
+        chosen, undefined = self.options.properties, f"notes[{kernel.UNDEFINED}]"
+        wanted = switch("WANTED_STEPS", i, chosen is None or p.name in chosen)
+        forbids = f"return {1 + len(self.invariants) + i}"
+        with self.writer.block(f"if {wanted} and {undefined} == 0:"):
+            self.writer.line(f"holds = {p.kind}_{p.name}(S, o, n, S, o, n, notes)")
+            self.writer.when(f"{undefined} > 0", f"{undefined} = 0", forbids)
+            self.writer.when("not holds", forbids)
 
     def _check_step(self) -> None:
         define(self.writer, "check_step(S, o, n, C, c, m, notes, seen)")
