@@ -202,8 +202,17 @@ def _is_small(case: Case) -> bool:
     return case.expected.distinct_states <= MAX_INTERPRETED
 
 
+def _is_compiled(case: Case) -> bool:
+    """Only the native engine saves a search, and it refuses values of more than 63 bits."""
+    return case.expected.engine == "native"
+
+
 def _has_messages(case: Case) -> bool:
     return not any(variable.channels for variable in case.protocol.ir.variables)
+
+
+def _may_save_boxes(case: Case) -> bool:
+    return _has_messages(case) and _is_compiled(case)
 
 
 def _has_rank(case: Case) -> bool:
@@ -247,7 +256,7 @@ METHODS = (
     Method("symmetry", partial(search, "native", symmetry=True)),
     Method("both engines with symmetry", both_engines_with_symmetry, _is_small, false=1),
     Method("two workers", partial(search, "native", workers=2), false=1),
-    Method("resumed", resumed, false=1),
+    Method("resumed", resumed, _is_compiled, false=1),
     Method("eager", partial(search, "eager", eager=True), _has_messages),
     Method("covering", _covering, _has_messages),
     Method("covering with symmetry", partial(_covering, symmetry=True), _has_messages),
@@ -255,7 +264,7 @@ METHODS = (
     Method("boxes", _boxes, _has_messages),
     Method("boxes with symmetry", partial(_boxes, symmetry=True), _has_messages, true=3),
     Method("boxes with two workers", partial(_boxes, workers=2), _has_messages, false=1),
-    Method("resumed boxes", resumed_boxes, _has_messages, false=1),
+    Method("resumed boxes", resumed_boxes, _may_save_boxes, false=1),
     Method("rounds", partial(search, "rounds", **_ROUNDS), _has_rank, true=4, false=5),
     Method("diagrams", _diagrams),
     Method("diagrams with two workers", partial(_diagrams, workers=2), false=1),
