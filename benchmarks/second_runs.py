@@ -50,6 +50,11 @@ def _git(code: Path, *words: str) -> None:
     call(["git", "-c", "user.name=Ionian", "-c", "user.email=none", *words], "git", folder=code)
 
 
+def _whole(code: Path, cache: Path) -> list[Timing]:
+    run = run_command("prove impl raft", code, cache, code)
+    return [Timing("`prove impl raft` without a cache", 1.15, run)]
+
+
 def _one_more_lemma(code: Path, cache: Path) -> list[Timing]:
     run_command("prove raft", code, cache, code)
     _replace(code / "proofs/raft/log_matching.py", "\n    @lemma(", f"{_LEMMA}\n    @lemma(")
@@ -82,6 +87,7 @@ def _plain(code: Path, cache: Path) -> list[Timing]:
 
 
 WORK: dict[str, Callable[[Path, Path], list[Timing]]] = {
+    "whole": _whole,
     "lemma": _one_more_lemma,
     "variant": _variant,
     "against": _against,
