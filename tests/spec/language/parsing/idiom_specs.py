@@ -35,6 +35,7 @@ class P(Protocol):
     i: Index
     maybe: Option[Term]
     group: Option[Set[Node]]
+    marks: Seq[Index, tuple[Option[bool], Seq[Index, Term]]]
     phase: Phase
     some: set[Node]
     terms: set[Term]
@@ -53,6 +54,7 @@ class P(Protocol):
         self.t, self.i, self.some, self.terms = t, 1, some, set()
         self.maybe = t if some else None
         self.group = some if t > 0 else None
+        self.marks = [(t > 1 if some else None, [t])]
         self.phase = Phase.LATE if t > 0 else Phase.EARLY
         self.x = {k: t if k in some else 1 for k in Node}
         self.y = dict.fromkeys(Node, 0)
@@ -94,6 +96,7 @@ IDIOMS = [
     "self.flag = math.ceil((len(self.some) - 2) / 2) < math.floor(self.t / 2)",
     "if (t := self.maybe) is not None and t > 0: self.y[n] = t\nself.flag = t is None",
     "self.maybe = 1\nself.t = self.maybe",
+    "self.flag = all(mark[0] is not None and mark[0] for mark in self.marks)",
     "self.flag = self.group is not None and bool(self.group)",
     "if self.group is None: return\nif not self.group: self.t = 0",
     "match self.maybe:\n case None: return\n case 0 | 2 if n in self.some: t = 1\n"
