@@ -1,6 +1,7 @@
 """Three recursive functions that give a value, a change and some tests for any type, as text."""
 
 import itertools
+import re
 from collections import defaultdict
 from collections.abc import Iterator
 from random import Random
@@ -147,8 +148,9 @@ def changed(type_: Type, old: str, names: Names) -> str:
 
 def tests(type_: Type, text: str, names: Names) -> Iterator[str]:
     """Conditions that tell the values of an expression apart. None of them can be undefined."""
-    if not is_element(type_):
-        yield from (f"{text} == {other}" for other in names.at_hand(type_) if other != text)
+    if not is_element(type_) and not _is_map_variable(text, type_):
+        others = (each for each in names.at_hand(type_) if not _is_map_variable(each, type_))
+        yield from (f"{text} == {other}" for other in others if other != text)
     match type_:
         case BoolType():
             yield text
@@ -198,6 +200,11 @@ def _appended(type_: SeqType, old: str, names: Names) -> str:
     when_full = names.chance.choice(["s", "s", "[x]", "s.tail.append(x)"])
     body = f"s.append(x) if s.last < Index(2) else {when_full}"
     return names.helper(type_, body, s=(old, type_), x=(value(type_.of, names), type_.of))
+
+
+def _is_map_variable(text: str, type_: Type) -> bool:
+    """The language compares only the entries of such a map."""
+    return isinstance(type_, MapType) and re.fullmatch(r"self\.\w+|ROW", text) is not None
 
 
 def _is_unordered(type_: Type) -> bool:

@@ -8,6 +8,8 @@ from types import ModuleType
 
 from ionian import Protocol, Scope, check
 from ionian.model_check.explore.confirm.result import Result
+from ionian.spec.language.errors import HistoryOverflow
+from ionian.spec.language.values.containers import NoEntry
 from tests.model_check.all_methods.approximations import with_addition
 from tests.model_check.all_methods.drafts import Draft, class_text, method
 from tests.model_check.all_methods.kinds import Index, Level, Node, Term, Value
@@ -50,6 +52,10 @@ class TooLarge(Exception):
     """A search would take too long."""
 
 
+def _has_headroom(seed: int) -> bool:
+    return seed % 11 in (4, 9)
+
+
 def draft_of(seed: int, attempt: int = 0) -> Draft:
     """Later attempts are smaller: first they have only one term, and then fewer nodes."""
     skeleton, nodes = SKELETONS[seed % len(SKELETONS)], NODES[seed % len(NODES)]
@@ -57,7 +63,7 @@ def draft_of(seed: int, attempt: int = 0) -> Draft:
     terms = 1 if attempt > 1 else skeleton.terms.get(nodes, 1)
     sizes = {Node: nodes, Value: 2, Term: terms, Level: 2, Index: 2}
     # 7 and 11 share no factor with the numbers of skeletons and sizes, so all combinations occur.
-    extras = {"has_constants": seed % 7 == 2, "has_headroom": seed % 11 in (4, 9)}
+    extras = {"has_constants": seed % 7 == 2, "has_headroom": _has_headroom(seed)}
     return Draft(skeleton, sizes, Random(f"{seed} {attempt}"), **extras)
 
 
@@ -103,6 +109,10 @@ def cases_of(seed: int, folder: Path) -> list[Case]:
             cases = _cases(draft_of(seed, attempt), folder)
         except TooLarge:
             continue
+        except (NoEntry, HistoryOverflow):
+            if not _has_headroom(seed):
+                raise
+            continue  # the language refuses some uses of a term beyond the scope as a key
         has_both = {case.is_false for case in cases if case.claims} == {False, True}
         if has_both and cases[0].expected.distinct_states >= MIN_STATES:
             return cases
