@@ -136,12 +136,26 @@ def shown(condition: ir.Expr, outcome: bool) -> Known:
     """The Options that are not None wherever a condition has the given outcome."""
     match condition:
         case ir.IsNone(option=option) if not outcome:
-            return frozenset({option})
+            return frozenset({option, _without_unused_names(option)})
         case ir.Not(operand=operand):
             return shown(operand, not outcome)
         case ir.Junction(operator=operator, operands=operands) if outcome == (operator == "and"):
             return frozenset[ir.Expr]().union(*(shown(operand, outcome) for operand in operands))
     return frozenset()
+
+
+def is_known(option: ir.Expr, known: Known) -> bool:
+    """Whether an Option is known not to be None."""
+    return option in known or _without_unused_names(option) in known
+
+
+def _without_unused_names(value: ir.Expr) -> ir.Expr:
+    """Each `t[0]` may evaluate the other parts of its tuple, and gives them new names for that."""
+    if not isinstance(value, ir.LetIn):
+        return value
+    body = _without_unused_names(value.body)
+    used = {each.name for each in ir.walk(body, False) if isinstance(each, ir.Name)}
+    return value if value.name in used else body
 
 
 def after(statements: Iterable[ir.Statement], known: Known) -> Known:

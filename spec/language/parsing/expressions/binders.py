@@ -11,7 +11,7 @@ from ionian.spec.language import ir, values
 from ionian.spec.language.declarations.annotations import read_type, type_of_class
 from ionian.spec.language.execution.plain_values import conversion_of_range
 from ionian.spec.language.parsing.context import Parser, Part
-from ionian.spec.language.parsing.environment import Environment, shown
+from ionian.spec.language.parsing.environment import Environment, is_known, shown
 from ionian.spec.language.parsing.expressions.coercions import as_number
 from ionian.spec.language.parsing.expressions.fixed_values import FixedValues
 from ionian.spec.language.parsing.expressions.names import entry_of, unpacked
@@ -180,7 +180,7 @@ class Binders(Part):
         return bool(self.env.without_none) and members in self.env.without_none
 
     def _bind_parts(self, target: ast.expr, value: ir.Expr) -> None:
-        may_be_none = isinstance(value.type, OptionType) and value not in self.env.known
+        may_be_none = isinstance(value.type, OptionType) and not is_known(value, self.env.known)
         if isinstance(target, ast.Tuple) and may_be_none:
             problem = "cannot unpack a value that may be None"
             self.source.refuse(target, problem, "use one name, and check that it is not None")

@@ -8,6 +8,7 @@ from typing import NoReturn
 
 from ionian.spec.language import ir
 from ionian.spec.language.parsing.context import Parser
+from ionian.spec.language.parsing.environment import is_known
 from ionian.spec.language.parsing.tuples import parts, tuple_of
 from ionian.spec.language.rewriting.desugaring import Parsed
 from ionian.spec.language.types import (
@@ -40,7 +41,7 @@ def coerce(parser: Parser, node: ast.expr, given: ir.Expr, expected: Type) -> ir
         return ir.Const(type=expected, value=None, place=given.place)
     if isinstance(given.type, OptionType) and given.type.of == expected:
         content = ir.Unwrap(type=expected, option=given, place=given.place)
-        if parser.env.known.isdisjoint((given, content)):
+        if not is_known(given, parser.env.known) and content not in parser.env.known:
             _refuse_none(parser, node, expected)
         return content
     value = _converted(parser, node, given, content_of(expected))

@@ -14,7 +14,7 @@ from ionian.spec.language.parsing.context import Parser, Part, unwrap
 from ionian.spec.language.parsing.expressions.fixed_values import number
 from ionian.spec.language.parsing.expressions.helper_calls import property_value
 from ionian.spec.language.parsing.expressions.sequences import Sequences, end_of
-from ionian.spec.language.parsing.tuples import parts, split, tuple_of, written_parts
+from ionian.spec.language.parsing.tuples import parts, tuple_of, written_parts
 from ionian.spec.language.rewriting.conversions import Site
 from ionian.spec.language.source import Source, count
 from ionian.spec.language.types import (
@@ -155,15 +155,8 @@ class Names(Part):
             problem = f"`{ast.unparse(node.value)}` is a tuple of {count(len(values), 'value')}"
             self.source.error(node.slice, problem, f"write a number from 0 to {len(values) - 1}")
         chosen = values.pop(index)
-        # Without a new name, `t[0] is not None` is known of each later `t[0]`.
-        evaluated = [_owner(each) for each in split(chosen)]
-        others = [part for each in values for part in split(each) if _owner(part) not in evaluated]
-        return self.parser.after_evaluating(others, chosen)
-
-
-def _owner(value: ir.Expr) -> ir.Expr:
-    """The outermost record of which a value is a field. Both are defined, or neither is."""
-    return _owner(value.record) if isinstance(value, ir.Field) else value
+        is_field = isinstance(chosen, ir.Field) and chosen.record is whole
+        return chosen if is_field else self.parser.after_evaluating(values, chosen)
 
 
 def refuse_unknown(source: Source, at: ast.AST, of: EnumType | RecordType, name: str) -> NoReturn:

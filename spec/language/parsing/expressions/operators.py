@@ -8,7 +8,7 @@ from dataclasses import replace
 
 from ionian.spec.language import ir
 from ionian.spec.language.parsing.context import Parser, Part, unwrap
-from ionian.spec.language.parsing.environment import Known, shown
+from ionian.spec.language.parsing.environment import Known, is_known, shown
 from ionian.spec.language.parsing.expressions.coercions import as_number, coerce, common_type
 from ionian.spec.language.parsing.expressions.fixed_values import FixedValues, number
 from ionian.spec.language.parsing.idioms.rewrites import as_choice
@@ -60,7 +60,7 @@ class Operators(Part):
         value = self.parser.parse(node)
         if isinstance(value.type, OptionType) and _is_always_true(value.type.of):
             return negated(ir.IsNone(type=BOOL, option=value, place=place), place)
-        if isinstance(value.type, OptionType) and value in self.env.known:
+        if isinstance(value.type, OptionType) and is_known(value, self.env.known):
             value = coerce(self.parser, node, value, value.type.of)
         if not isinstance(value.type, SetType | SeqType | WindowType):
             return coerce(self.parser, node, value, BOOL)
