@@ -122,10 +122,13 @@ def _repeated(
     """Take a step again with other nodes, wherever that is possible and changes something."""
     words, action = _WORD.findall(str(step)), protocol.ir.action(step.action)
     for old, new in joining([node for node in _nodes(protocol) if str(node) in words]):
-        arguments = tuple((name, permute(value, {old: new})) for name, value in step.arguments)
+        if type(old) is not type(new):
+            continue
+        exchange = {old: new, new: old}  # a map in an argument needs an entry for both
+        arguments = tuple((name, permute(value, exchange)) for name, value in step.arguments)
         with guarded(protocol, "a parameter of an action", state):
             offered = protocol.choices(action, state)
-        if type(old) is type(new) and (again := Step(step.action, arguments)) in offered:
+        if (again := Step(step.action, arguments)) in offered:
             after = outcome(protocol, state, again)
             if type(after) is State and after != state:
                 yield again, (state := after)

@@ -17,7 +17,7 @@ from ionian.model_check.shared.running.evaluation import successors
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.verdicts.verdict import EngineError, confirm
 from ionian.spec.language import Protocol, Scope, Sort, State, Step, ir
-from ionian.spec.language.types import SortType
+from ionian.spec.language.types import MapType, SortType, closure
 
 
 def with_distinct_values(
@@ -48,11 +48,13 @@ def with_distinct_values(
 def _single_values(protocol: Protocol) -> dict[str, SortType]:
     """The sorts that have one element in this scope, and are only data.
 
-    No variable has an entry for each element of such a sort, and it forms no quorums.
+    No map has an entry for each element of such a sort, and it forms no quorums.
     """
-    others = {
-        key.name for variable in protocol.ir.variables for key in variable.keys
-    } | ir.sorts_with_quorums(protocol.ir)
+    spec = protocol.ir
+    parameters = (binder for action in spec.actions for binder in action.parameters)
+    types = closure(each.type for each in (*spec.variables, *parameters))
+    keys = (key for each in types if isinstance(each, MapType) for key in each.keys)
+    others = {str(key) for key in keys} | ir.sorts_with_quorums(spec)
     return {
         n: s
         for n, s in protocol.sort_names().items()
