@@ -249,8 +249,9 @@ NO_REWRITES = [
     "give the field a shape", "add a clause", "strengthen the invariant", "look for clauses",
     "change its summary", "name it in", "refuse them, or add them", "if it is, call it",
     "delete it",
-    # An edit of the view. `test_views.py` makes such edits.
-    "write a comprehension there", "edit the view",
+    # An edit of the view. `test_views.py` and `test_renames.py` make such edits.
+    "write a comprehension there", "edit the view", "complete these lines in the view",
+    "put the right name there",
 ]  # fmt: skip
 
 
