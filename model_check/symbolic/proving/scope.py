@@ -10,10 +10,12 @@ import dataclasses
 import importlib
 import inspect
 import re
+import sys
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from functools import partial
+from pathlib import Path
 from types import FunctionType
 from typing import Any, TypeVar, cast, get_args, get_origin
 
@@ -128,6 +130,7 @@ class Scope:
             bodies |= bodies_of(kind)
             methods |= dict.fromkeys(bodies_of(kind), _methods_in(parts))
         new = [each for each in self.unknown_parts().values() if isinstance(each, FunctionType)]
+        new += _imported_elsewhere(self.package)
         excluded = {
             limit.words: replace(
                 limit.code,
@@ -261,6 +264,17 @@ def _is_harmless(source: object, inner_class: str) -> bool:
         return True
     is_called = any(map(names.is_called, names.uses_of(source.__name__, function)))
     return is_called and not is_a_property(function.tree) and path_of(function)[0] == inner_class
+
+
+def _imported_elsewhere(package: str) -> Iterator[FunctionType]:
+    """The functions that the neighbours of a package import. It may have no use for them itself."""
+    folder = Path(importlib.import_module(package).__path__[0])
+    statement = re.compile(rf"^from ({re.escape(package)}\.[\w.]+) import (\([^)]*\)|.*)", re.M)
+    for file in (each for each in folder.parent.rglob("*.py") if folder not in each.parents):
+        for module, names in statement.findall(file.read_text("utf-8", errors="replace")):
+            owner = sys.modules.get(module)
+            found = (getattr(owner, name, None) for name in re.findall(r"\w+", names))
+            yield from (each for each in found if isinstance(each, FunctionType))
 
 
 def _head_of(part: str) -> str:

@@ -353,7 +353,7 @@ def _lines_to_write(matches: list[_Match], file: str) -> Undecided:
         lost += [f"{name}.{each}" for each in match.missing if match.is_lost(each)]
         new += [f"{name}.{path}" for path in match.new]
         drafts += match.drafter([each for each in fields if each in match.missing]).all()
-    reason = f"the code no longer has {listed(missing)}, which the proof reads"
+    reason = f"the code no longer has {listed(missing)} in the form that the proof reads"
     reason += f". Its new fields are {listed(new)}" if new else ""
     steps = [f"keep {listed(lost)} as a field or a property, for callers"] if lost else []
     if missing == lost or not drafts:

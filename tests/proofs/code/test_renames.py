@@ -123,6 +123,15 @@ def test_paxos_keeps_its_whole_proof(tmp_path):
     assert report.startswith("proved"), report
 
 
+@pytest.mark.long
+def test_a_function_may_remain_only_for_another_core(tmp_path):
+    call = "next_ballot(self.config.id, own, self._highest_seen)"
+    inlined = "Ballot(max(own, self._highest_seen or own).round + 1, self.config.id)"
+    edits = [("impl/paxos/proposer.py", call, inlined)]
+    report = report_after(tmp_path, edits, "paxos", nodes=0)
+    assert report.startswith("proved"), report
+
+
 # --- Wrong lines
 
 _NO_MAJORITY = "len(voters) // 2 + 1", "len(voters) // 2"
