@@ -51,8 +51,8 @@ def _single_values(protocol: Protocol) -> dict[str, SortType]:
     No map has an entry for each element of such a sort, and it forms no quorums.
     """
     spec = protocol.ir
-    parameters = (binder for action in spec.actions for binder in action.parameters)
-    types = closure(each.type for each in (*spec.variables, *parameters))
+    given = (binder.type for action in spec.actions for binder in action.parameters)
+    types = closure([*(variable.type for variable in spec.variables), *given])
     keys = (key for each in types if isinstance(each, MapType) for key in each.keys)
     others = {str(key) for key in keys} | ir.sorts_with_quorums(spec)
     return {
