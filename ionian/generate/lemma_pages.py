@@ -85,7 +85,7 @@ def _about_the_base(spec: str, needs: Needs, *, differs: bool) -> Iterator[str]:
     yield f"This proof extends [that of `{base}`]({_address(spec, base)}). " + (
         "The page lists only the lemmas and definitions that are new, or that have changed."
         if differs
-        else "It adds no lemma and changes none: the same lemmas hold for the further actions."
+        else "It adds no lemma and changes none: the same lemmas hold for this spec's actions."
     )
     inherited = Needs(shipped_proof(base)).stated
     if dropped := [f"`{name}`" for name in inherited if name not in needs.stated]:

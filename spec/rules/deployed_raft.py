@@ -118,7 +118,7 @@ ONE_VOTER = Rule(
     "a simple change concerns one voter",
     says="A change without a joint configuration adds or removes one voter.",
     paper="dissertation, section 4.1",
-    why="Majorities of two groups are sure to intersect only if the groups differ in one voter.",
+    why="If two groups differ in more than one voter, their majorities need not intersect.",
     breaks_at=_search(_MEMBERS, *_CHANGES, "client_request"),
     violations={"change_members": "{n} changed several voters without a joint configuration"},
 )

@@ -109,4 +109,9 @@ def test_the_command_renews_only_its_rows(options, proofs, tmp_path, monkeypatch
     second_solver.main(options, standalone_mode=False)
     lines = zip(stored.splitlines(), page.read_text().splitlines(), strict=True)
     assert ["| 2 | 2 | 0 | 0 |" in new for old, new in lines if old != new] == [True] * proofs
-    assert f"{second_solver.SECONDS:g} s for each of {len(STRATEGIES)} strategies" in stored
+
+
+def test_the_page_names_the_effort_for_each_query():
+    page = " ".join(second_solver.PAGE.read_text(encoding="utf-8").split())
+    assert f"up to {len(STRATEGIES)} settings of cvc5" in page
+    assert f"for {second_solver.SECONDS:g} s each" in page
