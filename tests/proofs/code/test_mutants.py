@@ -8,7 +8,7 @@ from ionian.conformance.code_proofs import PROVABLE, subject_of
 from ionian.report.assertions.code_proof_result import CodeProofResult
 from tests.conformance.mutants.catalogue import everyone
 from tests.conformance.mutants.reported_mutants import BELIEFS_AND_TIMERS
-from tests.proofs.code.editing import prove_calls
+from tests.proofs.code.editing import prove_calls, refute_calls
 
 pytestmark = pytest.mark.inside
 
@@ -219,8 +219,9 @@ def _case(package, call, name):
 @pytest.mark.usefixtures("unshortened_counterexamples")
 def test_an_injected_bug_is_not_proved(package, call, name):
     (bug,) = [m for m in INJECTED if (m.package, m.name) == (package, name)]
+    prove = prove_calls if name in LEFT_OPEN else refute_calls
     with bug.in_place():
-        proof = prove_calls(package, call, nodes=4 if name in WITH_FOUR_NODES else bug.nodes)
+        proof = prove(package, call, nodes=4 if name in WITH_FOUR_NODES else bug.nodes)
     assert proof.verdict == ("inconclusive" if name in LEFT_OPEN else "refuted"), str(
         CodeProofResult(proof)
     )
