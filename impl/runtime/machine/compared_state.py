@@ -31,12 +31,19 @@ def method_of(machine: object) -> str:
     method = getattr(kind, METHOD, None)
     if method is None:
         return "snapshot"
-    # `comparable_state = snapshot` names the function of its own class. A subclass that overrides
-    # `snapshot` may add state, which that function would miss. It may also add a pickle, so the
-    # promise that every difference is real does not carry over.
-    owner = next((base for base in kind.__mro__ if METHOD in vars(base)), kind)
-    is_alias = method is getattr(owner, "snapshot", None)
-    return "snapshot" if is_alias and method is not getattr(kind, "snapshot", None) else METHOD
+    # `comparable_state = snapshot` names one function. A class that overrides `snapshot` may add
+    # state, which that function would miss. It may also add a pickle, so the promise that every
+    # difference is real does not carry over. Only a class that knows the override can choose.
+    is_chosen = issubclass(_owner_of(METHOD, kind), _owner_of("snapshot", kind))
+    if is_chosen or method is getattr(kind, "snapshot", None):
+        return METHOD
+    is_inherited = any(method is getattr(base, "snapshot", None) for base in kind.__mro__)
+    is_redecorated = getattr(method, "__name__", "") == "snapshot"
+    return "snapshot" if is_inherited or is_redecorated else METHOD
+
+
+def _owner_of(name: str, kind: type) -> type:
+    return next((base for base in kind.__mro__ if name in vars(base)), kind)
 
 
 def compares_snapshot(machine: object) -> bool:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 
 from ionian.impl.runtime.errors import described
-from ionian.impl.runtime.replica.divergence.quarantine import STUCK
+from ionian.impl.runtime.replica.divergence.quarantine import is_stuck
 from ionian.impl.runtime.replica.divergence.state_comparison import StateComparison
 from ionian.impl.runtime.replica.node.driver import Driver
 
@@ -104,8 +104,8 @@ def _error(driver: Driver) -> str:
     if trouble := driver.explained_trouble():
         problems.append(f"node {driver.id}: {trouble}")
     leader = driver.node.leader
-    if leader is not None and driver.peer_health.problem(leader) == STUCK:
-        problems.append(f"node {leader} leads, but {STUCK}")
+    if leader is not None and is_stuck(of_leader := driver.peer_health.problem(leader)):
+        problems.append(f"node {leader} leads, but {of_leader}")
     if (failure := driver.snapshot_machine.failure) is not None:
         problems.append(f"node {driver.id}: the last snapshot failed: {described(failure)}")
     return "; ".join(filter(None, problems))

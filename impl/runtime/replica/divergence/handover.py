@@ -38,6 +38,13 @@ class Handover:
         """Whether this node leads, and no healthy voter can catch up without its snapshot."""
         return self._stuck_beats >= _STUCK_BEATS
 
+    def complete_learner(self) -> int | None:
+        """A healthy learner that has this leader's log, and so every acknowledged command."""
+        node = self._node
+        learners = [p for p in node.followers if p.id in node.members.learners]
+        complete = [p.id for p in learners if p.match_index >= node.term_start]
+        return min((peer for peer in complete if not self._problem(peer)), default=None)
+
     def withhold_snapshot(self, peer: int) -> None:
         """Raft wants to send the snapshot to a follower."""
         self._refused.add(peer)

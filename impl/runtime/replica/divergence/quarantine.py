@@ -32,12 +32,24 @@ WAY_OUT = (
     f"If it still differs, {REPLACE_IT}, but keep its folder until that change has ended. "
     f"To accept its state, {_ACCEPT}"
 )
-STUCK = (
-    f"{QUARANTINED}; the healthy voters lack commands that only its doubtful snapshot has, so keep "
-    "its folder, and start a voter that is down. If none can return, "
-    f"{_ACCEPT}: no command is lost, but the others get its state"
-)
-"""What a leader says in place of QUARANTINED if it cannot hand over. This must never change."""
+_STUCK = f"{QUARANTINED}; the healthy voters lack commands"
+"""How the problem of a leader that cannot hand over begins. This must never change either."""
+
+
+def stuck_problem(learner: int | None) -> str:
+    """What such a leader says in place of QUARANTINED. `learner` is healthy, and has its log."""
+    found = f"{_STUCK} that it has only in its doubtful snapshot"
+    last_resort = f"{_ACCEPT}: no command is lost, but the others get its state"
+    if learner is not None:  # `backup` would leave out what the learner has not applied yet
+        salvage = f"salvage the folder of node {learner}, a healthy learner with all commands"
+        last_resort = f"stop all nodes, {salvage}, and restore that backup"
+    first_resort = "keep its folder, and start a voter that is down"
+    return f"{found}, so {first_resort}. If none can return, {last_resort}"
+
+
+def is_stuck(problem: str) -> bool:
+    """Whether a peer's problem is that it leads in quarantine, and cannot hand over."""
+    return problem.startswith(_STUCK)
 
 
 def is_quarantined(problem: str) -> bool:

@@ -58,9 +58,9 @@ from ionian.impl.runtime.replica.divergence.marker_file import (
 )
 from ionian.impl.runtime.replica.divergence.quarantine import (
     QUARANTINED,
-    STUCK,
     WAY_OUT,
     Quarantine,
+    stuck_problem,
 )
 from ionian.impl.runtime.replica.divergence.slow_marker import SlowMarker
 from ionian.impl.runtime.replica.node.inbox import Inbox
@@ -332,7 +332,9 @@ class Driver:
         """Why peers and clients must not count on this node; empty if they can."""
         if not self.quarantine.is_active:
             return self.trouble()
-        return self.trouble() or (STUCK if self._handover.is_stuck else QUARANTINED)
+        if self._handover.is_stuck:
+            return self.trouble() or stuck_problem(self._handover.complete_learner())
+        return self.trouble() or QUARANTINED
 
     def explained_trouble(self) -> str:
         """The same with its remedy, for this node's own errors and status."""

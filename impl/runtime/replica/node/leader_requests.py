@@ -15,16 +15,30 @@ from ionian.impl.host import events
 from ionian.impl.raft import Members, ProposalRefused, Raft, Role, UsageError
 from ionian.impl.runtime.machine import entries
 from ionian.impl.runtime.network.frames import Change, TransferLeadership
+from ionian.impl.runtime.replica.divergence.quarantine import is_quarantined
 from ionian.impl.runtime.system.current import system
 
 _REST = 5
 """Election timeouts between two transfers to a node. Each attempt blocks commands for one."""
 
 
-def would_lose_quorum(members: Members, voters: Collection[int], down: Collection[int]) -> bool:
-    """Whether too few of the next voters are up. Such a change cannot finish or be cancelled."""
+def would_lose_quorum(
+    members: Members,
+    voters: Collection[int],
+    down: Collection[int],
+    quarantined: Collection[int] = (),
+) -> bool:
+    """Whether too few of the next voters are up. Such a change cannot finish or be cancelled.
+
+    `down` includes the `quarantined` nodes. These store entries, so they count as up, unless
+    the change would make the cluster depend on them by removing a healthy voter.
+    """
+    leaving = set(members.voters).difference(voters)
     staying = set(members.voters).intersection(voters)  # Raft itself waits for the new ones
-    return len(staying) < len(members.voters) and 2 * len(staying & set(down)) >= len(voters)
+    missing = staying.intersection(down)
+    if leaving.issubset(down):
+        missing.difference_update(quarantined)
+    return bool(leaving) and 2 * len(missing) >= len(voters)
 
 
 @dataclass
@@ -105,7 +119,9 @@ class Requests:
         if node.log.stable_index < trial.index:
             return False
         if isinstance(trial.request, Change):
-            return not would_lose_quorum(node.members, trial.request.voters, down)
+            stored = [p.id for p in node.followers if p.match_index >= trial.index]
+            quarantined = [peer for peer in stored if is_quarantined(self._problem(peer))]
+            return not would_lose_quorum(node.members, trial.request.voters, down, quarantined)
         return trial.request.target not in down
 
     def _grant(self, request: Change | TransferLeadership) -> None:

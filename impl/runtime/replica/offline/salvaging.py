@@ -14,11 +14,13 @@ from ionian.impl.runtime.machine import single_use
 from ionian.impl.runtime.machine.entries import defaults_in
 from ionian.impl.runtime.machine.log_format import READING
 from ionian.impl.runtime.machine.sessions import Sessions, StateMachine
-from ionian.impl.runtime.replica.divergence import quarantine
+from ionian.impl.runtime.replica.divergence import marker_file, quarantine
 from ionian.impl.runtime.replica.divergence.marker_file import pending_verdict, repeated
 from ionian.impl.runtime.replica.node.startup import read_folder
 from ionian.impl.runtime.replica.operations.backups import Draft, backup_path
 from ionian.impl.runtime.replica.settings import AnyPath, check_methods, check_skip
+
+_KEEP = "other folders may lack commands that it has acknowledged, so keep this one"
 
 
 def salvage(
@@ -52,14 +54,19 @@ def salvage(
             for _ in sessions.apply_entry(entry):
                 pass
             if verdict is not None and sessions.differs_again:
-                raise repeated(log.roster.node, verdict)
+                again = f"{repeated(log.roster.node, verdict)}, or salvage it with that code"
+                accept = _how_to_accept(source / marker_file.NAME)
+                raise Diverged(f"{again}; {_KEEP}. {accept}")
         if (index := quarantine.read_quarantine(log.folder)) is not None:
             found = f"node {log.roster.node} had another state than the majority at index {index}"
-            keep = "other folders may lack commands that it has acknowledged, so keep this one"
             start = "Start the node together with a majority, so that it passes its log on"
-            accept = f"To accept its state, delete {source / quarantine.NAME}, and salvage it again"
-            raise Diverged(f"{found}; {keep}. {start}. {accept}")
+            accept = _how_to_accept(source / quarantine.NAME)
+            raise Diverged(f"{found}; {_KEEP}. {start}. {accept}")
         Draft(sessions, target, opened).finish()
+
+
+def _how_to_accept(marker: Path) -> str:
+    return f"To accept its state, delete {marker}, and salvage it again"
 
 
 def _restore(sessions: Sessions, log: Log, entries: list[bytes]) -> None:

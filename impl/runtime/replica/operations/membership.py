@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from ionian.impl.raft import Members
 from ionian.impl.runtime.errors import NotApplied, OutcomeUnknown
 from ionian.impl.runtime.network.frames import Change, TransferLeadership
+from ionian.impl.runtime.replica.divergence.quarantine import is_quarantined
 from ionian.impl.runtime.replica.node.driver import Driver
 from ionian.impl.runtime.replica.node.leader_requests import would_lose_quorum
 from ionian.impl.runtime.roster import Roster
@@ -95,7 +96,9 @@ async def change_members(driver: Driver, wish: RequestedChange, deadline: float)
             return None
         goal = wish.goal(host.applied_members)
         down = {node for node in host.applied_members.voters if driver.peer_health.problem(node)}
-        stranded = goal.voters if would_lose_quorum(host.applied_members, goal.voters, down) else ()
+        quarantined = {node for node in down if is_quarantined(driver.peer_health.problem(node))}
+        is_lost = would_lose_quorum(host.applied_members, goal.voters, down, quarantined)
+        stranded = goal.voters if is_lost else ()
         return None if stranded else Change(host.applied_index, goal.voters, goal.learners)
 
     def is_done() -> bool:
@@ -113,7 +116,8 @@ async def change_members(driver: Driver, wish: RequestedChange, deadline: float)
             raise kind(f"{error}; a change waits for node {node} to catch up: {fix}") from None
         if stranded:
             why = f"no majority of {stranded} is reachable, so the change would stop the cluster"
-            raise type(error)(f"{error}; {why}: first remove the nodes that are down") from None
+            fix = "first remove the nodes that are down, then any that are quarantined"
+            raise type(error)(f"{error}; {why}: {fix}") from None
         raise
 
 

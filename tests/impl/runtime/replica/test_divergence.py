@@ -163,7 +163,7 @@ async def test_the_odd_node_stops_again_until_its_code_is_fixed(cluster):
     await stops(cluster, 3)
     again = f"node 3 differs from the majority at index {cluster.index_of(1, 'odd')} again"
     file = cluster.root / "backup"
-    with pytest.raises(Diverged, match=again):
+    with pytest.raises(Diverged, match=rf"{again}.*keep this one.*delete \S+diverged,"):
         salvage(Miscounting(), cluster.folder(3), file)
     assert not file.exists()
     salvage(Journal(), cluster.folder(3), file)

@@ -230,6 +230,27 @@ async def test_the_state_of_a_subclass_is_compared(virtual):
     assert (found.groups, stopped) == (((1, 2), (3,)), [3])
 
 
+def test_an_alias_hides_no_override_that_its_class_does_not_know():
+    class Adding:
+        def snapshot(self):
+            return super().snapshot(), "more"
+
+    class Mixin:
+        comparable_state = Journal.snapshot
+
+    class Decorated(Journal):
+        def snapshot(self):
+            return self.items
+
+        comparable_state = snapshot
+
+    Decorated.snapshot = lambda self: list(Decorated.comparable_state(self))
+    for bases in [(Adding, Mixin, Journal), (Mixin, Adding, Journal), (Adding, Decorated)]:
+        assert method_of(type("More", bases, {})()) == "snapshot"
+    for bases in [(Mixin, Journal), (Decorated,)]:
+        assert method_of(type("Same", bases, {})()) == "comparable_state"
+
+
 def test_a_subclass_may_choose_the_snapshot_of_its_base():
     chosen = {"snapshot": pickle.dumps, "comparable_state": Journal.snapshot}
     assert method_of(type("Local", (Journal,), chosen)()) == "comparable_state"

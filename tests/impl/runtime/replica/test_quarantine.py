@@ -217,6 +217,44 @@ async def test_with_other_results_it_stops_only_when_a_majority_runs_without_it(
 
 
 @in_virtual_time
+async def test_a_voter_that_is_down_can_be_removed_beside_it_but_no_healthy_one(virtual):
+    await stop_node_3(virtual)
+    await restart(virtual, Wrong, 3)
+    await asyncio.sleep(1)
+    with pytest.raises(NotApplied, match="first remove the nodes that are down, then any"):
+        await virtual[1].remove_member(2, timeout=3)
+    virtual.kill(2)
+    await asyncio.sleep(3)
+    with pytest.raises(NotApplied, match=r"no majority of \(1, 2\)"):
+        await virtual[1].remove_member(3, timeout=3)
+    await virtual[1].remove_member(2, timeout=3)
+    await virtual[1].remove_member(3, timeout=3)
+    await virtual[1].submit(1)
+    assert await virtual[1].read(items) == [2, 1]
+
+
+@pytest.mark.parametrize("learner", ["complete", "lagging"])
+@in_virtual_time
+async def test_a_stuck_leader_advises_a_learner_only_if_it_has_all_commands(virtual, learner):
+    await stop_node_3(virtual, snapshot_bytes=2000)
+    virtual.nodes.members.append(virtual.nodes.new())
+    await restart(virtual, Wrong, 3)
+    virtual.nodes._make = lambda _: Right()
+    await virtual.start(4)
+    await virtual[1].add_member(4, "node-4:7000", learner=True)
+    virtual.kill(2, *[4] if learner == "lagging" else [])
+    for _ in range(60):
+        await virtual[1].submit(200 * "x")
+    await asyncio.sleep(0.5)
+    virtual.kill(1)
+    await virtual.start(2, *[4] if learner == "lagging" else [])
+    await asyncio.sleep(8)
+    for error in (virtual.status(n).error for n in (2, 3, 4)):
+        assert ("salvage the folder of node 4" in error) == (learner == "complete")
+        assert ("delete its file" in error) == (learner == "lagging")
+
+
+@in_virtual_time
 async def test_it_outvotes_nobody(virtual):
     await stop_node_3(virtual)
     await restart(virtual, Wrong, 2, 3)

@@ -21,7 +21,7 @@ pytestmark = pytest.mark.slow
 
 ALL = (1, 2, 3)
 INTERVAL = 20_000
-STUCK = "lack commands that only its doubtful snapshot has"
+STUCK = "lack commands that it has only in its doubtful snapshot"
 
 
 class Counter:
