@@ -32,7 +32,15 @@ def wanted(protocol: Protocol, options: Options) -> tuple[str, ...]:
         "--from": options.start is not None,
     }
     found = [option for option, used in conflicts.items() if used]
-    if found and names and options.properties is not None:
+    is_named = bool(names) and options.properties is not None
+    defaults = [name for name in sorted(protocol.default_reductions) if f"--{name}" in found]
+    if defaults and names and (is_named or options.unfair):
+        flags = " ".join(f"--no-{name}" for name in defaults)
+        raise IonianError(
+            f"`{names[0]}` is a liveness property, and the spec's default reductions could hide "
+            f"a violation. Add {flags}."
+        )
+    if found and is_named:
         raise IonianError(
             f"`{names[0]}` is a liveness property, and {found[0]} could hide a violation. "
             f"Leave {found[0]} out."

@@ -31,7 +31,7 @@ def ending_of(
     violated = "" if outcome.violation is None else outcome.violation.property
     if violated.startswith(BY_STUTTER):
         name = violated.removeprefix(BY_STUTTER)
-        reason = f"it leaves out steps that change nothing, and `{name}` forbids these"
+        reason = f"it leaves out steps that change nothing, and `{name}` does not allow these"
         return Unsuited(Cause.STUTTER, reason, f"searched without --eager: {reason}")
     if outcome.violation is not None or outcome.lasso is not None:
         return Violated(outcome)
