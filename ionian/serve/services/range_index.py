@@ -7,7 +7,6 @@ So a key needs one look-up for each length that a stem has, however many ranges 
 from __future__ import annotations
 
 from bisect import bisect_left, insort
-from os.path import commonprefix
 from typing import NamedTuple
 
 from ionian.serve.store.keyspace import NO_END
@@ -28,7 +27,8 @@ class Span(NamedTuple):
         highest = end[:-1]
         if end[-1]:
             highest = (highest + bytes([end[-1] - 1])).ljust(len(start), b"\xff")
-        return commonprefix([start, highest]) or b""  # noqa: RUF071  # these are no paths
+        pairs = enumerate(zip(start, highest, strict=False))
+        return start[: next((i for i, (a, b) in pairs if a != b), len(highest))]
 
 
 class Spans:

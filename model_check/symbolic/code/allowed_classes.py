@@ -31,7 +31,7 @@ _FACTORIES = (dataclasses.MISSING, list, dict, set, frozenset, tuple, deque)
 WITHOUT_CONTENT = {
     "_Feature", "_MISSING_TYPE", "_HAS_DEFAULT_FACTORY_CLASS", "_SpecialForm", "_abc_data",
     "_tuplegetter", "TypeVar", "getset_descriptor", "member_descriptor", "object", "ellipsis",
-    "Logger", "RootLogger", "_Sentinel",
+    "Logger", "RootLogger", "_Sentinel", "sentinel",
 }  # fmt: skip
 """Built-in classes whose objects are distinguished only by identity."""
 
