@@ -25,6 +25,10 @@ LISTS = [list(items) for size in range(4) for items in product(range(3), repeat=
 PROGRAM = """
 from bisect import bisect_left, bisect_right
 
+class Sums:
+    def __init__(self, g): self.g = g
+    def __iter__(self): return map(lambda a, b: a + b, self.g, self.g)
+
 def run(g, h):
     return {}
 """
@@ -58,6 +62,11 @@ def _holds(items, real):
 def _list_and_number():
     values, wanted = shapes.ListOf(shapes.NUMBER).any("g"), number("h")
     return [values, wanted], lambda g, h: all_of(_holds(items_of(values), g), wanted == h)
+
+
+@pytest.mark.parametrize("use", ["len({})", "{}[-1]"])
+def test_a_class_may_iterate_over_a_list_of_any_length(use, tmp_path):
+    compare(use.format("list(Sums(g))"), _list_and_number, [(g, 1) for g in LISTS], tmp_path)
 
 
 @pytest.mark.slow
