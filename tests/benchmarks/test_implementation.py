@@ -148,7 +148,11 @@ def test_the_compiled_core_passes_the_tests_of_the_core(tmp_path: Path) -> None:
         tmp_path / folder,
         ignore=shutil.ignore_patterns("__pycache__", "test_hostile.py"),
     )
-    shutil.copytree(compiled.ROOT / "tests/impl/host", tmp_path / "tests/impl/host")
+    shutil.copytree(
+        compiled.ROOT / "tests/impl/host",
+        tmp_path / "tests/impl/host",
+        ignore=shutil.ignore_patterns("test_writes_in_flight.py"),  # it tests storages elsewhere
+    )
     (tmp_path / "pytest.ini").write_text(
         "[pytest]\npythonpath = .\naddopts = --import-mode=importlib\n", encoding="utf-8"
     )
