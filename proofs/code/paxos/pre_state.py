@@ -75,7 +75,7 @@ from ionian.model_check.symbolic.views.viewer import Viewer
 from ionian.proofs.code.mapped import Carried
 from ionian.proofs.code.paxos import abstract, fields
 from ionian.proofs.code.paxos.basis import Basis, shipped_basis
-from ionian.proofs.code.paxos.scope import OPTIONS, SIZES
+from ionian.proofs.code.paxos.scope import MAX_PROMISES, OPTIONS, SIZES
 from ionian.proofs.code.paxos.steps import OWN_BALLOTS, Steps
 from ionian.proofs.code.paxos.world import IDS, SymbolicTranslation, World, new_state
 
@@ -134,10 +134,12 @@ def _watch_the_lowest(ids: Cluster) -> None:
     ids.lowest = ite(ids.present[1], least(first, second), first)
 
 
-def _any_sizes(acceptors: int, has_sizes: bool) -> dict[str, int]:
-    """Any quorum sizes that the obligation `config` lets pass."""
+def _any_sizes(acceptors: int, count: int, has_sizes: bool) -> dict[str, int]:
+    """Any quorum sizes that the obligation `config` lets pass, within `FEW_PROMISES`."""
     sizes = {name: number(f"config.{name}", 1) for name in SIZES}
     are_safe = [size <= acceptors for size in sizes.values()]
+    if count > MAX_PROMISES:
+        are_safe.append(sizes["phase_1_quorum"] <= max(MAX_PROMISES, count // 2 + 1))
     now.run.define(implies(has_sizes, *are_safe, sum(sizes.values()) > acceptors))
     return sizes
 
@@ -156,6 +158,7 @@ class PreState(Frame):
 
     def __init__(self, role: type, count: int, basis: Basis | None = None) -> None:
         self._basis = basis = basis or shipped_basis()
+        self._count = count
         self._ids = ids = {each: _any_nodes(each, count, is_own=each is role) for each in _ROLES}
         mine = one_and_the_others(ids[role])
         options = {name: shape.any(f"config.{name}") for name, shape in OPTIONS.items()}
@@ -185,7 +188,7 @@ class PreState(Frame):
     ) -> tuple[_Template, Sequence[int]]:
         """A machine with majorities or with any safe sizes, and the size for each phase."""
         has_sizes = self._basis.kinds is not None and flag("has quorum sizes")
-        sizes = _any_sizes(acceptors, has_sizes)
+        sizes = _any_sizes(acceptors, self._count, has_sizes)
         cases = [(not_(has_sizes), partial(make)), (has_sizes, partial(make, **sizes))]
         templates = constant(_ROLES[role], lambda: in_each_case(cases))
         template = next(each for when, each in templates if when)

@@ -83,6 +83,12 @@ SCOPE = Scope(
         THE_IMPORT,
     ),
 )
+MAX_PROMISES = 3
+"""With `--nodes`, the proof tries each order of the promises. With a fourth, Z3 takes too long."""
+FEW_PROMISES = Limit(
+    f"phase_1_quorum is at most {MAX_PROMISES}, or a majority; omit --nodes to prove any size",
+    "With `--nodes`, the time grows with the number of orders in which promises can arrive.",
+)
 _ANY_SIZES = Limit(
     "quorum sizes, because the variant does not extend FlexiblePaxos",
     "A spec with one kind of quorum says nothing about a size for each phase.",

@@ -146,6 +146,12 @@ def test_the_other_sizes_are_proved(name, nodes):
     assert prove_impl(name, nodes=nodes)
 
 
+@pytest.mark.parametrize(("nodes", "is_limited"), [(0, False), (3, False), (4, True)])
+def test_only_larger_fixed_clusters_limit_the_size_of_phase_1(nodes, is_limited):
+    assumed = " ".join(subject_of("paxos", nodes).assumptions)
+    assert ("phase_1_quorum is at most 3" in assumed) == is_limited
+
+
 @pytest.mark.slow
 def test_ordinary_edits_keep_the_proof(tmp_path):
     state, progress = "impl/raft/state.py", "impl/raft/progress.py"
