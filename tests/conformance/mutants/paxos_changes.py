@@ -87,7 +87,7 @@ def every_request_twice(patch: pytest.MonkeyPatch) -> None:
 
     def repeat(self):
         ask(self)
-        self._outbox += self._outbox
+        ask(self)
 
     patch.setattr(paxos.Proposer, "_ask", repeat)
 
