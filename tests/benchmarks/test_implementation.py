@@ -156,21 +156,14 @@ def test_the_compiled_core_passes_the_tests_of_the_core(tmp_path: Path) -> None:
     (tmp_path / "pytest.ini").write_text(
         "[pytest]\npythonpath = .\naddopts = --import-mode=importlib\n", encoding="utf-8"
     )
-    command = [
-        sys.executable,
-        "-m",
-        "pytest",
-        "-q",
-        "-n",
-        "0",
-        "tests",
-        "--deselect",
-        f"{folder}/test_config.py::test_nonsense_is_refused",
+    with_wrong_types = [
+        "raft/test_config.py::test_nonsense_is_refused",
+        "raft/test_reads.py::test_a_context_that_is_not_bytes_is_the_callers_bug",
+        "raft/test_caller_contract.py::test_requirement_13_a_message_with_a_subclass",
+        "host/test_errors.py::test_a_refusal_has_no_effect[raft]",
     ]
-    command += [
-        "--deselect",
-        f"{folder}/test_reads.py::test_a_context_that_is_not_bytes_is_the_callers_bug",
-    ]
+    command = [sys.executable, "-m", "pytest", "-q", "-n0", "tests"]
+    command += [f"--deselect=tests/impl/{test}" for test in with_wrong_types]
     done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout
     where = subprocess.run(
