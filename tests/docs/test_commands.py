@@ -52,7 +52,7 @@ ELSEWHERE = {
     "ionian trace merge a.ndjson b.ndjson c.ndjson | ionian trace validate -",
 }
 NAMES_ONLY = {"ionian prove impl", "ionian refine impl", "ionian trace validate"}
-PLACEHOLDER = re.compile(r"\b(?!DIR)[A-Z]{3,}\b|[{*]")
+PLACEHOLDER = re.compile(r"\b(?!DIR)[A-Z]{3,}\b|\bN\b|[{*]")
 
 FEWER_RUNS = {"--seeds 1000": "--seeds 2", "--runs 100": "--runs 3"}
 NEEDS = {"history.ndjson": "run raft --history history.ndjson"}
