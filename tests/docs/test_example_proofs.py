@@ -110,11 +110,13 @@ def test_the_others_get_no_proof_hints_and_no_explanation(spec, tmp_path, capsys
 )
 def test_a_variant_gets_proof_hints_and_an_explanation(variant, tmp_path, capsys):
     path = shutil.copy(variant, tmp_path)
-    proof_hints.main([path, "--seconds", "1"], standalone_mode=False)
-    assert run(["why", "agreement", "--spec", path, "--full"]) == (
-        3 if "careless" in variant.name else 0
-    )
-    assert "proposals_are_safe" in capsys.readouterr().out
+    proof_hints.main([path, "--seconds", "1", "--seeds", "1"], standalone_mode=False)
+    assert run(["why", "agreement", "--spec", path, "--full"]) == 0
+    explained = " ".join(capsys.readouterr().out.split())
+    assert "It may not hold there" in explained
+    assert "proposals_are_safe (in the same state)" in explained
+    status = run(["why", "proposals_are_safe", "--spec", path, "--timeout", "5"])
+    assert status == (3 if "careless" in variant.name else 0)
 
 
 @pytest.mark.parametrize("spec", ACCEPTED)
