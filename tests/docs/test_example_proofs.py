@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+import json
 import re
 import shutil
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
 
@@ -110,13 +112,23 @@ def test_the_others_get_no_proof_hints_and_no_explanation(spec, tmp_path, capsys
 )
 def test_a_variant_gets_proof_hints_and_an_explanation(variant, tmp_path, capsys):
     path = shutil.copy(variant, tmp_path)
-    proof_hints.main([path, "--seconds", "1", "--seeds", "1"], standalone_mode=False)
-    assert run(["why", "agreement", "--spec", path, "--full"]) == 0
-    explained = " ".join(capsys.readouterr().out.split())
-    assert "It may not hold there" in explained
-    assert "proposals_are_safe (in the same state)" in explained
-    status = run(["why", "proposals_are_safe", "--spec", path, "--timeout", "5"])
-    assert status == (3 if "careless" in variant.name else 0)
+    proof_hints.main([path, "--seconds", "1"], standalone_mode=False)
+    assert run(["why", "agreement", "--spec", path, "--full"]) == (
+        3 if "careless" in variant.name else 0
+    )
+    assert "proposals_are_safe" in capsys.readouterr().out
+
+
+@pytest.mark.slow
+def test_an_inherited_hint_hides_no_obligation_that_was_recorded_as_open(tmp_path, capsys):
+    path = Path(shutil.copy(FOLDER.parent / "variants/careless_paxos.py", tmp_path))
+    is_open = {"action": "phase_2a", "lemma": "proposals_are_safe", "result": "unknown"}
+    hints = {"obligations": [is_open | {"seconds": 0, "support": []}]}
+    for kind, content in {"hints": hints, "steps": {"steps": []}}.items():
+        text = json.dumps({"protocol": "CarelessPaxos"} | content)
+        path.with_suffix(f".{kind}.json").write_text(text)
+    assert run(["why", "agreement", "--spec", str(path), "--full", "--timeout", "1"]) == 3
+    assert "phase_2a/proposals_are_safe" in capsys.readouterr().out
 
 
 @pytest.mark.parametrize("spec", ACCEPTED)

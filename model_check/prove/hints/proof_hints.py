@@ -110,16 +110,23 @@ def _alike_actions(own: ir.ProtocolIR, base: ir.ProtocolIR) -> dict[str, str]:
     return found
 
 
+def recorded_as_open(protocol: type[Protocol]) -> set[Obligation]:
+    """The obligations that a proof's own file lists as not proved. They may inherit a hint."""
+    return {outcome.obligation for outcome in _own_outcomes(protocol) if not outcome.discharged}
+
+
 def _own_hints(protocol: type[Protocol]) -> dict[Obligation, Discharge]:
+    return {each.obligation: each for each in _own_outcomes(protocol) if each.discharged}
+
+
+def _own_outcomes(protocol: type[Protocol]) -> list[Discharge]:
     path = hints_file_of(protocol)
     if not path.is_file():
-        return {}
+        return []
     try:
         found = json.loads(_with_present_names(path.read_text(encoding="utf-8"), protocol))
         entries = found["obligations"] if found["protocol"] == protocol.ir.name else []
-        return {
-            outcome.obligation: outcome for outcome in map(_outcome, entries) if outcome.discharged
-        }
+        return [*map(_outcome, entries)]
     except (OSError, ValueError, KeyError, TypeError) as error:
         raise IonianError(
             f"{path} is not a file of proof hints ({type(error).__name__}: {error}); "

@@ -15,6 +15,7 @@ from ionian.former.names.lemmas import present_name
 from ionian.model_check.explore.common.spec_digest import as_saved
 from ionian.model_check.prove.counterexamples.cti_records import Confirmed
 from ionian.model_check.prove.counterexamples.third_node import with_third_node
+from ionian.model_check.prove.hints.proof_hints import recorded_as_open
 from ionian.model_check.prove.lemma_dependencies.minimal import Minimizer
 from ionian.model_check.prove.lemma_dependencies.needs import Link, Needs
 from ionian.model_check.prove.preparation.optional_parts import provable_part
@@ -100,6 +101,8 @@ def why(
     if name not in needs.stated:
         instead = nearest_or(name, needs.stated, f"write one of {', '.join(needs.stated)}")
         raise SpecError(f"{protocol.ir.name} has no lemma or safety property `{name}`; {instead}")
+    for obligation in recorded_as_open(protocol):  # the hint of a base class proves nothing here
+        needs.outcomes.pop(obligation, None)
     still_open: list[Obligation] = []
     from_hints = is_shipped or is_complete(needs)
     if not from_hints:
