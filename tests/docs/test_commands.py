@@ -34,6 +34,7 @@ TUTORIALS = {
 """Their own tests follow these pages from top to bottom."""
 ELSEWHERE = {
     *test_readme.COMMANDS,
+    *test_readme.ELSEWHERE,
     "ionian prove one-page-raft",  # a chapter shows it
     # tests/proofs has these proofs, and tests/spec/raft_family each rule of `durable-raft`.
     "ionian prove durable-raft",

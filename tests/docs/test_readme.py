@@ -89,11 +89,14 @@ COMMANDS = {
     'ionian why "vote once per term" --full': Command(),
     "ionian prove deployed-raft": Command(long=True),
     "ionian prove any-raft": Command(long=True),
-    "ionian prove impl raft": Command(long=True),
-    "ionian prove impl paxos": Command(long=True),
-    "ionian prove multi-paxos": Command(long=True),
-    "ionian refine impl raft": Command(long=True),
 }
+ELSEWHERE = {
+    "ionian prove impl raft",  # `.ci/run` runs these two
+    "ionian prove impl paxos",
+    "ionian prove multi-paxos",  # tests/proofs/paxos/test_multi_paxos.py
+    "ionian refine impl raft",  # tests/released/test_readmes.py
+}
+"""They take minutes, and the README shows none of their output."""
 
 
 @pytest.fixture
@@ -116,11 +119,8 @@ def ionian(tmp_path: Path):
             program, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False
         )
         # On a slow machine a run says every 30 seconds how far it is.
-        assert [
-            line
-            for line in done.stderr.splitlines()
-            if not re.search(r"( so far| done|/s|busiest action \w+| of disk| in all, .*)$", line)
-        ] == []
+        progress = r"( so far| done( .*)?|/s|busiest action \w+| of disk| in all, .*)$"
+        assert [line for line in done.stderr.splitlines() if not re.search(progress, line)] == []
         return done.returncode, done.stdout
 
     return run
@@ -189,7 +189,8 @@ def test_the_other_ways_to_install_are_tried_by_the_job() -> None:
 
 def test_every_command_is_run() -> None:
     served = {f"ionian {command}" for command in test_shown_commands.COMMANDS}
-    assert set(SHOWN) <= {*COMMANDS, REFINE, *served}
+    assert set(SHOWN) <= {*COMMANDS, *ELSEWHERE, REFINE, *served}
+    assert not any(map(SHOWN.get, ELSEWHERE))
 
 
 def test_the_spec_is_the_real_one_without_its_docstrings() -> None:

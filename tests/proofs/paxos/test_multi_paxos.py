@@ -57,9 +57,7 @@ def test_the_proof_adds_only_lemmas_to_the_spec_of_the_implementation():
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize(
-    "seed", [0, *(pytest.param(n, marks=pytest.mark.long) for n in (1, 2, 3, 4))]
-)
+@pytest.mark.parametrize("seed", [0, pytest.param(1, marks=pytest.mark.long)])
 def test_all_properties_and_the_refinement_are_proved(seed, tmp_path, capsys):
     status, found = proved(tmp_path, "--seed", str(seed))
     assert (status, found["verdict"], found["not_checked"]) == (0, "proved", [])

@@ -2,7 +2,6 @@
 rules.
 """
 
-from functools import partial
 from types import FunctionType
 
 import pytest
@@ -11,7 +10,6 @@ import z3
 from ionian.model_check.cross_check import Claim, cross_check
 from ionian.model_check.prove.hints.proof_hints import read_hints
 from ionian.model_check.prove.preparation.optional_parts import left_off, provable_part
-from ionian.model_check.prove.proof import prove
 from ionian.model_check.prove.proof_obligations.arithmetic import arithmetic_of
 from ionian.model_check.prove.proof_obligations.obligations import (
     Obligation,
@@ -19,7 +17,6 @@ from ionian.model_check.prove.proof_obligations.obligations import (
     untouched,
 )
 from ionian.model_check.prove.solving.prover import Limits, Prover
-from ionian.proofs import find_proof
 from ionian.proofs.raft.any_raft.proof import AnyRaftProof
 from ionian.proofs.raft.deployed.drift import lease_ends_first
 from ionian.proofs.raft.deployed.proof import DeployedRaftProof
@@ -137,9 +134,3 @@ def test_the_proof_fails_without_a_rule(rule):
     supports = read_hints(DeployedRaftProof)[obligation].support
     paths = zip(prover.encoding.queries(obligation), supports, strict=True)
     assert any(prover.check(query, support, 5) == z3.sat for query, support in paths)
-
-
-@pytest.mark.long
-@pytest.mark.parametrize("name", ["deployed-raft", "any-raft"])
-def test_the_whole_proof(name):
-    assert prove(partial(find_proof, name)).verdict == "proved"
