@@ -215,7 +215,7 @@ def test_the_python_is_from_the_example_that_it_names() -> None:
 )
 def test_a_command_prints_what_is_shown(ionian, command: str) -> None:
     status, printed = ionian(command)
-    assert status == COMMANDS[command].status
+    assert status == COMMANDS[command].status, printed
     for transcript in filter(None, (SHOWN.get(command), list(COMMANDS[command].prints))):
         _agree(transcript, printed)
 
