@@ -68,7 +68,13 @@ class ScopeError(IonianError):
 
 def is_shipped(file: str) -> bool:
     """Whether a file is one of Ionian's own specs or proofs. What the parser makes has no file."""
-    return not file or any(Path(file).is_relative_to(_INSTALLED / f) for f in ("spec", "proofs"))
+    return not file or (Path(file).is_absolute() and _is_among_the_shipped(file))
+
+
+@functools.lru_cache(maxsize=256)
+def _is_among_the_shipped(file: str) -> bool:
+    real = Path(os.path.realpath(file))  # Python may have found Ionian through a link
+    return any(real.is_relative_to(_INSTALLED / folder) for folder in ("spec", "proofs"))
 
 
 def short_path(file: str) -> str:
