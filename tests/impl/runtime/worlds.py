@@ -17,6 +17,7 @@ class Handle:
         self._process, self.target = life, target
 
     def __getattr__(self, name):
+        assert self.target is not None, "the node has stopped"
         method = getattr(self.target, name)
         return lambda *args, **options: self.run(lambda _: method(*args, **options))
 
