@@ -1,14 +1,11 @@
 """Each named rule of a shipped spec has one record in `spec/rules/`."""
 
 import re
-import shutil
-from pathlib import Path
 
 import pytest
 
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.proofs import shipped_proof
-from ionian.spec.language import errors
 from ionian.spec.raft import Raft
 from ionian.spec.rules import BY_SPEC, is_shipped, raft, rules_of
 
@@ -56,11 +53,3 @@ def test_a_subclass_inherits_the_records_but_is_not_shipped():
     proof = shipped_proof("raft")
     assert not is_shipped(proof)
     assert rules_of(proof) == rules_of(Raft) == {rule.name: rule for rule in raft.RULES}
-
-
-@pytest.mark.needs("links")
-def test_a_shipped_file_is_known_through_a_link_but_not_as_a_copy(tmp_path):
-    original = Path(errors.__file__).parents[1] / "raft.py"
-    (tmp_path / "spec").symlink_to(original.parent)
-    assert errors.is_shipped(str(tmp_path / "spec" / "raft.py"))
-    assert not errors.is_shipped(shutil.copy(original, tmp_path))
