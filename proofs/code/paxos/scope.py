@@ -86,8 +86,8 @@ SCOPE = Scope(
 MAX_PROMISES = 3
 """With `--nodes`, the proof tries each order of the promises. With a fourth, Z3 takes too long."""
 FEW_PROMISES = Limit(
-    f"phase_1_quorum is at most {MAX_PROMISES}, or a majority; omit --nodes to prove any size",
-    "With `--nodes`, the time grows with the number of orders in which promises can arrive.",
+    f"phase_1_quorum is at most {MAX_PROMISES}, or a majority, since the number of nodes is fixed",
+    "Such a proof tries each order of the promises. That for any number has no such limit.",
 )
 _ANY_SIZES = Limit(
     "quorum sizes, because the variant does not extend FlexiblePaxos",
