@@ -115,4 +115,5 @@ def test_a_users_rule_is_explained_by_its_comment_also_after_formatting(
     text = printed(capsys, monkeypatch, tmp_path / "lock.py", "--why", "grant only a free lock")
     assert "  # Two [bold]grants would make two holders.\n  require(\n      self.free,\n" in text
     assert "Code:" not in text
-    assert text.rstrip().endswith("--rule grant-only-a-free-lock")
+    words = [word for word in text.split() if word != "\\"]  # the path decides where it wraps
+    assert words[-2:] == ["--rule", "grant-only-a-free-lock"]
