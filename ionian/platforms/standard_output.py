@@ -183,8 +183,12 @@ class _Guarded:
 
     def _fail(self, error: OSError | ValueError) -> None:
         # A stream may have no file.
-        with suppress(AttributeError, OSError, ValueError), open(os.devnull, "wb") as nowhere:
-            os.dup2(nowhere.fileno(), self._stream.fileno())
+        with suppress(AttributeError, OSError, ValueError):
+            own = self._stream.fileno()
+            nowhere = os.open(os.devnull, os.O_WRONLY)
+            if nowhere != own:  # if the program has closed the descriptor, `open` reuses it
+                os.dup2(nowhere, own)
+                os.close(nowhere)
         if (failures := self._standard.failures) is not None:
             closed = OSError(errno.EBADF, "the program has closed it")
             failures.append(OutputFailed(error if isinstance(error, OSError) else closed))
