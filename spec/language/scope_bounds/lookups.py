@@ -143,14 +143,29 @@ def _is_decided(lookup: object, statement: ir.Statement) -> bool:
     return True
 
 
-def where_evaluated(node: object, demand: Callable[[object], ir.Expr]) -> ir.Expr:
+def where_evaluated(
+    node: object,
+    demand: Callable[[object], ir.Expr],
+    earlier: Callable[[ir.Expr], ir.Expr] = lambda _: TRUE,
+) -> ir.Expr:
     """The condition that each part of a node meets a demand, if CPython evaluates that part.
 
+    `earlier` adds a condition for each value that CPython computes before it reaches a demand.
     Inner statements do not count. Raises Undecided if there is no such condition.
     """
+    binders = [part for part in ir.children(node) if isinstance(part, ir.Binder)]
+
+    def depends_on_order(e: ir.Expr) -> bool:
+        if not isinstance(node, ir.Quantifier):
+            return False
+        used = {item.name for item in ir.walk(e, False) if isinstance(item, ir.Name)}
+        return any(binder.name in used for binder in binders)
+
+    def computed(part: ir.Expr) -> ir.Expr:
+        return TRUE if depends_on_order(part) else earlier(part)
 
     def of(part: object) -> ir.Expr:
-        return where_evaluated(part, demand)
+        return where_evaluated(part, demand, computed)
 
     def in_turn(tests: tuple[ir.Expr, ...], goes_on: bool, rest: ir.Expr) -> ir.Expr:
         for test in reversed(tests):
@@ -164,14 +179,28 @@ def where_evaluated(node: object, demand: Callable[[object], ir.Expr]) -> ir.Exp
             return all_of(of(test), branch(test, of(node.then), of(node.otherwise)))
         case ir.LetIn():
             return all_of(of(node.value), below(node, node.value, of(node.body)))
-    parts = ir.children(node)
-    found = all_of(*(of(part) for part in parts if isinstance(part, ir.Expr)))
-    binders = [part for part in parts if isinstance(part, ir.Binder)]
-    if isinstance(node, ir.Quantifier):
-        used = {item.name for item in ir.walk(found, False) if isinstance(item, ir.Name)}
-        if any(binder.name in used for binder in binders):
-            raise Undecided
+    own = demand(node)
+    if isinstance(node, ir.Insert | ir.Remove):  # CPython looks up the set before the element
+        own = all_of(own, of(node.element))
+    conditions: list[ir.Expr] = []
+    for part in reversed(_operands(node)):
+        if any(later is not TRUE for later in (*conditions, own)):
+            conditions.insert(0, computed(part))
+        conditions.insert(0, of(part))
+    found = all_of(*conditions)
+    if depends_on_order(found):
+        raise Undecided
     for binder in reversed(binders):
         each = in_turn(binder.filters, True, found)
         found = all_of(of(binder.domain), for_all((replace(binder, filters=()),), each))
-    return all_of(found, demand(node))
+    return all_of(found, own)
+
+
+def _operands(node: object) -> tuple[ir.Expr, ...]:
+    """What CPython computes, in this order, before it evaluates or looks up the node itself."""
+    match node:
+        case ir.Store():
+            return node.value, *node.keys
+        case ir.Insert() | ir.Remove():
+            return node.keys
+    return tuple(part for part in ir.children(node) if isinstance(part, ir.Expr))

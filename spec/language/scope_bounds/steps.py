@@ -135,7 +135,14 @@ class _Rewriting(Capping):
             with suppress(Undecided):
                 yield from self._within(self.value(where_evaluated(s, self._exists)), s.place)
         if self.leaving_maps:
-            yield from self._within(self.value(where_evaluated(s, self._has_entry)), s.place)
+            has_entries = where_evaluated(s, self._has_entry, self._has_value)
+            yield from self._within(self.value(has_entries), s.place)
+
+    def _has_value(self, e: ir.Expr) -> ir.Expr:
+        """True or undefined. A missing entry must not hide an error that CPython meets first."""
+        if self.sums is Sums.EXACT or not ir.may_lack_value(self.value(e)):
+            return TRUE
+        return ir.LetIn(type=BOOL, name=self.flow.inliner.fresh("evaluated"), value=e, body=TRUE)
 
     def _exists(self, node: object) -> ir.Expr:
         """This is always true, but formulas know it only if they are told."""

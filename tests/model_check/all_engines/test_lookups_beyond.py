@@ -1,0 +1,66 @@
+"""A step leaves the scope at a missing entry, unless CPython meets an undefined value before it."""
+
+import sys
+from pathlib import Path
+
+import pytest
+
+sys.path.extend(str(Path(__file__).parents[1] / folder) for folder in ("bounded", "explore/native"))
+import differential
+from agreement import UNDEFINED, agree_folded, steps
+
+from ionian.model_check.explore.common.contract import Options
+from tests.spec_files import load
+
+SPEC = """
+from ionian.spec.language import *
+
+class Term(Ordered): pass
+
+class P(Protocol):
+    default_scope = Scope(term=3)
+    x: Term
+    table: Map[Term, Term]
+    other: Map[Term, Term]
+    sets: Map[Term, Set[Term]]
+
+    def init(self) -> None:
+        self.x = Term(2)
+        self.table = Map({t: t for t in Term})
+        self.other = Map({t: t for t in Term})
+        self.sets = Map({t: Set() for t in Term})
+
+    @invariant
+    def stays(self) -> bool: return self.x == Term(2)
+
+    @action
+    def act(self, a: Term) -> None:
+        STATEMENT
+        self.x += 1
+"""
+UNDEFINED_FIRST = [
+    "self.sets[max(self.x + 1, a - 1)] -= {a}",
+    "self.table[max(self.x + 1, a - 1)] += 1",
+    "require(a - 1 == self.table[self.x + 1])",
+    "require(self.other[a + 1] == self.table[self.x + 1])",
+    "require(any(a - 1 == max(t, self.table[self.x + 1]) for t in Term))",
+    "self.sets[a - 1] |= {self.table[self.x + 1]}",
+    "self.other[self.table[self.x + 1]] = a - 1",
+]
+MISSING_FIRST = [
+    "require(self.table[self.x + 1] == a - 1)",
+    "require(self.table[self.x + 1] == self.other[a + 1])",
+    "self.sets[self.x + 1] |= {a - 1}",
+    "self.other[a - 1] = self.table[self.x + 1]",
+]
+
+
+@pytest.mark.parametrize("statement", [*UNDEFINED_FIRST, *MISSING_FIRST])
+def test_the_engines_take_the_step_as_cpython_does(statement, tmp_path, monkeypatch):
+    monkeypatch.setenv("IONIAN_PROGRAM", "python")
+    protocol = load(SPEC.replace("STATEMENT", statement), tmp_path).P()
+    (state,) = protocol.initial_states()
+    expected = {UNDEFINED} if statement in UNDEFINED_FIRST else set()
+    assert set(steps(protocol, state).values()) == expected
+    assert agree_folded(protocol, state) == 3
+    differential.compare(protocol, Options(audit=False))
