@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, TypeVar
 
+from ionian.model_check.shared.running.derived import instance_like
 from ionian.spec.language import Protocol, ir
 from ionian.spec.language.scope_bounds.inlining import with_parts
 
@@ -23,7 +24,7 @@ def with_ir(protocol: Protocol, new: ir.ProtocolIR, **methods: object) -> Protoc
     cls = type(protocol)
     own = {"__module__": cls.__module__, "ir": new, **methods}
     derived: type[Protocol] = type(cls.__name__, (cls,), own)
-    return derived(protocol.scope, without=tuple(protocol.without), quorums=protocol.quorum_systems)
+    return instance_like(protocol, derived)
 
 
 def uses(node: object, name: str) -> bool:

@@ -29,6 +29,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any, TypeAlias
 
+from ionian.model_check.shared.running.derived import instance_like
 from ionian.model_check.shared.running.effects import writes
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.running.trace import Origin, Trace
@@ -79,7 +80,7 @@ def without_history(protocol: Protocol, ignored: tuple[str, ...]) -> Protocol:
     if not ignored:
         return protocol
     derived = class_without_history(type(protocol), protocol.ir, ignored)
-    return derived(protocol.scope, without=tuple(protocol.without), quorums=protocol.quorum_systems)
+    return instance_like(protocol, derived)
 
 
 def class_without_history(

@@ -73,6 +73,12 @@ def test_a_shipped_scope_list_is_accurate(spec, scope, rule, verdict):
     assert (found.verdict, rule in found.untested_rules) == (verdict, verdict == "holds")
 
 
+def test_a_scope_may_switch_off_the_part_that_has_a_removed_rule():
+    scope, rule = Scope(acceptor=1, ballot=1, slot=1, value=1), "never-shorten-a-lease-vote"
+    found = check(MultiPaxos(scope, without=(rule,)))
+    assert (found.verdict, rule in found.untested_rules) == ("holds", True)
+
+
 @pytest.mark.parametrize(("spec", "voters"), [(Paxos, "acceptor"), (Raft, "node")])
 def test_a_shipped_scope_list_has_every_rule_and_five_nodes(spec, voters):
     scope_list = ScopeList.of(spec)
