@@ -46,7 +46,8 @@ def _new_getter(kind: type, *keys: object) -> object:
 def _first_sorted(
     callee: Callee, reverse: bool, count: int, values: object, key: Any = None
 ) -> Any:
-    if as_int(count) <= 0:
+    count = as_int(count)
+    if count <= 0:
         return List([])
     return callee(sorted)(values, key=key, reverse=reverse)[:count]
 
