@@ -45,6 +45,7 @@ CORRECT_OTHERWISE = {
     "start: last_log_term": "a crash in the middle of a write leaves as many entries as it does",
     "start: term": "a crash in the middle of a write leaves a term or leaves it not",
     "start: voted_for": "a crash in the middle of a write leaves a vote or leaves it not",
+    "start: node": "a server with the same disk starts twice, and this follower has lost nothing",
     "start: snapshot_index": COMPACTED,
     "step: snapshot_index": COMPACTED,
     "receive request_vote: voted_for": IGNORED,
