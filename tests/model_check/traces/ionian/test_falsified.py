@@ -35,6 +35,8 @@ ABDICATES = (
 )
 OTHER_RECEIVER = "the message went to another server, and was lost on the way"
 SENT_TOO = "the other server has sent this, too, and messages may arrive again"
+SENT_EARLIER = "the server has sent this in an earlier term, too, and messages may arrive again"
+ONLY_A_TERM = "a refusal says nothing but a term, which the server has reached"
 LATER = "a server may know later what is committed"
 REFUSAL = "send append_reply: message.success"
 CORRECT_OTHERWISE = {
@@ -60,6 +62,8 @@ CORRECT_OTHERWISE = {
     "receive install_snapshot: snapshot_index": COMPACTED,
     "receive vote_reply: role": ABDICATES,
     "receive append_reply: role": ABDICATES,
+    "receive request_vote: message.term": SENT_EARLIER,
+    "receive vote_reply: message.term": SENT_EARLIER,
     "receive vote_reply: message.from": SENT_TOO,
     "receive append_reply: message.from": SENT_TOO,
     "receive append_reply: message.match_index": SENT_TOO,
@@ -81,9 +85,9 @@ CORRECT_OTHERWISE = {
     REFUSAL: (
         "a follower may reject what it could accept: that promises nothing, and costs only progress"
     ),
-    "send vote_reply: message.term": (
-        "a vote denied says nothing but a term, which the server has reached"
-    ),
+    "send append_reply: message.term": ONLY_A_TERM,
+    "send vote_reply: message.term": ONLY_A_TERM,
+    "send vote_reply: message.to": ONLY_A_TERM,
     "write: event": (
         "a write that ends too early is not noticed where nothing is sent before the next one"
     ),
