@@ -18,7 +18,11 @@ from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.proofs.paxos.multi_paxos.proof import MultiPaxosProof
 from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 
-LEMMAS = [p.name for p in MultiPaxosProof.ir.properties if p.topic]
+LEMMAS = [
+    p.name
+    for p in MultiPaxosProof.ir.properties
+    if p.topic and p.name not in MultiPaxosProof.theorems  # a theorem follows from the lemmas
+]
 OPEN_WITHOUT = {
     "one value per ballot and slot": Obligation("phase_2a", "one_proposal_per_ballot_and_slot"),
     "promises from a quorum": Obligation("phase_2a", "proposals_are_safe"),
