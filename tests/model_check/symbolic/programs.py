@@ -110,12 +110,15 @@ def on_paths(function, arguments, joins=False):
                     continue
                 if value is Undecided or not path.is_exact:
                     return None
-                results.append(Result(value) if isinstance(value, type) else _result(path, value))
+                if isinstance(value, type):
+                    results.append(Result(value))
+                elif solution := solve(path):  # it uses facts about indexes that no code has read
+                    results.append(_result(path, solution, value))
     return None if search.scripts else results
 
 
-def _result(path, value):
-    solution, equalities = solve(path), []
+def _result(path, solution, value):
+    equalities = []
 
     def evaluate(term):
         plain = solution.value(term)
