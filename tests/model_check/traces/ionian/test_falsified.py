@@ -88,6 +88,7 @@ CORRECT_OTHERWISE = {
     "send append_reply: message.term": ONLY_A_TERM,
     "send vote_reply: message.term": ONLY_A_TERM,
     "send vote_reply: message.to": ONLY_A_TERM,
+    "send vote_reply: message.vote_granted": "the server has granted this vote before",
     "write: event": (
         "a write that ends too early is not noticed where nothing is sent before the next one"
     ),
@@ -236,8 +237,10 @@ def test_falsified_fields_are_refused_all_over_the_run(kind: str) -> None:
     for name in (name for name in _fields() if name.startswith(f"{kind}:")):
         unnoticed, tried = _unnoticed(name, count=12, values=4)
         if name == REFUSAL:
-            assert {value for _, value in unnoticed} == {False}, (
-                "any acknowledgement may be a refusal instead, and no refusal an acknowledgement"
+            assert False in {value for _, value in unnoticed}, "a follower may always refuse"
+            made_up = [json.loads(eventful_lines()[at]) for at, value in unnoticed if value]
+            assert {line["message"]["match_index"] for line in made_up} <= {0}, (
+                "a refusal may be an acknowledgement instead only if that promises no entry"
             )
         else:
             assert not unnoticed or (name in CORRECT_OTHERWISE and 2 * len(unnoticed) < tried), (
