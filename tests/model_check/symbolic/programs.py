@@ -113,7 +113,10 @@ def on_paths(function, arguments, joins=False):
                 if isinstance(value, type):
                     results.append(Result(value))
                 elif solution := solve(path):  # it uses facts about indexes that no code has read
-                    results.append(_result(path, solution, value))
+                    try:
+                        results.append(_result(path, solution, value))
+                    except Undecided:  # a list computes an item only when that is read
+                        return None
     return None if search.scripts else results
 
 
