@@ -16,7 +16,9 @@ And a variable may be *transient*: the step stores such a value, and may replace
 Engines then give the sort *headroom*: extra elements that no state holds and no binder visits.
 
 A map has no entry for a key beyond the scope. To read one is undefined, unless the step later
-stores that key: it then leaves the scope, whatever the entry is.
+stores that key: it then leaves the scope, whatever the entry is. An undefined value that CPython
+computes before the lookup is still an error. Engines overlook it only if it is computed from the
+variable of an `any` or `all` around that lookup.
 
 History never stops a step. If only history does not fit, an engine reports the step as undefined,
 and CPython then names the variable (`HistoryOverflow`).

@@ -41,11 +41,18 @@ def _names_of_parts(kind: Any) -> list[str]:
     return sorted((field.name for field in fields(kind)), key=lambda name: name != "binders")
 
 
+def position_in_source(e: ir.Expr) -> tuple[int, int]:
+    """CPython computes arguments as they are written. The IR has them as they are declared."""
+    places = (node.place for node in ir.walk(e, False) if isinstance(node, ir.Expr))
+    return next(((place.line, place.column) for place in places if place.line), (0, 0))
+
+
 class Inliner:
     """Inlines calls within one definition, and keeps its names unique."""
 
     def __init__(self, definition: object, taken: set[str] | None = None) -> None:
         named = ir.Name | ir.Binder | ir.Let | ir.LetIn
+        self._is_for_a_step = isinstance(definition, ir.Action)
         self._taken = set() if taken is None else taken
         self._taken |= {n.name for n in ir.walk(definition, False) if isinstance(n, named)}
 
@@ -88,6 +95,8 @@ class Inliner:
             else:
                 names[name] = self.fresh(name)
                 lets.append(ir.Let(name=names[name], value=argument))
+        if self._is_for_a_step:  # other results are part of the IR, which a saved search pins
+            lets.sort(key=lambda let: position_in_source(let.value))
         for node in ir.walk(called.body, False) if isinstance(called, ir.Helper) else _all(called):
             if isinstance(node, ir.Binder | ir.Let | ir.LetIn) and node.name not in names:
                 names[node.name] = self.fresh(node.name)

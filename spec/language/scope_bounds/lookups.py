@@ -13,7 +13,7 @@ from typing import Any
 from ionian.spec.language import ir
 from ionian.spec.language.scope_bounds.conditions import TRUE, all_of, below, branch, for_all
 from ionian.spec.language.scope_bounds.flow import Block, Change, Flow, continued, given, kept
-from ionian.spec.language.scope_bounds.inlining import with_parts
+from ionian.spec.language.scope_bounds.inlining import position_in_source, with_parts
 from ionian.spec.language.types import is_ordered
 
 
@@ -203,4 +203,5 @@ def _operands(node: object) -> tuple[ir.Expr, ...]:
             return node.value, *node.keys
         case ir.Insert() | ir.Remove():
             return node.keys
-    return tuple(part for part in ir.children(node) if isinstance(part, ir.Expr))
+    parts = (part for part in ir.children(node) if isinstance(part, ir.Expr))
+    return tuple(sorted(parts, key=position_in_source))

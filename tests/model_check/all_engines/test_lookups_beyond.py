@@ -13,9 +13,15 @@ from ionian.model_check.explore.common.contract import Options
 from tests.spec_files import load
 
 SPEC = """
+from dataclasses import replace
 from ionian.spec.language import *
 
 class Term(Ordered): pass
+
+@record
+class Pair:
+    first: Term
+    second: Term
 
 class P(Protocol):
     default_scope = Scope(term=3)
@@ -29,6 +35,9 @@ class P(Protocol):
         self.table = Map({t: t for t in Term})
         self.other = Map({t: t for t in Term})
         self.sets = Map({t: Set() for t in Term})
+
+    def greater(self, first: Term, second: Term) -> Term: return max(first, second)
+    def put(self, first: Term, second: Term) -> None: self.other[first] = second
 
     @invariant
     def stays(self) -> bool: return self.x == Term(2)
@@ -53,6 +62,22 @@ MISSING_FIRST = [
     "self.sets[self.x + 1] |= {a - 1}",
     "self.other[a - 1] = self.table[self.x + 1]",
 ]
+IN_WRITTEN_ORDER = [
+    "require(Pair(second={}, first={}) == Pair(a, a))",
+    "require(replace(Pair(a, a), second={}, first={}) == Pair(a, a))",
+    "require(self.greater(second={}, first={}) == a)",
+    "require(self.greater(second={} + 1, first={}) == a)",
+    "self.put(second={}, first={})",
+    "self.put(second={} + 1, first={})",
+    "require({} > {})",
+    "require({} in ({}, a))",
+    "require({} not in Set({{a, {}}}))",
+    "require(a < {} <= {})",
+    "require(({}, a) == (a, {}))",
+]
+for form in IN_WRITTEN_ORDER:
+    UNDEFINED_FIRST.append(form.format("(a - 1)", "self.table[self.x + 1]"))
+    MISSING_FIRST.append(form.format("self.table[self.x + 1]", "(a - 1)"))
 
 
 @pytest.mark.parametrize("statement", [*UNDEFINED_FIRST, *MISSING_FIRST])
