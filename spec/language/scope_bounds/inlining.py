@@ -5,7 +5,7 @@ from __future__ import annotations
 import functools
 import operator
 from collections.abc import Callable, Mapping
-from dataclasses import fields, replace
+from dataclasses import dataclass, fields, replace
 from typing import Any, TypeVar, cast
 
 from ionian.spec.language import ir
@@ -41,10 +41,22 @@ def _names_of_parts(kind: Any) -> list[str]:
     return sorted((field.name for field in fields(kind)), key=lambda name: name != "binders")
 
 
+@dataclass(frozen=True)
+class _CalledAt(ir.Note):
+    """The place of the call that an inlined helper has replaced."""
+
+    place: ir.Place
+
+
 def position_in_source(e: ir.Expr) -> tuple[int, int]:
     """CPython computes arguments as they are written. The IR has them as they are declared."""
-    places = (node.place for node in ir.walk(e, False) if isinstance(node, ir.Expr))
+    places = (_written_at(node) for node in ir.walk(e, False) if isinstance(node, ir.Expr))
     return next(((place.line, place.column) for place in places if place.line), (0, 0))
+
+
+def _written_at(e: ir.Expr) -> ir.Place:
+    calls = [note.place for note in e.notes if isinstance(note, _CalledAt)]
+    return calls[-1] if calls else e.place
 
 
 class Inliner:
@@ -78,6 +90,8 @@ class Inliner:
             body = ir.LetIn(
                 type=body.type, name=let.name, value=let.value, body=body, place=call.place
             )
+        if self._is_for_a_step:
+            body = replace(body, notes=(*body.notes, _CalledAt(_written_at(call))))
         return body
 
     def perform(self, call: ir.Perform) -> tuple[ir.Statement, ...]:

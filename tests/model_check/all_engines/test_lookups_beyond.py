@@ -1,6 +1,7 @@
 """A step leaves the scope at a missing entry, unless CPython meets an undefined value before it."""
 
 import sys
+from itertools import product
 from pathlib import Path
 
 import pytest
@@ -37,6 +38,7 @@ class P(Protocol):
         self.sets = Map({t: Set() for t in Term})
 
     def greater(self, first: Term, second: Term) -> Term: return max(first, second)
+    def above(self) -> Term: return self.table[self.x + 1]
     def put(self, first: Term, second: Term) -> None: self.other[first] = second
 
     @invariant
@@ -46,6 +48,9 @@ class P(Protocol):
     def act(self, a: Term) -> None:
         STATEMENT
         self.x += 1
+
+    def below(self) -> Term: return self.table[self.x + 1]
+    def nested(self) -> Term: return self.above()
 """
 UNDEFINED_FIRST = [
     "self.sets[max(self.x + 1, a - 1)] -= {a}",
@@ -75,9 +80,13 @@ IN_WRITTEN_ORDER = [
     "require(a < {} <= {})",
     "require(({}, a) == (a, {}))",
 ]
-for form in IN_WRITTEN_ORDER:
-    UNDEFINED_FIRST.append(form.format("(a - 1)", "self.table[self.x + 1]"))
-    MISSING_FIRST.append(form.format("self.table[self.x + 1]", "(a - 1)"))
+IN_HELPERS = ["self.above()", "self.below()", "self.nested()"]
+for form, lookup in [
+    *product(IN_WRITTEN_ORDER, ["self.table[self.x + 1]"]),
+    *product([IN_WRITTEN_ORDER[0], IN_WRITTEN_ORDER[3], "require({} == {})"], IN_HELPERS),
+]:
+    UNDEFINED_FIRST.append(form.format("(a - 1)", lookup))
+    MISSING_FIRST.append(form.format(lookup, "(a - 1)"))
 
 
 @pytest.mark.parametrize("statement", [*UNDEFINED_FIRST, *MISSING_FIRST])
