@@ -270,9 +270,11 @@ def test_timing_a_command_of_the_manual_starts_ray(tmp_path: Path) -> None:
     assert "\nHOLDS" in ionian(command, "", tmp_path)
 
 
-def test_timing_the_cluster_of_the_manual(tmp_path: Path) -> None:
+def test_timing_the_cluster_of_the_manual(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """With `--block`, each `ray start` stays a child of the test, which can so end it."""
     pytest.importorskip("ray", reason="needs pip install -e '.[ray]'")
+    # An earlier search in this process has set it, to keep its own Ray on one machine.
+    monkeypatch.delenv("RAY_ENABLE_WINDOWS_OR_OSX_CLUSTER", raising=False)
     text = section("how-to/check-a-large-scope.md", "Many machines").replace("FIRST", "127.0.0.1")
     (address,) = re.findall(r"`RAY_ADDRESS=([\d.:]+)`", text)
     head, other = re.findall(r"`ray (start [^`]*)`", text)
