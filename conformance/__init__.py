@@ -13,6 +13,7 @@ the installed command needs it.
 - `raft/`, `paxos/` and `multi_paxos/` have each protocol's mapping, rules and scenarios.
 - `mappings/` reads a variant, with the functions that map the code to its spec. `cores.py` finds
   the core that it is for.
+- `runs_by_core.py` imports the tests of a core on request.
 - `own_raft/` runs a user's Raft.
 - `refactor_check/` compares the working tree with a git revision.
 - `code_proofs.py` loads the proofs in `proofs/code/` by name, because a refactor may break them.

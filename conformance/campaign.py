@@ -20,7 +20,6 @@ from typing import Final, TypeVar
 from ionian.conformance.cores import variant_for
 from ionian.conformance.counterexamples.reason import finding_of, reason_of
 from ionian.conformance.counterexamples.shorten import shorten
-from ionian.conformance.multi_paxos.scenarios import RUNS as MULTI_PAXOS
 from ionian.conformance.oracles.checker import CHECK_OFF
 from ionian.conformance.oracles.checks import (
     Kind,
@@ -29,9 +28,7 @@ from ionian.conformance.oracles.invariant_sampling import FAILED, HELD, UNREADAB
 from ionian.conformance.oracles.promises import BrokenPromise, promises_of, waivers
 from ionian.conformance.oracles.safety import MONITORED, NOT_SEEN
 from ionian.conformance.oracles.violation import RefinementViolation
-from ionian.conformance.own_raft.runs import runs_of
-from ionian.conformance.paxos.scenarios import RUNS as PAXOS
-from ionian.conformance.raft.scenarios import RUNS as RAFT
+from ionian.conformance.runs_by_core import RunsByCore
 from ionian.conformance.scenarios.global_state import GlobalState
 from ionian.conformance.scenarios.limits import fixed_numbers, prepare_limits
 from ionian.conformance.scenarios.option_values import unvaried
@@ -54,7 +51,7 @@ from ionian.spec.language.errors import IonianError
 
 T = TypeVar("T")
 
-IMPLEMENTATIONS: Final[dict[str, Runs]] = {runs.name: runs for runs in (RAFT, PAXOS, MULTI_PAXOS)}
+IMPLEMENTATIONS: Final = RunsByCore()
 """The implementations that can be checked, by their names on the command line."""
 
 
@@ -73,7 +70,11 @@ def find_implementation(
         found = variant_for(name, variant)
         proof = quoted(found.file)
         return replace(IMPLEMENTATIONS[name], spec=found.tested, proof=proof, variant=found.file)
-    return runs_of(name, liveness) if ":" in name else IMPLEMENTATIONS[name]
+    if ":" not in name:
+        return IMPLEMENTATIONS[name]
+    from ionian.conformance.own_raft.runs import runs_of  # noqa: PLC0415  # the cores need none of it
+
+    return runs_of(name, liveness)
 
 
 SEEDS = 28

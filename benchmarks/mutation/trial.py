@@ -67,7 +67,7 @@ def _try_here(seeds: range) -> Trial:
         for seed in seeds:
             signal.setitimer(signal.ITIMER_PROF, _SECONDS_FOR_A_SEED)
             nodes = campaign.MIX[seed % len(campaign.MIX)]
-            failure = campaign.RAFT.run(seed, nodes).failure
+            failure = campaign.IMPLEMENTATIONS["raft"].run(seed, nodes).failure
             if failure is not None:
                 outcome = NO_VERDICT if isinstance(failure.error, MemoryError) else DIVERGES
                 return Trial(outcome, seed, type(failure.error).__name__)

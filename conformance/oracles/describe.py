@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import sysconfig
 import traceback
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import fields
@@ -197,6 +198,12 @@ def place_of(error: BaseException) -> str:
     """The file and line at which an error was raised."""
     frame = traceback.extract_tb(error.__traceback__)[-1]
     return shown_place(frame.filename, frame.lineno or 0)
+
+
+def is_users(file: str) -> bool:
+    """Whether a file of a traceback belongs neither to Python nor to the harness."""
+    is_pythons = file.startswith((sysconfig.get_path("stdlib"), "<")) and "-packages" not in file
+    return not is_pythons and not shown_place(file, 0).startswith(("conformance/", "impl/host/"))
 
 
 def _range(first: int, last: int) -> str:

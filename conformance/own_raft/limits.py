@@ -10,9 +10,9 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from types import FrameType
 
+from ionian.conformance.oracles.describe import is_users
 from ionian.conformance.own_raft.node import Disk
 from ionian.conformance.own_raft.output import present_event
-from ionian.conformance.own_raft.values import is_users
 from ionian.spec.language.errors import IonianError, shown_place
 
 SECONDS = 5

@@ -8,7 +8,6 @@ from __future__ import annotations
 import inspect
 import pickle
 import reprlib
-import sysconfig
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, make_dataclass
 from typing import Any, Final
@@ -26,7 +25,7 @@ from ionian.model_check.traces.ionian.lines import (
     ShownEntry,
 )
 from ionian.page_paths import with_paths
-from ionian.spec.language.errors import IonianError, nearest_or, short_path, shown_place
+from ionian.spec.language.errors import IonianError, nearest_or, short_path
 
 OTHER = "other"
 """The kind of a message that Figure 2 does not have."""
@@ -77,12 +76,6 @@ class Moment:
     shown: Shown
     log: list[ShownEntry]
     sent: Sequence[Sent]
-
-
-def is_users(file: str) -> bool:
-    """Whether a file of a traceback belongs neither to Python nor to the harness."""
-    is_pythons = file.startswith((sysconfig.get_path("stdlib"), "<")) and "-packages" not in file
-    return not is_pythons and not shown_place(file, 0).startswith(("conformance/", "impl/host/"))
 
 
 def described(error: BaseException) -> str:

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Iterator, Mapping
-from contextlib import contextmanager
+from collections.abc import Callable, Hashable, Mapping
 from functools import partial
 from random import Random
 from typing import Any, ClassVar
@@ -15,7 +14,7 @@ from ionian.conformance.raft.refinement import auxiliary_events, sendable_messag
 from ionian.conformance.raft.refinement.checker import Checker
 from ionian.conformance.raft.refinement.mapping import members_of
 from ionian.conformance.scenarios import cluster
-from ionian.conformance.scenarios.worst_case_caller import LaxRaftCaller
+from ionian.conformance.scenarios.worst_case_caller import LaxRaftCaller, snapshot_hidden
 from ionian.impl.host import RaftHost, events
 from ionian.impl.host.host import CommandLog
 from ionian.impl.liveness_oracle.guarantee import LivenessGuarantee
@@ -427,13 +426,3 @@ class RaftAdapter(RunAdapter):
         # Under steady writes, each snapshot would be outdated before it arrives.
         if self._compacts and not self.world.busy:
             self.cluster.compact(n)
-
-
-@contextmanager
-def snapshot_hidden(storage: Any) -> Iterator[None]:
-    """For a while, no storage of this class can provide its snapshot."""
-    snapshot, storage.snapshot = storage.snapshot, lambda _: None
-    try:
-        yield
-    finally:
-        storage.snapshot = snapshot

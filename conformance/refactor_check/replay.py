@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from ionian.conformance.raft.cluster import snapshot_hidden
 from ionian.conformance.refactor_check.differential.behaviour import Behaviour
 from ionian.conformance.refactor_check.recordings.checksums import HostChecksums
 from ionian.conformance.refactor_check.recordings.recorded_run import Call, Limit, Marks, Script
@@ -10,6 +9,7 @@ from ionian.conformance.scenarios.cluster import hurried
 from ionian.conformance.scenarios.limits import limits_restored, set_limit
 from ionian.conformance.scenarios.replay import Play
 from ionian.conformance.scenarios.runs import Runs
+from ionian.conformance.scenarios.worst_case_caller import snapshot_hidden
 from ionian.impl.host.events import Deliver, Event
 from ionian.impl.raft import MemoryStorage
 

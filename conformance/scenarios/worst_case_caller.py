@@ -287,3 +287,13 @@ def _lax(kind: type) -> type:
     of_log = LaxRaftCaller if hasattr(kind, "compact") else LaxMultiPaxosCaller
     caller = of_log if hasattr(kind, "propose_batch") else LaxPaxosCaller
     return type(kind.__name__, (caller, kind), {})
+
+
+@contextmanager
+def snapshot_hidden(storage: Any) -> Iterator[None]:
+    """For a while, no storage of this class can provide its snapshot."""
+    snapshot, storage.snapshot = storage.snapshot, lambda _: None
+    try:
+        yield
+    finally:
+        storage.snapshot = snapshot

@@ -1,4 +1,4 @@
-"""The refinement tests survive a rename inside a core, or name the line to edit."""
+"""What the refinement tests import: no inner name of a core, and no tests of another core."""
 
 import ast
 from importlib import import_module
@@ -14,6 +14,7 @@ from ionian.conformance.raft.refinement.rules.removal_contexts import (
 from ionian.impl.raft import removal
 from tests.conformance.mutants.injection import REPOSITORY
 from tests.conformance.refactor_check.repositories import Repository
+from tests.released.test_modules import python
 
 pytestmark = pytest.mark.inside
 
@@ -48,6 +49,30 @@ def test_conformance_imports_only_public_names_of_the_cores():
     assert len(sources) > 100
     found = {file: inner_names(source) for file, source in sources.items() if "impl" in source}
     assert {file: names for file, names in found.items() if names} == {}
+
+
+ONE_RUN = """
+import sys
+import ionian.cli.implementations.refine_impl, ionian.report.implementations.refactor
+from ionian.conformance.campaign import find_implementation
+assert find_implementation(sys.argv[1]).beside_another_cluster(0, 3).failure is None
+print(*sys.modules)
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("core", "others"),
+    [
+        ("raft", ["paxos", "multi_paxos", "own_raft"]),
+        ("paxos", ["raft", "multi_paxos", "own_raft"]),
+        ("multi_paxos", ["raft", "paxos.scenarios", "own_raft"]),  # it extends Paxos's checker
+    ],
+)
+def test_the_tests_of_a_core_import_no_other_cores(core, others):
+    imported = python("-c", ONE_RUN, core).split()
+    assert f"ionian.conformance.{core}.scenarios" in imported
+    assert [name for name in others if f"ionian.conformance.{name}" in imported] == []
 
 
 def test_the_checker_has_the_cores_reserved_contexts():

@@ -9,7 +9,6 @@ from dataclasses import dataclass, field, fields, replace
 from functools import partial
 from typing import Any, ClassVar
 
-from ionian.conformance import raft
 from ionian.conformance.counterexamples.shorten import shorten
 from ionian.conformance.refactor_check.coverage.probes import Probes
 from ionian.conformance.refactor_check.differential.paired_hosts import (
@@ -172,18 +171,23 @@ class _Paired(ScriptedCluster):
             self._recording.limit(name, value)
 
 
-class _PairedRaft(_Paired, raft.RaftCluster):
-    def begin_without_snapshot(self, n: int) -> None:
-        with self._pairs.without_snapshot():
-            super().begin_without_snapshot(n)
+def _paired_raft() -> type[_Paired]:
+    from ionian.conformance.raft import RaftCluster  # noqa: PLC0415  # no other core needs it
 
-    def _send_offer(self, message: Message) -> None:
-        self._pairs.offer(message)
-        super()._send_offer(message)
+    class PairedRaft(_Paired, RaftCluster):
+        def begin_without_snapshot(self, n: int) -> None:
+            with self._pairs.without_snapshot():
+                super().begin_without_snapshot(n)
+
+        def _send_offer(self, message: Message) -> None:
+            self._pairs.offer(message)
+            super()._send_offer(message)
+
+    return PairedRaft
 
 
 def _paired(plain: type[ScriptedCluster], behaviour: Behaviour) -> type[ScriptedCluster]:
-    bases = (_PairedRaft,) if plain is raft.RaftCluster else (_Paired, plain)
+    bases = (_paired_raft(),) if plain.protocol == "raft" else (_Paired, plain)
     # A run that is printed as Python imports its class from that module's package.
     return type(plain.__name__, bases, {"behaviour": behaviour, "__module__": plain.__module__})
 

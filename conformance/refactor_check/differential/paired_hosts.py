@@ -11,7 +11,6 @@ from typing import TypeVar
 
 from ionian.conformance.oracles.describe import describe_event
 from ionian.conformance.oracles.violation import RefinementViolation
-from ionian.conformance.raft.cluster import snapshot_hidden
 from ionian.conformance.refactor_check.differential.loading import Copy
 from ionian.conformance.refactor_check.differential.outputs import (
     OutputDiff,
@@ -25,7 +24,7 @@ from ionian.conformance.scenarios.cluster import create_hosts
 from ionian.conformance.scenarios.limits import numbers_of_limits, set_limit
 from ionian.conformance.scenarios.random_runs.quorums import Weighted
 from ionian.conformance.scenarios.replay import Play
-from ionian.conformance.scenarios.worst_case_caller import Advance, relaxed
+from ionian.conformance.scenarios.worst_case_caller import Advance, relaxed, snapshot_hidden
 from ionian.folders import path_of
 from ionian.impl.host import events
 from ionian.impl.host.events import BeginWrite, Deliver, Event, FinishWrite, Tick

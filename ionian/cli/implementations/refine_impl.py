@@ -32,7 +32,7 @@ from ionian.conformance.campaign import (
     Campaign,
     find_implementation,
 )
-from ionian.conformance.own_raft.harness.skeleton import write_skeleton
+from ionian.conformance.scenarios.runs import Runs
 from ionian.former.options import NewerOption
 from ionian.model_check.shared.process.files import write_file
 from ionian.model_check.shared.process.progress import live
@@ -192,18 +192,13 @@ def refine_impl(
     """  # noqa: D301  # \b is for click
     _check_options(against, {"--same": same, "--keep-proof": keep_proof}, seeds, seed)
     if skeleton:
-        click.echo(f"wrote {write_skeleton(name)}; adapt it to your Raft")
-        click.echo(f"next: ionian refine impl {quoted(name)} --seeds 2")
-        return 0
+        return _write_skeleton(name)
     if watch:
         return _watch(name, variant)
     _collect_garbage_rarely()
     if workers is None and ":" not in name:  # the nodes of a user's Raft may share files
         workers = default_workers()
-    runs = find_implementation(name, liveness, variant)
-    check_asked(runs.spec)
-    if fixed := parse_assignments(runs.cluster.protocol, assignments):
-        runs = replace(runs, fixed=fixed)
+    runs = _runs(name, liveness, variant, assignments)
     campaign = Campaign(runs, nodes, workers=workers, waive=waive)
     output = Output(**output_options)
     chosen = range(seeds) if seed is None else [seed]
@@ -211,6 +206,22 @@ def refine_impl(
     if against is not None:
         return _compare(campaign, against, chosen, line, output, same=same, keep_proof=keep_proof)
     return _test(campaign, chosen, line, output)
+
+
+def _write_skeleton(name: str) -> int:
+    from ionian.conformance.own_raft.harness.skeleton import write_skeleton  # noqa: PLC0415  # the cores need none of it
+
+    click.echo(f"wrote {write_skeleton(name)}; adapt it to your Raft")
+    click.echo(f"next: ionian refine impl {quoted(name)} --seeds 2")
+    return 0
+
+
+def _runs(name: str, liveness: bool, variant: str | None, assignments: tuple[str, ...]) -> Runs:
+    """The runs of an implementation, with the values of `--set`."""
+    runs = find_implementation(name, liveness, variant)
+    check_asked(runs.spec)
+    fixed = parse_assignments(runs.cluster.protocol, assignments)
+    return replace(runs, fixed=fixed) if fixed else runs
 
 
 def _test(

@@ -16,13 +16,10 @@ from ionian.conformance.oracles.checker import REFINEMENT
 from ionian.conformance.oracles.checks import (
     Check,
 )
-from ionian.conformance.oracles.describe import capitalized, name_nodes
+from ionian.conformance.oracles.describe import capitalized, is_users, name_nodes
 from ionian.conformance.oracles.failed_check import check_of
 from ionian.conformance.oracles.liveness import Stuck
 from ionian.conformance.oracles.violation import RefinementViolation
-from ionian.conformance.own_raft.runs import output_of
-from ionian.conformance.own_raft.values import is_users
-from ionian.conformance.raft.refinement.numbering import Numbering
 from ionian.conformance.scenarios.outcome import Failure
 from ionian.conformance.scenarios.replay import Effect, Play, as_call
 from ionian.impl import paxos, raft
@@ -93,6 +90,8 @@ def recording_of(failure: Failure, subject: str) -> Recording:
         end = Divergence(events[-1], f"{type(error).__name__}: {name_nodes(str(error))}")
     names = {f"a{place}": f"n{n}" for place, n in enumerate(sorted(failure.play.ids), 1)}
     if failure.play.make.protocol == "raft":
+        from ionian.conformance.raft.refinement.numbering import Numbering  # noqa: PLC0415  # no other core needs it
+
         names |= Numbering(failure.play.ids).legend()
     return Recording(
         "DIVERGES",
@@ -139,7 +138,10 @@ def print_failure(
     lines of the screen than usual.
     """
     error = failure.error
-    _print_output(out, output_of(failure.play), full=full)
+    if failure.play.make.protocol == "your-raft":
+        from ionian.conformance.own_raft.runs import output_of  # noqa: PLC0415  # the cores need none of it
+
+        _print_output(out, output_of(failure.play), full=full)
     if failure.scenario is not None:
         code = failure.scenario.__code__
         put(
