@@ -5,7 +5,7 @@ from __future__ import annotations
 import os
 import re
 import time
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import replace
 from functools import partial
 from importlib import import_module
@@ -14,6 +14,9 @@ from typing import Final, NoReturn
 from ionian.conformance.cores import core_of, variant_for
 from ionian.conformance.mappings.variants import last_read
 from ionian.model_check.symbolic.paths.replay import Inputs
+from ionian.model_check.symbolic.proving.changing_fields import (
+    prove_until_shapes_fit,
+)
 from ionian.model_check.symbolic.proving.obligations import (
     ANY_NODE,
     ANY_SIZE,
@@ -26,6 +29,7 @@ from ionian.model_check.symbolic.proving.prover import unfit
 from ionian.model_check.symbolic.proving.replays import replay
 from ionian.model_check.symbolic.proving.results import CodeProof, RealRuns
 from ionian.model_check.symbolic.proving.runner import prove_all
+from ionian.model_check.symbolic.shapes.inference import known_to_change
 from ionian.model_check.symbolic.values.ratios import rank_of
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.platforms.engine_lock import exclusive
@@ -104,7 +108,7 @@ def prove_code(
     _check_name(name)
     found = None if variant is None else variant_for(name, variant)
     load = partial(subject_of, name, nodes, members, found.file if found else "")
-    proof = prove_all(load, settings, progress)
+    proof = prove_until_shapes_fit(load, lambda each: prove_all(each, settings, progress))
     if found and len(proof.proved) == len(proof.selected) and not (settings.calls or proof.gaps):
         import_module(_OF_VARIANTS).prove_spec(found, proof, progress)
     if proof:
@@ -124,11 +128,21 @@ def compare_with_runs(target: ProofTarget, seed: int = 0) -> RealRuns:
     if target.variant:
         variant = last_read(core_of(target.name), target.variant)
         basis = import_module(_OF_VARIANTS).basis_of(variant)
-    found: RealRuns = import_module(_OF_REAL_RUNS).compare(target, seed, basis)
+    with known_to_change(target.changing_fields):
+        found: RealRuns = import_module(_OF_REAL_RUNS).compare(target, seed, basis)
     return found
 
 
-def repeat(name: str, nodes: int, node: int, call: str, inputs: Inputs, variant: str = "") -> None:
+def repeat(
+    name: str,
+    nodes: int,
+    node: int,
+    call: str,
+    inputs: Inputs,
+    variant: str = "",
+    *,
+    changing_fields: Collection[str] = (),
+) -> None:
     """Build the state of a counterexample, and make its call in plain Python.
 
     A breakpoint in the implementation stops there. The report of a failure has the arguments.
@@ -146,7 +160,8 @@ def repeat(name: str, nodes: int, node: int, call: str, inputs: Inputs, variant:
     if call not in obligations or node not in range(nodes + 1):
         raise IonianError(f"the proof of {name} has no call {call!r} at node {node} of {nodes}")
     given = inputs if node == ANY_NODE else _at_node(node, inputs)
-    found = replay(obligations[call], given, is_reported=True)
+    with known_to_change(changing_fields):
+        found = replay(obligations[call], given, is_reported=True)
     if found.broken is not None:
         story = [f"{label}: {text}" for label, text in found.run.lines]
         raise AssertionError("\n".join([f"This claim fails: {found.broken.sentence}", *story]))
@@ -181,8 +196,9 @@ def reproduction(proof: CodeProof) -> str:
         if len(lines[-1]) + len(item) > _WIDTH and lines[-1].strip():
             lines.append(" ")
         lines[-1] += item
-    variant = f",\n  variant={target.variant!r}" if target.variant else ""
-    return "\n".join(lines).removesuffix(",") + "}" + variant + ")"
+    options = {"variant": target.variant, "changing_fields": target.changing_fields}
+    given = "".join(f",\n  {name}={value!r}" for name, value in options.items() if value)
+    return "\n".join(lines).removesuffix(",") + "}" + given + ")"
 
 
 def _unbroken_parts(inputs: Inputs) -> Iterator[str]:

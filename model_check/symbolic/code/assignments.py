@@ -90,6 +90,20 @@ def declared_type(cls: type, field: str) -> object:
     return None
 
 
+def type_of_parameter(cls: type, field: str) -> object:
+    """The annotation of the parameter that the constructor stores in a field; else None."""
+    method = inspect.getattr_static(cls, "__init__")
+    if type(method) is not FunctionType:
+        return None
+    for statement in _statements_in(method.__code__.co_filename).get(field, {}).values():
+        match statement:
+            case ast.Assign(value=ast.Name(id=name)) if _has_line(
+                method.__code__, statement.lineno
+            ):
+                return _evaluated(method.__annotations__.get(name), method.__module__)
+    return None
+
+
 def place_of_field(cls: type, field: str) -> str:
     """The first line that sets a field in the bases of a class or in the class; else the class."""
     file, line, _ = position_of_field(cls, field)

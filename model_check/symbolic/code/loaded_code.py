@@ -28,7 +28,11 @@ from typing import Any, TypeGuard, get_args, get_origin
 from ionian.folders import path_of
 from ionian.model_check.symbolic.code import allowed_classes, hooks
 from ionian.model_check.symbolic.code.allowed_classes import is_own, is_python, is_special
-from ionian.model_check.symbolic.code.assignments import assignments_to, declared_type
+from ionian.model_check.symbolic.code.assignments import (
+    assignments_to,
+    declared_type,
+    type_of_parameter,
+)
 from ionian.model_check.symbolic.code.blocks import Marked
 from ionian.model_check.symbolic.code.imports import read_from_outside
 from ionian.model_check.symbolic.code.sources import Rewritten, Source, codes_in, digest_of
@@ -142,7 +146,11 @@ class Program(hooks.Program):
             types = [function.__annotations__ for function in self._names]
             return hashlib.sha256(repr((self.digests, types)).encode()).hexdigest()
         if name.startswith("="):
-            declared = [(repr(cls), declared_type(cls, name[1:])) for cls in self._imported_classes]
+            declared = [
+                (repr(cls), read(cls, name[1:]))
+                for cls in self._imported_classes
+                for read in (declared_type, type_of_parameter)
+            ]
             known = sorted(f"{cls}: {type_!r}" for cls, type_ in declared if type_)
             return repr((assignments_to(name[1:], self.package), known))
         # A function without a digest was made during the proof, by one that has a digest.

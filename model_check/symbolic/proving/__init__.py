@@ -3,6 +3,7 @@
 - `obligations.py`: the classes and helpers with which a proof is written.
 - `scope.py`: what a proof covers, assumes and excludes.
 - `runner.py`: runs all obligations. `prover.py`: explores all paths of one obligation.
+- `changing_fields.py`: repeats a proof that has taken a changing field for a constant.
 - `selection.py`: the obligations that `--call` names.
 - `replays.py`: cross-checks paths against CPython.
 - `clause_fields.py`: the fields that a broken clause reads.

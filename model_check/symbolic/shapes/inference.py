@@ -8,13 +8,18 @@ from __future__ import annotations
 import enum
 import sys
 from collections import Counter, defaultdict, deque
-from collections.abc import Callable, Collection, Sequence
-from contextlib import suppress
+from collections.abc import Callable, Collection, Iterator, Sequence
+from contextlib import contextmanager, suppress
+from contextvars import ContextVar
 from types import UnionType
 from typing import Any, TypeVar, Union, cast, get_args, get_origin, get_type_hints
 
 from ionian.model_check.symbolic.code.allowed_classes import is_python
-from ionian.model_check.symbolic.code.assignments import assignments_to, declared_type
+from ionian.model_check.symbolic.code.assignments import (
+    assignments_to,
+    declared_type,
+    type_of_parameter,
+)
 from ionian.model_check.symbolic.shapes.kinds import (
     BYTES,
     CONSTANT,
@@ -60,6 +65,7 @@ _USUAL: dict[type, object] = {
     dict: dict[int, int],
 }
 """For a field without an annotation, by the class of its first value."""
+_changing: ContextVar[Collection[str]] = ContextVar("changing fields", default=())
 
 
 class NoShape(Exception):
@@ -67,6 +73,16 @@ class NoShape(Exception):
 
     The field then counts as a constant, so code that changes it leaves the proof open.
     """
+
+
+@contextmanager
+def known_to_change(fields: Collection[str]) -> Iterator[None]:
+    """Do not take these fields for constants, although only one line assigns each."""
+    token = _changing.set(fields)
+    try:
+        yield
+    finally:
+        _changing.reset(token)
 
 
 def listed_in(table: Table, thing: object) -> dict[str, Shape]:
@@ -146,7 +162,8 @@ def guessed_shape(cls: type, name: str, first: Any, ids: Sequence[int]) -> Shape
     if _is_a_record_of_zeros(first):
         return Counters(kind, fields_of(first))
     is_in_a_dataclass = name in getattr(cls, "__dataclass_fields__", ())  # no source sets it first
-    if written.is_set_once and kind not in _CONTAINERS and not is_in_a_dataclass:
+    is_set_once = written.is_set_once and f"{cls.__name__}.{name}" not in _changing.get()
+    if is_set_once and kind not in _CONTAINERS and not is_in_a_dataclass:
         return CONSTANT
     if type(first) is float:
         return Deadline(first)
@@ -155,10 +172,12 @@ def guessed_shape(cls: type, name: str, first: Any, ids: Sequence[int]) -> Shape
     try:
         if kind is dict and first and all(type(key) is str for key, _ in entries_of(first)):
             return DictWith({key: shape_of(type_of(v)) for key, (_, v) in entries_of(first)})
-        if written.is_set_once and first:  # a table that the constructor has filled
+        if is_set_once and first:  # a table that the constructor has filled
             return CONSTANT
-        type_ = declared_in(cls, name) or _USUAL.get(kind, kind)
-        return shape_of_field(type_, ids, maxlen_of(first))
+        type_ = declared_in(cls, name)
+        if type_ is None and written.is_set_once and kind not in _CONTAINERS:
+            type_ = type_of_parameter(cls, name)
+        return shape_of_field(type_ or _USUAL.get(kind, kind), ids, maxlen_of(first))
     except (NoShape, NameError, RecursionError):
         return CONSTANT  # if the code changes the field, the report asks for a shape
 

@@ -495,5 +495,9 @@ class Misfit(Undecided):
         self.field = field
 
 
+class ChangingField(Misfit):
+    """A call has made an object with another value in a field that was taken for a constant."""
+
+
 class UnknownField(Misfit):
     """The fields of a class are not those of its table."""

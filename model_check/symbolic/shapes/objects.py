@@ -9,12 +9,13 @@ from typing import NamedTuple, TypeVar, cast
 
 from ionian.model_check.symbolic.paths.replay import Replay
 from ionian.model_check.symbolic.shapes.constants import alike, held_by
-from ionian.model_check.symbolic.shapes.inference import completed, listed_in
+from ionian.model_check.symbolic.shapes.inference import completed, known_to_change, listed_in
 from ionian.model_check.symbolic.shapes.kinds import (
     BUILT,
     CONSTANT,
     FLAG,
     NUMBER,
+    ChangingField,
     Guessed,
     Misfit,
     Shape,
@@ -170,7 +171,20 @@ class Objects:
                 if id(part) in owners:  # later calls would see that of the template
                     reason = f"the constant `{name}` holds {owners[id(part)]}, which may change"
                     raise Misfit(type(each.thing), name, reason)
-            _demand(each.thing, name, alike(value, getattr(each.template, name)))
+            try:
+                _demand(each.thing, name, alike(value, getattr(each.template, name)))
+            except Misfit as misfit:
+                is_a_start = self._made_for(objects[0]) is None
+                if is_a_start or not self._could_have_a_shape(each, name):
+                    raise
+                raise ChangingField(misfit.cls, name, misfit.reason) from None
+
+    def _could_have_a_shape(self, shaped: Shaped, name: str) -> bool:
+        """A function has none, and neither has a field that the table declares as a constant."""
+        made = self._made.get(id(shaped.template))
+        template = made.template if made else shaped.template
+        with known_to_change([f"{type(template).__name__}.{name}"]):
+            return completed(shaped.table, template, self._ids)[name] is not CONSTANT
 
 
 def check_listed(thing: object, table: Table) -> None:

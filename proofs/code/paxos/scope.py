@@ -7,6 +7,7 @@ here, run `python -m ionian.generate`.
 from __future__ import annotations
 
 from dataclasses import fields, replace
+from typing import Any
 
 from ionian.impl import paxos
 from ionian.impl.options import options_of
@@ -25,8 +26,26 @@ from ionian.model_check.symbolic.proving.scope import (
 from ionian.model_check.symbolic.shapes import NUMBER, Table
 from ionian.proofs.code.options import declared_shapes
 
+
+def _is_corrected(name: str) -> bool:
+    """Whether Config replaces a value below an option's range, instead of refusing it."""
+    least = options_of(Config)[name].least
+    if least is None:
+        return False
+    given: dict[str, Any] = {name: least - 1}
+    try:
+        return bool(getattr(Config(0, (0,), (0,), (0,), **given), name) >= least)
+    except Exception:  # the obligation `config` reports any other error than a refusal
+        return False
+
+
 _NUMBERS = [name for name, option in options_of(Config).items() if type(option.default) is int]
-OPTIONS: Table = {**dict.fromkeys(_NUMBERS, NUMBER), **declared_shapes(Config)}
+OPTIONS: Table = {
+    **dict.fromkeys(_NUMBERS, NUMBER),
+    **declared_shapes(Config),
+    # The constructor may use such a value before it corrects it.
+    **dict.fromkeys(filter(_is_corrected, _NUMBERS), NUMBER),
+}
 """Each obligation holds for all of these values that the constructor of Config accepts."""
 SIZES = ("phase_1_quorum", "phase_2_quorum")
 _COMPUTED = [each.name for each in fields(Config) if not each.init]

@@ -23,7 +23,12 @@ RIGHT, WRONG = "self.config.is_phase_2_quorum", "self.config.is_phase_1_quorum"
 REPLACEMENTS = {
     "the same": (f"self._tally = Tally({RIGHT})", "PARTLY PROVED"),
     "a function": (f"self._tally = Tally({WRONG})", "Tally.is_enough may hold"),
-    "a number": (f"self._tally = Tally({RIGHT}, self.state.round)", "Tally.limit may hold"),
+    "a number": (f"self._tally = Tally({RIGHT}, self.state.round)", "PARTLY PROVED"),
+    "a number that decides": (
+        f"self._tally = Tally({RIGHT}, self._tally.limit + 1); self.phase = "
+        "Phase.ACCEPTING if self._tally.limit > 1 else self.phase",
+        "no clause reads Tally.limit",
+    ),
     "a subclass": (f"self._tally = Eager({RIGHT})", "replaced by a value of another class"),
     "a field": (f"self._tally = Tally({RIGHT}); self._tally.x = 1", "has the field `x`"),
     "a swap": (
@@ -33,7 +38,7 @@ REPLACEMENTS = {
 }
 
 
-@pytest.mark.parametrize("case", long_except(["the same", "a function", "a swap"], REPLACEMENTS))
+@pytest.mark.parametrize("case", long_except(["a number", "a function", "a swap"], REPLACEMENTS))
 def test_a_new_tally_for_each_ballot(case, tmp_path):
     statement, expected = REPLACEMENTS[case]
     copy = Repository(tmp_path / "copy")
@@ -47,12 +52,15 @@ def test_a_new_tally_for_each_ballot(case, tmp_path):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize(("given", "expected"), [(2, "PARTLY PROVED"), (1, "Poll.needed may hold")])
-def test_a_new_object_for_each_term_of_raft(given, expected, tmp_path):
+@pytest.mark.parametrize(
+    ("first", "given", "expected"),
+    [(2, 2, "PARTLY PROVED"), (2, 1, "PARTLY PROVED"), ("max", "min", "Poll.needed may hold")],
+)
+def test_a_new_object_for_each_term_of_raft(first, given, expected, tmp_path):
     copy, file = Repository(tmp_path / "copy"), "impl/raft/state.py"
     poll = "class Poll:\n    def __init__(self, needed):\n        self.needed = needed\n"
     copy.edit(file, "class State:", f"{poll}\n\nclass State:")
     copy.edit(file, "__slots__ = (", "__slots__ = ('poll',")
-    copy.edit(file, "self.role = FOLLOWER", "self.role = FOLLOWER; self.poll = Poll(2)")
+    copy.edit(file, "self.role = FOLLOWER", f"self.role = FOLLOWER; self.poll = Poll({first})")
     copy.edit(file, "= role, leader", f"= role, leader; self.poll = Poll({given})")
     assert expected in copy.ionian("prove impl raft --nodes 2 --call TimeoutNow --workers 1").text

@@ -29,6 +29,24 @@ def test_an_option_outside_the_scope_hides_no_unsafe_sizes(tmp_path):
     assert "obligations are open" in found.text
 
 
+@pytest.mark.parametrize(
+    ("before", "expected"),
+    [
+        ('for name in ("proposers"', "PARTLY PROVED"),
+        ("if self.phase_1_quorum is not", "REFUTED"),
+    ],
+)
+def test_a_config_may_correct_an_option_before_it_uses_it(before, expected, tmp_path):
+    copy = Repository(tmp_path / "copy")
+    option = "margin: int = field(default=1, metadata={'least': 1})"
+    copy.edit(CONFIG, "is_quorum: QuorumSystem =", f"{option}\n    is_quorum: QuorumSystem =")
+    used = "at_least(len(self.acceptors) // 2 + self.margin, self.acceptors)"
+    copy.edit(CONFIG, "first = second = system", f"first, second = system, {used}")
+    correction = "object.__setattr__(self, 'margin', max(1, self.margin))"
+    copy.edit(CONFIG, before, f"{correction}\n        {before}")
+    assert expected in copy.ionian("prove impl paxos --call config --call learner --workers 1").text
+
+
 @pytest.mark.parametrize("voters", [1, 2])
 def test_raft_may_have_few_voters(voters, tmp_path):
     copy, check = Repository(tmp_path / "copy"), "elif self.id not in self.voters"

@@ -1,0 +1,54 @@
+"""Repeats a proof if a field that it took for a constant turns out to change.
+
+Only one line assigns `Attempt.number`, so it first counts as a constant. If a call then stores
+`Attempt(number + 1)`, that obligation stays open, and names the field. The next proof gives the
+field any value of its type. It is a whole proof of its own, and takes no outcome from the first.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from dataclasses import replace
+from functools import partial
+
+from ionian.model_check.symbolic.proving.obligations import Obligation, ProofTarget
+from ionian.model_check.symbolic.proving.results import CodeProof
+from ionian.model_check.symbolic.proving.runner import Load
+from ionian.model_check.symbolic.shapes.inference import known_to_change
+
+
+def prove_until_shapes_fit(load: Load, prove: Callable[[Load], CodeProof]) -> CodeProof:
+    """The last of these proofs. Each has more changing fields, so there are only a few."""
+    proof = prove(load)
+    began = proof.began
+    while proof.refuted is None and not proof.stopped:
+        known = set(proof.subject.changing_fields)
+        found = {doubt.changing_field for doubt in proof.doubts if doubt.changing_field}
+        if found <= known:
+            break
+        proof = prove(partial(_with_changing_fields, load, known | found))
+        proof.began = began
+    return proof
+
+
+def _with_changing_fields(load: Load, fields: Iterable[str]) -> ProofTarget:
+    """A target whose pre-states have any values in these fields, such as `Attempt.number`."""
+    target, names = load(), tuple(sorted(fields))
+
+    def run(body: Callable[[], None]) -> None:
+        with known_to_change(names):
+            body()
+
+    def widened(obligation: Obligation) -> Obligation:
+        return replace(
+            obligation,
+            prepare=lambda: partial(run, obligation.prepare()),
+            instances=[*map(widened, obligation.instances)],
+        )
+
+    return replace(
+        target,
+        obligations=[*map(widened, target.obligations)],
+        digest=target.digest + repr(names),
+        changing_fields=names,
+    )
