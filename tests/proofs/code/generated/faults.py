@@ -22,5 +22,14 @@ FAULTS = {
     "an assumption about sizes is lost": [
         ("proofs/code/spec_assumptions.py", "in _guards(spec.init.body, NO_NAMES)", "in ()"),
     ],
+    "a large Config has no small role": [
+        (f"{_ENGINE}/proving/scope.py", "WATCHED if is_only_role else 0", "WATCHED"),
+    ],
+    "a restart always has a state": [
+        ("proofs/code/paxos/pre_state.py", 'if flag("has an empty disk"):', "if False:"),
+    ],
+    "an option outside the scope is only a note": [
+        (f"{_ENGINE}/proving/scope.py", "raise Unanswered(reason,", "raise Undecided(reason,"),
+    ],
 }
 """Each edit has a file, its present text, and the faulty text."""

@@ -1,6 +1,8 @@
 """Composes refactors of `impl/paxos`. Each has places where a bug can be injected."""
 
 from dataclasses import dataclass, field
+from functools import cache
+from itertools import count
 from random import Random
 
 from tests.conformance.refactor_check.repositories import ROOT
@@ -9,12 +11,18 @@ VARIANT = "variant.py"
 PHASE_1, PHASE_2 = "self.config.is_phase_1_quorum", "self.config.is_phase_2_quorum"
 
 
+@cache
+def _shipped(file):
+    return (ROOT / file).read_text()
+
+
 @dataclass
 class Code:
     """The files of one version. Of the places of its bug, the first `steps` are wrong."""
 
     bug: str = ""
     steps: int = 0
+    core: str = "paxos"
     files: dict[str, str] = field(default_factory=dict)
     rewrites: list[str] = field(default_factory=list)
     places: list[str] = field(default_factory=list)
@@ -25,8 +33,8 @@ class Code:
         return wrong if bug == self.bug and self.places.count(bug) <= self.steps else right
 
     def edit(self, module, old, new):
-        file = f"impl/paxos/{module}.py"
-        text = self.files.get(file) or (ROOT / file).read_text()
+        file = module if "/" in module else f"impl/{self.core}/{module}.py"
+        text = self.files.get(file) or _shipped(file)
         assert old in text, f"{file} has no {old!r} any more"
         self.files[file] = text.replace(old, new)
 
@@ -37,6 +45,8 @@ class Code:
 def known_mutants(code):
     sizes = "phase_2_quorum, len(self.{})"
     code.mutate("another role", "config", sizes.format("acceptors"), sizes.format("proposers"))
+    code.mutate("two acceptors", "config", "if q1 + q2", "if n - 2 and q1 + q2")
+    code.mutate("one learner", "config", "q1 + q2 <=", "len(self.learners) - 1 and q1 + q2 <=")
     code.mutate("disjoint sizes", "config", "q1 + q2 <= n", "q1 + q2 < n")
     code.mutate("half is a majority", "quorums", "> len(members)", ">= len(members)")
     # With `!=`, the coverage of `--against` would object that the test is never false.
@@ -56,6 +66,13 @@ TALLY = """class Tally:
 """
 
 
+def _numbered(code, tally):
+    """Each new object has another value in a field that only its constructor sets."""
+    tally = tally.replace("is_enough):", "is_enough, number=0):\n        self.number = number")
+    test = "self.is_enough(self.accepted)"
+    return tally.replace(test, code.either("a later object", test, f"self.number > 1 or {test}"))
+
+
 def extract_an_object(code, draw):
     classes, cls = TALLY, "Tally"
     if draw.random() < 0.3:
@@ -69,6 +86,9 @@ def extract_an_object(code, draw):
     else:
         first = code.either("the first object", PHASE_2, PHASE_1)
         reset = "self._accepted.clear()"
+    if cls == "Tally" and "clear" not in reset and draw.random() < 0.5:
+        classes = _numbered(code, classes)
+        reset = reset.replace(")", ", self._tally.number + 1)")
     if draw.random() < 0.5:
         code.files["impl/paxos/tally.py"] = classes
         classes = f"from ionian.impl.paxos.tally import {cls}\n\n\n"
@@ -97,6 +117,63 @@ def add_an_option(code, _):
             {reaction}"""
     code.edit("config", "    is_quorum: QuorumSystem", f"{option}    is_quorum: QuorumSystem")
     code.edit("config", "first = second = system", use)
+
+
+def correct_an_option(code, _):
+    option = "    extra: int = field(default=0, metadata={'least': 0})\n"
+    code.edit("config", "    is_quorum: QuorumSystem", f"{option}    is_quorum: QuorumSystem")
+    read, correct = "extra = self.extra", "object.__setattr__(self, 'extra', max(0, self.extra))"
+    lines = code.either("the uncorrected value", f"{correct}; {read}", f"{read}; {correct}")
+    code.edit("config", "system = majority(", f"{lines}\n        system = majority(")
+    code.edit("config", "at_least(q2,", "at_least(q2 + extra,")
+
+
+def make_a_dataclass(code, _):
+    is_compared = code.either("a field that is not compared", True, False)
+    head = "@dataclass(frozen=True, order=True)\nclass Ballot:"
+    code.edit("ballot", "from typing", "from dataclasses import dataclass, field\nfrom typing")
+    code.edit("ballot", "class Ballot(NamedTuple):", head)
+    code.edit(
+        "ballot", "    proposer: int\n", f"    proposer: int = field(compare={is_compared})\n"
+    )
+
+
+CLAUSE = '''@PROPOSER.clause()
+def new_proposer_has_not_proposed(w):
+    """A new proposer is idle, and has proposed nothing."""
+    is_new, is_own = w.machine._is_new, lambda m: w.names.belongs_to(w.me, m.ballot)
+    yield w.spec.each("accepts", lambda m: implies(is_new, not_(is_own(m))))
+    yield implies(is_new, is_in(w, Phase.IDLE))
+
+
+# --- Learner'''
+
+
+def notice_an_empty_disk(code, _):
+    """With the bug, the first ballot needs no write, so a restarted proposer uses it again."""
+    code.mutate("a reserved round", "proposer", "or ProposerState()", "or ProposerState(1)")
+    code.edit("proposer", "self._wait = 0", "self._wait = 0; self._is_new = state is None")
+    code.edit("proposer", "(self.state.round,", "(0 if self._is_new else self.state.round,")
+    code.edit("proposer", "self.ballot = next", "self._is_new = False; self.ballot = next")
+    code.edit("proofs/code/paxos/fields.py", '"_wait":', '"_is_new": FLAG, "_wait":')
+    code.edit("proofs/code/paxos/invariant.py", "# --- Learner", CLAUSE)
+
+
+def add_an_unchecked_option(code, _):
+    """It is harmless, but leaves the proof open. So it comes only with a bug, which it may hide."""
+    option = "    pause: int = field(default=1, metadata={'least': 1})\n" if code.bug else ""
+    code.edit("config", "    is_quorum: QuorumSystem", f"{option}    is_quorum: QuorumSystem")
+
+
+def leave_a_shape(code, _):
+    """This is harmless in the same way."""
+    if code.bug:
+        code.edit(
+            "proposer",
+            "self.phase = Phase.ACCEPTING",
+            "self.phase = Phase.ACCEPTING; self._refusals = -1",
+        )
+        code.edit("proposer", "min(self._refusals,", "min(abs(self._refusals),")
 
 
 def add_a_flag(code, _):
@@ -182,6 +259,11 @@ REWRITES = {
     extract_an_object: 0.5,
     cache_a_value: 0.4,
     add_an_option: 0.3,
+    correct_an_option: 0.15,
+    make_a_dataclass: 0.15,
+    notice_an_empty_disk: 0.15,
+    add_an_unchecked_option: 0.1,
+    leave_a_shape: 0.1,
     add_a_flag: 0.3,
     add_a_class_constant: 0.2,
     add_a_variant: 0.25,
@@ -190,13 +272,16 @@ REWRITES = {
 """In the order in which they apply, each with its probability."""
 
 
-def _generated(seed, code):
+def _rewrites_of(seed):
     draw = Random(seed)
+    return [rewrite for rewrite, probability in REWRITES.items() if draw.random() < probability]
+
+
+def _generated(seed, code):
     known_mutants(code)
-    for rewrite, probability in REWRITES.items():
-        if draw.random() < probability:
-            code.rewrites.append(rewrite.__name__)
-            rewrite(code, draw)
+    for rewrite in _rewrites_of(seed):
+        code.rewrites.append(rewrite.__name__)
+        rewrite(code, Random(f"{rewrite.__name__} {seed}"))
     return code
 
 
@@ -206,3 +291,9 @@ def versions_of(seed):
     bug = Random(f"bug {seed}").choice(twin.places)
     steps = range(1, twin.places.count(bug) + 1)
     return [twin, *[_generated(seed, Code(bug, step)) for step in steps]]
+
+
+def first_seed(bug, *rewrites):
+    """The first seed with this bug and just these rewrites. A new rewrite changes all seeds."""
+    fitting = (seed for seed in count() if {*_rewrites_of(seed)} == {*rewrites})
+    return next(seed for seed in fitting if versions_of(seed)[-1].bug == bug)

@@ -9,11 +9,19 @@ from contextlib import suppress
 from dataclasses import fields
 from random import Random
 
-from ionian.impl.paxos import Accepted, Acceptor, Config, ConfigError, Learner, Proposer
+from ionian.impl.paxos import (
+    Accepted,
+    Acceptor,
+    Config,
+    ConfigError,
+    Learner,
+    MessageError,
+    Proposer,
+)
 
 
 def _options(draw, acceptors):
-    values = {bool: (False, True), int: (0, 1, 1, 1, 4, 4)}
+    values = {bool: (False, True), int: (-1, 0, 1, 1, 1, 1, 4, 4, 4)}
     options = [each for each in fields(Config) if type(each.default) in values]
     found = {each.name: draw.choice(values[type(each.default)]) for each in options}
     if draw.random() < 0.5:
@@ -21,10 +29,17 @@ def _options(draw, acceptors):
     return found
 
 
-def _sent_by(machine):
-    messages = machine.ready().messages
+def _sent_by(machine, disks):
+    ready = machine.ready()
+    if ready.state is not None:
+        disks[machine.config.id] = ready.state
     machine.advance()
-    return messages
+    return ready.messages
+
+
+def _deliver(message, machine):
+    with suppress(MessageError):
+        machine.step(message)
 
 
 def _chosen_values(draw, sizes):
@@ -34,20 +49,29 @@ def _chosen_values(draw, sizes):
     learner = Learner(Config(0, *roles, **options))
     for n, proposer in enumerate(proposers):
         proposer.propose(bytes([n]))
-    for proposer in draw.choices(proposers, k=14):
+    disks, crashed, replies = {}, [], []
+    for step, n in enumerate(draw.choices(roles[0], k=14)):
+        if draw.random() < 0.1:
+            crashed.append(proposers[n])
+            proposers[n] = Proposer(proposers[n].config, lambda _: 0, disks.get(n))
+            proposers[n].propose(bytes([n, step]))
+        proposer = proposers[n]
+        for late in [m for m in replies if m.receiver == n and draw.random() < 0.5]:
+            _deliver(late, proposer)
         proposer.tick()
-        for request in [m for m in _sent_by(proposer) if draw.random() < 0.6]:
+        for request in [m for m in _sent_by(proposer, disks) if draw.random() < 0.6]:
             acceptors[request.receiver].step(request)
-            for reply in _sent_by(acceptors[request.receiver]):
+            for reply in _sent_by(acceptors[request.receiver], {}):
                 if reply.receiver == request.sender:
-                    proposer.step(reply)
+                    _deliver(reply, proposer)
+                    replies.append(reply)
                 if reply.receiver == 0 and isinstance(reply, Accepted):
-                    learner.step(reply)
-    return {each.chosen.value for each in (*proposers, learner) if each.chosen}
+                    _deliver(reply, learner)
+    return {each.chosen.value for each in (*proposers, *crashed, learner) if each.chosen}
 
 
 def _is_unsafe(sizes):
-    for seed in range(600):
+    for seed in range(1000):
         with suppress(ConfigError):
             if len(_chosen_values(Random(seed), sizes)) > 1:
                 return True
@@ -55,4 +79,4 @@ def _is_unsafe(sizes):
 
 
 if __name__ == "__main__":
-    json.dump([*filter(_is_unsafe, [(3, 3, 3), (2, 3, 1), (2, 4, 1)])], sys.stdout)
+    json.dump([*filter(_is_unsafe, [(3, 3, 3), (2, 3, 1), (2, 4, 1), (2, 2, 1)])], sys.stdout)

@@ -2,27 +2,52 @@
 
 import pytest
 
+from tests.proofs.code.generated import rewrites as r
 from tests.proofs.code.generated.faults import FAULTS
-from tests.proofs.code.generated.rewrites import versions_of
+from tests.proofs.code.generated.rewrites import first_seed, versions_of
 from tests.proofs.code.generated.trial import Trial
 from tests.seeds import shifted
 
 pytestmark = [pytest.mark.inside, pytest.mark.slow]
-FIXED_SEEDS = (156, 103)
-FOUND_BY = {
-    "a replaced object is compared with itself": (75, "prove impl"),
-    "the cache ignores the range of an option": (161, "prove impl"),
-    "a proof class may assume more about quorums": (135, "prove impl"),
-    "an assumption about sizes is lost": (103, "prove impl"),
-    "a fixed size claims any roles": (53, "--nodes"),
-    "a failed claim is only a note": (56, "--against"),
+FIXED_CASES = {
+    "the new object": [
+        r.extract_an_object,
+        r.cache_a_value,
+        r.add_an_option,
+        r.add_a_class_constant,
+        r.rename,
+    ],
+    "an assumed size": [r.add_a_variant],
 }
-"""A change of the generator gives each seed another refactor, and then these need new seeds."""
+FOUND_BY = {
+    "a replaced object is compared with itself": (
+        "prove impl",
+        "the new object",
+        r.extract_an_object,
+    ),
+    "the cache ignores the range of an option": ("prove impl", "the range", r.add_an_option),
+    "a proof class may assume more about quorums": (
+        "prove impl",
+        "an assumed intersection",
+        r.add_a_variant,
+    ),
+    "an assumption about sizes is lost": ("prove impl", "an assumed size", r.add_a_variant),
+    "a fixed size claims any roles": ("--nodes", "another role"),
+    "a failed claim is only a note": ("--against", "rare options", r.rename),
+    "a large Config has no small role": ("prove impl", "two acceptors"),
+    "a restart always has a state": ("prove impl", "a reserved round", r.notice_an_empty_disk),
+    "an option outside the scope is only a note": (
+        "--against",
+        "another role",
+        r.add_an_unchecked_option,
+    ),
+}
+"""For each fault: the command that passes unsafe code, the bug, and the rewrites."""
 
 
-@pytest.mark.parametrize("seed", FIXED_SEEDS)
-def test_only_the_correct_twin_passes(seed, tmp_path):
-    trial = Trial(seed, tmp_path)
+@pytest.mark.parametrize("bug", FIXED_CASES)
+def test_only_the_correct_twin_passes(bug, tmp_path):
+    trial = Trial(first_seed(bug, *FIXED_CASES[bug]), tmp_path)
     assert [*trial.wrong_verdicts()] == [], trial
     assert trial.unsafe_sizes, trial
     assert trial.is_twin_proved, trial
@@ -38,8 +63,8 @@ def test_further_seeds(tmp_path):
 @pytest.mark.long
 @pytest.mark.parametrize("fault", FAULTS)
 def test_the_generator_finds_a_fault_of_the_proof(fault, tmp_path):
-    seed, command = FOUND_BY[fault]
-    assert command in Trial(seed, tmp_path, FAULTS[fault]).wrong_verdicts()
+    command, *case = FOUND_BY[fault]
+    assert command in Trial(first_seed(*case), tmp_path, FAULTS[fault]).wrong_verdicts()
 
 
 def test_all_rewrites_compose():

@@ -17,7 +17,8 @@ class Trial:
         self._versions = versions_of(seed)
         self._copy = copy = Repository(folder / "copy")
         self._variant = f"--variant {VARIANT}" if VARIANT in self._versions[0].files else ""
-        for name in {*FOLDERS} & {file.partition("/")[0] for file, _, _ in fault}:
+        edited = [*self._versions[0].files, *[file for file, _, _ in fault]]
+        for name in {*FOLDERS} & {file.partition("/")[0] for file in edited} - {"impl"}:
             shutil.copytree(ROOT / name, copy.folder / name)
         for edit in fault:
             copy.edit(*edit)
