@@ -9,6 +9,7 @@ import os
 import platform
 import signal
 import sys
+import threading
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from pkgutil import resolve_name
@@ -19,7 +20,7 @@ from hypothesis import settings
 
 from ionian.model_check.explore.search.walks import time_share
 from ionian.model_check.shared.loading import spec_modules
-from ionian.platforms import shell
+from ionian.platforms import forks, shell
 from tests import needs
 from tests.seeds import SEED
 from tests.spec_files import load
@@ -96,6 +97,10 @@ def pytest_itemcollected(item):
 def pytest_runtest_setup(item):
     if message := missing_marker(item):
         pytest.fail(message, pytrace=False)
+    # Earlier tests leave idle threads, which must not decide how this one starts its workers.
+    for thread in threading.enumerate():
+        if thread is not threading.current_thread():
+            forks.allow_forks_beside(thread)
 
 
 def pytest_collection_modifyitems(config, items):

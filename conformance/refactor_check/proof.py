@@ -6,7 +6,6 @@ repeated that a change can reach. Without an earlier proof nothing is known, and
 
 from __future__ import annotations
 
-import multiprocessing
 import os
 import signal
 import sys
@@ -14,12 +13,13 @@ from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field
 from enum import StrEnum
+from functools import partial
 from multiprocessing.connection import Connection
 from pathlib import Path
 
 from ionian.conformance.code_proofs import prove_code
+from ionian.model_check.shared.process.children import Child, as_internal_error, start_method
 from ionian.model_check.shared.process.resources import SOLVER_BYTES, default_workers
-from ionian.model_check.shared.process.workers import as_internal_error, interrupts_held
 from ionian.model_check.symbolic.proving.obligations import Settings
 from ionian.model_check.symbolic.proving.prover import EDIT_THE_PROOF
 from ionian.model_check.symbolic.proving.results import CodeProof, Doubt
@@ -117,17 +117,12 @@ def summary_of(proof: CodeProof) -> Proof:
     )
 
 
-class Prover:
+class Prover(Child):
     """A proof in another process. `stop` ends that process and its workers."""
 
     def __init__(self, name: str, nodes: int, variant: str = "") -> None:
-        spawn = multiprocessing.get_context("spawn")
-        self._pipe, theirs = spawn.Pipe(duplex=False)
-        self._process = spawn.Process(target=_prove, args=(name, nodes, theirs, variant))
+        super().__init__(partial(_prove, name, nodes, variant), start_method())
         self._latest = Proof(Status.STOPPED, nodes)
-        with interrupts_held():
-            self._process.start()
-        theirs.close()
 
     def poll(self) -> Proof:
         """The proof so far. Raises the IonianError of the process, if it has had one."""
@@ -140,21 +135,21 @@ class Prover:
 
     def stop(self) -> None:
         """End the proof. Its proved obligations stay in the cache."""
-        self._process.terminate()
-        self._pipe.close()
-        self._process.join()
+        self.process.terminate()
+        self.pipe.close()
+        self.process.join()
 
     def _receive(self, timeout: float | None, progress: Callable[[Proof], None]) -> Proof:
         with suppress(EOFError, ConnectionError):
-            while self._pipe.poll(timeout):
-                if isinstance(found := self._pipe.recv(), IonianError):
+            while self.pipe.poll(timeout):
+                if isinstance(found := self.pipe.recv(), IonianError):
                     raise found
                 self._latest = found
                 progress(found)
         return self._latest
 
 
-def _prove(name: str, nodes: int, pipe: Connection, variant: str = "") -> None:
+def _prove(name: str, nodes: int, variant: str, pipe: Connection) -> None:
     """The other process. It sends the figures so far, then the whole proof or an error."""
 
     def progress(proof: CodeProof) -> None:

@@ -4,6 +4,7 @@
 - `shell.py`: writes a command that the user's shell can run.
 - `standard_output.py`: the errors of standard output, such as a closed pipe.
 - `open_files.py`: the limit of open files.
+- `forks.py`: whether this process may fork, given its threads.
 - `engine_lock.py`: lets threads take turns in the engines, also across a fork.
 
 They need only the standard library. The memory of compiled code also differs; see

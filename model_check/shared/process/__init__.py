@@ -1,5 +1,6 @@
 """What a command needs from the operating system.
 
+- `children.py`: starts the process of any worker, as a fork where that is safe.
 - `workers.py`: shares the jobs of a proof among processes.
 - `worker_pool.py`: runs each seed of `refine impl` in a fork, and keeps their order.
 - `threads.py`: threads, and pools that continue if the system refuses one.

@@ -14,11 +14,12 @@ from __future__ import annotations
 import threading
 import time
 from collections.abc import Callable, Iterator
-from contextlib import AbstractContextManager, contextmanager
+from contextlib import AbstractContextManager, ExitStack, contextmanager
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, TypeVar
 
 from ionian.model_check.shared.process import threads
+from ionian.platforms.forks import allow_forks_beside
 
 if TYPE_CHECKING:  # only commands that show something need them
     from rich.console import Console
@@ -39,6 +40,8 @@ _REFRESH = 0.25
 started = time.monotonic()
 """The start of the process. `ionian/__main__.py` runs first, and sets a more exact time."""
 _tasks: list[tuple[str, float]] = []
+drawing = threading.Lock()
+"""Held while the line is drawn, which imports modules and locks a stream. A fork waits for it."""
 
 T = TypeVar("T")
 
@@ -61,6 +64,12 @@ _verdicts: list[_EarlyVerdict] = []
 _consoles: list[Console] = []
 announced: set[str] = set()
 """The warnings that the latest `live` has printed."""
+
+
+def forget_displays() -> None:
+    """In a fork: leave the progress and the warnings to the parent."""
+    _verdicts.clear()
+    _consoles.clear()
 
 
 def announce(warning: str) -> None:
@@ -141,7 +150,7 @@ def display(
     over, early = threading.Event(), _EarlyVerdict(with_verdict)
     target = _at_terminal if out.is_terminal else _elsewhere
     show = threading.Thread(target=target, args=(out, line, over, early), daemon=True)
-    threads.start(show)
+    threads.start(allow_forks_beside(show))
     _verdicts.append(early)
     _consoles.append(out)
     if not continues:
@@ -177,20 +186,24 @@ def _at_terminal(
 ) -> None:
     if over.wait(max(BRIEF, started + FIRST - time.monotonic())):
         return
-    from rich.live import Live  # noqa: PLC0415  # as above
+    with ExitStack() as stack:
+        with drawing:
+            from rich.live import Live  # noqa: PLC0415  # as above
 
-    # Results go to another stream, and only after the line has disappeared.
-    with Live(
-        get_renderable=line,
-        console=out,
-        transient=True,
-        auto_refresh=False,
-        redirect_stdout=False,
-        redirect_stderr=False,
-    ) as display:
+            # Results go to another stream, and only after the line has disappeared.
+            display = Live(
+                get_renderable=line,
+                console=out,
+                transient=True,
+                auto_refresh=False,
+                redirect_stdout=False,
+                redirect_stderr=False,
+            )
+            stack.enter_context(display)
         while not over.wait(_REFRESH):
-            early.print_if_due(out)
-            display.refresh()
+            with drawing:
+                early.print_if_due(out)
+                display.refresh()
 
 
 def _elsewhere(
@@ -198,7 +211,8 @@ def _elsewhere(
 ) -> None:
     last = time.monotonic()
     while not over.wait(min(_REFRESH, BETWEEN)):
-        early.print_if_due(out)
-        if time.monotonic() - last >= BETWEEN:
-            last = time.monotonic()
-            out.print("  ".join(line().plain.splitlines()), soft_wrap=True)
+        with drawing:
+            early.print_if_due(out)
+            if time.monotonic() - last >= BETWEEN:
+                last = time.monotonic()
+                out.print("  ".join(line().plain.splitlines()), soft_wrap=True)

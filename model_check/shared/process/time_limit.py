@@ -24,6 +24,7 @@ from contextvars import ContextVar
 from typing import TypeVar
 
 from ionian.model_check.shared.process import threads
+from ionian.platforms.forks import allow_forks_beside
 
 T = TypeVar("T")
 
@@ -89,7 +90,7 @@ class TimeLimit:
         timer = threading.Thread(target=self._watch, args=(self._ended,), daemon=True)
         token = _present.set(self)
         try:
-            threads.start(timer)
+            threads.start(allow_forks_beside(timer))
             yield
         finally:
             try:

@@ -201,7 +201,7 @@ def test_an_interrupt_while_a_prover_starts_is_raised_after_the_start() -> None:
     program = """
 import signal
 from concurrent.futures import ThreadPoolExecutor
-from ionian.model_check.shared.process.workers import interrupts_held
+from ionian.model_check.shared.process.children import interrupts_held
 
 stops = signal.SIGINT, signal.SIGTERM
 signal.signal(signal.SIGTERM, signal.default_int_handler)

@@ -551,6 +551,7 @@ def test_workers_refuse_other_code_than_their_parents(monkeypatch):
     from ionian.conformance.code_proofs import prove_code
     from ionian.impl.paxos import proposer
 
+    monkeypatch.setenv("IONIAN_NO_FORK", "1")  # a fork has the code of its parent
     monkeypatch.setattr(proposer, "_MAX_DOUBLINGS", 5)
     with pytest.raises(IonianError, match="ionian.impl.paxos or its proof has changed meanwhile"):
         prove_code("paxos", 1, Settings(jobs=1))

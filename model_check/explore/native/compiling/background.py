@@ -17,6 +17,7 @@ from dataclasses import dataclass, field
 from ionian.model_check.explore.common.memory import committed
 from ionian.model_check.shared.process import threads
 from ionian.model_check.shared.process.time_limit import wait_for
+from ionian.platforms.forks import allow_forks_beside
 
 COMPILER_BYTES = 32 << 20
 """LLVM ends the process if it gets no memory. So a job fails early if less than this is left."""
@@ -49,7 +50,7 @@ class _Queue:
     def start_thread(self) -> None:
         if self.jobs and self.thread is None:
             thread = threading.Thread(target=self._run, name="compiler", daemon=False)
-            threads.start(thread)
+            threads.start(allow_forks_beside(thread))  # see `_hold_idle`
             self.thread = thread  # only now, so that the next job tries again after a failure
 
     def _run(self) -> None:
