@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import ast
 import sys
+from collections import OrderedDict, deque
 from collections.abc import Collection, Iterator, Sequence
 from functools import cached_property
+from types import MappingProxyType
 
 from ionian.model_check.symbolic.code.allowed_classes import factories_of, is_own, is_python
 from ionian.model_check.symbolic.code.blocks import Definition, Mark
@@ -34,6 +36,14 @@ _ONLY_READ = {
 """Python's functions and methods that change nothing."""
 _FILLS = {"add", "append", "discard", "extend", "insert", "pop", "setdefault", "sort", "update"}
 """The methods that change only the container that they are called on."""
+_CHANGES = {
+    name
+    for container in (list, set, OrderedDict, deque, bytearray)
+    for name in dir(container)
+    if callable(getattr(container, name))
+    and not any(hasattr(frozen, name) for frozen in (tuple, frozenset, MappingProxyType, bytes))
+} - {"fromkeys"} | {"subtract"}
+"""The methods that only mutable containers have. The package may use these names, too."""
 _CONTAINERS = ("deque", "dict", "list", "set", "sorted")
 _NEW_VALUES = (ast.Constant, ast.List, ast.Set, ast.Dict, ast.ListComp, ast.SetComp, ast.DictComp)
 _JUMPS = (ast.Return, ast.Break, ast.Continue, ast.Yield)
@@ -140,7 +150,9 @@ class Errors:
                         return False
                 case ast.Attribute() | ast.Subscript() if not isinstance(node.ctx, ast.Load):
                     return False
-                case ast.Attribute() if not self._is_pure_read(node):
+                case ast.Attribute(ast.Name(name), how) if name in own and how in _FILLS:
+                    continue
+                case ast.Attribute(_, name) if name in _CHANGES or not self._is_pure_read(node):
                     return False
                 case ast.AugAssign() | ast.Global() | ast.Nonlocal() | ast.With():
                     return False
@@ -156,7 +168,7 @@ class Errors:
             new = set(filter(is_a_property, self._names.definitions_of(waiting.pop()))) - getters
             getters |= new
             waiting += [node for node in within(*new) if isinstance(node, ast.Attribute)]
-        return all(self.changes_nothing(each) for each in getters if _acts(each))
+        return all(self.changes_nothing(each) for each in getters if _acts(each, self._names))
 
     def _is_pure_call(self, call: ast.Call, is_raised: bool) -> bool:
         name, definitions = name_in(call.func), self._names.definitions_of(call.func)
@@ -239,12 +251,14 @@ def _is_plain(cls: type) -> bool:
     return not is_python(cls.__module__) and not any(map(is_own, [*inherited, *factories_of(cls)]))
 
 
-def _acts(function: Definition) -> bool:
+def _acts(function: Definition, names: Names) -> bool:
     for node in within(function):
         match node:
             case ast.Expr(ast.Call()) | ast.AugAssign():
                 return True
-            case ast.Call(called) if name_in(called) not in _ONLY_READ:
+            case ast.Call(called) if name_in(called) not in _ONLY_READ or names.definitions_of(
+                called
+            ):
                 return True
             case ast.Attribute() | ast.Subscript() if not isinstance(node.ctx, ast.Load):
                 return True

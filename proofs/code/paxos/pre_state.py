@@ -36,7 +36,7 @@ from ionian.model_check.symbolic.proving.obligations import (
     result,
 )
 from ionian.model_check.symbolic.shapes import Shaped, Table, build
-from ionian.model_check.symbolic.shapes.constants import constant, in_each_case
+from ionian.model_check.symbolic.shapes.constants import constant, frozen, in_each_case
 from ionian.model_check.symbolic.shapes.declared import claim_declared
 from ionian.model_check.symbolic.shapes.ids import (
     any_ids,
@@ -134,6 +134,10 @@ def _watch_the_lowest(ids: Cluster) -> None:
     ids.lowest = ite(ids.present[1], least(first, second), first)
 
 
+def _any_options(config: str) -> dict[str, object]:
+    return {name: shape.any(f"{config}.{name}") for name, shape in OPTIONS.items()}
+
+
 def _any_sizes(acceptors: int, count: int, has_sizes: bool) -> dict[str, int]:
     """Any quorum sizes that the obligation `config` lets pass, within `FEW_PROMISES`."""
     sizes = {name: number(f"config.{name}", 1) for name in SIZES}
@@ -161,8 +165,8 @@ class PreState(Frame):
         self._count = count
         self._ids = ids = {each: _any_nodes(each, count, is_own=each is role) for each in _ROLES}
         mine = one_and_the_others(ids[role])
-        options = {name: shape.any(f"config.{name}") for name, shape in OPTIONS.items()}
-        make = partial(_Template.of, role, mine[0], *map(all_members, ids.values()), **options)
+        self._make = partial(_Template.of, role, mine[0], *map(all_members, ids.values()))
+        make = partial(self._make, **_any_options("config"))
         self._template, sizes = self._any_quorums(role, make, size_of_cluster(ids[Acceptor]))
         self.config = self._template.config
         self.fields = fields.Fields(ids[Proposer], ids[Acceptor], basis.fields)
@@ -205,17 +209,18 @@ class PreState(Frame):
 
     @property
     def _shaped(self) -> Shaped:
-        return Shaped(self.w.machine, self.table, real_of(self._first))
+        return Shaped(self.w.machine, self.table, self._constants)
 
     def any_machine(self, **given: Any) -> Any:
         """Make an arbitrary abstract machine, and store it in the world."""
-        self._first = self.viewer.any(self._template.machine, self.table, given=given)
-        self.w.machine = self._first
-        self.viewer.spell(self._first, "w.machine")
-        self.box: Any = self._first._outbox if self._sends else []
+        machine = self.w.machine = self.viewer.any(self._template.machine, self.table, given=given)
+        self._constants = real_of(machine)
+        """A real machine with the constants that this one must have."""
+        self.viewer.spell(machine, "w.machine")
+        self.box: Any = machine._outbox if self._sends else []
         if now.is_symbolic:
             now.path.frame = self
-        return self._first
+        return machine
 
     def build(self) -> None:
         """After the invariant is assumed: let the view build the machine's other fields."""
@@ -335,12 +340,25 @@ class PreState(Frame):
         """A machine starts from a state that it has had. The spec has its steps up to there."""
         state = self.w.machine.state
         if flag("has an empty disk"):  # its state has never changed, but it may have sent messages
+            now.run.assume(same(self._first_state(), state))
+            self._change_the_options()
             self.new_machine()
-            now.run.assume(same(on_disk(self.w.machine), state))
         else:
+            self._change_the_options()
             self.new_machine(state)
         now.run.claim(_KNOWS_ITS_DISK, same(on_disk(self.w.machine), state))
         now.run.claim("A machine starts with an empty outbox.", is_empty(self.w.machine._outbox))
+
+    def _first_state(self) -> object:
+        self.new_machine()
+        return on_disk(self.w.machine)
+
+    def _change_the_options(self) -> None:
+        """The caller must keep only the ids and the quorums, but a clause may read any option."""
+        sizes = {name: getattr(self.config, name) for name in SIZES}
+        self._template = frozen(self._make(**sizes, **_any_options("next config")))
+        self.config = self.w.config = self._template.config
+        self._constants = self._template.machine
 
     def first_start(self) -> None:
         """A machine without a state is in the spec's initial state."""

@@ -314,3 +314,20 @@ def test_a_property_has_the_effects_of_those_that_it_reads(prove):
     reads = [("a", "self.b"), ("b", "self.c"), ("c", "self.items.pop()")]
     getters = [f"    @property\n    def {name}(self): return {value}" for name, value in reads]
     assert len(prove("pass", "\n".join(["class Box:", *getters])).gaps) == 3
+
+
+@pytest.mark.parametrize("name", ["update", "clear", "pop", "appendleft", "remove", "subtract"])
+def test_a_method_may_have_the_name_of_the_one_that_it_calls(name, prove):
+    assert prove("pass", f"class Box:\n    def {name}(self): self.items.{name}()").gaps
+
+
+def test_a_property_has_the_effects_of_a_method_with_a_harmless_name(prove):
+    methods = "    def get(self): self.n = 1\n    @property\n    def a(self): return self.get()\n"
+    assert (
+        len(
+            prove(
+                "pass", f"class Box:\n{methods}    @property\n    def b(self): return self.a"
+            ).gaps
+        )
+        == 3
+    )

@@ -5,6 +5,7 @@ import shutil
 import pytest
 
 from tests.conformance.refactor_check.repositories import ROOT, Repository
+from tests.proofs.code.generated.rewrites import Code, persist_a_flag
 
 pytestmark = [pytest.mark.inside, pytest.mark.slow]
 CONFIG, PROPOSER = "impl/paxos/config.py", "impl/paxos/proposer.py"
@@ -77,3 +78,13 @@ def test_an_empty_disk_does_not_show_that_a_node_has_sent_nothing(tmp_path):
     found = copy.ionian("prove impl paxos --call restart --workers 1")
     assert found.status == 1
     assert "A new proposer has proposed nothing" in found.text
+
+
+def test_a_restart_may_change_an_option_that_a_clause_reads(tmp_path):
+    copy, code = Repository(tmp_path / "copy"), Code("another option after a restart", steps=1)
+    shutil.copytree(ROOT / "proofs", copy.folder / "proofs")
+    persist_a_flag(code, None)
+    for file, text in code.files.items():
+        (copy.folder / file).write_text(text)
+    found = copy.ionian("prove impl paxos --call restart --workers 1")
+    assert "an acceptor that has voted has the flag" in found.text

@@ -31,5 +31,11 @@ FAULTS = {
     "an option outside the scope is only a note": [
         (f"{_ENGINE}/proving/scope.py", "raise Unanswered(reason,", "raise Undecided(reason,"),
     ],
+    "a restart keeps the options": [
+        ("proofs/code/paxos/pre_state.py", "self._change_the_options()", "pass"),
+    ],
+    "a container's method is taken for the package's": [
+        (f"{_ENGINE}/coverage/errors.py", "name in _CHANGES or ", ""),
+    ],
 }
 """Each edit has a file, its present text, and the faulty text."""

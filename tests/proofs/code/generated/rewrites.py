@@ -159,6 +159,38 @@ def notice_an_empty_disk(code, _):
     code.edit("proofs/code/paxos/invariant.py", "# --- Learner", CLAUSE)
 
 
+FLAG_CLAUSE = '''@ACCEPTOR.clause()
+def flag_is_right(w):
+    """With the option, an acceptor that has voted has the flag."""
+    state = w.machine.state
+    yield implies({condition}, any_of(state.has_voted, is_none(state.max_vote)))
+
+
+# --- Proposer'''
+
+
+def persist_a_flag(code, _):
+    """With the bug, the flag is wrong after a restart that turns the option on."""
+    is_set = code.either("another option after a restart", "True", "self.config.tracks")
+    code.edit("config", "    is_quorum: Quorum", "    tracks: bool = False\n    is_quorum: Quorum")
+    code.edit("acceptor", "\n\nclass Acceptor(", "    has_voted: bool = False\n\n\nclass Acceptor(")
+    code.edit("acceptor", "m.value))", f"m.value), {is_set})")
+    omit = "if self.config.tracks and not self.state.has_voted: vote = None"
+    code.edit(
+        "acceptor", "(m.ballot, vote)", f"(m.ballot, vote, self.state.has_voted)\n        {omit}"
+    )
+    clause = FLAG_CLAUSE.format(condition=is_set.replace("self", "w.machine"))
+    code.edit("proofs/code/paxos/invariant.py", "# --- Proposer", clause)
+
+
+def add_a_getter(code, draw):
+    """It has the name of a container's method, which the bug calls."""
+    name, argument = draw.choice([("update", "{n: m}"), ("setdefault", "n, m")])
+    action = code.either("a getter with an effect", "get(n)", f"{name}({argument})")
+    method = f"def {name}(self, n, m):\n        return self._promises.{action}"
+    code.edit("proposer", "def tick(", f"{method}\n\n    def tick(")
+
+
 def add_an_unchecked_option(code, _):
     """It is harmless, but leaves the proof open. So it comes only with a bug, which it may hide."""
     option = "    pause: int = field(default=1, metadata={'least': 1})\n" if code.bug else ""
@@ -262,6 +294,8 @@ REWRITES = {
     correct_an_option: 0.15,
     make_a_dataclass: 0.15,
     notice_an_empty_disk: 0.15,
+    persist_a_flag: 0.15,
+    add_a_getter: 0.15,
     add_an_unchecked_option: 0.1,
     leave_a_shape: 0.1,
     add_a_flag: 0.3,

@@ -16,6 +16,7 @@ from ionian.impl.paxos import (
     ConfigError,
     Learner,
     MessageError,
+    Promise,
     Proposer,
 )
 
@@ -40,6 +41,9 @@ def _sent_by(machine, disks):
 def _deliver(message, machine):
     with suppress(MessageError):
         machine.step(message)
+    for getter in ("update", "setdefault"):
+        if isinstance(message, Promise) and hasattr(machine, getter):
+            getattr(machine, getter)(message.sender, message)
 
 
 def _chosen_values(draw, sizes):
@@ -55,6 +59,10 @@ def _chosen_values(draw, sizes):
             crashed.append(proposers[n])
             proposers[n] = Proposer(proposers[n].config, lambda _: 0, disks.get(n))
             proposers[n].propose(bytes([n, step]))
+        if draw.random() < 0.3:
+            a = draw.choice(roles[1])
+            flags = {name: draw.random() < 0.5 for name in options if type(options[name]) is bool}
+            acceptors[a] = Acceptor(Config(a, *roles, **options | flags), acceptors[a].state)
         proposer = proposers[n]
         for late in [m for m in replies if m.receiver == n and draw.random() < 0.5]:
             _deliver(late, proposer)

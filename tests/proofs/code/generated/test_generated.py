@@ -41,6 +41,16 @@ FOUND_BY = {
         "another role",
         r.add_an_unchecked_option,
     ),
+    "a restart keeps the options": (
+        "prove impl",
+        "another option after a restart",
+        r.persist_a_flag,
+    ),
+    "a container's method is taken for the package's": (
+        "prove impl",
+        "a getter with an effect",
+        r.add_a_getter,
+    ),
 }
 """For each fault: the command that passes unsafe code, the bug, and the rewrites."""
 
