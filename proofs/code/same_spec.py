@@ -53,6 +53,13 @@ def states(spec: ir.ProtocolIR, claim: ir.Property) -> bool:
     return any(replace(each, doc=claim.doc, topic=claim.topic) == claim for each in named)
 
 
+def keeps_the_write(action: ir.Action, old: ir.Action, variable: str) -> bool:
+    """Whether an action makes an older one's unconditional write on each path, and no other."""
+    forms = _Forms(history=())
+    before, after = forms.of_writes(old, variable), forms.of_writes(action, variable)
+    return not before.always or after == before
+
+
 def _changed_actions(
     own: Iterable[ir.Action], other: Iterable[ir.Action], forms: _Forms
 ) -> Iterable[str]:
@@ -80,6 +87,15 @@ class _Names:
         self.depth += 1
 
 
+@dataclass
+class _Writes:
+    """The forms of the statements that change one variable."""
+
+    always: set[Hashable]
+    """Those that each path executes."""
+    ever: set[Hashable]
+
+
 class _Forms:
     """Gives two actions equal forms only if they have the same guards and effects.
 
@@ -100,6 +116,42 @@ class _Forms:
         parameters = self._of(action.parameters, names)
         return parameters, *self._of_block(action.body, names)
 
+    def of_writes(self, action: ir.Action, variable: str) -> _Writes:
+        names = _Names({})
+        self._of(action.parameters, names)
+        return self._writes_in(action.body, names, variable)
+
+    def _writes_in(self, body: Sequence[ir.Statement], names: _Names, variable: str) -> _Writes:
+        found = _Writes(set(), set())
+        for statement in body:
+            part = self._writes_of(statement, names, variable)
+            found = _Writes(found.always | part.always, found.ever | part.ever)
+        return found
+
+    def _writes_of(self, statement: ir.Statement, names: _Names, variable: str) -> _Writes:
+        match statement:
+            case ir.Let():
+                self._of_statement(statement, names)
+            case ir.Perform(procedure=procedure):
+                return self._writes_in(procedure.body, self._within(statement, names), variable)
+            case ir.If():
+                then = self._writes_in(statement.then, names.copy(), variable)
+                otherwise = self._writes_in(statement.otherwise, names.copy(), variable)
+                return _Writes(then.always & otherwise.always, then.ever | otherwise.ever)
+            case ir.ForEach():
+                inner = names.copy()
+                self._of(statement.binder, inner)
+                return _Writes(set(), self._writes_in(statement.body, inner, variable).ever)
+            case ir.Store() | ir.Insert() | ir.Remove() if statement.variable == variable:
+                form = self._of(statement, names)
+                return _Writes({form}, {form})
+        return _Writes(set(), set())
+
+    def _within(self, call: ir.Perform, names: _Names) -> _Names:
+        given = zip(call.procedure.parameters, call.arguments, strict=True)
+        meanings = {name: self._of_value(value, names) for (name, _), value in given}
+        return _Names(meanings, names.depth)
+
     def _of_block(self, body: Sequence[ir.Statement], names: _Names) -> tuple[Hashable, ...]:
         return tuple(form for each in body for form in self._of_statement(each, names))
 
@@ -109,9 +161,7 @@ class _Forms:
                 names.meanings[statement.name] = self._of_value(statement.value, names)
                 return []
             case ir.Perform(procedure=procedure):
-                given = zip(procedure.parameters, statement.arguments, strict=True)
-                meanings = {name: self._of_value(value, names) for (name, _), value in given}
-                return self._of_block(procedure.body, _Names(meanings, names.depth))
+                return self._of_block(procedure.body, self._within(statement, names))
             case ir.If():
                 then = self._of_block(statement.then, names.copy())
                 otherwise = self._of_block(statement.otherwise, names.copy())

@@ -20,7 +20,7 @@ from ionian.proofs import shipped_proof
 from ionian.proofs.code.mapped import Clauses
 from ionian.proofs.code.raft.membership.state import BUILT_IN_LEMMAS
 from ionian.proofs.code.raft.world import spec_with_lemmas
-from ionian.proofs.code.same_spec import check_same_spec, states
+from ionian.proofs.code.same_spec import check_same_spec, keeps_the_write, states
 from ionian.proofs.code.spec_assumptions import check_quorums
 from ionian.proofs.code.variant_checks import check_lemmas, check_properties
 from ionian.spec.language import ir, types
@@ -41,6 +41,8 @@ _RESERVED = (
 """The arguments for writes, reads and leases know each step that changes one of these."""
 _APPROXIMATED = ("next_index", "expired", "true_time", "old_before", "lease_began", "wait_began")
 """A path has only a part of these, or other values. A true lemma about them may be false there."""
+_RECORDS_LEADERS = "leaders_are_recorded"
+"""Election safety is about the history. Only this lemma says that the history has each leader."""
 
 
 def proof_of_the_spec() -> ir.ProtocolIR:
@@ -131,7 +133,7 @@ def _checked(variant: Variant, proof: ir.ProtocolIR) -> ir.ProtocolIR:
 
 def _check_built_in_lemmas(proof: ir.ProtocolIR) -> None:
     shipped = {each.name: each for each in proof_of_the_spec().properties}
-    for name in BUILT_IN_LEMMAS:
+    for name in (*BUILT_IN_LEMMAS, _RECORDS_LEADERS):
         if not states(proof, shipped[name]):
             raise proof.place.error(f"the proof of the code needs the lemma `{name}` unchanged")
 
@@ -177,3 +179,9 @@ def _check_writes(action: ir.Action, shipped: ir.ProtocolIR) -> None:
             if write.statement.variable in history and write.statement.place not in kept:
                 problem = f"`{action.name}` no longer records `{write.statement.variable}`"
                 raise action.place.error(f"{problem}, on which the properties rely; call super()")
+        # The commits are recorded only under a condition, but state machine safety demands them.
+        for name in sorted(history & ir.written(old)):
+            if not keeps_the_write(action, old, name):
+                problem = f"the properties rely on how `{action.name}` records `{name}`"
+                advice = "call super() in every case, and with the same arguments"
+                raise action.place.error(f"{problem}; {advice}")

@@ -64,3 +64,22 @@ def test_a_new_object_for_each_term_of_raft(first, given, expected, tmp_path):
     copy.edit(file, "self.role = FOLLOWER", f"self.role = FOLLOWER; self.poll = Poll({first})")
     copy.edit(file, "= role, leader", f"= role, leader; self.poll = Poll({given})")
     assert expected in copy.ionian("prove impl raft --nodes 2 --call TimeoutNow --workers 1").text
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("call", "old", "new"),
+    [
+        ("read", "node.leader, context))", "node.leader, context, node.log._commands))"),
+        ("ReadRequest", "_begin(node, m.sender,", "m.extra.clear(); _begin(node, m.sender,"),
+    ],
+)
+def test_a_new_list_in_a_message_never_changes(call, old, new, tmp_path):
+    copy, file = Repository(tmp_path / "copy"), "impl/raft/messages.py"
+    copy.edit(file, "import dataclass,", "import dataclass, field,")
+    end = "\n\n@dataclass(slots=True)\nclass ReadReply"
+    copy.edit(file, end, f"    extra: list[bytes] = field(default_factory=list)\n{end}")
+    copy.edit(file, '"int": _natural,', '"int": _natural, "list[bytes]": lambda _: "",')
+    copy.edit("impl/raft/reads.py", old, new)
+    found = copy.ionian(f"prove impl raft --nodes 2 --call {call} --workers 1")
+    assert "handed out never change" in found.text

@@ -2,6 +2,7 @@
 
 import random
 import re
+from contextlib import nullcontext
 from dataclasses import replace
 from types import SimpleNamespace
 
@@ -19,6 +20,7 @@ from ionian.model_check.symbolic.values.choices import one_of, same
 from ionian.model_check.symbolic.values.run import now, running
 from ionian.model_check.symbolic.values.terms import flag, not_, number
 from ionian.proofs.code.mapped import FORMULAS
+from ionian.proofs.code.raft import basis
 from ionian.shipped_proofs import code_variants
 from ionian.spec.language import SpecError
 from tests.conformance.raft.refinement.variant_files import (
@@ -195,6 +197,26 @@ _ACTION = "@action\ndef {}(self, n: Node) -> None:\n    {}\n"
 def test_a_variant_that_would_weaken_the_verdict_is_refused(actions, functions, message, tmp_path):
     with pytest.raises(SpecError, match=re.escape(message)):
         prove_impl("raft", nodes=2, variant=write_variant(tmp_path, functions, actions))
+
+
+@pytest.mark.parametrize(
+    ("head", "body", "is_kept"),
+    [
+        ("answer_read(self, n: Node)", "if self.leases: super().answer_read(n)", False),
+        ("read_by_lease(self, n: Node)", "if self.reads: super().read_by_lease(n)", False),
+        ("begin_read(self, n: Node, i: Index)", "super().begin_read(n, self.log[n].last)", False),
+        (
+            "become_leader(self, n: Node)",
+            "if self.leases: super().become_leader(n)\n    else: super().become_leader(n)",
+            True,
+        ),
+        ("begin_read(self, n: Node, j: Index)", "require(j > 0); super().begin_read(n, j)", True),
+    ],
+)
+def test_a_variant_must_record_the_history_in_every_case(head, body, is_kept, tmp_path):
+    file = write_variant(tmp_path, "", f"@action\ndef {head} -> None:\n    {body}\n")
+    with nullcontext() if is_kept else pytest.raises(SpecError, match="in every case"):
+        basis._check_variant(variant_for("raft", file).proved.ir)
 
 
 @pytest.mark.parametrize(
