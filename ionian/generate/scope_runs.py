@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from ionian.generate.clone import require_clone
 from ionian.model_check.checking.check import check
 from ionian.model_check.checking.rule_evidence import SCOPE_RUNS, is_evidence, shipped_runs
-from ionian.model_check.checking.similar_runs import action_of
+from ionian.model_check.checking.stored_runs import action_of
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.rule_removal.fewer_actions import with_actions
 from ionian.model_check.shared.loading.specs import find_protocol
@@ -21,8 +21,10 @@ from ionian.spec.language import Protocol, Scope
 
 SPECS = ("raft", "deployed-raft", "paxos", "multi-paxos")
 """The shipped specs that have a scope list."""
-_UNLISTED = {"raft": (Scope(node=5, term=4, index=2, value=1),)}
-"""Further scopes whose runs the checks in the README need."""
+_UNLISTED = {
+    "raft": (Scope(node=5, term=4, index=2, value=1), Scope(node=4, term=2, index=1, value=1))
+}
+"""Further scopes: that of the README, and one with an even number of nodes."""
 
 
 def lacking(name: str) -> Iterator[Protocol]:

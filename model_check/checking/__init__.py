@@ -12,7 +12,7 @@ second. The abstract protocol's own actions decide that, and nothing else is ass
 - `witness_runs.py`: real runs to the witnesses, after a search by rounds.
 - `rule_evidence.py`: which rules a passing check tests, each shown by a run.
 - `smaller_searches.py`: the scopes and the cache of these two.
-- `similar_runs.py`: follows a stored run in a spec that may have changed.
+- `stored_runs.py`: replays a stored run in a spec that may have changed.
 - `rule_coverage.py`: what several scopes together show about the rules.
 - `state_graph.py`: the states as a networkx graph.
 """

@@ -19,18 +19,13 @@ from dataclasses import replace
 from functools import cache as memoized
 
 from ionian.folders import folder_of
-from ionian.model_check.checking.similar_runs import (
-    action_of,
-    similar_run,
-    texts_of,
-    with_more_nodes,
-)
 from ionian.model_check.checking.smaller_searches import (
     Memo,
     end_if_cut_short,
     in_scopes,
     only_for_a_run,
 )
+from ionian.model_check.checking.stored_runs import replay, texts_of, with_more_nodes
 from ionian.model_check.explore.common import cache, effort
 from ionian.model_check.explore.common.contract import Stopped
 from ionian.model_check.explore.common.method import Method
@@ -114,7 +109,7 @@ def _shows(request: Request, result: Result, rule: str, runs: Sequence[Sequence[
         return True
     for steps in runs:
         with suppress(SpecError):
-            for run in with_more_nodes(broken, steps, _shipped_actions()):
+            for run in with_more_nodes(broken, steps):
                 if _violates(run, broken, result.properties, result.bounds):
                     _cache_run(request.protocol, rule, run)
                     return True
@@ -124,9 +119,9 @@ def _shows(request: Request, result: Result, rule: str, runs: Sequence[Sequence[
 def is_evidence(
     steps: Sequence[str], broken: Protocol, properties: tuple[str, ...] | None, bounds: Bounds
 ) -> bool:
-    """Whether a run like a stored one ends in a violation, within the bounds of a search."""
+    """Whether a stored run ends in a violation, within the bounds of a search."""
     try:
-        return _violates(similar_run(broken, steps, _shipped_actions()), broken, properties, bounds)
+        return _violates(replay(broken, steps), broken, properties, bounds)
     except SpecError:  # an undefined expression violates no property
         return False
 
@@ -149,11 +144,6 @@ def shipped_runs() -> dict[str, list[list[str]]]:
         for run in json.loads(file.read_text(encoding="utf-8")):
             found.setdefault(rule_id(run["rule"]), []).append(run["steps"])
     return found
-
-
-@memoized
-def _shipped_actions() -> set[str]:
-    return {action_of(step) for runs in shipped_runs().values() for run in runs for step in run}
 
 
 def _without(protocol: Protocol, rule: str) -> Protocol:

@@ -17,13 +17,13 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import TypeVar
 
-from ionian.model_check.checking.similar_runs import similar_run, texts_of, with_more_nodes
 from ionian.model_check.checking.smaller_searches import (
     Memo,
     end_if_cut_short,
     in_scopes,
     only_for_a_run,
 )
+from ionian.model_check.checking.stored_runs import replay, texts_of, with_more_nodes
 from ionian.model_check.explore.choose.stage import choose
 from ionian.model_check.explore.common import effort
 from ionian.model_check.explore.common.contract import AuditError, Stopped, end_after
@@ -64,7 +64,7 @@ def with_witness_runs(request: Request, result: R) -> R:
                 runs.find()
                 memo.write(runs.kept)
             for steps in known or ():
-                runs.note(similar_run(request.protocol, steps))
+                runs.note(replay(request.protocol, steps))
     except KeyboardInterrupt:
         result = replace(result, stopped="interrupted")
     except (Stopped, MemoryError):
@@ -151,13 +151,13 @@ class _Runs:
     def _replay(self, goal: str, run: Trace) -> None:
         steps = texts_of(run)
         if goal in self.missing():
-            self.note(similar_run(self.protocol, steps))
+            self.note(replay(self.protocol, steps))
         self._note_until({goal}, with_more_nodes(self.protocol, steps))
 
     def _guided(self, witness: ir.Property | None) -> Iterator[Trace]:
         """The search's own runs lack the history that it has ignored."""
         for run in self.guided_runs(witness):
-            yield similar_run(self.protocol, texts_of(run))
+            yield replay(self.protocol, texts_of(run))
 
     def _by_boxes(self, smaller: Protocol) -> Iterator[tuple[str, Trace]]:
         """Each search looks for a violation of "no witness is reached"."""

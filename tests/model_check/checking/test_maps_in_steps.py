@@ -1,7 +1,7 @@
 """Runs are repeated with other elements, also if a step or a record holds a whole map."""
 
 from ionian import Scope, check
-from ionian.model_check.checking.similar_runs import with_more_nodes
+from ionian.model_check.checking.stored_runs import with_more_nodes
 from ionian.model_check.rule_removal.distinct_values import with_distinct_values
 from ionian.model_check.shared.running.evaluation import successors
 

@@ -12,7 +12,7 @@ from ionian import check
 from ionian.cli.main import run
 from ionian.generate.scope_runs import SPECS, lacking
 from ionian.model_check.checking import rule_evidence, smaller_searches
-from ionian.model_check.checking.similar_runs import similar_run, with_more_nodes
+from ionian.model_check.checking.stored_runs import replay, texts_of, with_more_nodes
 from ionian.model_check.shared.process import progress
 from ionian.model_check.shared.running.evaluation import successors
 from ionian.model_check.shared.verdicts.verdict import Bounds
@@ -210,12 +210,20 @@ def test_a_violated_scope_shows_no_rule(load_spec, tmp_path):
     assert [e["shows"] for e in json.loads((tmp_path / "out.json").read_text())["rungs"]] == [[]]
 
 
-def test_a_similar_run_is_a_run_of_the_spec(load_spec):
-    protocol = load_spec(NO_OP).NoOp(Scope(node=3, term=2, index=1, value=1))
-    found = similar_run(
-        protocol, rule_evidence.shipped_runs()["vote-once-per-term"][0], ["restart"]
-    )
-    assert "win" in [step.action for step, _ in found.steps]
+def test_a_replay_takes_exactly_the_stored_steps():
+    rule = "vote-once-per-term"
+    stored = rule_evidence.shipped_runs()[rule][0]
+    broken = Raft(Scope(node=3, term=2, index=1, value=1), without=(rule,))
+    assert texts_of(replay(broken, stored)) == stored
+    assert texts_of(replay(broken, ["timeout(n=n4)", "become_leader(n=n1)", *stored])) == stored
+
+
+def test_a_replay_skips_the_steps_that_a_variant_lacks(load_spec):
+    rule = "vote-once-per-term"
+    stored = rule_evidence.shipped_runs()[rule][0]
+    protocol = load_spec(NO_OP).NoOp(Scope(node=3, term=2, index=1, value=1), without=(rule,))
+    found = replay(protocol, stored)
+    assert texts_of(found) == [text for text in stored if "become_leader" not in text] != stored
     for before, taken in zip(found.states, found.steps, strict=False):
         assert taken in successors(protocol, before)
 
@@ -258,8 +266,10 @@ class StartsInTermOne(Raft, variant=True):
         self.current_term = {n: Term(1) for n in Node}
 
 
-def test_a_stored_run_is_followed_although_all_its_terms_are_later():
-    rule = "truncate-on-conflict"
-    broken = StartsInTermOne(Scope(node=3, term=3, index=1, value=1), without=(rule,))
+@pytest.mark.slow
+def test_a_search_finds_the_evidence_if_no_stored_run_fits():
+    rule, scope = "vote-once-per-term", Scope(node=3, term=2, index=1, value=1)
+    broken = StartsInTermOne(scope, without=(rule,))
     runs = rule_evidence.shipped_runs()[rule]
-    assert any(rule_evidence.is_evidence(steps, broken, None, Bounds()) for steps in runs)
+    assert not any(rule_evidence.is_evidence(steps, broken, None, Bounds()) for steps in runs)
+    assert rule in check(StartsInTermOne(scope), symmetry=True, boxes=True).tested_rules
