@@ -171,9 +171,9 @@ def test_only_a_short_search_does_without_tables(seconds, keeps, load_spec, monk
 )
 def test_further_nodes_join_a_stored_run(spec, scope, rule):
     broken = spec(scope, without=(rule,))
-    of_three = rule_evidence.shipped_runs()[rule][spec is Paxos]  # Voting has the rule too
-    assert not rule_evidence.is_evidence(of_three, broken, None, Bounds())
-    runs = with_more_nodes(broken, of_three)
+    stored = rule_evidence.shipped_runs()[rule]
+    assert not any(rule_evidence.is_evidence(steps, broken, None, Bounds()) for steps in stored)
+    runs = (run for steps in stored for run in with_more_nodes(broken, steps))
     found = next(run for run in runs if rule_evidence._violates(run, broken, None, Bounds()))
     for before, (step, after) in zip(found.states, found.steps, strict=False):
         assert broken.step(before, step) == after
@@ -266,7 +266,7 @@ class StartsInTermOne(Raft, variant=True):
         self.current_term = {n: Term(1) for n in Node}
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_search_finds_the_evidence_if_no_stored_run_fits():
     rule, scope = "vote-once-per-term", Scope(node=3, term=2, index=1, value=1)
     broken = StartsInTermOne(scope, without=(rule,))

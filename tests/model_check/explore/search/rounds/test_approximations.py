@@ -4,8 +4,7 @@ import random
 
 import pytest
 
-from ionian import Scope, SpecError
-from ionian.model_check.checking.rule_evidence import is_evidence, shipped_runs
+from ionian import Scope, SpecError, check
 from ionian.model_check.explore.certify import stage
 from ionian.model_check.explore.certify.checker.claim import Rejected
 from ionian.model_check.explore.certify.checker.rounds.approximation import Approximation
@@ -22,7 +21,6 @@ from ionian.model_check.explore.search.rounds.applicability import structure_of
 from ionian.model_check.explore.search.rounds.kernel import explore
 from ionian.model_check.explore.search.rounds.planning import plan_for
 from ionian.model_check.shared.loading.specs import find_protocol
-from ionian.model_check.shared.verdicts.verdict import Bounds
 from ionian.spec.raft_family import pre_vote
 from tests.model_check.explore.search.boxes.test_box_mutants import mutate
 from tests.model_check.explore.search.rounds import variants
@@ -309,10 +307,11 @@ def test_a_bug_of_raft_is_found_behind_the_pre_votes(rule):
     assert "handle_pre_vote_reply" in {step.action for step, _ in result.trace.steps}
 
 
-def test_the_stored_runs_of_raft_get_their_pre_votes():
-    rule = "vote-once-per-term"
-    broken = variants.WithPreVotes(Scope(node=3, term=1, index=1, value=1), without=(rule,))
-    assert any(is_evidence(run, broken, None, Bounds()) for run in shipped_runs()[rule])
+@pytest.mark.long
+def test_a_rule_of_raft_is_tested_behind_the_pre_votes():
+    protocol = variants.WithPreVotes(Scope(node=3, term=2, index=1, value=1))
+    found = check(protocol, symmetry=True, boxes=True)
+    assert found.untested_rules == ("commit-only-entries-of-the-current-term",)
 
 
 @pytest.mark.long
