@@ -5,7 +5,8 @@ from __future__ import annotations
 import os
 from importlib import import_module
 
-from ionian.conformance.mappings.variants import Core, Variant, read_variant
+from ionian.conformance.mappings.core import Core
+from ionian.conformance.mappings.variants import Variant, read_variant
 from ionian.spec.language import IonianError
 
 _MODULES = {

@@ -8,6 +8,7 @@ on the proof's formulas without splitting the path, or silently getting them wro
 means less when it is claimed than when it is assumed would then prove wrong code. So a function is
 read from its source, and has no way to assume anything.
 
+- `core.py`: what a core offers to its variants.
 - `variants.py` loads a variant of any core, and `limits.py` says what its spec must keep.
 - `decorators.py`: `carries`, `explains` and `clause`, which only mark a function.
 - `reading.py` checks a function's source against the spec and the code, and `spec_types.py` its
@@ -15,6 +16,8 @@ read from its source, and has no way to assume anything.
 - `evaluation.py` computes its steps and facts, from plain values or from formulas, and
   `node_sets.py` its sets.
 - `in_runs.py` evaluates it in the refinement tests, as `proofs/code/mapped.py` does in the proof.
+  `conversion.py` translates its values there.
+- `advice.py` words a failure that a mapping may have caused.
 """
 
 from ionian.conformance.mappings.decorators import carries, clause, explains

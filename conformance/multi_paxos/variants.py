@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from contextlib import suppress
 
+from ionian.conformance.mappings.core import Core
 from ionian.conformance.mappings.set_syntax import majority_of
-from ionian.conformance.mappings.variants import Core
 from ionian.conformance.paxos.variants import TRANSLATED
 from ionian.impl import multi_paxos
 from ionian.impl.multi_paxos import messages
@@ -28,13 +28,14 @@ def _refuse_kinds(spec: ir.ProtocolIR) -> None:
 
 
 CORE = Core(
-    "multi_paxos",
-    MultiPaxos,
-    MultiPaxos,
-    ("multi-paxos", "multi-paxos"),
-    Acceptor,
-    messages.Message,
-    _examples,
+    name="multi_paxos",
+    tested=MultiPaxos,
+    tested_name="multi-paxos",
+    proved=MultiPaxos,
+    proved_name="multi-paxos",
+    nodes=Acceptor,
+    messages=messages.Message,
+    examples=_examples,
     example="examples/first_ballot/variant.py",
     reserved_actions={a.name for a in MultiPaxos.ir.actions if not a.name.startswith("phase_")},
     translated=TRANSLATED,

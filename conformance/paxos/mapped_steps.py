@@ -139,7 +139,7 @@ class MappedSteps(RunMapping):
             return False
         type_ = self._spec.variable(step.variable).value_type
         stored = self._convert(getattr(state, step.variable))
-        return stored == self._in_code(step.value, type_)
+        return stored == self._conversion.in_code(step.value, type_)
 
     def proposals(self, n: int) -> list[Chosen]:
         """The steps with which a node may have proposed, the latest first."""

@@ -5,8 +5,8 @@ from __future__ import annotations
 from contextlib import suppress
 from typing import NamedTuple
 
+from ionian.conformance.mappings.core import Core
 from ionian.conformance.mappings.set_syntax import majority_of
-from ionian.conformance.mappings.variants import Core
 from ionian.impl import paxos
 from ionian.impl.paxos import messages
 from ionian.spec.abstract.voting import Acceptor
@@ -60,13 +60,14 @@ def _is_quorum(phase: int) -> str:
 
 
 CORE = Core(
-    "paxos",
-    Paxos,
-    FlexiblePaxos,
-    ("paxos", "flexible-paxos"),
-    Acceptor,
-    messages.Message,
-    _examples,
+    name="paxos",
+    tested=Paxos,
+    tested_name="paxos",
+    proved=FlexiblePaxos,
+    proved_name="flexible-paxos",
+    nodes=Acceptor,
+    messages=messages.Message,
+    examples=_examples,
     example="examples/first_ballot/variant.py",
     machines={
         "Acceptor": (messages.Prepare, messages.Accept),

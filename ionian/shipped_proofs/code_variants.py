@@ -79,8 +79,7 @@ def prove_spec(variant: Variant, code: CodeProof, progress: Callable[[CodeProof]
 
 def _further_assumptions(found: Proof, variant: Variant) -> list[str]:
     """What the verdict must repeat. The core's `scope.py` covers what the shipped proof states."""
-    _, base = variant.core.bases
-    known = getattr(shipped_proof(base), "rests_on", ())
+    known = getattr(shipped_proof(variant.core.proved_name), "rests_on", ())
     left = [each.text for each in axioms_of(found.protocol) if each.origin not in _DISCHARGED]
     return [text for text in left if text not in known]
 

@@ -17,6 +17,7 @@ from operator import attrgetter
 from typing import Any, Protocol, cast
 from weakref import WeakKeyDictionary
 
+from ionian.conformance.mappings.advice import advice_on_unmapped_actions
 from ionian.conformance.mappings.decorators import Kind
 from ionian.conformance.mappings.evaluation import (
     Effect,
@@ -333,6 +334,6 @@ def with_variant(target: ProofTarget, variant: Variant) -> ProofTarget:
         invariant=variant.file or target.invariant,
         variant=variant.file,
         digest=target.digest + variant.digest,
-        new_actions=variant.advice_on_unmapped_actions(),
+        new_actions=advice_on_unmapped_actions(variant),
         sources=sources_of(variant.core.name, variant.file),
     )

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from contextlib import suppress
 
+from ionian.conformance.mappings.core import Core
 from ionian.conformance.mappings.set_syntax import majority_of
-from ionian.conformance.mappings.variants import Core, Variant, last_read
+from ionian.conformance.mappings.variants import Variant, last_read
 from ionian.conformance.raft.refinement import shipped_mapping
 from ionian.impl import raft
 from ionian.impl.raft import messages
@@ -75,13 +76,14 @@ def _check_quorums(spec: ir.ProtocolIR) -> None:
 
 
 CORE = Core(
-    "raft",
-    DeployedRaft,
-    DurableRaft,
-    ("deployed-raft", "durable-raft"),
-    Node,
-    messages.Message,
-    _examples,
+    name="raft",
+    tested=DeployedRaft,
+    tested_name="deployed-raft",
+    proved=DurableRaft,
+    proved_name="durable-raft",
+    nodes=Node,
+    messages=messages.Message,
+    examples=_examples,
     example="examples/follower_commit/variant.py",
     rebases=True,
     shipped_mapping=shipped_mapping,
@@ -92,6 +94,7 @@ CORE = Core(
         "node.voters.is_quorum(S)": _IS_QUORUM,
         "spec.has_quorum(node.id, S)": _IS_QUORUM,
     },
+    quorum_helpers={"spec.has_quorum(node.id, S)": "has_quorum"},
     check=_check_quorums,
 )
 
