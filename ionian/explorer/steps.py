@@ -72,61 +72,91 @@ def steps_from(
     choices: Callable[[Protocol, ir.Action, State], list[Step]] = Protocol.choices,
 ) -> tuple[list[Possible], list[Impossible]]:
     """All steps from a state, in the order of the spec's actions. Equal steps appear once."""
-    possible: dict[tuple[str, State], Possible] = {}
-    impossible: list[Impossible] = []
-    shown: set[tuple[str, State]] = set()
-    with_rules = None
-    if protocol.without:
-        with_rules = type(protocol)(protocol.scope, quorums=protocol.quorum_systems)
+    found = _Steps(protocol, columns, state)
     for number, act in enumerate(protocol.ir.actions):
-        refused: dict[int | None, dict[Step, NotEnabled]] = defaultdict(dict)
-        enabled, by_rule = set(), {}
         with guarded(protocol, f"a parameter of `{act.name}`", state):
             steps = choices(protocol, act, state)
+        found.add_action(number, act, steps)
+    offered = _with_distinct_captions(list(found.possible.values()))
+    return sorted(offered, key=lambda step: step.only_sends), found.impossible
+
+
+class _Steps:
+    """Collects the steps from one state. Two are equal if their captions and next states are."""
+
+    def __init__(self, protocol: Protocol, columns: Columns, state: State) -> None:
+        self._protocol, self._columns, self._state = protocol, columns, state
+        self._with_rules = None
+        if protocol.without:
+            self._with_rules = type(protocol)(protocol.scope, quorums=protocol.quorum_systems)
+        self._idle_captions: set[str] = set()
+        self.possible: dict[tuple[str, State], Possible] = {}
+        self.impossible: list[Impossible] = []
+
+    def add_action(self, number: int, act: ir.Action, steps: list[Step]) -> None:
+        """Add the enabled steps of an action, and a reason for each column that has none."""
+        protocol, state = self._protocol, self._state
+        refused: dict[int | None, dict[Step, NotEnabled]] = defaultdict(dict)
+        enabled, by_rule = set(), {}
         for choice, step in enumerate(steps):
             after = outcome(protocol, state, step)
-            column = columns.acting(step)
+            column = self._columns.acting(step)
+            if isinstance(after, State):
+                enabled.add(column)
+                self._add_enabled(act, (number, choice), step, column, after)
+                continue
+            refused[column][step] = after
             if isinstance(after, ForbiddenByRule):
                 by_rule[column] = step
-            if not isinstance(after, State):
-                refused[column][step] = after
-                continue
-            # Without a caption in the spec, the effects say what changes.
-            caption = readable(columns.caption(step, state, after)) if act.caption else str(step)
-            enabled.add(column)
-            twin = possible.get((caption, after))
-            # Nobody can tell two choices apart, such as the majority that a leader asks. So the
-            # step breaks a removed rule only if all choices do.
-            if (caption, after) in shown and not (twin and twin.removed_rule):
-                continue
-            shown.add((caption, after))
-            if after == state:
-                # Only if a condition of the spec is the reason. A message that has done its work
-                # needs no mention.
-                impossible += (
-                    _explained(protocol, act, reason, f"{caption}: no effect", column)
-                    for reason in false_helpers(protocol, state, step)[:1]
-                )
-                continue
-            effects = _effects(protocol, state, after, step)
-            summaries = tuple(abridged([text for _, text in effects], _SHOWN_EFFECTS))
-            rule = _what_rules_do(with_rules, state, step, after)
-            place, sends = (number, choice), effects[0][0] >= _SENDS
-            found = Possible(place, step, caption, column, _receives(act), sends, summaries, rule)
-            possible[caption, after] = twin if twin and rule else found
         for column in refused.keys() - enabled:
             nearest = nearest_of(protocol, state, refused[column])
-            impossible.append(
-                _explained(protocol, act, nearest, act.name.replace("_", " "), column)
-            )
+            self.impossible.append(_explained(protocol, act, nearest, words(act.name), column))
         # A rule is worth a mention even if the action is possible with other arguments.
-        impossible += (
-            _explained(protocol, act, refusal(protocol, state, step), str(step), column)
-            for column, step in by_rule.items()
-            if column in enabled
+        for column, step in by_rule.items():
+            if column in enabled:
+                reason = refusal(protocol, state, step)
+                self.impossible.append(_explained(protocol, act, reason, str(step), column))
+
+    def _add_enabled(
+        self, act: ir.Action, move: Move, step: Step, column: int | None, after: State
+    ) -> None:
+        state = self._state
+        # Without a caption in the spec, the effects say what changes.
+        caption = readable(self._columns.caption(step, state, after)) if act.caption else str(step)
+        if after == state:
+            self._add_idle(act, step, column, caption)
+            return
+        # Nobody can tell two choices apart, such as the majority that a leader asks. So the step
+        # breaks a removed rule only if all choices do.
+        earlier = self.possible.get((caption, after))
+        if earlier and not earlier.removed_rule:
+            return
+        removed_rule = _what_rules_do(self._with_rules, state, step, after)
+        if earlier and removed_rule:
+            return
+        effects = _effects(self._protocol, state, after, step)
+        self.possible[caption, after] = Possible(
+            move=move,
+            step=step,
+            caption=caption,
+            column=column,
+            receives=_receives(act),
+            only_sends=all(kind >= _SENDS for kind, _ in effects),
+            effects=tuple(abridged([text for _, text in effects], _SHOWN_EFFECTS)),
+            removed_rule=removed_rule,
         )
-    offered = _with_distinct_captions(list(possible.values()))
-    return sorted(offered, key=lambda found: found.only_sends), impossible
+
+    def _add_idle(self, act: ir.Action, step: Step, column: int | None, caption: str) -> None:
+        """List a step that changes nothing, if a condition of the spec is the reason.
+
+        A message that has done its work needs no mention.
+        """
+        if caption in self._idle_captions:
+            return
+        self._idle_captions.add(caption)
+        if reasons := false_helpers(self._protocol, self._state, step):
+            what = f"{caption}: no effect"
+            self.impossible.append(_explained(self._protocol, act, reasons[0], what, column))
 
 
 def _what_rules_do(with_rules: Protocol | None, state: State, step: Step, after: State) -> str:

@@ -65,32 +65,48 @@ def check(
 
     An example is `check(Paxos(Scope(acceptor=3, ballot=2, value=2)))`.
 
-    `properties` names those to check. The default is all, and that there is no deadlock: the name
-    of this one is `deadlock`. `deadlock=False` lets the protocol end in any state. `search` has no
-    effect: every search is breadth-first. A class is checked at its default scope. With
-    `times_preparation=False`, `max_time` begins after compiling. `unfair` names actions whose
-    fairness is ignored, to see which liveness properties hold without it. `eager` turns on
-    partial-order reduction and drops dead messages (`explore/prepare/reduction/messages.py`).
-    Deadlocks are then not checked. `cover` includes `eager`, and skips states that a state with
-    more messages subsumes. With `save`, `on` or the interpreter, it is ignored with a warning.
-    `boxes` includes `cover`, and keeps a set of local states for each node if the spec allows that,
-    also with `save` and `on`. With `symmetry`, a large search over boxes goes round by round if the
-    spec allows that; `rounds` turns this on or off for any scope. A separate checker certifies the
-    verdict of these searches, unless `certify=False`. `diagrams` stores the states in decision
-    diagrams; None does so once the search is large. `on="ray"` explores on the machines of a Ray
-    cluster. `max_memory` is in bytes, `max_time` in seconds. An unfinished search can be resumed
-    from the folder of `save`. `start` begins at the last state of a trace instead of the initial
-    states. Raises IonianError for options that do not fit the protocol, and SpecError if an
-    expression of the spec is undefined. A `prover` may prove properties that would otherwise
-    disable a reduction; `assert_holds` and the command pass one. With `walks`, as in the command, a
-    long search shares its time with random walks. They find deep violations sooner, but their
-    counterexample may not be the shortest. If a spec with `thorough_scopes`
-    holds, a few seconds may go into finding the result's `tested_rules`, unless
-    `rule_evidence=False`.
+    A class is checked at its default scope. Raises IonianError for options that do not fit the
+    protocol, and SpecError if an expression of the spec is undefined.
 
-    `engine` is "native" or "interpreter", `workers` counts threads, and `max_depth` counts steps.
-    `save` is a `Save(Path("folder"), resume=False)`. `progress` receives the statistics so far.
-    Once it has run for a second, a call that waits in another thread gets its turn.
+    What is checked:
+
+    - `properties` names those to check. The default is all, and that there is no deadlock: the
+      name of this one is `deadlock`. `deadlock=False` lets the protocol end in any state.
+    - `unfair` names actions whose fairness is ignored, to see which liveness properties need it.
+    - `start` begins at the last state of a trace instead of the initial states.
+    - `constraints` names the spec's constraints that a state must satisfy to be expanded.
+    - If a spec with `thorough_scopes` holds, a few seconds may go into finding the result's
+      `tested_rules`, unless `rule_evidence=False`.
+
+    Reductions:
+
+    - `eager` turns on partial-order reduction and drops dead messages
+      (`explore/prepare/reduction/messages.py`). Deadlocks are then not checked.
+    - `cover` includes `eager`, and skips states that a state with more messages subsumes. With
+      `save`, `on` or the interpreter, it is ignored with a warning.
+    - `boxes` includes `cover`, and keeps a set of local states for each node if the spec allows
+      that, also with `save` and `on`.
+    - With `symmetry`, a large search over boxes goes round by round if the spec allows that.
+      `rounds` turns this on or off for any scope.
+    - A separate checker certifies the verdict of these searches, unless `certify=False`.
+    - A `prover` may prove properties that would otherwise disable a reduction. `assert_holds` and
+      the command pass one.
+
+    The search:
+
+    - `engine` is "native" or "interpreter". `search` has no effect: all are breadth-first.
+    - `diagrams` stores the states in decision diagrams; None does so once the search is large.
+    - With `walks`, as in the command, a long search shares its time with random walks. They find
+      deep violations sooner, but their counterexample may not be the shortest.
+    - `workers` counts threads. `on="ray"` explores on the machines of a Ray cluster.
+    - `progress` receives the statistics so far. Once it has run for a second, a call that waits in
+      another thread gets its turn.
+
+    Limits:
+
+    - `max_depth` counts steps, `max_memory` bytes, and `max_time` seconds. With
+      `times_preparation=False`, the time begins after compiling.
+    - With `save=Save(Path("folder"), resume=False)`, an unfinished search can be resumed.
     """
     check_names("search", (search,), ("breadth-first", "depth-first"))
     options = Options(
@@ -115,9 +131,12 @@ def check(
         start=None if start is None else (start.states[-1],),
         progress=progress and may_wait(progress),
     )
-    request = replace(
-        request_for(protocol, options), on=on, start=start, prover=prover, walks=walks
-    )
+    request = request_for(protocol, options)
+    return _answer(replace(request, on=on, start=start, prover=prover, walks=walks), rule_evidence)
+
+
+def _answer(request: Request, rule_evidence: bool) -> Result:
+    """Search, and then find runs to the witnesses and, on request, for the rules."""
     evidence = [with_rule_evidence] if rule_evidence else []
     return run_schedule(request, explore_with_liveness, with_witness_runs, *evidence)
 

@@ -151,9 +151,7 @@ def check(
         return 0
     search = _Searches(properties=properties or None, start=start, save=saved, **settings)
     if thorough:
-        found = search.all_listed_scopes(protocol)
-        last = _prove(found.origin.spec) if found else ""
-        return output.finish(found.origin.protocol or protocol, found, print_thorough_result, last)
+        return _finish_thorough_check(output, protocol, search.all_listed_scopes(protocol))
     result = search.with_further_scopes(protocol)
     if isinstance(result, DefaultCheckResult):
         return _finish_default_check(output, result)
@@ -202,6 +200,11 @@ class _Searches:
             )
         self._results.append(result)
         return result
+
+
+def _finish_thorough_check(output: Output, protocol: Protocol, found: ThoroughResult) -> int:
+    last = _prove(found.origin.spec) if found else ""
+    return output.finish(found.origin.protocol or protocol, found, print_thorough_result, last)
 
 
 def _finish_default_check(output: Output, found: DefaultCheckResult) -> int:
