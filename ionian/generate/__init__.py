@@ -9,6 +9,7 @@
 - `chapter_models.py`: those of them that come from a chapter's own model.
 - `proof_scopes.py`: what the proofs of the code assume and exclude, in docs/explanation/evidence.md
   and proofs/trusted-base.md.
+- `parts.py`: the table of parts in ARCHITECTURE.md.
 - `clone.py`: the message for an installed Ionian, which has no repository.
 
 These run a solver or a search, so each is started alone:
