@@ -2,6 +2,7 @@
 
 One archive has that release's runtime. The other has the folder of node 3 of three, which has
 booked 99 for the command 100, and is quarantined. Never write them again.
+The clusters also run with the stored runtime of 5bfc5f04 (0.8.0).
 """
 
 import os
@@ -20,6 +21,7 @@ from tests.impl.runtime.replica.test_changing_classes import Old
 from tests.released.mixed_clusters import ALL, Mixed, differences_in
 
 STORED = Path(__file__).parents[1] / "data" / "stored" / "feb7b7e4"
+each_release = pytest.mark.parametrize("release", ["feb7b7e4", "5bfc5f04"])
 
 
 @with_cluster
@@ -35,9 +37,10 @@ async def test_the_folder_stays_quarantined_and_has_its_command(cluster):
 
 
 @pytest.mark.long
+@each_release
 @with_cluster
-async def test_a_cluster_upgrades_and_rolls_back_one_node_at_a_time(cluster, caplog):
-    async with Mixed(cluster, STORED) as mixed:
+async def test_a_cluster_upgrades_and_rolls_back_one_node_at_a_time(cluster, caplog, release):
+    async with Mixed(cluster, STORED.with_name(release)) as mixed:
         await mixed.use()
         for step in (mixed.upgrade, mixed.run_release):
             for n in ALL:
@@ -52,9 +55,10 @@ async def test_a_cluster_upgrades_and_rolls_back_one_node_at_a_time(cluster, cap
 
 @pytest.mark.needs("replicas")
 @pytest.mark.long
+@each_release
 @pytest.mark.parametrize("order", [(3, 1, 2), (1, 2, 3)], ids=["first", "last"])
 @with_cluster
-async def test_a_quarantined_member_is_upgraded_and_rolled_back(cluster, order):
+async def test_a_quarantined_member_is_upgraded_and_rolled_back(cluster, order, release):
     def is_quarantined():
         return quarantine.NAME in os.listdir(cluster.folder(3))
 
@@ -72,7 +76,7 @@ async def test_a_quarantined_member_is_upgraded_and_rolled_back(cluster, order):
         else:
             await mixed.ask(1, "replica.submit(Note('of the release')) and None")
 
-    async with Mixed(cluster, STORED) as mixed:
+    async with Mixed(cluster, STORED.with_name(release)) as mixed:
         cluster.options["on_difference"] = "report"  # so that node 3 keeps running
         await mixed.use()
         await spoil_node_3()
