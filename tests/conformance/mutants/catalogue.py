@@ -117,7 +117,7 @@ def table(rows: Sequence[str]) -> str:
         "of the run that is shown, after it was shrunk.",
         "",
         "`python -m tests.conformance.mutants.catalogue --write` makes this table. "
-        "`pytest -m mutants` checks all rows.",
+        "`pytest -m mutants` checks that each is found.",
         "",
         "| mutant | file | reason | seconds | events |",
         "|---|---|---|---|---|",

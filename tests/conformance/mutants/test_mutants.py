@@ -10,6 +10,7 @@ from unittest import SkipTest
 
 import pytest
 
+from ionian.conformance.campaign import IMPLEMENTATIONS, MIX, SEEDS
 from ionian.conformance.scenarios.limits import limits_restored
 from tests.conformance.mutants.catalogue import (
     TABLE,
@@ -28,27 +29,50 @@ QUICK = (
     "a learner takes a value with one vote as chosen",
     "Promise leaves before the promise is on disk",
 )
-"""These are also part of the default tests."""
+"""These go through the whole command, and are also part of the default tests."""
+MISFITS = ("NameError", "UnboundLocalError", "AttributeError", "TypeError")
+
+
+def name_of(mutant):
+    return f"{mutant.package}: {mutant.name}"
+
+
+def first_failure(runs):
+    """The first of the command's runs that fails, and its failure."""
+    made = []
+
+    def make(planned):
+        made.append(planned)
+        return runs.make(planned)
+
+    for seed in range(SEEDS):
+        for outcome in runs.outcomes(seed, MIX[seed % len(MIX)], make):
+            if outcome.failure is not None:
+                return made[-1], outcome.failure
+    return pytest.fail("it survives")
+
+
+@pytest.mark.long
+@pytest.mark.mutants
+@pytest.mark.parametrize("mutant", [m for m in everyone() if m.name not in QUICK], ids=name_of)
+def test_a_mutant_is_found(mutant):
+    """In place, since a copy of `impl`, a process and shrinking take longer than the runs."""
+    runs = IMPLEMENTATIONS[mutant.package]
+    with mutant.in_place():
+        planned, failure = first_failure(runs)
+    assert type(failure.error).__name__ not in MISFITS, "the mutant no longer fits the code"
+    assert runs.make(planned).failure is None, "correct code fails that run too"
 
 
 @pytest.mark.slow
 @pytest.mark.mutants
-@pytest.mark.parametrize(
-    "mutant",
-    [
-        pytest.param(
-            m, id=f"{m.package}: {m.name}", marks=[] if m.name in QUICK else pytest.mark.long
-        )
-        for m in everyone()
-    ],
-)
-def test_a_mutant_is_found(mutant):
+@pytest.mark.parametrize("mutant", [m for m in everyone() if m.name in QUICK], ids=name_of)
+def test_the_command_finds_a_mutant_and_shrinks_its_run(mutant):
     """Within a minute, shrinking included."""
     found = catch(mutant)
     assert found is not None, "it survives"
-    misfits = ("NameError", "UnboundLocalError", "AttributeError", "TypeError")
     raised = found.result["divergence"].get("error", "")
-    assert not raised.startswith(misfits), "the mutant no longer fits the code"
+    assert not raised.startswith(MISFITS), "the mutant no longer fits the code"
     assert found.result["minimal"] or found.result["reproduction"].endswith("(c)"), (
         "only a scripted check is not shrunk"
     )
