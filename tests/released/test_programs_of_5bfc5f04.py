@@ -10,6 +10,7 @@ import pytest
 from ionian import Scope, check, values_along
 from ionian.cli.main import run
 from ionian.spec.paxos import Paxos
+from ionian.spec.raft_family.quarantine import Quarantine
 from tests.conformance.refactor_check.repositories import Repository
 from tests.proofs.code.restructured import KEEPS_THE_BEST_VOTE, Restructured
 from tests.released.test_programs_of_feb7b7e4 import ONE_SEED, result_of
@@ -109,3 +110,8 @@ def test_values_along_gives_the_same_in_python():
     broken = Paxos(Scope(acceptor=2, ballot=2, value=2), without=("promises from a quorum",))
     trace = check(broken, engine="interpreter").trace
     assert values_along(trace, "len(accepts)") == [len(each["accepts"]) for each in trace.states]
+
+
+def test_the_rule_that_ends_a_quarantine_can_be_removed():
+    (rule,) = Quarantine(without=("equal contents end the quarantine",)).without
+    assert rule.endswith("end-the-quarantine")

@@ -12,6 +12,7 @@ from typing import get_origin
 import pytest
 
 import ionian
+from ionian.spec.language.values import rule_id
 from spec.former_names import present_name
 from tests.released import surface
 from tests.released.surface import json_of
@@ -40,6 +41,12 @@ ROUTES = ("/", "/open", "/file/{digest}", "/file/{digest}/run.{kind}", "/Raft/pl
 PAGES = ("", "/change", "/search", "/graph", "/run.{kind}")
 
 
+def is_kept(member, present):
+    if " " in member:  # the sentence of a rule, whose alias is for its id
+        member, present = rule_id(member), [*map(rule_id, present)]
+    return present_name(member, present) in present
+
+
 def lost_of(name, recorded):
     try:
         value = pkgutil.resolve_name(name)
@@ -52,8 +59,7 @@ def lost_of(name, recorded):
         f"{name} {member}{old}"
         for member, old in recorded.items()
         if member not in CHANGED_CLASSES.get(name, ())
-        if present_name(member, present) not in present
-        or surface.breaks_calls(old, present.get(member))
+        if not is_kept(member, present) or surface.breaks_calls(old, present.get(member))
     ]
 
 

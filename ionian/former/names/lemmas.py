@@ -22,6 +22,7 @@ RENAMED = {
     "behind_leaders_are_deposed": "behind_leaders_are_spoiled",
     "winner_has_choosable": "winner_has_counted",
     "timers-are-slower-than-messages": "no-timer-fires-during-an-election",
+    "equal-contents-end-the-quarantine": "only-equal-states-end-the-quarantine",
     "offices": "leaders",
     "Office": "Leadership",
 }
