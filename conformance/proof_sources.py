@@ -5,9 +5,10 @@ from __future__ import annotations
 from pathlib import Path
 
 from ionian.model_check.shared.loading.spec_modules import files_of
-from ionian.model_check.symbolic.proving.trusted_files import imported_by
+from ionian.model_check.symbolic.proving.trusted_files import imported_by, trusted_files
 
 _OF_EACH_CORE = ("ionian.conformance.code_proofs", "ionian.spec")
+_CORES = tuple(f"ionian.impl.{name}" for name in ("raft", "paxos", "multi_paxos"))
 _OWN = {
     "raft": ("code.raft.membership.obligations", "code.raft.view", "raft.durable"),
     "paxos": ("code.paxos.obligations", "code.paxos.view"),
@@ -21,3 +22,11 @@ def sources_of(name: str, variant: str = "") -> tuple[str, ...]:
         found += ["ionian.shipped_proofs.code_variants", f"ionian.proofs.{name}"]
         found += [module for file in files_of(Path(variant)) for module in imported_by(file)]
     return tuple(dict.fromkeys(found))
+
+
+def files_of_real_runs(name: str) -> dict[str, Path]:
+    """By module: what the comparison with real runs reads. No cached obligation depends on it."""
+    sources = [f"ionian.proofs.code.real_runs.{module}" for module in ("comparison", name)]
+    found = trusted_files(sources, f"ionian.impl.{name}")
+    # The hosts import all cores, but a run has only one.
+    return {module: file for module, file in found.items() if not module.startswith(_CORES)}

@@ -20,9 +20,12 @@ from pathlib import Path
 from ionian.conformance.code_proofs import prove_code
 from ionian.model_check.shared.process.children import Child, as_internal_error, start_method
 from ionian.model_check.shared.process.resources import SOLVER_BYTES, default_workers
+from ionian.model_check.symbolic.code.loaded_code import Program
 from ionian.model_check.symbolic.proving.obligations import Settings
-from ionian.model_check.symbolic.proving.prover import EDIT_THE_PROOF
+from ionian.model_check.symbolic.proving.prover import EDIT_THE_PROOF, prove
 from ionian.model_check.symbolic.proving.results import CodeProof, Doubt
+from ionian.model_check.symbolic.shapes.objects import misfits_ignored
+from ionian.model_check.symbolic.values.signals import PLAINER
 from ionian.spec.language import IonianError
 from ionian.spec.language.errors import short_path
 
@@ -117,6 +120,25 @@ def summary_of(proof: CodeProof) -> Proof:
     )
 
 
+def add_hidden_failures(proof: CodeProof) -> None:
+    """If a proof seems not to apply, try the claims that its checks of shapes have cut off.
+
+    A path ends where a call leaves a field outside its shape. That alone is no bug, but the same
+    call may also break a rule. Only failures are taken from this second attempt.
+    """
+    target, program = proof.subject, Program(proof.subject.package)
+    obligations = {(each.name, each.node): each for each in target.obligations}
+    for outcome in proof.outcomes:
+        if summary_of(proof).status is not Status.NOT_APPLICABLE:
+            return
+        if all(doubt.advice == PLAINER or doubt.needs_a_size for doubt in outcome.doubts):
+            continue  # it is proved, or would end at the same unsupported Python
+        with misfits_ignored():
+            again = prove(program, target, obligations[outcome.name, outcome.node], proof.settings)
+        outcome.failed_claim = again.failed_claim
+        outcome.doubts += [doubt for doubt in again.doubts if doubt.is_open_claim]
+
+
 class Prover(Child):
     """A proof in another process. `stop` ends that process and its workers."""
 
@@ -164,6 +186,7 @@ def _prove(name: str, nodes: int, variant: str, pipe: Connection) -> None:
                 os.nice(_NICENESS)
             settings = Settings(jobs=min(default_workers(SOLVER_BYTES), _MAX_JOBS))
             proof = prove_code(name, nodes, settings, progress, variant=variant or None)
+            add_hidden_failures(proof)
             pipe.send(summary_of(proof))
         except Exception as error:
             pipe.send(error if isinstance(error, IonianError) else as_internal_error(error))

@@ -11,7 +11,7 @@ from functools import cached_property
 from pathlib import Path
 
 from ionian.conformance import IMPORTED_AT
-from ionian.conformance.proof_sources import sources_of
+from ionian.conformance.proof_sources import files_of_real_runs, sources_of
 from ionian.conformance.refactor_check.coverage.probes import Probes
 from ionian.conformance.refactor_check.differential.loading import Copy
 from ionian.conformance.refactor_check.differential.paired_hosts import OldCode
@@ -146,6 +146,7 @@ class Versions:
         """Whether the proof reads a file besides the core that may differ from the revision's."""
         runs, top = self.runs, root().resolve()
         trusted = trusted_files(sources_of(runs.name, runs.variant), runs.cluster.package())
+        trusted |= files_of_real_runs(runs.name)
         of_the_user = files_of(Path(runs.variant)) if runs.variant else []
         if not all(file.is_relative_to(top) for file in of_the_user):
             return True  # nothing is known of its past

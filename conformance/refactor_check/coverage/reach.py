@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TypeAlias
 
 from ionian.conformance.refactor_check.coverage.probes import Probes
@@ -47,12 +47,18 @@ def reach_of(changes: Changes, new: Probes, old: Probes | None, proved: ProvedLi
     """What was reached. `old` is None unless the old code has followed all runs to their end."""
     missed = [target for target in changes.added if not new.has_reached(target)]
     unproved = [target for target in missed if not _is_proved(target, proved)]
-    gaps = _gaps(unproved, is_removed=False)
+    gaps = _gaps([_counted_if_weaker(target, proved) for target in unproved], is_removed=False)
     if old is not None:
         gaps += _gaps(_lost_cases(changes, missed, old, proved), is_removed=True)
     branches = sum(target.outcome is not None for target in changes.added)
     statements = sum(target.node is target.statement.node for target in changes.added)
     return Reach(statements, branches, len(missed) - len(unproved), gaps)
+
+
+def _counted_if_weaker(target: Target, proved: ProvedLines) -> Target:
+    """What a guard accepts has effects. They are known to be safe only if the proof covers it."""
+    is_covered = target.statement.node.lineno in proved(target.function.file)
+    return replace(target, exemption="") if target.may_weaken_guard and not is_covered else target
 
 
 def _is_proved(target: Target, proved: ProvedLines) -> bool:

@@ -55,6 +55,8 @@ class Target:
     bound: Bound | None = None
     has_new_threshold: bool = False
     """For a branch: whether it depends on a number that the old code lacks there."""
+    may_weaken_guard: bool = False
+    """For a branch: whether it may accept input that the old code has rejected."""
 
 
 @dataclass(eq=False)
@@ -217,10 +219,24 @@ class _Targets:
             branch = self._part_of(edit, whole, condition)
             is_test = isinstance(statement.node, ast.If) and condition is statement.node.test
             is_certain = is_last_member(condition, statement, self._own.version)
+            accepting = self._newly_accepting_value(edit, statement, condition)
             for outcome in [True] if is_certain else [True, False]:
                 if not (is_test and self._is_kept(edit, statement, outcome)):
                     line = _line_after(statement, condition, outcome)
-                    yield replace(branch, outcome=outcome, next_line=line)
+                    weakens = outcome is accepting
+                    yield replace(branch, outcome=outcome, next_line=line, may_weaken_guard=weakens)
+
+    def _newly_accepting_value(
+        self, edit: _Edit, statement: Statement, condition: ast.expr
+    ) -> bool | None:
+        if not (self._are_added and self._is_new(edit, condition)):
+            return None
+        # The old guard was in this function, or has moved here. Without one, all was accepted.
+        old = [s for each in self._other.edits.values() for s in each.statements]
+        old += edit.other.function.statements if edit.other else []
+        if INVALID_INPUT not in map(self._other.exemptions.of_conditions, old):
+            return None
+        return self._own.exemptions.accepting_value(statement, condition)
 
     def _part_of(self, edit: _Edit, whole: Target, node: ast.expr) -> Target:
         exemptions = self._own.exemptions

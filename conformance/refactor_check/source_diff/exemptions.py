@@ -64,6 +64,19 @@ class Exemptions:
         is_check = any(map(self._rejects, branches)) or self._for_non_members(statement)
         return INVALID_INPUT if is_check else ""
 
+    def accepting_value(self, statement: Statement, condition: ast.expr) -> bool | None:
+        """The value with which a condition in a guard helps input to pass; None if it has none."""
+        node = statement.node
+        if not isinstance(node, ast.If) or self.of_conditions(statement) != INVALID_INPUT:
+            return None
+        if self._rejects(statement.rest):
+            return None  # it only chooses the error
+        dropping = self._for_non_members(statement)
+        if self._rejects(node.body) or dropping is node.body:
+            return _value_for(condition, node.test, False)
+        is_accepting = dropping or self._rejects(otherwise(statement)) or _passes(node.body[-1])
+        return _value_for(condition, node.test, bool(is_accepting))
+
     def may_reject_peers(self, function: Function) -> bool:
         """Whether a check may reject more than the arguments of the node's own caller."""
         constants = [n.value for n in ast.walk(function.node) if isinstance(n, ast.Constant)]
@@ -178,6 +191,27 @@ def otherwise(statement: Statement) -> list[ast.stmt]:
         return []
     leaves = isinstance(node.body[-1], (*_JUMPS, ast.Raise))
     return node.orelse or (statement.rest[1:] if leaves else [])
+
+
+def _passes(node: ast.stmt) -> bool:
+    """Whether a statement ends a check without a complaint."""
+    match node:
+        case ast.Return(value=None | ast.Constant(value=None | "")) | ast.Continue() | ast.Break():
+            return True
+    return False
+
+
+def _value_for(part: ast.expr, test: ast.expr, outcome: bool) -> bool | None:
+    """The value of an operand that helps a test to have an outcome; None for any other part."""
+    if part is test:
+        return outcome
+    match test:
+        case ast.UnaryOp(op=ast.Not(), operand=operand):
+            return _value_for(part, operand, not outcome)
+        case ast.BoolOp(values=operands):
+            values = (_value_for(part, operand, outcome) for operand in operands)
+            return next((value for value in values if value is not None), None)
+    return None
 
 
 def _nodes(block: list[ast.stmt]) -> Iterator[ast.AST]:

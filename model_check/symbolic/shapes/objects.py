@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
+from contextvars import ContextVar
 from dataclasses import dataclass
 from typing import NamedTuple, TypeVar, cast
 
@@ -34,6 +36,8 @@ from ionian.model_check.symbolic.values.terms import Opaque, Term, not_
 from ionian.model_check.symbolic.values.writes import fields_of
 
 T = TypeVar("T")
+
+_ignores_misfits = ContextVar("ignores misfits", default=False)
 _PLAIN_CONTAINERS = (list, dict, set, deque)
 
 
@@ -185,6 +189,21 @@ class Objects:
         template = made.template if made else shaped.template
         with known_to_change([f"{type(template).__name__}.{name}"]):
             return completed(shaped.table, template, self._ids)[name] is not CONSTANT
+
+
+@contextmanager
+def misfits_ignored() -> Iterator[None]:
+    """For a search for bugs, which proves nothing: let each path pass the check of shapes."""
+    token = _ignores_misfits.set(True)
+    try:
+        yield
+    finally:
+        _ignores_misfits.reset(token)
+
+
+def checking_shapes() -> AbstractContextManager[None]:
+    """Encloses a check that a call has left a pre-state, if claims follow that check."""
+    return suppress(Undecided) if _ignores_misfits.get() else nullcontext()
 
 
 def check_listed(thing: object, table: Table) -> None:

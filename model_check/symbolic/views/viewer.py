@@ -23,7 +23,7 @@ from ionian.model_check.symbolic.shapes.kinds import (
     Special,
     Table,
 )
-from ionian.model_check.symbolic.shapes.objects import Shaped, check_listed
+from ionian.model_check.symbolic.shapes.objects import Shaped, check_listed, checking_shapes
 from ionian.model_check.symbolic.values.choices import Case, cases_of, truth, type_of
 from ionian.model_check.symbolic.values.containers import Mutable, OfAllNodes
 from ionian.model_check.symbolic.values.lists import Deque, List
@@ -174,9 +174,10 @@ class Viewer:
 
     def check(self, *objects: Shaped) -> None:
         """Check the shapes, and claim the rebuild. The objects are then a pre-state again."""
-        self._holders.check(objects, built=partial(self._builders.claim, objects))
-        for shaped in objects:
-            _check_public_fields(viewed_of(shaped.thing))
+        with checking_shapes():
+            self._holders.check(objects, built=partial(self._builders.claim, objects))
+            for shaped in objects:
+                _check_public_fields(viewed_of(shaped.thing))
 
     def check_real(self, real: object, table: Table) -> Any:
         """For a monitor: the abstract object for a copy of a real one, after the same checks."""

@@ -423,3 +423,38 @@ def test_a_message_of_a_non_member_is_invalid_input():
     new = function("sender = x\nif sender not in (1, 2):\n    f.ignored += 1\n    return\nreturn x")
     assert counted(IDENTITY, new, [1]) == []
     assert counted(IDENTITY, new.replace("(1, 2)", "(1, 2) or x < 0"), [1]) != []
+
+
+# --- Guards that accept more
+
+REJECTING = "if x < 0:\n    raise MessageError"
+DROPPING = "sender = x\nif sender < 0:\n    f.ignored += 1\n    return\nstr(x)"
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "gap"),
+    [
+        (REJECTING, REJECTING.replace("0:", "0 and x != -1:"), ("x != -1", False)),
+        (REJECTING, REJECTING.replace("x < 0", "not (x >= 0 or x == -1)"), ("x == -1", True)),
+        (REJECTING, "if x >= 0 or x == -1:\n    return x\nraise MessageError", ("x == -1", True)),
+        (REJECTING, f"if x == -1:\n    return\n{REJECTING}", ("x == -1", True)),
+        (REJECTING, "if x < 0:\n    if x != -1:\n        raise MessageError", ("x != -1", False)),
+        (DROPPING, DROPPING.replace("0:", "0 and sender != -1:"), ("sender != -1", False)),
+    ],
+)
+def test_a_new_way_to_pass_a_guard_needs_a_run_or_the_proof(old, new, gap):
+    old, new = function(old), function(new)
+    assert counted(old, new, [1]) == [gap]
+    assert counted(old, new, [1], proved=range(9)) == []
+
+
+@pytest.mark.parametrize(
+    "new",
+    [
+        REJECTING.replace("x < 0", "x <= -1"),
+        REJECTING.replace("0:", "0 or x is None:"),
+        "if x < 0:\n    if x == -1:\n        raise UsageError\n    raise MessageError",
+    ],
+)
+def test_a_new_way_to_be_rejected_needs_neither(new):
+    assert counted(function(REJECTING), function(new), [1]) == []

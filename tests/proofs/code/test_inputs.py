@@ -78,6 +78,7 @@ def test_the_range_of_an_option_is_in_the_key(copy):
     [
         ("impl/options.py", "proved"),
         ("proofs/paxos/proof.py", "proved"),
+        ("proofs/code/real_runs/paxos.py", "proved"),
         ("own.py", "proved"),
         ("impl/raft/log.py", "not needed"),
     ],

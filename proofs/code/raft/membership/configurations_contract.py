@@ -16,7 +16,7 @@ from ionian.model_check.symbolic.proving.obligations import Refused, call, resul
 from ionian.model_check.symbolic.shapes import BYTES, NUMBER, Objects, Shaped, Table, build
 from ionian.model_check.symbolic.shapes.constants import frozen
 from ionian.model_check.symbolic.shapes.kinds import Scalar
-from ionian.model_check.symbolic.shapes.objects import renew
+from ionian.model_check.symbolic.shapes.objects import checking_shapes, renew
 from ionian.model_check.symbolic.values.choices import one_of, resolve, type_of
 from ionian.model_check.symbolic.values.lists import Items
 from ionian.model_check.symbolic.values.run import now
@@ -120,7 +120,8 @@ class _Table:
             now.run.define(fact)
 
     def claim(self, rows: Rows) -> None:
-        self.objects.check(self.shaped)
+        with checking_shapes():
+            self.objects.check(self.shaped)
         if now.is_symbolic:
             for fact in self.has(rows):
                 now.run.claim(_KEEPS, fact)
