@@ -20,11 +20,6 @@ the installed command needs it.
   `proof_sources.py` says which modules state them.
 """
 
-import time
-
 from ionian.former.names import yield_name
 
 yield_name(__name__)
-
-IMPORTED_AT = time.time()
-"""A file that was saved later may differ from the code that this process runs."""

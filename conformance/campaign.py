@@ -378,13 +378,18 @@ class Campaign(BaseResult):
         if self.failure is None and not self.stopped:
             self.system.refuse_unjudged(self.covered)
 
+    def prepare(self) -> None:
+        """Import and compute what each worker would otherwise need again."""
+        if not self.system.make_node:
+            prepare_limits(self.system.cluster.package())
+            self.system.cluster.checker_class.prepare()
+
     def in_workers(
         self, work: Callable[[int], T], seeds: Sequence[int]
     ) -> Generator[T, None, None]:
         """The result of each seed, in order. If a seed's worker keeps dying, the campaign stops."""
-        if seeds and not self.system.make_node:  # otherwise each worker would compute these again
-            prepare_limits(self.system.cluster.package())
-            self.system.cluster.checker_class.prepare()
+        if seeds:
+            self.prepare()
         try:
             yield from in_order(work, seeds, self.workers)
         except WorkerDied as died:

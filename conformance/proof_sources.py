@@ -8,7 +8,6 @@ from ionian.model_check.shared.loading.spec_modules import files_of
 from ionian.model_check.symbolic.proving.trusted_files import imported_by, trusted_files
 
 _OF_EACH_CORE = ("ionian.conformance.code_proofs", "ionian.spec")
-_CORES = tuple(f"ionian.impl.{name}" for name in ("raft", "paxos", "multi_paxos"))
 _OWN = {
     "raft": ("code.raft.membership.obligations", "code.raft.view", "raft.durable"),
     "paxos": ("code.paxos.obligations", "code.paxos.view"),
@@ -27,6 +26,5 @@ def sources_of(name: str, variant: str = "") -> tuple[str, ...]:
 def files_of_real_runs(name: str) -> dict[str, Path]:
     """By module: what the comparison with real runs reads. No cached obligation depends on it."""
     sources = [f"ionian.proofs.code.real_runs.{module}" for module in ("comparison", name)]
-    found = trusted_files(sources, f"ionian.impl.{name}")
-    # The hosts import all cores, but a run has only one.
-    return {module: file for module, file in found.items() if not module.startswith(_CORES)}
+    # The hosts are left out with the cores, because the refinement tests check them.
+    return trusted_files(sources, "ionian.impl")

@@ -30,7 +30,6 @@ jobs:
         with:
           path: |
             ~/.cache/ionian/code-proofs
-            ~/.cache/ionian/tapes
           key: proofs-${{ matrix.name }}-${{ github.sha }}
           restore-keys: proofs-${{ matrix.name }}-
       - run: pip install -e .

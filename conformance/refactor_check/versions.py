@@ -3,25 +3,19 @@
 from __future__ import annotations
 
 import ast
-import re
 import sys
 from collections.abc import Callable
-from contextlib import suppress
 from functools import cached_property
 from pathlib import Path
+from types import ModuleType
 
-from ionian.conformance import IMPORTED_AT
 from ionian.conformance.proof_sources import files_of_real_runs, sources_of
 from ionian.conformance.refactor_check.coverage.probes import Probes
 from ionian.conformance.refactor_check.differential.loading import Copy
 from ionian.conformance.refactor_check.differential.paired_hosts import OldCode
 from ionian.conformance.refactor_check.source_diff.changes import Changes
 from ionian.conformance.refactor_check.source_diff.defaults import ChangedDefault, changed_defaults
-from ionian.conformance.refactor_check.source_diff.digests import (
-    digests_of,
-    functions_in,
-    plain_tree,
-)
+from ionian.conformance.refactor_check.source_diff.digests import plain_tree
 from ionian.conformance.refactor_check.source_diff.revision import (
     Files,
     Revision,
@@ -29,14 +23,12 @@ from ionian.conformance.refactor_check.source_diff.revision import (
     with_lf,
 )
 from ionian.conformance.refactor_check.source_diff.statements import Version, module_of
+from ionian.conformance.scenarios.global_state import GlobalState
 from ionian.conformance.scenarios.runs import Runs
 from ionian.folders import FOLDERS, folder_of, path_of
 from ionian.model_check.shared.loading.spec_modules import files_of
 from ionian.model_check.symbolic.proving.trusted_files import trusted_files
 from ionian.spec.language import IonianError
-
-_AROUND = ("conformance", "impl", "proofs/code")
-_IN_NO_RUN = ("impl/runtime/", "impl/latency/")
 
 
 def root() -> Path:
@@ -71,36 +63,38 @@ class Versions:
         self.old = Version(revision.files, package, str(revision))
         self.new = Version(files, package, "the working tree")
         on_trees(self.changed_files)
-        self.old_digests, self.new_digests = digests_of(self.old), digests_of(self.new)
-        self.are_alike = self.old_digests.whole == self.new_digests.whole
+        self.are_alike = not any(map(self.is_own, self.changed_files))
         refusals = [error.__name__ for error in runs.cluster.refusals]
         nothing = Version({}, package, "")
         old, new = (nothing, nothing) if self.are_alike else (self.old, self.new)
         self.changes = Changes(old, new, refusals)
         self.modules = tuple(sorted(map(module_of, self.new.trees)))
         self.new_probes = self._probe_new_code()
-        self.at_import = int.from_bytes(self.new_probes.marks, "little")
         self.old_probes = Probes(self.old, self.changes.removed)
         self.old_code = self._load_old_code()
 
+    def _loaded_modules(self) -> dict[str, ModuleType]:
+        """If nothing imports a file, nothing reaches it."""
+        names = {file: module_of(file) for file in sorted(self.new.trees)}
+        return {file: sys.modules[name] for file, name in names.items() if name in sys.modules}
+
+    def runs_the_old_code(self) -> bool:
+        """Whether the files are alike, and alone decide what the code in this process does."""
+        if not self.are_alike or self.imports_other_code() or GlobalState(self.modules).changed():
+            return False
+        probes = Probes(self.new, [])
+        probes.prepare_all(self._loaded_modules())
+        return probes.is_complete()
+
     def _probe_new_code(self) -> Probes:
-        places = {name: place for place, name in enumerate(self.new_digests.parts)}
-        marked: dict[ast.AST, int] = {
-            function: places[name]
-            for file, tree in self.new.trees.items()
-            for function, name in functions_in(tree, f"{file}:").items()
-            if name in places
-        }
-        probes = Probes(self.new, self.changes.added, marked)
-        # If nothing imports a file, nothing reaches it.
-        loaded = {f: sys.modules[module_of(f)] for f in probes.files if module_of(f) in sys.modules}
+        probes, loaded = Probes(self.new, self.changes.added), self._loaded_modules()
         for file, module in loaded.items():
             if not (module.__file__ or "").endswith(".py"):
                 raise IonianError(f"--against needs the source, but {file} is compiled; reinstall")
-        probes.prepare_all(loaded)
+        probes.prepare_all({file: loaded[file] for file in probes.files if file in loaded})
         # Its import is over, so a second one shows what has run then.
         second = Copy(self.new.files, probes)
-        for file in loaded:
+        for file in loaded if probes.files else ():
             second.module(module_of(file))
         return probes
 
@@ -155,17 +149,8 @@ class Versions:
         old = read_files(top, self.revision, new)
         return not all(_have_one_tree(old.get(f), with_lf(p.read_bytes())) for f, p in new.items())
 
-    def saved_late(self) -> dict[str, float]:
-        """The files that were saved after this process began its imports, and when."""
-        found = {}
-        for file in (*sorted(self.new.trees), *self.checker_files):
-            package, _, rest = file.partition("/")
-            with suppress(OSError):
-                found[file] = (folder_of(package) / rest).stat().st_mtime
-        return {file: saved for file, saved in found.items() if saved > IMPORTED_AT}
-
     def imports_other_code(self) -> bool:
-        """Whether the new version imports a module whose changes no digest shows."""
+        """Whether the new version imports a module whose changes git does not show."""
         modules = []
         for node in (node for tree in self.new.trees.values() for node in ast.walk(tree)):
             if isinstance(node, ast.Import):
@@ -178,25 +163,3 @@ class Versions:
     def is_own(self, file: str) -> bool:
         """Whether a file belongs to this implementation."""
         return file in self.old.trees or file in self.new.trees
-
-    @cached_property
-    def checker_files(self) -> Files:
-        """All other files that can take part in a run, from where Python imports them."""
-        found = {}
-        for package in FOLDERS:
-            folder = folder_of(package)
-            for path in sorted([*folder.rglob("*.py"), *folder.rglob("routes.json")]):
-                file = path.relative_to(folder.parent).as_posix()
-                if (
-                    file not in self.new.trees
-                    and not file.startswith(_IN_NO_RUN)
-                    and path.is_file()
-                ):
-                    found[file] = with_lf(path.read_bytes())
-        return found
-
-    def checker_reads(self, name: str) -> bool:
-        """Whether the code around the nodes may use an attribute or a function of this name."""
-        use = re.compile(rb"""[."']%s\b""" % name.encode())
-        around = [text for f, text in self.checker_files.items() if f.startswith(_AROUND)]
-        return any(map(use.search, around))

@@ -7,8 +7,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from ionian.conformance.refactor_check.coverage.extent import Extent
 from ionian.conformance.refactor_check.differential.behaviour import Example
-from ionian.conformance.refactor_check.recordings.recorded_run import Extent
 from ionian.conformance.refactor_check.runner import Origin, Runner, RunResult
 from ionian.conformance.refactor_check.versions import Versions
 from ionian.conformance.scenarios.outcome import Outcome
@@ -46,14 +46,12 @@ class Bench:
         return getattr(self._runner, name)
 
     def settle(self, run: RunName, afresh: bool) -> Settled:
-        """Execute a run afresh, or reuse its recording."""
-        if afresh:
-            return _named(run, self._runner._make(self._planned(run)))
-        return _named(run, self._runner.recall(self._planned(run), may_replay=True))
+        """Execute a run. None is recorded, so each is made afresh."""
+        return _named(run, self._runner.result_of(self._planned(run)))
 
     def recall(self, run: RunName) -> Settled:
-        """The result of a run that needs no work."""
-        return _named(run, self._runner.recall(self._planned(run)))
+        """The answer of an empty cache."""
+        return Settled(run, Origin.UNKNOWN)
 
     def _planned(self, run: RunName) -> Planned:
         return [*self._runner.watched.plan(run.seed, run.nodes)][run.position]

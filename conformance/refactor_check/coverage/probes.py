@@ -54,21 +54,11 @@ class ProbeHits(NamedTuple):
 
 
 class Probes:
-    """The probes for some targets of one version.
+    """The probes for some targets of one version."""
 
-    Each function in `marked` also sets a byte of `marks` whenever it is entered.
-    """
-
-    def __init__(
-        self,
-        version: Version,
-        targets: Sequence[Target],
-        marked: Mapping[ast.AST, int] | None = None,
-    ) -> None:
+    def __init__(self, version: Version, targets: Sequence[Target]) -> None:
         self._version = version
-        self._marked = marked or {}
-        self.marks = bytearray(max(self._marked.values(), default=0) + 1)
-        self.files = sorted(version.trees if marked else {t.function.file for t in targets})
+        self.files = sorted({target.function.file for target in targets})
         """The files with probes."""
         watched = dict.fromkeys(target.bound or target.node for target in targets)
         self._numbers: dict[ast.AST | Bound, int] = {w: number for number, w in enumerate(watched)}
@@ -151,7 +141,7 @@ class Probes:
 
     def prepare_all(self, modules: Mapping[str, ModuleType]) -> None:
         """The same for several files, whenever they were imported."""
-        gc.unfreeze()  # a frozen function would get no mark, and so seem never to be called
+        gc.unfreeze()  # a frozen function would get no probe, and so seem never to be called
         self._find_functions(modules)
 
     def _find_functions(self, modules: Mapping[str, ModuleType]) -> None:
@@ -216,10 +206,6 @@ class Probes:
                     self._with_probes(v, inner) if isinstance(v, ast.AST) else [v] for v in value
                 ]
                 setattr(probed, name, [item for part in parts for item in part])
-        if isinstance(probed, ast.FunctionDef) and node in self._marked:
-            marks = ast.Attribute(ast.Constant(_SELF), "marks", ast.Load())
-            byte = ast.Subscript(marks, ast.Constant(self._marked[node]), ast.Store())
-            probed.body.insert(0, ast.copy_location(ast.Assign([byte], ast.Constant(1)), node))
         return probed
 
     def _watched(self, node: ast.AST, probed: ast.expr) -> ast.expr:

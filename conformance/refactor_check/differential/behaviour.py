@@ -10,6 +10,7 @@ from functools import partial
 from typing import Any, ClassVar
 
 from ionian.conformance.counterexamples.shorten import shorten
+from ionian.conformance.refactor_check.coverage.extent import Extent
 from ionian.conformance.refactor_check.coverage.probes import Probes
 from ionian.conformance.refactor_check.differential.paired_hosts import (
     Difference,
@@ -17,8 +18,6 @@ from ionian.conformance.refactor_check.differential.paired_hosts import (
     OldCode,
     PairedHosts,
 )
-from ionian.conformance.refactor_check.recordings.recorded_run import Extent
-from ionian.conformance.refactor_check.recordings.recorder import Recording
 from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.conformance.scenarios.outcome import Failure, Outcome
 from ionian.conformance.scenarios.replay import Play
@@ -58,7 +57,6 @@ class Behaviour:
     examples: list[Example] = field(default_factory=list)
     """The shortest first."""
     is_paired: bool = True
-    recording: Recording | None = None
 
     def pair(
         self, hosts: Mapping[int, Host], play: Play, end: Callable[[Difference | Obstacle], None]
@@ -140,15 +138,8 @@ class _Paired(ScriptedCluster):
     behaviour: ClassVar[Behaviour]
 
     def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
-        self._recording = self.behaviour.recording
         self._enter: Callable[[Event], None] = super()._handle
-        if self._recording is not None:
-            self._recording.note_outside()
-            vars(self)["checker_class"] = partial(self._recording.make_checker, self.checker_class)
         super().__init__(nodes, seed, **settings)
-        if self._recording is not None:
-            self._recording.begin(self.hosts, self.play())
-            self._enter = partial(self._recording.follow, self._enter)
         for probes in self.behaviour.probes:
             probes.begin_run(has_features=bool(self.optional_events()))
         end = partial(self.behaviour.end_run, self.play)
@@ -158,17 +149,10 @@ class _Paired(ScriptedCluster):
         self._pairs.follow(event, self._enter)
         self.behaviour.extent.note(self.hosts, event)
 
-    def _observe(self, event: Event) -> None:
-        if self._recording is not None:
-            self._recording.end_event(event)
-        super()._observe(event)
-
     def limit(self, name: str, value: int) -> None:
         with self.behaviour.unprobed():
             super().limit(name, value)
             self._pairs.limit(name, value)
-        if self._recording is not None:
-            self._recording.limit(name, value)
 
 
 def _paired_raft() -> type[_Paired]:

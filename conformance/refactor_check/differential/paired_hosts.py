@@ -21,7 +21,7 @@ from ionian.conformance.refactor_check.differential.outputs import (
 )
 from ionian.conformance.refactor_check.source_diff.renames import Renames
 from ionian.conformance.scenarios.cluster import create_hosts
-from ionian.conformance.scenarios.limits import numbers_of_limits, set_limit
+from ionian.conformance.scenarios.limits import numbers_of_limits, prepare_limits, set_limit
 from ionian.conformance.scenarios.random_runs.quorums import Weighted
 from ionian.conformance.scenarios.replay import Play
 from ionian.conformance.scenarios.worst_case_caller import Advance, relaxed, snapshot_hidden
@@ -69,6 +69,10 @@ class OldCode:
         self._simulated = getattr(simulation, "SimulatedCluster", None) or simulation.Cluster
         self._paxos = copy.module("ionian.impl.paxos")
         self._new_package = package
+
+    def prepare(self) -> None:
+        """Read the source now, so that no worker has to."""
+        prepare_limits(self.package.__name__)
 
     @cached_property
     def limits(self) -> dict[str, str]:

@@ -28,11 +28,9 @@ MEMBERS: dict[str, dict[str, str]] = {
     "ionian.conformance.raft.cluster": {"RaftCluster": "hand_over=transfer_to_next stand=campaign"},
     f"{_CHECK}.coverage.probes": {"Probes": "sightings=hits"},
     f"{_CHECK}.differential.behaviour": {"Behaviour": "has_twins=is_paired twins=pair"},
-    f"{_CHECK}.recordings.recorder": {"Recording": "make_judge=make_checker"},
     f"{_CHECK}.refactor": {"Refactor": "ladder=pipeline on_rung=on_stage"},
     f"{_CHECK}.source_diff.conditions": {"Cases": "spelled_out=expanded"},
     f"{_CHECK}.stages": {"Pipeline": "climb=run is_unjudged=is_skipped rungs=stages ways=origins"},
-    f"{_CHECK}.versions": {"Versions": "judge=checker_files judge_reads=checker_reads"},
     "ionian.conformance.scenarios.outcome": {"Failure": "duty=scenario"},
     "ionian.conformance.scenarios.runs": {
         "Runs": (

@@ -58,7 +58,7 @@ def test_a_correct_refactor_conforms_and_nothing_is_written(repository):
     assert contents(repository.folder) == before
 
 
-def test_each_stage_spares_the_next_and_hides_no_bug(tmp_path):
+def test_only_a_person_gets_unchanged_and_no_earlier_check_hides_a_bug(tmp_path):
     repository = Repository(tmp_path / "clone")
     host, file = "impl/host/paxos_host.py", tmp_path / "result.json"
 
@@ -67,23 +67,18 @@ def test_each_stage_spares_the_next_and_hides_no_bug(tmp_path):
             f"refine impl paxos --against HEAD --seed 2 --nodes 2 --json {file}"
         )
         result = json.loads(file.read_text())
-        assert all(stage["name"] in found.errors for stage in result["against"]["rungs"])
+        assert [each["name"] for each in result["against"]["rungs"]] == ["trees", "replay", "runs"]
+        assert re.search(r"trees .*\d+ runs?; ", found.errors, re.DOTALL)
         return found.status, result["verdict"], {*result["against"]["settled"]}
 
     repository.edit(PROPOSER, "import Machine", "import Machine  # a comment")
     assert "UNCHANGED" in repository.in_a_terminal(PAXOS)
     assert check() == (0, "conforms", {"fresh"})
-    repository.edit(PROPOSER, "a comment", "another comment")
-    assert check() == (0, "conforms", {"kept"})
     head = re.search(r"def _put.*\n", (repository.folder / host).read_text())[0]
-    repository.edit(host, head, f"def _helper():\n    abs(0)\n{head}    _helper()\n")
-    assert check() == (0, "conforms", {"replayed", "fresh"})
-    result = json.loads(file.read_text())["against"]["settled"]
-    assert result["fresh"] == 1, "only the run with two clusters has no recording"
-    repository.edit(host, "    _helper()", "    return")
-    assert check()[:2] == (1, "diverges")
+    repository.edit(host, head, f"{head}    return\n")
     repository.commit()
-    repository.edit(PROPOSER, "another comment", "a third comment")
+    repository.edit(PROPOSER, "a comment", "another comment")
+    assert check()[:2] == (1, "diverges")
     assert "DIVERGES" in repository.ionian(PAXOS).text
 
 
@@ -367,7 +362,6 @@ def test_a_changed_default_is_named_and_fails_same(repository):
     [
         (PROPOSER, "self._adopt(votes) if votes else self._value", "self._value"),
         ("impl/paxos/quorums.py", "if n in present) > total", "if n in present) > 0"),
-        # Only a function changes, so a replay is the first to write to the class.
         (
             PROPOSER,
             "self._refusals += 1",
@@ -396,6 +390,5 @@ def test_the_runs_that_a_waiver_has_let_pass_still_break_the_promise(repository)
     assert "the waived promise retry-ticks" in waived.text
     found = repository.ionian(PAXOS)
     assert found.status == 1
-    assert re.search(r"[1-9]\d* cached runs still hold", found.errors)
     assert "match the spec, but retry-ticks is broken" in found.text
     assert "Proof proved for" in found.text

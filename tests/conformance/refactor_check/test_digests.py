@@ -1,9 +1,10 @@
-"""Which functions a change can affect. Missing one would reuse a stale recording."""
+"""Which edits leave the code the same. A wrong answer would give UNCHANGED."""
+
+import ast
 
 import pytest
 
-from ionian.conformance.refactor_check.source_diff.digests import digests_of
-from ionian.conformance.refactor_check.source_diff.statements import Version
+from ionian.conformance.refactor_check.source_diff.digests import plain_tree
 
 SOURCE = """
 from math import floor
@@ -34,42 +35,39 @@ def rule():
 """
 
 
-def affected(*edits):
+def is_the_same(*edits):
     text = SOURCE
     for old, new in zip(edits[::2], edits[1::2], strict=True):
         assert old in text
         text = text.replace(old, new)
-    versions = [Version({"impl/x/a.py": t.encode()}, "impl.x", "") for t in (SOURCE, text)]
-    before, after = map(digests_of, versions)
-    found = before.affected(after, {"votes"}.__contains__)
-    assert (before.whole == after.whole) == (found == set())
-    return found and {name.partition(":")[2] for name in found}
+    before, after = (ast.dump(plain_tree(each.encode())) for each in (SOURCE, text))
+    return before == after
 
 
 @pytest.mark.parametrize(
     ("edits", "expected"),
     [
-        (("low", "least", "k", "item"), set()),
-        (("def count(node):", 'def count(node: Base) -> int:\n    """Why."""  # so'), set()),
-        (("return high, low", "return low, high"), {"Node.step"}),
-        (("low", "min"), {"Node.step"}),
-        (("low", "k"), {"Node.step"}),
-        (("node", "other"), {"count"}),
-        (("from math", "from numpy"), {"floor", "count"}),
-        (("def count", "def helper(): pass\ndef count"), {"helper"}),
-        (("def count", "def min(m): pass\ndef count"), {"min", "Node.step"}),
-        (("def count", "    def size(self): pass\ndef count"), {"Node.size", "Base.size", "count"}),
-        (("def count", "    def __bool__(self): pass\ndef count"), None),
-        (("def count", "    def votes(self): pass\ndef count"), None),
-        (("def count", "@cache\ndef count"), None),
-        (("LIMIT = 3", "LIMIT = 4"), None),
-        (("extra=[]", "extra=[1]"), None),
-        (("n: int", "n: str"), None),
-        (("from cmath import exp\n", "", "def rule", "from cmath import exp\ndef rule"), None),
-        (("class Base:", "class Base:\n    most = 1"), None),
-        (("Node(Base)", "Node"), None),
-        (("n > 1", "n > 2"), None),
+        (("low", "least", "k", "item"), True),
+        (("def count(node):", 'def count(node: Base) -> int:\n    """Why."""  # so'), True),
+        (("return high, low", "return low, high"), False),
+        (("low", "min"), False),
+        (("low", "k"), False),
+        (("node", "other"), False),
+        (("from math", "from numpy"), False),
+        (("def count", "def helper(): pass\ndef count"), False),
+        (("def count", "def min(m): pass\ndef count"), False),
+        (("def count", "    def size(self): pass\ndef count"), False),
+        (("def count", "    def __bool__(self): pass\ndef count"), False),
+        (("def count", "    def votes(self): pass\ndef count"), False),
+        (("def count", "@cache\ndef count"), False),
+        (("LIMIT = 3", "LIMIT = 4"), False),
+        (("extra=[]", "extra=[1]"), False),
+        (("n: int", "n: str"), False),
+        (("from cmath import exp\n", "", "def rule", "from cmath import exp\ndef rule"), False),
+        (("class Base:", "class Base:\n    most = 1"), False),
+        (("Node(Base)", "Node"), False),
+        (("n > 1", "n > 2"), False),
     ],
 )
-def test_what_a_change_affects(edits, expected):
-    assert affected(*edits) == expected
+def test_only_comments_types_and_local_names_are_ignored(edits, expected):
+    assert is_the_same(*edits) == expected

@@ -1,15 +1,13 @@
-"""The recordings of the correct code hide no mutant."""
+"""The comparison with the correct code hides no mutant."""
 
-from functools import cache, partial
+from functools import cache
 
 import pytest
 
 from ionian.conformance.campaign import IMPLEMENTATIONS, SEEDS, Campaign
-from ionian.conformance.refactor_check.recordings.module_values import ModuleValues
-from ionian.conformance.refactor_check.runner import Origin, Runner
+from ionian.conformance.refactor_check.runner import Runner
 from ionian.conformance.refactor_check.source_diff.revision import Revision, read_working_tree
 from ionian.conformance.refactor_check.versions import Versions, root
-from ionian.folders import path_of
 from tests.conformance.mutants.catalogue import everyone
 from tests.seeds import in_turn
 
@@ -19,27 +17,12 @@ QUICK = ("a candidate leads with one vote too few", "Promise leaves before the p
 SHARE = in_turn((mutant.name for mutant in everyone()), 5)
 
 
-@pytest.fixture(scope="module")
-def runners_of(tmp_path_factory):
-    @cache
-    def runners(name):
-        files = read_working_tree(root())
-        versions = Versions(IMPLEMENTATIONS[name], Revision("HEAD", "0", files), files)
-        return Runner(versions), Runner(versions)
-
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setenv("IONIAN_CACHE_DIR", str(tmp_path_factory.mktemp("cache")))
-        yield runners
-
-
-def take_as_edited(runner, function):
-    """A mutant changes no file, so no digest shows it."""
-    name = f"{path_of(function.__module__)}.py:{function.__qualname__}"
-    same = runner._measure(runner._new)
-    distance = same._replace(new=1 << 8 * same.places[name]) if name in same.places else None
-    runner._distance = lambda _: distance
-    runner.cache.keep = lambda *_: None
-    runner.runs_its_files = True
+@cache
+def versions_of(name):
+    files = read_working_tree(root())
+    versions = Versions(IMPLEMENTATIONS[name], Revision("HEAD", "0", files), files)
+    versions.are_alike = False  # a mutant changes no file
+    return versions
 
 
 def first_failure(outcomes):
@@ -56,29 +39,22 @@ def first_failure(outcomes):
         if m.name in QUICK or m.name in SHARE
     ],
 )
-def test_with_a_full_cache_the_same_run_fails_as_in_the_plain_command(mutant, runners_of):
-    correct, wrong = runners_of(mutant.package)
-    take_as_edited(wrong, mutant.find())
+def test_the_same_run_fails_as_in_the_plain_command(mutant):
+    runner = Runner(versions_of(mutant.package))
     runs = IMPLEMENTATIONS[mutant.package]
 
     def plain(run):
         with mutant.in_place():
             return runs.make(run)
 
-    def cached(run):
-        own = partial(getattr(correct.watched, run.func.__name__), *run.args)
-        correct.result_of(own)
-        assert correct.recall(own).origin is Origin.KEPT
+    def paired(run):
         with mutant.in_place():
-            wrong._module_values = ModuleValues(
-                wrong._versions.modules
-            )  # the mutant is no global state
-            return wrong.result_of(run).outcome
+            return runner.result_of(run).outcome
 
     for seed in range(SEEDS):
         nodes = Campaign(runs).nodes_of(seed)
         expected = first_failure(runs.outcomes(seed, nodes, plain))
-        assert first_failure(wrong.watched.outcomes(seed, nodes, cached)) == expected
+        assert first_failure(runner.watched.outcomes(seed, nodes, paired)) == expected
         if expected:
             return
     pytest.fail("the mutant survives")

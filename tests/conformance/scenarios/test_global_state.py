@@ -1,6 +1,7 @@
 """Declarations are no state, on any Python. `.ci/newest-python` runs this file, too."""
 
 import importlib
+import pickle
 import sys
 from types import ModuleType
 
@@ -60,3 +61,69 @@ def test_all_state_of_a_core_can_be_seen(core):
     importlib.import_module(f"ionian.impl.{core}")
     own = (f"ionian.impl.{core}", "ionian.impl.host", "ionian.impl.paxos")
     assert GlobalState([name for name in [*sys.modules] if name.startswith(own)]).changed() == ""
+
+
+SHARING = """
+SEEN = []
+DEEP = [[[[[[[[{"a": 1}]]]]]]]]
+class Node:
+    def __init__(self, peers=[]): self.peers = peers
+    def vote(self, votes=set()): votes.add(1)
+    @property
+    def size(self, *, known={}): known[1] = 1
+NOBODY = Node(())
+def counter():
+    count = 0
+    def counted():
+        nonlocal count
+        count += 1
+    return counted
+HANDLERS = {"count": counter()}
+__memo__ = {}
+class Table(type("Base", (dict,), {"seen": []})): pass
+TABLE = Table()
+remember = {}.setdefault
+"""
+
+
+def sharing(source, monkeypatch):
+    module = ModuleType("sharing")
+    monkeypatch.setitem(sys.modules, module.__name__, module)
+    exec(source, vars(module))
+    return vars(module), GlobalState((module.__name__,))
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        "SEEN.append(1)",
+        "Node.last = 1",
+        "Node().vote()",
+        "NOBODY.term = 1",
+        "LAST = 1",
+        "Node().peers.append(1)",
+        "Node().size",
+        "HANDLERS['count']()",
+        "counter.last = 1",
+        "remember(1, 2)",
+        "__memo__[1] = 1",
+        "TABLE.last = 1",
+        "Table.seen.append(1)",
+        "DEEP[0][0][0][0][0][0][0][0]['a'] = 2",
+    ],
+)
+def test_state_outside_the_hosts_is_noticed(change, monkeypatch):
+    names, shared = sharing(SHARING, monkeypatch)
+    pickle.dumps(names["NOBODY"])
+    assert not shared.changed()
+    exec(change, names)
+    assert shared.changed()
+
+
+@pytest.mark.parametrize(
+    "value",
+    ["functools.cache(len)", "itertools.count()", "__import__('random').random", "bytearray(1)"],
+)
+def test_state_that_cannot_be_read_counts_as_changed(value, monkeypatch):
+    _, shared = sharing(f"import functools, itertools\nHELD = [{value}]", monkeypatch)
+    assert shared.changed()
