@@ -112,6 +112,7 @@ def sharing(source, monkeypatch):
         "DEEP[0][0][0][0][0][0][0][0]['a'] = 2",
     ],
 )
+@pytest.mark.inside
 def test_state_outside_the_hosts_is_noticed(change, monkeypatch):
     names, shared = sharing(SHARING, monkeypatch)
     pickle.dumps(names["NOBODY"])
@@ -124,6 +125,7 @@ def test_state_outside_the_hosts_is_noticed(change, monkeypatch):
     "value",
     ["functools.cache(len)", "itertools.count()", "__import__('random').random", "bytearray(1)"],
 )
+@pytest.mark.inside
 def test_state_that_cannot_be_read_counts_as_changed(value, monkeypatch):
     _, shared = sharing(f"import functools, itertools\nHELD = [{value}]", monkeypatch)
     assert shared.changed()
