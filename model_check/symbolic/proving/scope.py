@@ -340,7 +340,9 @@ def any_accepted(
                 given[name] = resolve(_NO_SHARES.any(name))
     for ids in clusters.values():
         now.run.assume(not_(is_unseen(ids, cast("int", given["id"]))))
-    found = call(cls, *given.values(), may_raise=(refusal,))
+    keywords = {each.name: given[each.name] for each in fields if each.init and each.kw_only}
+    others = [value for name, value in given.items() if name not in keywords]
+    found = call(cls, *others, may_raise=(refusal,), keywords=keywords)
     if isinstance(found, Refused):
         raise PathEnd
     for name in kept:

@@ -18,6 +18,8 @@ from ionian.model_check.symbolic.values.signals import Signal
 from ionian.proofs.code.real_runs.record import EndOfRun, Record
 
 _SHOWN_EVENTS = 3
+_DRAWS_FOR_A_RUN = 5
+"""Config may refuse a drawn cluster, which then counts as no run."""
 _FIX_THE_CODE = "fix the code; also report this as a bug of proofs/code, which has missed it"
 _FIX_THE_PROOF = "report this as a bug of proofs/code; the proof says nothing about such a node"
 
@@ -27,16 +29,18 @@ def compare(target: ProofTarget, seed: int, basis: object = None) -> RealRuns:
     runs = import_module(f"{__package__}.{target.name}").Runs(target, basis)
     found = RealRuns()
     with runs.view.in_use(), running(Replay({})), without_logging():
-        while found.runs < runs.count and AtFault.CODE not in found.failures:
+        for number in range(_DRAWS_FOR_A_RUN * runs.count):
+            if found.runs == runs.count or AtFault.CODE in found.failures:
+                break
             record = Record(runs.max_events, compares=not found.failures)
             try:
                 with suppress(EndOfRun):
-                    runs.make(found.runs, Random(f"real run {found.runs} of {seed}"), record)
+                    runs.make(number, Random(f"real run {number} of {seed}"), record)
             except (Exception, Signal) as error:
                 found.failures.setdefault(*_about_an_error(error, record, target.package))
             if record.mismatch:
                 found.failures.setdefault(AtFault.PROOF, _about_a_mismatch(record))
-            found.runs += 1
+            found.runs += bool(record.events)
             found.states += record.states
     return found
 

@@ -4,6 +4,8 @@ import shutil
 
 import pytest
 
+from ionian.conformance.code_proofs import compare_with_runs, subject_of
+from ionian.proofs.code.real_runs import paxos
 from tests.conformance.refactor_check.repositories import ROOT, Repository
 from tests.proofs.code.generated.rewrites import Code, persist_a_flag
 
@@ -88,3 +90,17 @@ def test_a_restart_may_change_an_option_that_a_clause_reads(tmp_path):
         (copy.folder / file).write_text(text)
     found = copy.ionian("prove impl paxos --call restart --workers 1")
     assert "an acceptor that has voted has the flag" in found.text
+
+
+def test_an_option_may_be_keyword_only(tmp_path):
+    copy, option = Repository(tmp_path / "copy"), "x: bool = field(default=False, kw_only=True)"
+    copy.edit(CONFIG, "retry_ticks: int =", f"{option}\n    retry_ticks: int =")
+    assert "PARTLY PROVED" in copy.ionian("prove impl paxos --call config --workers 1").text
+
+
+def test_a_cluster_that_config_refuses_is_no_real_run(monkeypatch):
+    made, run = [], paxos._Cluster.run
+    accepts = paxos._accepts
+    monkeypatch.setattr(paxos, "_accepts", lambda drawn: drawn["learners"] and accepts(drawn))
+    monkeypatch.setattr(paxos._Cluster, "run", lambda self: made.append(self) or run(self))
+    assert compare_with_runs(subject_of("paxos", 0)).runs == len(made) == paxos.Runs.count

@@ -74,7 +74,7 @@ def test_only_the_correct_twin_passes(tmp_path):
         shutil.rmtree(copy.folder / "impl/raft/__pycache__", ignore_errors=True)
         for file, text in _version(bug).files.items():
             (copy.folder / file).write_text(text)
-        runs = [sys.executable, "-m", "tests.proofs.code.generated.elections"]
+        runs = [sys.executable, "-m", "tests.proofs.code.generated.two_leaders"]
         is_unsafe = json.loads(subprocess.check_output(runs, cwd=copy.folder, env=copy.environment))
         assert is_unsafe == bool(bug), bug
         found = copy.ionian("prove impl raft --call RequestVote --nodes 3 --workers 1")
