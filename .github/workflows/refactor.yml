@@ -30,6 +30,7 @@ jobs:
         with:
           path: |
             ~/.cache/ionian/code-proofs
+            ~/.cache/ionian/code-hints
           key: proofs-${{ matrix.name }}-${{ github.sha }}
           restore-keys: proofs-${{ matrix.name }}-
       - run: pip install -e .

@@ -15,6 +15,7 @@
 These run a solver or a search, so each is started alone:
 
 - `proof_hints.py`, `liveness_hints.py`: which lemmas each obligation uses.
+- `code_hints.py`: the hints for the proofs of the code.
 - `scope_runs.py`: the runs that show which rules the listed scopes test.
 - `second_solver.py`: cvc5's answers, in proofs/trusted-base.md.
 """

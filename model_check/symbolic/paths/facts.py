@@ -11,7 +11,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any
 
-from ionian.model_check.symbolic.paths.solver import Facts, is_refuted
+from ionian.model_check.symbolic.paths.solver import Facts
 from ionian.model_check.symbolic.paths.state import PathState
 from ionian.model_check.symbolic.paths.universals import Points, Universal, instances
 from ionian.model_check.symbolic.values.run import Fact
@@ -137,13 +137,14 @@ class WithFacts(PathState):
 
         A rough answer leaves out the definitions.
         """
-        if is_refuted(self.facts, formula) or is_refuted(self.facts, True):
+        search = self.search
+        if search.refutes(self.facts, formula) or search.refutes(self.facts, True):
             return False
         if roughly:
             facts = self.facts | instances(self.universals, self.points)
         else:
             facts = self.facts_at(self.points)
-        return not is_refuted(facts, True) and self.search.thorough.is_possible(facts, formula)
+        return not search.refutes(facts, True) and search.thorough.is_possible(facts, formula)
 
     def is_possible_up_to(self, most: int, formula: bool) -> bool:
         """The same, if all facts about indexes end by a small one. Few instances then suffice."""
@@ -158,4 +159,6 @@ class WithFacts(PathState):
 
     def may_be(self, condition: bool) -> bool:
         """Whether a condition is possible here. This does not fork."""
+        if condition is True:
+            return True  # if the path itself is impossible, any answer is right
         return self.search.quick.is_possible(self.facts, condition) and self.is_possible(condition)

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
+from ionian.model_check.symbolic.paths.fingerprints import fingerprint, fingerprint_of_words
 from ionian.model_check.symbolic.paths.universals import Definition, Universal
 from ionian.model_check.symbolic.values import terms
 from ionian.model_check.symbolic.values.run import now
@@ -38,7 +39,9 @@ def last_where(low: int, high: int, test: Callable[[int], bool]) -> int:
         return low
     key = key_of(low), key_of(high), key_of(passes)
     if key not in _definitions:
-        found = terms.variable(terms.Int, f"<last {len(_definitions)}>")
+        # The number makes the name unique. Hints know it by the rest.
+        meaning = fingerprint_of_words(*map(fingerprint, key))
+        found = terms.variable(terms.Int, f"<last {meaning} no. {len(_definitions)}>")
         is_one = any_of(found == low, all_of(low < found, found <= high, at(passes, found)))
         no_later = implies(all_of(found < INDEX, high >= INDEX), not_(passes))
         fact = all_of(is_one, at(no_later, high))

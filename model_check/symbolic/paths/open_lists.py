@@ -8,8 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Any
 
-from ionian.model_check.symbolic.paths.forks import Outcomes, WithForks
-from ionian.model_check.symbolic.paths.solver import is_refuted
+from ionian.model_check.symbolic.paths.forks import Outcomes, Query, WithForks
 from ionian.model_check.symbolic.paths.universals import Points, Universal, instances
 from ionian.model_check.symbolic.values import terms
 from ionian.model_check.symbolic.values.choices import Case, joined, truth
@@ -30,7 +29,6 @@ from ionian.model_check.symbolic.values.terms import (
     all_of,
     any_of,
     at,
-    key_of,
     not_,
 )
 
@@ -63,19 +61,9 @@ class WithOpenLists(WithForks):
             return [fact] if isinstance(fact, Universal) else []
 
         def forced() -> bool | None:
-            near, forks = self.search.near, self.search.forks
-            if_stops = self.facts | instances(self.universals, points)
-            if_passes = self.facts | instances(passes(high), self.stops)
-            if is_refuted(if_stops, stops) or is_refuted(if_passes, True):
-                return not is_refuted(if_stops, stops)
-            if forks[key_of(stops)] >= 2:
-                return None
-            for value, facts, formula in ((False, if_stops, stops), (True, if_passes, True)):
-                if not near.is_possible(facts, formula):
-                    forks[key_of(stops)] -= 2
-                    return value
-            forks[key_of(stops)] += 1
-            return None
+            if_stops = Query(self.facts | instances(self.universals, points), stops)
+            if_passes = Query(self.facts | instances(passes(high), self.stops), True)
+            return self._only_side(self.search.near, {True: if_stops, False: if_passes})
 
         stopped, is_forced = self.script.decision(forced)
         if is_forced and not stopped:

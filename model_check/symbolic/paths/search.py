@@ -8,8 +8,10 @@ from dataclasses import dataclass, field
 
 from ionian.model_check.symbolic.paths.decisions import Steps
 from ionian.model_check.symbolic.paths.facts import Start
+from ionian.model_check.symbolic.paths.fingerprints import Fingerprint, fingerprint
+from ionian.model_check.symbolic.paths.hints import Fork, Hints
 from ionian.model_check.symbolic.paths.path import Path
-from ionian.model_check.symbolic.paths.solver import Solver
+from ionian.model_check.symbolic.paths.solver import Refuter, Solver
 from ionian.model_check.symbolic.values.signals import (
     Claim,
 )
@@ -49,19 +51,45 @@ class Search:
     """The blocks that another obligation reaches. Showing that again would cost a slow query."""
     skipped: set[tuple[str, int]] = field(default_factory=set)
     """The blocks in `reached_elsewhere` that a path may have reached."""
+    has_a_real_path: bool = False
+    """Whether Z3 has found inputs for some path, and their replay has passed."""
+    hints: Hints = field(default_factory=Hints)
+    obligation: Fingerprint = ""
+    """The obligation's name in the hints."""
+    may_be_steered: bool = True
+    """Whether to take the hints that change which paths run. An unsat core only saves time."""
+    was_steered: bool = False
 
     def __post_init__(self) -> None:
-        self.quick = Solver(self.timeout)
+        refuter = Refuter(self.hints)
+        self.refutes = refuter.refutes
+        self.quick = Solver(self.timeout, refuter)
         """The solver for queries without the facts about all indexes."""
-        self.near = Solver(self.timeout)
+        self.near = Solver(self.timeout, refuter)
         """The solver for queries with these facts at a few indexes."""
-        self.thorough = Solver(self.timeout)
-        self.small = Solver(self.timeout)
+        self.thorough = Solver(self.timeout, refuter)
+        self.small = Solver(self.timeout, refuter)
         """The solver for queries about short lists."""
-        self.defining = Solver(self.timeout)
+        self.defining = Solver(self.timeout, refuter)
         """The solver for queries with the definitions."""
 
     def paths(self) -> Iterator[Path]:
         """All paths. The caller runs the same function on each."""
         while self.scripts:
             yield Path(self, self.scripts.pop())
+
+    def expects_a_fork(self, condition: object) -> bool:
+        """Whether the condition with this key is likely to have both values."""
+        if self.forks[condition] >= 2:
+            return True
+        hint = Fork(self.obligation, fingerprint(condition))
+        if not self.may_be_steered or hint not in self.hints.forks:
+            return False
+        self.was_steered = True
+        self.hints.used.add(hint)
+        return True
+
+    def note_fork(self, condition: object) -> None:
+        """Z3 has found both values for the condition with this key."""
+        self.forks[condition] += 1
+        self.hints.used.add(Fork(self.obligation, fingerprint(condition)))

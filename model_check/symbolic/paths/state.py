@@ -94,7 +94,7 @@ class PathState(Knowledge, Run):
         """Called after each `if`. It may end the path (`code/cut_points.py`)."""
         self.renewing = False
         """While it is set, a new value replaces the one of the same name in a counterexample."""
-        self.is_first = not steps
+        self.is_first = not search.has_a_real_path
         self.watched: set[int] = set()
         """The lists of which a claim asks whether they have changed. No join blurs that."""
         self.miscounted: set[str] = set()

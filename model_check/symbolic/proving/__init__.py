@@ -9,5 +9,6 @@
 - `clause_fields.py`: the fields that a broken clause reads.
 - `unreachable.py`: recognizes counterexamples that only show a weak invariant.
 - `results.py`: the outcomes. `cache.py`: caches the proved ones.
+- `hint_files.py`: the shipped and the cached hints, which only save time.
 - `trusted_files.py`: the files on which all outcomes depend.
 """

@@ -15,6 +15,7 @@ from ionian.model_check.symbolic.code.loaded_code import Program
 from ionian.model_check.symbolic.coverage.exclusions import Unreached, unreached_in
 from ionian.model_check.symbolic.coverage.names import Names
 from ionian.model_check.symbolic.proving.cache import Cache, digest_of_sources
+from ionian.model_check.symbolic.proving.hint_files import cache_hints, hints_for
 from ionian.model_check.symbolic.proving.obligations import Coverage, ProofTarget, Settings
 from ionian.model_check.symbolic.proving.prover import prove
 from ionian.model_check.symbolic.proving.results import CodeProof, Doubt, Outcome
@@ -62,6 +63,7 @@ def prove_all(
             due = []
     except KeyboardInterrupt:
         proof.stopped = "interrupted"
+    cache_hints(target.name, {hint for outcome in proof.outcomes for hint in outcome.hints})
     proof.outcomes.sort(key=lambda outcome: (outcome.node, outcome.name))
     if proof.proved and names is not None and not settings.calls:
         _note_lines(proof, names)
@@ -86,8 +88,10 @@ def _reopen_for_lost_blocks(proof: CodeProof) -> list[int]:
 def _prover(
     program: Program, target: ProofTarget, settings: Settings, reached: set[Block]
 ) -> Callable[[int], Outcome]:
+    hints = hints_for(target.name, with_cache=not settings.fresh)
+
     def prove_one(number: int) -> Outcome:
-        outcome = prove(program, target, target.obligations[number], settings, reached)
+        outcome = prove(program, target, target.obligations[number], settings, reached, hints)
         reached.update(outcome.reached if outcome.is_proved else ())
         return outcome
 
