@@ -85,7 +85,7 @@ def apart(check: Callable[..., object]) -> Callable[..., None]:
 
     def call(*arguments: object) -> None:
         if not flag(f"within {check.__name__}"):
-            now.path.skips_a_check = True
+            now.path.for_replay.skips_a_check = True
             return
         with now.path.writes.fenced(refuse):
             result = check(*arguments)

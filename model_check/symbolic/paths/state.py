@@ -1,32 +1,41 @@
-"""What a path has besides its knowledge, and how it makes its inputs."""
+"""The state of a path, and how it makes its inputs.
+
+A proof covers all inputs only if each new input is arbitrary. Z3 takes two variables with one name
+for the same value: if two calls of `random` both gave the variable `random`, code that fails when
+they differ would be proved. So this module has one duty: **no two inputs of a run share a label**
+(`PathState._label`). It adds no fact, drops no claim, and does not ask Z3.
+
+Different paths do share labels. That is sound, because a query has the facts of only one path, and
+it lets them share terms and unsat cores. Two branches of a join may share labels too, because no
+run takes both. After the join, each count is the higher of the two (`code/joins.py`).
+
+The rest of a path's state is sorted by the harm that a wrong value could do:
+
+- `knowledge.py` and `decisions.py` have its facts, claims and branches. PROVED rests on them.
+- The *points* only choose where a fact about all indexes is used. It holds at any index, so wrong
+  points can at worst leave a claim open.
+- `context.py` has what other modules keep here, and answer for.
+- `notes.py` has what only replays and reports read.
+"""
 
 from __future__ import annotations
 
 import sys
 import traceback
 from collections import Counter
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from dataclasses import dataclass
-from types import CodeType
 from typing import TYPE_CHECKING, Any, cast
 
+from ionian.model_check.symbolic.paths.context import InLoops, InView, Setup
 from ionian.model_check.symbolic.paths.decisions import Script, Steps
 from ionian.model_check.symbolic.paths.knowledge import Function, Knowledge
+from ionian.model_check.symbolic.paths.notes import Caller, ForReplay, ForReport
 from ionian.model_check.symbolic.paths.universals import Definition, Points, Universal
 from ionian.model_check.symbolic.values import terms
-from ionian.model_check.symbolic.values.choices import Case
-from ionian.model_check.symbolic.values.reals import Timing
 from ionian.model_check.symbolic.values.run import Run, T
-from ionian.model_check.symbolic.values.signals import (
-    Unmergeable,
-)
-from ionian.model_check.symbolic.values.summaries import Summaries
-from ionian.model_check.symbolic.values.terms import (
-    INDEX,
-    KINDS,
-    Term,
-    key_of,
-)
+from ionian.model_check.symbolic.values.signals import Unmergeable
+from ionian.model_check.symbolic.values.terms import INDEX, KINDS, Term, key_of
 from ionian.model_check.symbolic.values.writes import Writes
 
 if TYPE_CHECKING:
@@ -37,121 +46,106 @@ if TYPE_CHECKING:
 class Merge:
     """One branch through an expression whose branches count as one.
 
-    `taken` has its conditions. A claim or a block within the expression counts only under these, or
-    a block that one case reaches would count as reached by all.
+    A claim or a block within the expression counts only under the branch's conditions, or a block
+    that one case reaches would count as reached by all.
     """
 
     script: list[bool]
+    """The value that this branch gives to each condition, in their order."""
     later: list[list[bool]]
+    """The scripts of the branches that have yet to run."""
     taken: list[bool]
+    """The conditions of this branch so far, as formulas."""
 
 
-class PathState(Knowledge, Run):
-    """The first part of `Path`. Nothing here asks Z3."""
+class PathState(Knowledge, Setup, Run):
+    """The first part of `Path`."""
 
     is_symbolic = True
-    rough: tuple[str, Sequence[tuple[str, int]]] = "", ()
-    """The advice of the last model that has lost something, and the lines that called it."""
-    summing: Any = None
-    """The `sum` that is reading a generator (`code/loops.py`)."""
-    entry = ""
-    """Where the last function that the obligation has called begins."""
-    is_in_a_view = False
-    """Whether a function of a view is running (`views/confinement.py`)."""
-    extremes: dict[int, tuple[object, list[Case[object]]]] | None = None
-    """In a rebuild: each result of `max` or `min` over the nodes, and what it may be."""
 
     def __init__(self, search: Search, steps: Steps) -> None:
-        super().__init__()
+        Knowledge.__init__(self)
+        Setup.__init__(self)
         self.search = search
         self.advice = search.advice
         self.writes = Writes(search.advice)
         self.script = Script(steps, search.scripts)
-        self.observed: list[object] = []
-        self.is_exact = True
-        self.skips_a_check = False
-        self.frame: Any = None
-        """What a loop may change (`code/loops.py`)."""
-        self.loop_changes: list[list[str]] = []
-        """For each loop so far: the changes that it would not allow in an iteration."""
-        self.apart: tuple[object, ...] = ()
-        """Checks whose paths add to those of their callers (`code/merging.py`)."""
-        self.iterables: list[object] = []
-        """The arguments that may be any kind of collection (`values/iterables.py`)."""
-        self.is_replayable = True
-        """A replay has exactly the watched nodes. This is the condition for that."""
-        self.is_in_a_round = False
-        """Whether a loop over a cluster of any size has begun the iteration of a watched node."""
-        self.summaries = Summaries()
-        self.timing = Timing()
-        self.definitions: dict[object, Definition] = {}
-        """Definitions hold on every branch, so a join does not undo them."""
-        self.late: list[Universal] = []
-        """The facts that only a query with the definitions gets."""
-        self.anchors: Points = {}
-        """The points at which the definitions are tried first. This is only a hint for speed."""
-        self.after_if: Callable[[CodeType], None] | None = None
-        """Called after each `if`. It may end the path (`code/cut_points.py`)."""
-        self.renewing = False
-        """While it is set, a new value replaces the one of the same name in a counterexample."""
-        self.is_first = not search.has_a_real_path
-        self.watched: set[int] = set()
-        """The lists of which a claim asks whether they have changed. No join blurs that."""
-        self.miscounted: set[str] = set()
-        """The inputs that joined branches have not made equally often."""
+        self._merge: Merge | None = None
+        """The branch that is running, while `forks.py` merges those of an expression."""
+
         self.uses: Counter[str] = Counter()
         """How many inputs have got each name."""
-        self.spellings: dict[terms.Key, str] = {}
-        """For the inputs that are fields, by their keys: how a clause reads them."""
-        self.guessed: dict[str, str] = {}
-        """For the inputs of which the invariant says nothing, by their names: their fields."""
-        self.bounds: set[object] = set()
-        """The keys of the facts that only give those inputs their shapes."""
-        self.asserted = True
-        """The condition of the latest `assert` in the code."""
+        self.renewing = False
+        """Whether new inputs are the state between two iterations of a loop."""
+
+        self.definitions: dict[object, Definition] = {}
+        """They hold for all inputs (`last_index.py`), so a join need not undo them."""
+        self.late: list[Universal] = []
+        """The facts about all indexes that only the largest queries get."""
+        self.anchors: Points = {}
+        """The points at which the definitions are tried first."""
         self._shifts: Points = {}
-        self._merge: Merge | None = None
+        """How far from INDEX the formula that is being built reads."""
+
+        self.loops = InLoops()
+        self.view = InView()
+        self.for_replay = ForReplay()
+        self.for_report = ForReport()
+
+    # --- Inputs
 
     def _label(self, name: str) -> str:
+        """A label that no input of this run has yet: `random`, then `random#2`, and so on."""
         if self._merge is not None:
+            # The expression may run once for all items of a list, which would share the input.
             raise Unmergeable
         if self.renewing:
-            name += "'"
-        if name in self.miscounted:
+            name += "'"  # a replay makes no such input, so it must not shift the other labels
+        if name in self.for_replay.miscounted:
             self.approximate()
         if self.writes.journal:  # the other branches of a join begin with the same counts
             self.uses = self.uses.copy()
         self.uses[name] += 1
-        return name if self.uses[name] == 1 else f"{name}#{self.uses[name]}"
+        count = self.uses[name]
+        return name if count == 1 else f"{name}#{count}"
+
+    def _label_in_replay(self, name: str, label: str) -> str:
+        """A replay cannot jump into a loop. So it starts with the values of that iteration."""
+        return name if self.renewing else label
 
     def new(self, name: str, kind: type[T], default: T | None = None) -> Any:
-        """An arbitrary value."""
+        """An arbitrary value. The default only makes counterexamples simpler."""
         label = self._label(name)
-        found = cast("Term", terms.variable(KINDS[kind], label))
-        self.inputs[name if self.renewing else label] = found
-        self.search.defaults[found.key] = kind() if default is None else default
-        return found
+        variable = cast("Term", terms.variable(KINDS[kind], label))
+        self.inputs[self._label_in_replay(name, label)] = variable
+        self.search.defaults[variable.key] = kind() if default is None else default
+        return variable
 
     def function(self, name: str, kind: type[T], space: str = "") -> Callable[[int], T]:
         """An arbitrary function of an index."""
-        label = self._label(f"{name}()")
-        build, made = terms.declared(label, KINDS[kind]), KINDS[kind]
-        self.functions[f"{name}()" if self.renewing else label] = Function(kind, build, space)
+        name += "()"
+        label = self._label(name)
+        build = terms.declared(label, KINDS[kind])
+        self.functions[self._label_in_replay(name, label)] = Function(kind, build, space)
 
         def read(index: int) -> Any:
             self.note(space, index)
-            return terms.make(made, build, index)
+            return terms.make(KINDS[kind], build, index)
 
         return read
 
     def note(self, space: str, index: Any) -> None:
         """A function is read at an index. So all that holds for each index is used there."""
-        if not isinstance(index, Term):
-            self.points[space, index] = index
-        elif not index.has_index:
-            self.points[space, index.key] = index  # type: ignore[assignment]  # a symbolic int
-        elif not getattr(shift := cast("int", index) - INDEX, "has_index", False):
+        if not _mentions_index(index):
+            self.points[space, key_of(index)] = index
+            return
+        # A fact about all indexes is being built. If it reads `log[INDEX - 1]`, then a read of
+        # `log[5]` will need its instance for 6.
+        shift = index - INDEX
+        if not _mentions_index(shift):
             self._shifts[space, key_of(shift)] = shift
+
+    # --- Notes
 
     def wish(self, wishes: Callable[[list[int]], list[bool]]) -> None:
         """Store soft constraints for `inputs.py`."""
@@ -159,10 +153,11 @@ class PathState(Knowledge, Run):
 
     def approximate(self, rewrite: str = "") -> None:
         """This path cannot be compared with its replay."""
-        self.is_exact = False
+        self.for_replay.is_exact = False
         if rewrite:
-            callers = traceback.walk_stack(sys._getframe())
-            self.rough = rewrite, [(frame.f_code.co_filename, line) for frame, line in callers]
+            stack = traceback.walk_stack(sys._getframe())
+            self.for_report.rewrite = rewrite
+            self.for_report.callers = [Caller(at.f_code.co_filename, line) for at, line in stack]
 
     def cite(self, lemma: str) -> None:
         """Record a lemma for the verdict."""
@@ -170,4 +165,8 @@ class PathState(Knowledge, Run):
 
     def observe(self, *values: object) -> None:
         """Record values for the comparison with the replay."""
-        self.observed += values
+        self.for_replay.observed += values
+
+
+def _mentions_index(value: object) -> bool:
+    return isinstance(value, Term) and value.has_index

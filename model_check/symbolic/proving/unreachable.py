@@ -22,11 +22,11 @@ _CONNECTIVES = {"and": "all_of", "or": "any_of", "not": "not_", "if": "ite"}
 
 def guessed_field_in(path: Path, goal: bool) -> str:
     """A field that no clause reads, and on which a path or its goal depends; or an empty string."""
-    if not path.guessed:
+    if not path.for_report.guessed:
         return ""
-    facts = [fact for key, fact in path.facts.items() if key not in path.bounds]
+    facts = [fact for key, fact in path.facts.items() if key not in path.for_report.bounds]
     names = "\n".join(_names_in([*facts, *[each.formula for each in path.universals], goal]))
-    for name, field in path.guessed.items():
+    for name, field in path.for_report.guessed.items():
         if re.search(rf"(?<![\w.]){re.escape(name)}\b", names):
             return field
     return ""
@@ -45,8 +45,8 @@ def _names_in(formulas: Iterable[object]) -> set[str]:
 
 def clause_for(path: Path) -> str:
     """What the latest `assert` needs of the first state, in Python; empty if it reads more."""
-    condition: object = path.asserted
-    spellings = {key.term.z.get_id(): words for key, words in path.spellings.items()}
+    condition: object = path.for_report.asserted
+    spellings = {key.term.z.get_id(): words for key, words in path.for_report.spellings.items()}
     try:
         return _python(condition.z, spellings) if isinstance(condition, Term) else ""
     except KeyError:

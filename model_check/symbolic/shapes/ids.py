@@ -34,7 +34,8 @@ def any_ids(role: str, count: int, lowest: int | None, at_least: int = WATCHED) 
     found.present = tuple(i < at_least or flag(f"has {role} {i + 1}") for i in range(WATCHED))
     for before, after in pairwise([*found.present, found.unseen > 0]):  # members are watched first
         now.run.define(implies(after, before))
-    now.path.is_replayable = all_of(now.path.is_replayable, found.unseen == 0, *found.present)
+    replay = now.path.for_replay
+    replay.condition = all_of(replay.condition, found.unseen == 0, *found.present)
     return found
 
 

@@ -413,8 +413,8 @@ class Guessed(Shape):
             return self.shape.any(name)
         path, before = now.path, len(now.path.facts)
         found = self.shape.any(name)
-        path.guessed[name] = self._field
-        path.bounds.update(list(path.facts)[before:])
+        path.for_report.guessed[name] = self._field
+        path.for_report.bounds.update(list(path.facts)[before:])
         return found
 
     def has(self, value: Any) -> bool:
@@ -422,7 +422,7 @@ class Guessed(Shape):
 
     def column(self, name: str) -> Any:
         if now.is_symbolic:
-            now.path.guessed[name.rstrip("]")] = self._field
+            now.path.for_report.guessed[name.rstrip("]")] = self._field
         return self.shape.column(name)
 
 

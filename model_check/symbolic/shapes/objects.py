@@ -114,7 +114,7 @@ class Objects:
         """Say how a clause reads an object that `any` has made."""
         for name, value in self._made[id(thing)].values.items():
             if isinstance(value, Term):
-                now.path.spellings[value.key] = f"{words}.{name}"
+                now.path.for_report.spellings[value.key] = f"{words}.{name}"
 
     def _made_for(self, shaped: Shaped) -> _Made | None:
         """None for an object that the code has made, or has moved to the place of another."""
@@ -248,8 +248,8 @@ def _demand(thing: object, name: str, fits: bool) -> None:
 
 def _check_template(template: object, table: Table) -> None:
     """If a field has got another form, its old shape would give counterexamples to correct code."""
-    if now.is_symbolic and not now.path.is_first:
-        return
+    if now.is_symbolic and now.path.search.has_a_real_path:
+        return  # the first path alone would not do, because it may be impossible
     for name, shape in table.items():
         if shape.fits(getattr(template, name)) is False:
             reason = f"{type(template).__name__}.{name} begins with a value outside its shape"

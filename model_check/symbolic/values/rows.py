@@ -61,7 +61,7 @@ def go_through_all_nodes() -> None:
     """Within the iteration for one node, no further node is watched."""
     if now.path.is_merging:
         raise Unmergeable
-    if now.path.is_in_a_round:
+    if now.path.loops.is_in_a_round:
         refuse("iterating over all nodes within a loop over them")
 
 
@@ -197,13 +197,13 @@ def _through(made: Callable[[object], list[object]], present: bool, item: object
     if outcomes is None:
         refuse("a comprehension with an effect")
     if outcomes.raises:
-        with nullcontext() if now.path.is_in_a_view else suppress(Exception):
+        with nullcontext() if now.path.view.is_running else suppress(Exception):
             made(item)  # if it is not modelled, this says why
         refuse("a comprehension that may raise an error")
     cases = [(when, values[0]) for when, values in outcomes.cases if values]
     if len(cases) < 2:
         return cases[0] if cases else (False, None)
-    value = _joined_by_parts(cases) if now.path.is_in_a_view else joined(cases)
+    value = _joined_by_parts(cases) if now.path.view.is_running else joined(cases)
     if type(value) is Opaque:
         value = choice(cases)
         if not all(x is None or isinstance(x, tuple) for _, x in cases_of(value)):

@@ -98,7 +98,7 @@ class Comparison:
         rules = {_SEQUENCES: self._of_sequences, _SETS: _of_sets, _DICTS: self._of_dicts}
         for classes, rule in rules.items():
             if type(built) in classes and type(real) in classes:
-                if now.is_symbolic and now.path.is_in_a_round and _are_per_node(built, real):
+                if now.is_symbolic and now.path.loops.is_in_a_round and _are_per_node(built, real):
                     refuse("comparing two containers of nodes within a loop over the nodes")
                 return rule if type_of(built) is type_of(real) else None
         is_special = isinstance(built, Symbolic | Trusted | enum.Enum | type | tuple)
@@ -227,5 +227,5 @@ def _is_an_extreme(result: object, real: object) -> bool:
     Some item must equal it, and none may beat it. The pre-state takes each such item as the
     result (`code/per_node_calls.py`). That is one choice, so only one field may use it.
     """
-    _, candidates = (now.path.extremes or {}).pop(id(result), (None, []))
+    _, candidates = (now.path.view.extremes or {}).pop(id(result), (None, []))
     return any_of(*[all_of(wins, _are_equal_values(x, real, False)) for wins, x in candidates])

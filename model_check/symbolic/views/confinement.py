@@ -36,12 +36,12 @@ def _refuse_change(thing: object, name: str) -> NoReturn:
 def _confined() -> Iterator[None]:
     path = now.path
     frame, tallies = path.frame, len(path.tallies)
-    path.frame, path.is_in_a_view = _NoLoop(), True
+    path.frame, path.view.is_running = _NoLoop(), True
     try:
         with path.writes.fenced(_refuse_change):
             yield
     finally:
-        path.frame, path.is_in_a_view = frame, False
+        path.frame, path.view.is_running = frame, False
         del path.tallies[tallies:]  # the spec's quorum is one that the code has counted
 
 

@@ -197,7 +197,7 @@ def _due(viewed: Viewed) -> dict[str, Function]:
     It need not, either. It can change only the fields that its loop has built again.
     """
     builders = viewed.placement.builders
-    if now.is_symbolic and now.path.is_in_a_round:
+    if now.is_symbolic and now.path.loops.is_in_a_round:
         return {path: builders[path] for path in builders if path in viewed.rebuilt}
     return builders
 
@@ -242,8 +242,8 @@ def _deferring_extremes() -> Iterator[None]:
     if not now.is_symbolic:
         yield
         return
-    now.path.extremes = {}
+    now.path.view.extremes = {}
     try:
         yield
     finally:
-        now.path.extremes = None
+        now.path.view.extremes = None

@@ -137,7 +137,7 @@ class Viewer:
         a field that the loop has not renewed just keeps its value.
         """
         viewed, began = viewed_of(shaped.thing), tick()
-        is_in_a_round = now.is_symbolic and now.path.is_in_a_round
+        is_in_a_round = now.is_symbolic and now.path.loops.is_in_a_round
         for name, shape in viewed.computed_shapes(shaped.table, self._ids).items():
             is_known = name in viewed.computed
             if is_in_a_round and is_known and name not in viewed.renewed:

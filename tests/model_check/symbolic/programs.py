@@ -108,7 +108,7 @@ def on_paths(function, arguments, joins=False):
                 path.define(all_of(*pins))
                 if not path.is_possible():
                     continue
-                if value is Undecided or not path.is_exact:
+                if value is Undecided or not path.for_replay.is_exact:
                     return None
                 if isinstance(value, type):
                     results.append(Result(value))

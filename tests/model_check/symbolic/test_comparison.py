@@ -103,7 +103,7 @@ def _results(function, real, is_per_node):
     found = set()
     for path in Search(30, "", joins=True).paths():
         with running(path):
-            path.is_in_a_view = True
+            path.view.is_running = True
             keys = any_cluster("node", 3, lowest=1) if is_per_node else (1, 2, 3)
             d = shapes.DictOf(keys, shapes.NUMBER).any("d")
             pairs = zip(entries_of(d), real, strict=True)
