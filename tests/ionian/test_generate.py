@@ -4,9 +4,10 @@ from functools import partial
 
 import pytest
 
-from ionian.generate import clone, commands, lemma_pages, liveness_hints, second_solver
+from ionian.generate import clone, code_hints, commands, lemma_pages, liveness_hints, second_solver
 
 PROGRAMS = {
+    "code_hints": partial(code_hints.main, []),
     "commands": commands.main,
     "lemma_pages": lemma_pages.main,
     "liveness_hints": partial(liveness_hints.main, ["--cvc5"]),

@@ -41,7 +41,20 @@ class Fork:
     condition: Fingerprint
 
 
-Hint: TypeAlias = UnsatCore | Fork
+@dataclass(frozen=True, slots=True)
+class Example:
+    """The inputs of a cross-check have had these values.
+
+    Z3 is asked whether they satisfy the present path (`inputs.py`). CPython gets only Z3's
+    solution, so it still replays that very path.
+    """
+
+    cross_check: Fingerprint
+    values: frozenset[tuple[Fingerprint, int]]
+    """Each input that was not 0 or False, with its value."""
+
+
+Hint: TypeAlias = UnsatCore | Fork | Example
 
 
 class Hints:
@@ -51,6 +64,7 @@ class Hints:
         self.used: set[Hint] = set()
         """What a later proof should get: the given hints that have applied, and the new ones."""
         self.forks: set[Fork] = set()
+        self.examples: dict[Fingerprint, Example] = {}
         self._untried: dict[Fingerprint, list[UnsatCore]] = {}
         for hint in given:
             match hint:
@@ -58,6 +72,8 @@ class Hints:
                     self._untried.setdefault(hint.formula, []).append(hint)
                 case Fork():
                     self.forks.add(hint)
+                case Example():
+                    self.examples.setdefault(hint.cross_check, hint)
 
     def subsets(self, facts: Collection[object], formula: object) -> Iterator[frozenset[object]]:
         """Subsets of the facts that may exclude a formula, all by their keys. Each comes once."""

@@ -57,7 +57,7 @@ class Search:
     obligation: Fingerprint = ""
     """The obligation's name in the hints."""
     may_be_steered: bool = True
-    """Whether to take the hints that change which paths run. An unsat core only saves time."""
+    """Whether to take the hints that change what runs: forks and examples."""
     was_steered: bool = False
 
     def __post_init__(self) -> None:

@@ -13,7 +13,7 @@ from pathlib import Path
 from ionian.folders import folder_of
 from ionian.model_check.shared.process.cache_folder import cache_root
 from ionian.model_check.shared.process.files import write_file
-from ionian.model_check.symbolic.paths.hints import Fork, Hint, Hints, UnsatCore
+from ionian.model_check.symbolic.paths.hints import Example, Fork, Hint, Hints, UnsatCore
 from ionian.spec.language import IonianError
 
 MAX_BYTES = 2_000_000
@@ -71,6 +71,9 @@ def _line(hint: Hint) -> str:
             words = ["core", hint.formula, *sorted(hint.facts)]
         case Fork():
             words = ["fork", hint.obligation, hint.condition]
+        case Example():
+            values = [f"{name}={value}" for name, value in sorted(hint.values)]
+            words = ["example", hint.cross_check, *values]
     return " ".join(words) + "\n"
 
 
@@ -80,4 +83,8 @@ def _parsed(line: str) -> Hint | None:
             return UnsatCore(formula, frozenset(facts))
         case ["fork", obligation, condition]:
             return Fork(obligation, condition)
+        case ["example", cross_check, *words]:
+            pairs = [word.split("=") for word in words]
+            with suppress(ValueError):
+                return Example(cross_check, frozenset((name, int(value)) for name, value in pairs))
     return None

@@ -1,0 +1,60 @@
+"""No hint changes the findings about a generated refactor, or about its bug."""
+
+import subprocess
+import sys
+from functools import partial
+from pathlib import Path
+
+import pytest
+
+from ionian.conformance.code_proofs import prove_code
+from ionian.model_check.symbolic.proving.hint_files import read_hints, shipped_file
+from ionian.model_check.symbolic.proving.obligations import Settings
+from ionian.spec.language import IonianError
+from tests.conformance.refactor_check.repositories import Repository
+from tests.model_check.symbolic.kinds_of_hints import verdict_with_any_hints
+from tests.proofs.code.generated.rewrites import VARIANT, versions_of
+from tests.seeds import shifted
+
+pytestmark = [pytest.mark.inside, pytest.mark.slow]
+PASSED = "partly_proved"
+
+
+def _verdicts(seed, folder, *calls):
+    """Those of the correct twin and of its mutant. Each needs a process that imports its code."""
+    twin, *_, mutant = versions_of(seed)
+    for name, version in {"twin": twin, "mutant": mutant}.items():
+        copy = Repository(folder / f"{name}-{seed}")
+        for file, text in version.files.items():
+            (copy.folder / file).write_text(text)
+        command = [sys.executable, "-m", "tests.proofs.code.generated.test_with_hints", *calls]
+        printed = subprocess.check_output(command, cwd=copy.folder, env=copy.environment, text=True)
+        yield printed.strip()
+
+
+def _is_cheap(seed):
+    """Whether one small call has the bug."""
+    mutant = versions_of(seed)[-1]
+    return mutant.bug == "the cached value" and VARIANT not in mutant.files
+
+
+def test_one_call_of_one_refactor(tmp_path):
+    seed = next(filter(_is_cheap, range(1000)))
+    assert [*_verdicts(seed, tmp_path, "learner, Accepted")] == [PASSED, "refuted"]
+
+
+@pytest.mark.long
+def test_all_calls_of_further_refactors(tmp_path):
+    roles = "acceptor", "proposer", "learner"
+    verdicts = {each for seed in shifted(range(10)) for each in _verdicts(seed, tmp_path, *roles)}
+    assert verdicts > {PASSED}
+
+
+if __name__ == "__main__":
+    variant = VARIANT if Path(VARIANT).exists() else None
+    settings = Settings(calls=tuple(sys.argv[1:]))
+    prove = partial(prove_code, "paxos", settings=settings, variant=variant)
+    try:
+        sys.stdout.write(verdict_with_any_hints(prove, stale=read_hints(shipped_file("paxos"))))
+    except IonianError:
+        sys.stdout.write("refused")
