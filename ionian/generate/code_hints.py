@@ -21,27 +21,25 @@ _SETTINGS = Settings(fresh=True, jobs=1, timeout=1800)
 """A new worker knows no unsat core yet, and a single one proves in a fixed order."""
 
 
-def used_hints(name: str) -> set[Hint]:
+def used_hints(name: str, nodes: int) -> set[Hint]:
     """Prove a core. Returns the shipped hints that have applied, and the new ones."""
-    used: set[Hint] = set()
-    for nodes in SIZES:
-        proof = prove_all(partial(subject_of, name, nodes), _SETTINGS)
-        if not proof:
-            raise click.ClickException(f"{name} is not proved: {proof.objection}")
-        for outcome in proof.outcomes:
-            used |= outcome.hints
-    return used
+    proof = prove_all(partial(subject_of, name, nodes), _SETTINGS)
+    if not proof:
+        raise click.ClickException(f"{name} is not proved: {proof.objection}")
+    return {hint for outcome in proof.outcomes for hint in outcome.hints}
 
 
 def record(name: str) -> None:
     """Write the hints of a core."""
     file = shipped_file(name)
     old = set(read_hints(file))
-    hints = used_hints(name)
+    used = {nodes: used_hints(name, nodes) for nodes in SIZES}
+    write_file(file, text_of(set().union(*used.values())))
+    for nodes in SIZES:
+        if not used[nodes] <= old:  # only another proof shows which of the new hints are of use
+            used[nodes] = used_hints(name, nodes)
+    hints = set[Hint]().union(*used.values())
     write_file(file, text_of(hints))
-    if not hints <= old:  # only another proof shows which of the new ones are of use
-        hints = used_hints(name)
-        write_file(file, text_of(hints))
     click.echo(f"{short_path(str(file))}: {len(hints):,} hints, {len(hints - old):,} of them new")
 
 
