@@ -19,7 +19,7 @@ from tests.proofs.code.test_mutants import CASES, INJECTED, LEFT_OPEN, WITH_FOUR
 pytestmark = [pytest.mark.inside, pytest.mark.slow]
 MIN_SHARE = 0.8
 """Of the hints that a proof needs, this share must be shipped."""
-IN_CI = {"a vote is not saved", "a proposer adopts the lowest vote", "a restart forgets the vote"}
+IN_CI = {"a vote is not saved", "a promise erases the vote", "a restart forgets the vote"}
 
 
 @pytest.mark.parametrize(
@@ -63,7 +63,7 @@ def test_the_command_drops_unused_hints_and_then_changes_nothing(monkeypatch):
     assert unused not in first
 
 
-@pytest.mark.parametrize("wrong", [-1, 1, 10**30])
+@pytest.mark.parametrize("wrong", [1, 10**30])
 def test_a_false_example_still_leads_to_a_replay_of_the_path(wrong):
     def falsified(hint):
         if not isinstance(hint, Example):

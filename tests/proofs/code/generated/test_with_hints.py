@@ -1,5 +1,6 @@
 """No hint changes the findings about a generated refactor, or about its bug."""
 
+import shutil
 import subprocess
 import sys
 from functools import partial
@@ -11,9 +12,9 @@ from ionian.conformance.code_proofs import prove_code
 from ionian.model_check.symbolic.proving.hint_files import read_hints, shipped_file
 from ionian.model_check.symbolic.proving.obligations import Settings
 from ionian.spec.language import IonianError
-from tests.conformance.refactor_check.repositories import Repository
+from tests.conformance.refactor_check.repositories import ROOT, Repository
 from tests.model_check.symbolic.kinds_of_hints import verdict_with_any_hints
-from tests.proofs.code.generated.rewrites import VARIANT, versions_of
+from tests.proofs.code.generated.rewrites import VARIANT, cache_a_value, first_seed, versions_of
 from tests.seeds import shifted
 
 pytestmark = [pytest.mark.inside, pytest.mark.slow]
@@ -25,6 +26,8 @@ def _verdicts(seed, folder, *calls):
     twin, *_, mutant = versions_of(seed)
     for name, version in {"twin": twin, "mutant": mutant}.items():
         copy = Repository(folder / f"{name}-{seed}")
+        if any(file.startswith("proofs/") for file in version.files):
+            shutil.copytree(ROOT / "proofs", copy.folder / "proofs")
         for file, text in version.files.items():
             (copy.folder / file).write_text(text)
         command = [sys.executable, "-m", "tests.proofs.code.generated.test_with_hints", *calls]
@@ -32,14 +35,8 @@ def _verdicts(seed, folder, *calls):
         yield printed.strip()
 
 
-def _is_cheap(seed):
-    """Whether one small call has the bug."""
-    mutant = versions_of(seed)[-1]
-    return mutant.bug == "the cached value" and VARIANT not in mutant.files
-
-
 def test_one_call_of_one_refactor(tmp_path):
-    seed = next(filter(_is_cheap, range(1000)))
+    seed = first_seed("the cached value", cache_a_value)
     assert [*_verdicts(seed, tmp_path, "learner, Accepted")] == [PASSED, "refuted"]
 
 
