@@ -42,7 +42,8 @@ from ionian.spec.language.errors import is_shipped
 from ionian.spec.language.values import rule_id
 
 MAX_SECONDS = 1.5
-"""The nominal seconds of one search. After failures of as many, only listed scopes follow."""
+"""The nominal seconds of one search. After failures of as many in the requested scope, only listed
+scopes follow. A failure in a smaller one says nothing about it: a variant may need more terms."""
 SCOPE_RUNS = folder_of("proofs") / "_records" / "scope-runs.json"
 """Runs for the listed scopes of the shipped specs, into which those of `runs.json` do not fit."""
 
@@ -169,23 +170,26 @@ def _deserves_search(scope_list: ScopeList, request: Request, rule: str) -> bool
 
 def _found_by_search(request: Request, result: Result, rules: Sequence[str]) -> Iterator[str]:
     """Raises Stopped at a limit of the user."""
-    protocol, in_vain, found = request.protocol, 0.0, set[str]()
+    protocol, found = request.protocol, set[str]()
+    in_vain = in_vain_as_requested = 0.0
     options = replace(only_for_a_run(request.options), rounds=False)
     if result.distinct_states <= _FEW_STATES and result.method < Method.COVERING:
         options = replace(options, engine="interpreter", diagrams=False, workers=1)
     listed = {rule: _in_listed_scope(request, rule) for rule in rules}
     later = ((rule, protocol) for rule in rules if listed[rule] is not protocol)
     for rule, searched in (*listed.items(), *later):
-        if rule in found or in_vain >= MAX_SECONDS * (
-            _MAX_IN_VAIN if searched is listed[rule] else 1
-        ):
+        if rule in found or in_vain >= MAX_SECONDS * _MAX_IN_VAIN:
+            continue
+        if searched is not listed[rule] and in_vain_as_requested >= MAX_SECONDS:
             continue
         broken = replace(request, protocol=_without(searched, rule), options=options)
         with effort.only((limit := effort.limit(MAX_SECONDS),)):
             trace = _search(broken, is_new_scope=searched is not protocol)
         if trace is None:
-            in_vain += min(limit.spent / effort.SECOND, MAX_SECONDS)
-            in_vain += _PREPARATION if options.engine == "native" else 0
+            spent = min(limit.spent / effort.SECOND, MAX_SECONDS)
+            spent += _PREPARATION if options.engine == "native" else 0
+            in_vain += spent
+            in_vain_as_requested += spent if searched is protocol else 0
             continue
         _cache_run(protocol, rule, trace)
         if searched is protocol or _shows(request, result, rule, [texts_of(trace)]):

@@ -268,8 +268,9 @@ class StartsInTermOne(Raft, variant=True):
 
 @pytest.mark.long
 def test_a_search_finds_the_evidence_if_no_stored_run_fits():
-    rule, scope = "vote-once-per-term", Scope(node=3, term=2, index=1, value=1)
+    """The listed scopes are too small for this variant, so their searches fail first."""
+    rule, scope = "truncate-on-conflict", Scope(node=3, term=3, index=1, value=1)
     broken = StartsInTermOne(scope, without=(rule,))
     runs = rule_evidence.shipped_runs()[rule]
     assert not any(rule_evidence.is_evidence(steps, broken, None, Bounds()) for steps in runs)
-    assert rule in check(StartsInTermOne(scope), symmetry=True, boxes=True).tested_rules
+    assert check(StartsInTermOne(scope), symmetry=True, boxes=True).untested_rules == (FIGURE_8,)
