@@ -70,6 +70,7 @@ if TYPE_CHECKING:
     from ionian.model_check.shared.running.trace import Trace as Trace
     from ionian.model_check.simulation.simulate import Simulation as Simulation
     from ionian.model_check.simulation.simulate import simulate as simulate
+    from ionian.report.assertions.labs import assert_stage as assert_stage
     from ionian.report.assertions.own_raft import assert_conforms as assert_conforms
     from ionian.report.assertions.proofs import ProofResult as ProofResult
     from ionian.report.assertions.proofs import assert_liveness as assert_liveness
@@ -93,6 +94,7 @@ _finder.install()  # `ionian.pth` looks for this name
 _NOT_FOR_SPECS = (
     "ionian.impl.",
     "ionian.conformance.",
+    "ionian.report.assertions.labs",
     "ionian.report.assertions.own_raft",
     "ionian.shipped_proofs.questions",
     "ionian.spec.language.values",

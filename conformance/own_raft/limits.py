@@ -17,6 +17,7 @@ from ionian.spec.language.errors import IonianError, shown_place
 
 SECONDS = 5
 """The limit in processor time, so neither a busy machine nor a debugger ends an event."""
+_END_OR_WAIT = "let this loop end, or let it wait with `await asyncio.sleep(...)`"
 
 
 class _Endless(SystemExit):
@@ -24,11 +25,12 @@ class _Endless(SystemExit):
 
 
 @contextmanager
-def events_bounded() -> Iterator[None]:
+def events_bounded(seconds: float | None = None, fix: str = _END_OR_WAIT) -> Iterator[None]:
     """Raises IonianError. Only the main thread on Unix has such a timer."""
     if not hasattr(signal, "setitimer") or threading.current_thread() != threading.main_thread():
         yield
         return
+    seconds = seconds or SECONDS
     earlier: int | None = None
 
     def look(_: int, frame: FrameType | None) -> None:
@@ -38,12 +40,11 @@ def events_bounded() -> Iterator[None]:
         earlier = present_event()
 
     handler = signal.signal(signal.SIGVTALRM, look)
-    timer = signal.setitimer(signal.ITIMER_VIRTUAL, SECONDS, SECONDS)
+    timer = signal.setitimer(signal.ITIMER_VIRTUAL, seconds, seconds)
     try:
         yield
     except _Endless as place:
-        fix = "let this loop end, or let it wait with `await asyncio.sleep(...)`"
-        raise IonianError(f"{place}: a node has run for {SECONDS} s in one event; {fix}") from None
+        raise IonianError(f"{place}: a node has run for {seconds} s in one event; {fix}") from None
     finally:
         signal.setitimer(signal.ITIMER_VIRTUAL, *timer)
         signal.signal(signal.SIGVTALRM, handler or signal.SIG_DFL)

@@ -47,6 +47,7 @@ COMMANDS = {
         "why": "proofs.why.why",
         "prove": "proofs.prove.prove",
         "induct": "model_checking.induct.induct",
+        "lab": "implementations.lab.lab",
     },
     "More": {
         "simulate": "model_checking.simulate.simulate",
@@ -266,7 +267,7 @@ def _with_advice(error: click.ClickException, words: Sequence[str]) -> str:
         message += "; a value follows its option, in quotes if it has spaces"
     if error.ctx is None:
         has_two_words = " ".join(words[:2]).startswith(
-            ("trace ", "export ", "refine impl", "prove impl")
+            ("trace ", "export ", "lab ", "refine impl", "prove impl")
         )
         command = ["ionian", *(w for w in words[: 1 + has_two_words] if not w.startswith("-"))]
     else:

@@ -4,4 +4,5 @@
 - `proofs.py`: `prove`, `assert_proved`, `assert_liveness` and `prove_impl`.
 - `code_proof_result.py`: the result of `prove_impl`.
 - `own_raft.py`: `assert_conforms`.
+- `labs.py`: `assert_stage`.
 """

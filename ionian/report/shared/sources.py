@@ -17,7 +17,7 @@ _MARKS = {"spec": "language/protocol.py", "impl": "simulation/nemesis.py"}
 same name.
 """
 _WITHOUT_SPEC = ("linearize", "serve", "inspect")
-_ONLY_SHOWING = ("list", "explore", "play", "export", "why")
+_ONLY_SHOWING = ("list", "explore", "play", "export", "why", "lab")
 
 
 def check_sources() -> None:

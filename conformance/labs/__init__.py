@@ -1,0 +1,13 @@
+"""Grades the labs, in which a student writes Raft or Paxos (docs/labs/raft.md).
+
+The checkers are those of `own_raft/` and `paxos/`. A stage only selects the events of its runs, and
+says what the cluster must achieve at their end. The skeletons are in `examples/labs/`.
+
+- `stages.py`: the stages, and the handlers that each needs.
+- `solution.py` loads a student's file, and `value_types.py` checks the values that it produces.
+- `raft_node.py` adapts the handlers to `own_raft/`. `paxos_roles.py` puts them into the machines of
+  `impl/paxos`, where both the runs and the proof of the code find them.
+- `raft_runs.py` and `paxos_runs.py`: the clusters and their runs. `runs.py` has what they share.
+- `raft_reasons.py` names the rule that a handler has skipped.
+- `grading.py` runs a stage.
+"""

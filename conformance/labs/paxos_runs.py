@@ -1,0 +1,270 @@
+"""The runs of the Paxos lab. Each node has all three roles."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from functools import partial
+from random import Random
+from typing import Any, ClassVar
+
+from ionian.conformance.labs.runs import LabCluster
+from ionian.conformance.labs.stages import ACCEPTOR, LEARNER, PROPOSER, Stage
+from ionian.conformance.labs.value_types import NATURAL, Expected, WrongValue, demand_fields
+from ionian.conformance.oracles.describe import describe_ballot, describe_message, node_names
+from ionian.conformance.oracles.liveness import Stuck, World
+from ionian.conformance.own_raft.limits import limits_refused
+from ionian.conformance.own_raft.output import NodeOutput, Transcript
+from ionian.conformance.paxos.cluster import PaxosCluster
+from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
+from ionian.impl.host import Host, events
+from ionian.impl.paxos import Accept, Accepted, Ballot, Phase, Prepare, Promise, Proposal
+from ionian.model_check.traces.reasons import Reason
+from ionian.spec.language.errors import nearest_or
+
+STEPS = {
+    Prepare: "A proposer asks for promises in a new, higher ballot",
+    Promise: "An acceptor answers a Prepare whose ballot is higher than all that it has promised",
+    Accept: "A proposer that has the promises of a majority proposes a value",
+    Accepted: "An acceptor accepts a proposal unless it has promised a higher ballot",
+}
+"""The rule that makes nodes send each kind of message."""
+LEARNS = (
+    "A learner takes a value as chosen exactly when a majority has accepted it in one ballot "
+    "(Paxos Made Simple, section 2.3)."
+)
+_VALUES = (b"", b"x", b"y", b"z")
+_SPARE_BALLOTS, _MAX_BALLOTS = 5, 300
+
+
+def _is_tally(tally: object) -> bool:
+    match tally:
+        case (bytes(), set() | frozenset()):
+            return type(tally) is tuple
+    return False
+
+
+_VALUE = Expected("bytes", lambda value: type(value) is bytes)
+_BALLOT = Expected(
+    "a Ballot(round, proposer) with a round from 1 on",
+    lambda b: type(b) is Ballot and all(map(NATURAL.fits, b)) and b.round > 0,
+)
+_VOTE = Expected(
+    "a Proposal(ballot, value) of a Ballot and bytes",
+    lambda vote: type(vote) is Proposal and _BALLOT.fits(vote.ballot) and _VALUE.fits(vote.value),
+).or_none()
+_PROMISES = Expected(
+    "a dict of whole Promise messages, by their senders",
+    lambda held: isinstance(held, dict) and all(type(m) is Promise for m in held.values()),
+)
+_TALLIES = Expected(
+    "a dict from a Ballot to a tuple (value, set of senders)",
+    lambda votes: (
+        isinstance(votes, dict)
+        and all(_BALLOT.fits(ballot) and _is_tally(tally) for ballot, tally in votes.items())
+    ),
+)
+
+
+def _check_acceptor(own: Any) -> None:
+    demand_fields("self", own, {"promised": _BALLOT.or_none(), "accepted": _VOTE})
+    for ballot, vote in own.promises_to_send:
+        _BALLOT.demand("the ballot in send_promise", ballot)
+        _VOTE.demand("the vote in send_promise", vote)
+    for ballot, value in own.votes_to_send:
+        _BALLOT.demand("the ballot in send_accepted", ballot)
+        _VALUE.demand("the value in send_accepted", value)
+
+
+def _check_proposer(own: Any) -> None:
+    its_own = Expected(
+        "a Ballot(round, self.id) with a round from 1 on",
+        lambda ballot: _BALLOT.fits(ballot) and ballot.proposer == own.config.id,
+    )
+    fields = {"ballot": its_own, "promises": _PROMISES, "proposed": _VALUE.or_none()}
+    demand_fields("self", own, fields)
+    for ballot in own.prepares_to_send:
+        its_own.demand("the ballot in send_prepare", ballot)
+    for ballot, value in own.accepts_to_send:
+        its_own.demand("the ballot in send_accept", ballot)
+        _VALUE.demand("the value in send_accept", value)
+
+
+def _check_learner(own: Any) -> None:
+    demand_fields("self", own, {"votes": _TALLIES, "chosen": _VOTE})
+
+
+_CHECKS = {ACCEPTOR: _check_acceptor, PROPOSER: _check_proposer, LEARNER: _check_learner}
+
+
+class PaxosLabCluster(LabCluster, PaxosCluster):
+    """Each event ends with its disk write, so a run fails at the handler that is wrong."""
+
+    brisk: ClassVar[Mapping[str, Any]] = {}
+
+    def __init__(self, nodes: int, seed: int = 0, **settings: Any) -> None:
+        self.transcript = Transcript()
+        self._handler: object = None
+        super().__init__(nodes, seed, **settings)
+        if not self.hurried:
+            self.checker.sampler.moments = ()  # a stage does not demand the proof's invariant
+
+    @classmethod
+    def package(cls) -> str:
+        """No package has limits that a run could lower."""
+        return "ionian.impl.your_paxos"
+
+    def _make_hosts(self, nodes: int, seed: int, settings: Mapping[str, Any]) -> Mapping[int, Host]:
+        return super()._make_hosts(nodes, seed, {})
+
+    def _handle(self, event: events.Event) -> None:
+        n, host = event.host, self.hosts[event.host]
+        self._handler = None
+        for stage in _CHECKS if host.node is not None else ():
+            machine = getattr(host.node, stage.name)
+            machine._run = partial(self._run, stage, machine)
+        with NodeOutput(f"n{n}", self.transcript), limits_refused():
+            super()._handle(event)
+        if host.has_work():
+            super()._handle(events.BeginWrite(n))
+            super()._handle(events.FinishWrite(n))
+
+    def _observe(self, event: events.Event) -> None:
+        self.produced = [*getattr(event, "messages", ())]
+        super()._observe(event)
+
+    def _run(self, stage: Stage, machine: Any, own: object, handler: Any, *given: object) -> None:
+        self._handler = handler
+        known = [*vars(own)]
+        type(machine)._run(machine, own, handler, *given)
+        for name in sorted(vars(own).keys() - known):
+            fix = nearest_or(name, known, "create it in an `__init__(self)`")
+            raise WrongValue(f"self.{name} is set, but {stage.owner} has no such field; {fix}")
+        _CHECKS[stage](own)
+
+    # --- Runs
+
+    def exercise(self, number: int, random: Random) -> None:
+        """Make the events of a run."""
+        if number % 8 == 7:
+            RandomEvents(self, random).events(200)
+        elif number % 2:
+            self._different_votes(random)
+        else:
+            for _ in range(min(number, random.randint(3, 6))):
+                self._random_ballot(random)
+        if number % 3 == 0:
+            minority = random.sample(self.ids, (len(self.ids) - 1) // 2 if number else 0)
+            self.recover(World(down=tuple(sorted(minority))))
+
+    def _begin_ballot(self, n: int, value: bytes | None = None) -> None:
+        if self.hosts[n].node.proposer.phase is not Phase.IDLE:
+            self.tick(n)
+            return
+        if self.hosts[n].node.chosen is not None:  # it would answer its client at once
+            self.reboot(n)
+        self.propose(n, value)
+
+    def _deliver_last(self, kind: type, sender: int, receiver: int) -> None:
+        waiting = self.links[sender, receiver]
+        if found := [at for at, m in enumerate(waiting) if type(m) is kind]:
+            self.deliver(sender, receiver, found[-1])
+
+    def _phase_1(self, n: int, acceptors: Sequence[int]) -> None:
+        for a in acceptors:
+            self._deliver_last(Prepare, n, a)
+            self._deliver_last(Promise, a, n)
+
+    def _different_votes(self, random: Random) -> None:
+        """Several acceptors vote for a value each. Then proposers hear of these in any order."""
+        acceptors, minority = random.sample(self.ids, len(self.ids)), (len(self.ids) - 1) // 2
+        values = random.sample(_VALUES, minority + 1)
+        for n, voter, value in zip(self.ids, acceptors, values, strict=False):
+            self._begin_ballot(n, value)
+            self._phase_1(n, acceptors[minority:])
+            self._deliver_last(Accept, n, voter)
+        for _ in range(3):
+            self._begin_ballot(self.ids[-1])
+            self._phase_1(self.ids[-1], random.sample(self.ids, len(self.ids)))
+
+    def _random_ballot(self, random: Random) -> None:
+        """A ballot mostly gets its promises but few votes, so later ones find different votes."""
+        n, size = random.choice(self.ids), len(self.ids)
+        for _ in range(random.randint(1, 3)):
+            self._begin_ballot(n, random.choice(_VALUES))
+        if random.random() < 0.3:
+            self.repeat_old_messages(n, random)
+        self._phase_1(n, random.sample(self.ids, random.randint(size // 2 + 1, size)))
+        for a in random.sample(self.ids, random.choice([1, 1, size // 2, size // 2 + 1])):
+            self._deliver_last(Accept, n, a)
+            self._deliver_last(Accepted, a, self.ids[0])
+        if random.random() < 0.2:
+            self.reboot(random.choice(self.ids))
+        if random.random() < 0.4:
+            self.repeat_old_messages(random.choice(self.ids), random)
+
+    # --- Liveness
+
+    def _serves(self, world: World) -> bool:
+        """One proposer must complete a ballot, as in section 2.4. `world.down` is only cut off."""
+        group = self.others(*world.down[: (len(self.ids) - 1) // 2])
+        for n in group:
+            self.restart(n)
+        highest = max((m.ballot.round for m in self.sent), default=0)
+        ballots = min(highest + _SPARE_BALLOTS, _MAX_BALLOTS)  # a round may rise by only 1
+        for _ in range(ballots):
+            before = len(self.sent)
+            self._begin_ballot(group[0])
+            self.talk(group, len(STEPS))
+            missing = self._missing_step(group, self.sent[before:])
+            late = [n for n in group if self.hosts[n].node.chosen is None]
+            if not late:
+                return True
+        wrong, rule = missing or (f"{node_names(late)} learned no value", LEARNS)
+        tried = f"{node_names(group)} could talk, and n{group[0]} tried {ballots} times"
+        stuck = Stuck(f"{tried}, but {wrong}")
+        stuck.rule = rule
+        raise stuck
+
+    def _missing_step(self, group: Sequence[int], sent: Sequence[Any]) -> Reason | None:
+        for kind, rule in STEPS.items():
+            senders = {m.sender for m in sent if type(m) is kind}
+            due = group[:1] if kind in (Prepare, Accept) else group
+            if silent := [n for n in due if n not in senders]:
+                why = f"the last time, {node_names(silent)} sent no {kind.__name__}"
+                return Reason(why, f"{rule} (Paxos Made Simple, section 2.2).")
+            earlier = self.sent[: -len(sent)]
+            if kind is Prepare and sent[0] in earlier:
+                why = "it used the same ballot again"
+                return Reason(why, f"{rule} (Paxos Made Simple, section 2.2).")
+        return None
+
+    # --- For reports
+
+    def state_of(self, n: int) -> dict[str, str]:
+        """The fields of the student's roles."""
+        node = self.hosts[n].node
+        if node is None:
+            return {}
+        state, proposer = node.acceptor.state, node.proposer
+        fields = {"promised": state.max_bal, "accepted": state.max_vote}
+        if PROPOSER in self.stages and proposer.phase is not Phase.IDLE:
+            fields["ballot"] = proposer.ballot
+            fields["promises"] = f"{{{', '.join(f'n{a}' for a in proposer._promises)}}}"
+            fields["proposed"] = proposer._proposed if proposer.phase is Phase.ACCEPTING else None
+        if LEARNER in self.stages:
+            fields["chosen"] = node.learner.chosen
+        return {name: _shown(value) for name, value in fields.items()}
+
+    def handler_of(self, n: int) -> object:
+        """The student's method that has handled the last event, or None."""
+        return self._handler
+
+    def describe(self, message: Any) -> str:
+        """A message without its sender."""
+        return describe_message(message).removesuffix(f" from n{message.sender}")
+
+
+def _shown(value: object) -> str:
+    if isinstance(value, Proposal):
+        return f"{value.value!r} in {describe_ballot(value.ballot)}"
+    return describe_ballot(value) if isinstance(value, Ballot) else str(value)

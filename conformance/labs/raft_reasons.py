@@ -1,0 +1,83 @@
+"""Names the first rule of Figure 2 that a handler has skipped, once the checker has objected.
+
+The checker reports the effect, such as a reply that the spec lacks, because another Raft may handle
+a message in a later event. A lab's handler does so at once, so the cause is known. Nothing here
+changes a verdict.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any, NamedTuple
+
+from ionian.conformance.labs.raft_node import Node
+from ionian.model_check.traces.raft_rules import (
+    ACKNOWLEDGES_ITS_LOG,
+    NEW_ENTRIES_ARE_STORED,
+    ONLY_CONFLICTS_GO,
+)
+from ionian.model_check.traces.reasons import Reason
+from ionian.spec.rules.raft import CONSISTENCY_CHECK, IGNORE_STALE_TERMS, TRUNCATE, VOTE_ONCE
+
+STEPS_DOWN = (
+    "A node that hears of a later term adopts it, and becomes follower (Raft, Figure 2, all "
+    "servers)."
+)
+
+
+class State(NamedTuple):
+    """A node at one moment."""
+
+    term: int
+    voted_for: str | None
+    role: str
+    commit_index: int
+    log_terms: list[int]
+
+    @classmethod
+    def of(cls, node: Node) -> State:
+        """The present state."""
+        terms = [term for term, _ in node.log]
+        return cls(node.term, node.voted_for, node.role, node.commit_index, terms)
+
+
+def skipped_rule(before: State, m: Any, after: State, sent: Sequence[Any]) -> Reason | None:
+    """For a node that has handled the message `m`. None if the checker's reason is as good."""
+    name = f"n{m.receiver}"
+    votes = [reply for reply in sent if getattr(reply, "vote_granted", False)]
+    acks = [reply for reply in sent if getattr(reply, "success", False)]
+    if after == before and not votes and not acks:
+        return None
+    if m.term < before.term == after.term:
+        why = f"{name} is in term {before.term}, but acted on a message of term {m.term}"
+        return Reason(why, IGNORE_STALE_TERMS.cited)
+    if m.term > before.term and (after.term, after.role) != (m.term, "follower"):
+        why = f"{name} has heard of term {m.term}, but is {after.role} in term {after.term}"
+        return Reason(why, STEPS_DOWN)
+    if votes and m.term == before.term and before.voted_for not in (None, f"n{m.sender}"):
+        why = f"{name} voted for n{m.sender}, but had voted for {before.voted_for} in this term"
+        return Reason(why, VOTE_ONCE.cited)
+    if votes and after.voted_for != f"n{m.sender}":
+        why = f"{name} granted its vote to n{m.sender}, but its voted_for is {after.voted_for}"
+        return Reason(why, VOTE_ONCE.cited)
+    if acks and m.shown.kind == "append_entries":
+        return _of_an_acknowledgement(before.log_terms, m, after.log_terms, acks[0].match_index)
+    return None
+
+
+def _of_an_acknowledgement(old: list[int], m: Any, new: list[int], match: int) -> Reason | None:
+    name, prev, carried = f"n{m.receiver}", m.prev_log_index, [*m.entries.terms]
+    if prev and old[prev - 1 : prev] != [m.prev_log_term]:
+        why = f"{name} replied with success, but had no entry {prev} of term {m.prev_log_term}"
+        return Reason(why, CONSISTENCY_CHECK.cited)
+    last, held = prev + len(carried), old[prev : prev + len(carried)]
+    right = old if held == carried else old[:prev] + carried
+    if new != right:
+        why = f"the terms in {name}'s log must now be {right}, but are {new}"
+        if held != carried[: len(held)]:
+            return Reason(why, TRUNCATE.cited)
+        return Reason(why, NEW_ENTRIES_ARE_STORED if new[: len(old)] == old else ONLY_CONFLICTS_GO)
+    if match > last:
+        why = f"{name} replied with match_index {match}, but the request ends at entry {last}"
+        return Reason(why, ACKNOWLEDGES_ITS_LOG)
+    return None

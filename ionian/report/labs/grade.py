@@ -1,0 +1,135 @@
+"""Grades a stage of a lab, and prints the report."""
+
+from __future__ import annotations
+
+import io
+from collections.abc import Callable
+from dataclasses import dataclass
+from functools import partial
+
+from rich.console import Console
+
+from ionian.conformance.campaign import Campaign
+from ionian.conformance.labs.grading import loaded, run_stage
+from ionian.conformance.labs.runs import POSTPONED, SIZES
+from ionian.conformance.labs.solution import Solution
+from ionian.conformance.labs.stages import FIGURE_8, PROOF, Stage
+from ionian.conformance.oracles.describe import capitalized
+from ionian.conformance.scenarios.outcome import Failure
+from ionian.model_check.shared.process.progress import live_line
+from ionian.model_check.shared.words.wording import counted
+from ionian.page_paths import path_to
+from ionian.platforms.engine_lock import exclusive
+from ionian.platforms.shell import joined
+from ionian.report.implementations.conformance import SCREEN
+from ionian.report.labs.failing_run import Event, FailingRun, repeated
+from ionian.report.labs.rules import page_for, reason_for
+from ionian.report.shared.printing import console, print_next, print_verdict, put
+
+_FRAMES = _PRINTED = 2
+_MAX_EVENTS = 200
+"""Even a full report ends here, because a stuck cluster repeats itself."""
+
+
+@dataclass(frozen=True)
+class Request:
+    """What to grade."""
+
+    solution: Solution
+    stage: Stage
+    seed: int
+    full: bool
+
+    @property
+    def subject(self) -> str:
+        """What the verdict is about."""
+        return f"{self.solution.name}, stage {self.stage.name}, seed {self.seed}"
+
+    def command(self, stage: Stage) -> str:
+        """The command that grades a stage of the same file."""
+        seed = ["--seed", str(self.seed)] if self.seed else []
+        return joined(["ionian", "lab", "grade", self.solution.name, stage.name, *seed])
+
+
+@exclusive
+def grade(out: Console, request: Request) -> str:
+    """Print the report, and return the verdict. Raises IonianError if the file cannot run."""
+    solution, stage = request.solution, request.stage
+    with loaded(solution, stage):
+        with live_line(console(stderr=True), "running your nodes"):
+            campaign = run_stage(solution, stage, request.seed)
+        if campaign.stopped:
+            raise KeyboardInterrupt
+        if campaign.failure is not None:
+            _print_failure(out, request, campaign.failure)
+        elif not campaign:
+            print_verdict(out, campaign.verdict, campaign.objection)
+        elif stage is PROOF:  # only after the runs, because a proof accepts idle handlers
+            from ionian.report.labs.proof import prove_handlers  # noqa: PLC0415  # a stage needs no solver
+
+            return prove_handlers(out, solution, request.seed)
+        else:
+            _print_success(out, request, campaign)
+        return campaign.verdict
+
+
+def _print_success(out: Console, request: Request, campaign: Campaign) -> None:
+    print_verdict(out, campaign.verdict, request.subject)
+    runs = f"{counted(campaign.runs, 'run')} of {min(SIZES)} to {max(SIZES)} nodes"
+    put(out, f"covered: {runs}, {counted(campaign.events, 'event')}", 0)
+    if postponed := campaign.covered[POSTPONED]:
+        rest = f"the rest of {counted(postponed, 'run')}"
+        put(out, f"not covered: {rest}, which broke the rule of stage {FIGURE_8.name}", 0)
+    put(out, "These runs are a sample, and no proof. Each seed has other runs.", 0)
+    for stage in request.stage.later[:1]:
+        print_next(out, f"next: {request.command(stage)}")
+
+
+def _print_failure(out: Console, request: Request, failure: Failure) -> None:
+    """Without `full`, show as many of the last events as fit a small terminal."""
+    run = repeated(failure)
+    report = partial(_print_run, request, failure, run)
+    shown = min(len(run.events), _MAX_EVENTS if request.full else SCREEN)
+    while not request.full and shown > 1 and _height(partial(report, shown), out.width) > SCREEN:
+        shown -= 1
+    report(shown, out)
+
+
+def _height(report: Callable[[Console], None], width: int) -> int:
+    text = io.StringIO()
+    report(console(text, width=width))
+    return sum(1 + max(0, len(line) - 1) // width for line in text.getvalue().splitlines())
+
+
+def _print_run(
+    request: Request, failure: Failure, run: FailingRun, shown: int, out: Console
+) -> None:
+    if run.events:
+        whole = counted(len(run.events), "event")
+        part = whole if shown == len(run.events) else f"the last {shown} of {whole}"
+        put(out, f"A run of {failure.play.nodes} nodes, {part}:", 0, style="bold")
+    for event in run.events[-shown:]:
+        _print_event(out, event, request.full, is_last=event is run.events[-1])
+    for state in run.states:
+        put(out, state, 0)
+    out.print()
+    frames = request.solution.frames_of(failure.error)[-_FRAMES:]
+    for frame in frames:
+        put(out, f"{request.solution.name}:{frame.lineno}, in {frame.name}: {frame.line}", 0)
+    if run.handler and not frames:
+        put(out, f"The last event began at {run.handler}.", 0)
+    reason = reason_for(failure.error)
+    put(out, f"{capitalized(reason.why)}.", 0, style="bold")
+    put(out, f"Rule: {reason.rule}", 0)
+    out.print(f"Read: {path_to(page_for(failure.error, request.stage))}", soft_wrap=True)
+    print_verdict(out, "diverges", request.subject)
+    if run.events and not request.full:
+        print_next(out, f"next: {request.command(request.stage)} --full")
+
+
+def _print_event(out: Console, event: Event, full: bool, is_last: bool) -> None:
+    put(out, event.summary, 2)
+    for line in event.printed if full else event.printed[-_PRINTED:]:
+        put(out, line if full else line[: out.width - 4], 4)
+    for line in event.sent if full or is_last else ():
+        put(out, line, 4)

@@ -1,0 +1,85 @@
+"""Applies `prove impl paxos` to the handlers of a student, and prints the report."""
+
+from __future__ import annotations
+
+from rich.console import Console
+
+from ionian.conformance.code_proofs import prove_code
+from ionian.conformance.labs.solution import Solution
+from ionian.model_check.shared.process.progress import live
+from ionian.model_check.shared.words.wording import counted
+from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, SIZES, Settings
+from ionian.model_check.symbolic.proving.results import CodeProof, Doubt
+from ionian.page_paths import path_to, with_paths
+from ionian.report.implementations.code_proof import bars, count_of
+from ionian.report.shared.printing import console, print_verdict, put
+
+_MAX_DOUBTS = 3
+_SHOWN = ("state", "call", "after", "raises")
+
+
+def prove_handlers(out: Console, solution: Solution, seed: int) -> str:
+    """Within `loaded`: prove any size of cluster, or else each small one. Returns the verdict."""
+    proof = _prove(ANY_SIZE, seed)
+    proofs, sizes = [proof], "any number of nodes"
+    obstacles = [doubt for doubt in proof.doubts if doubt.needs_a_size]
+    if obstacles and not proof.refuted:
+        proofs, sizes = [], f"{SIZES[0]} to {SIZES[-1]} nodes"
+        put(out, f"The proof for any size cannot take this code, so {sizes} follow:", 0)
+        put(out, _described(obstacles[0]), 2)
+        for nodes in SIZES:
+            proofs.append(proof := _prove(nodes, seed))
+            if not proof:
+                break
+    if proof:
+        print_verdict(out, proof.verdict, f"{solution.name} follows Paxos, for {sizes}")
+        _print_scope(out, proofs)
+    else:
+        _print_obstacles(out, solution, proof)
+        out.print(f"Read: {path_to('docs/labs/paxos.md')}", soft_wrap=True)
+        where = proof.refuted.name if proof.refuted else proof.objection
+        print_verdict(out, proof.verdict, f"{solution.name}: {where}")
+    return proof.verdict
+
+
+def _prove(nodes: int, seed: int) -> CodeProof:
+    errors = console(stderr=True)
+    with live(errors, bars if errors.is_terminal else count_of, "reading the code") as progress:
+        # Only this process has the student's handlers, so there are no workers.
+        proof = prove_code("paxos", nodes, Settings(seed=seed, jobs=0), progress)
+    if proof.stopped:
+        raise KeyboardInterrupt
+    return proof
+
+
+def _described(doubt: Doubt) -> str:
+    return ": ".join(filter(None, [doubt.place, doubt.reason]))
+
+
+def _print_scope(out: Console, proofs: list[CodeProof]) -> None:
+    last = proofs[-1]
+    paths = sum(outcome.paths for proof in proofs for outcome in proof.outcomes)
+    runs = sum(proof.real_runs.runs for proof in proofs if proof.real_runs)
+    put(out, f"covered: {last.subject.covers}", 0)
+    put(out, f"{counted(paths, 'path')}, compared with {counted(runs, 'real run')}", 2)
+    put(out, "assumed:" if last.is_for_any_size else "assumed, here for the largest size:", 0)
+    for caveat in last.caveats:
+        if caveat.kind == "assumed":
+            put(out, str(caveat), 2)
+    put(out, f"not covered: {'; '.join(last.leaves_out)}", 0)
+
+
+def _print_obstacles(out: Console, solution: Solution, proof: CodeProof) -> None:
+    if proof.refuted and (example := proof.refuted.counterexample):
+        for label, text in example.lines:
+            if label in _SHOWN:
+                put(out, f"{label}: {text}", 0)
+        put(out, f"This claim fails: {example.claim.sentence}", 0, style="bold")
+        if example.claim.rule:
+            put(out, f"Rule: {example.claim.rule}", 0)
+        put(out, "The first state may be unreachable, if your fields have other meanings.", 0)
+        return
+    for doubt in [*proof.doubts][:_MAX_DOUBTS]:
+        put(out, _described(doubt), 0, style="bold")
+        advice = "remove the needless condition or code" if doubt in proof.gaps else doubt.advice
+        put(out, f"to do: {with_paths(advice)}", 2)
