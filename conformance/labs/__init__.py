@@ -1,4 +1,4 @@
-"""Grades the labs, in which a student writes Raft or Paxos (docs/labs/raft.md).
+"""Grades the labs, in which a student writes Raft or Paxos (proofs/labs/raft.md).
 
 The checkers are those of `own_raft/` and `paxos/`. A stage only selects the events of its runs, and
 says what the cluster must achieve at their end. The skeletons are in `examples/labs/`.

@@ -32,7 +32,15 @@ from ionian.impl.paxos.machine import Receiver
 
 _FIELDS = {
     "Acceptor": {"promised", "accepted", "promises_to_send", "votes_to_send"},
-    "Proposer": {"config", "id", "ballot", "promises", "proposed", "prepares_to_send", "accepts_to_send"},
+    "Proposer": {
+        "config",
+        "id",
+        "ballot",
+        "promises",
+        "proposed",
+        "prepares_to_send",
+        "accepts_to_send",
+    },
     "Learner": {"config", "votes", "chosen"},
 }
 """What the adapters set in a student's objects."""

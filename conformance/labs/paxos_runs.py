@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from functools import partial
 from random import Random
+from random import seed as seed_random
 from typing import Any, ClassVar
 
 from ionian.conformance.labs.runs import LabCluster
@@ -134,6 +135,7 @@ class PaxosLabCluster(LabCluster, PaxosCluster):
 
     def _run(self, stage: Stage, machine: Any, own: object, handler: Any, *given: object) -> None:
         self._handler = handler
+        seed_random(self.calls)  # a student may draw the next round
         known = [*vars(own)]
         type(machine)._run(machine, own, handler, *given)
         for name in sorted(vars(own).keys() - known):
@@ -156,7 +158,7 @@ class PaxosLabCluster(LabCluster, PaxosCluster):
             minority = random.sample(self.ids, (len(self.ids) - 1) // 2 if number else 0)
             self.recover(World(down=tuple(sorted(minority))))
 
-    def _begin_ballot(self, n: int, value: bytes | None = None) -> None:
+    def _begin_ballot(self, n: int, value: bytes = b"w") -> None:
         if self.hosts[n].node.proposer.phase is not Phase.IDLE:
             self.tick(n)
             return

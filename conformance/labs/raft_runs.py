@@ -33,8 +33,6 @@ APPLIES = "Each node applies all entries up to its commitIndex (Raft, Figure 2, 
 _SHOWN_ENTRIES = 16
 _STABLE = 21
 """A leader must last for this many ticks, which is more than an election timeout."""
-_IN_FLIGHT = 4
-"""In the liveness check, a fuller link loses duplicates. Some nodes answer each reply."""
 
 
 class RaftLabCluster(LabCluster, OwnRaftCluster):
@@ -229,11 +227,14 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
     def _pass_a_tick(self, group: Sequence[int]) -> None:
         for n in group:
             self.tick(n)
-        for link, waiting in self.links.items():
-            distinct = {m.data: m for m in waiting}
-            while len(waiting) > max(_IN_FLIGHT, len(distinct)):
-                self.lose(*link, next(i for i, m in enumerate(waiting) if distinct[m.data] != m))
-        self.talk(group, 2)
+        for _ in range(2):
+            # Duplicates are lost, or a leader that answers each reply would flood the run.
+            for link, waiting in self.links.items():
+                first = {m.data: m for m in reversed(waiting)}
+                for position, m in reversed([*enumerate(waiting)]):
+                    if first[m.data] is not m:
+                        self.lose(*link, position)
+            self.talk(group, 1)
 
     # --- For reports
 

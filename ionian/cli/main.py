@@ -47,6 +47,8 @@ COMMANDS = {
         "why": "proofs.why.why",
         "prove": "proofs.prove.prove",
         "induct": "model_checking.induct.induct",
+    },
+    "Course": {
         "lab": "implementations.lab.lab",
     },
     "More": {
@@ -126,7 +128,7 @@ class Commands(click.Group):
 
     def format_help(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         """Write one line for each command, so that all of it fits a terminal of 80 by 24."""
-        formatter.write(f"Usage: ionian [--version] COMMAND [--help] [ARGS]...\n{self.help}\n")
+        formatter.write(f"Usage: ionian [--version] COMMAND [--help] [ARGS]...  {self.help}\n")
         for group, commands in COMMANDS.items():
             for position, (name, place) in enumerate(commands.items()):
                 formatter.write(f"{'' if position else group:<11}{name:<13}{_summary(place)}\n")
@@ -161,7 +163,7 @@ def _hyphenated(name: str) -> str:
 )
 @click.version_option(__version__, message="ionian %(version)s")
 def ionian() -> None:
-    """Check a cluster or a refactor, or study an invariant. Try `ionian check raft`."""
+    """Try `ionian check raft`."""
 
 
 def run(arguments: Sequence[str] | None = None) -> int:

@@ -10,6 +10,7 @@ A folder imports only from the folders after it:
 
 - `assertions/`: `assert_holds`, `prove` and the other functions for users' tests.
 - `notebook/`: results in a notebook cell, and under `print`.
+- `labs/`: the grades of the labs.
 - `proofs/`: the reports of `prove`.
 - `explanations/`: the answers of `why`.
 - `implementations/`: refinement tests, code proofs, traces, histories and simulated clusters.

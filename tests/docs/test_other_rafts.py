@@ -21,7 +21,7 @@ from tests.docs.test_index import headings
 ROOT = Path(__file__).parents[2]
 REPORTS = ROOT / "examples" / "other-rafts"
 TRACES = ROOT / "tests" / "data"
-PAGE = (ROOT / "docs" / "how-to" / "review-a-raft.md").read_text(encoding="utf-8")
+PAGE = (REPORTS / "review.md").read_text(encoding="utf-8")
 INDEX = (REPORTS / "README.md").read_text(encoding="utf-8")
 REASONS = dict(re.findall(r"^\| `(\w+/[^`]*)`[^|]*\| ([^|]*) \|", INDEX, flags=re.MULTILINE))
 QUESTIONS = re.findall(r"^\|[^|]*\? \| \[(.*)\]\S+ \|$", PAGE, flags=re.MULTILINE)

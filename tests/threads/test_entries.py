@@ -7,6 +7,8 @@ import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
 from functools import cache, partial
+from pathlib import Path
+from tempfile import TemporaryDirectory
 from threading import Barrier, Event
 
 import pytest
@@ -34,6 +36,7 @@ from ionian.spec.abstract.consensus import Consensus
 from ionian.spec.abstract.voting import Voting
 from ionian.spec.paxos import Paxos
 from ionian.strategies import ClusterRun
+from tests.conformance.labs import lab_files
 from tests.model_check.prove_liveness.fair_locks import StrongLock
 from tests.threads.gate import Gate
 from tests.tiers import ROOT
@@ -193,6 +196,11 @@ def drawn_run():
     return ClusterRun.of("raft", nodes=3, seed=1, settings={}, actions=[], commands=[b"x"]).check()
 
 
+def graded():
+    with TemporaryDirectory() as folder:
+        return ionian.assert_stage(lab_files.write(Path(folder), "paxos"), "learner")
+
+
 SHARED = gate(6)
 WITHOUT_LOCK = {
     "steps of one protocol": partial(stepped, SHARED),
@@ -223,6 +231,7 @@ OTHERS = {
     "export": lambda: export(Paxos(SMALL)),
     "abstract_module": lambda: abstract_module(Voting(SMALL)),
     "assert_conforms": lambda: ionian.assert_conforms(OWN_RAFT, seeds=1, nodes=1).verdict,
+    "assert_stage": graded,
     "assert_replicates": lambda: ionian.assert_replicates(Adder, [1, -5]),
     "RaftCluster": partial(elected, RaftCluster),
     "PaxosCluster": partial(elected, PaxosCluster),

@@ -41,7 +41,7 @@ def copy_lab(name: str, folder: Path) -> int:
     except OSError as error:
         raise IonianError(f"{file} cannot be written: {error.strerror}") from None
     click.echo(f"wrote {file}")
-    click.echo(f"read: {path_to(f'docs/labs/{name}.md')}")
+    click.echo(f"read: {path_to(f'proofs/labs/{name}.md')}")
     print_next(console(), f"next: ionian lab grade {quoted(file)} {FIRST_STAGES[name].name}")
     return 0
 
@@ -61,8 +61,8 @@ def copy_lab(name: str, folder: Path) -> int:
 def grade_stage(file: Path, stage: str, seed: int, full: bool) -> int:
     """Grade one stage of your solution.
 
-    For Raft, STAGE is elections, replication, crashes or figure-8 (docs/labs/raft.md). For Paxos,
-    it is acceptor, proposer, learner or proof (docs/labs/paxos.md).
+    For Raft, STAGE is elections, replication, crashes or figure-8 (proofs/labs/raft.md). For Paxos,
+    it is acceptor, proposer, learner or proof (proofs/labs/paxos.md).
 
     Exit status: 0 conforms or proved, 1 diverges or refuted, 2 the file is unfinished or cannot
     run, 3 interrupted or inconclusive.

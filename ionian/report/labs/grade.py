@@ -15,6 +15,7 @@ from ionian.conformance.labs.runs import POSTPONED, SIZES
 from ionian.conformance.labs.solution import Solution
 from ionian.conformance.labs.stages import FIGURE_8, PROOF, Stage
 from ionian.conformance.oracles.describe import capitalized
+from ionian.conformance.oracles.liveness import Stuck
 from ionian.conformance.scenarios.outcome import Failure
 from ionian.model_check.shared.process.progress import live_line
 from ionian.model_check.shared.words.wording import counted
@@ -28,7 +29,6 @@ from ionian.report.shared.printing import console, print_next, print_verdict, pu
 
 _FRAMES = _PRINTED = 2
 _MAX_EVENTS = 200
-"""Even a full report ends here, because a stuck cluster repeats itself."""
 
 
 @dataclass(frozen=True)
@@ -104,11 +104,14 @@ def _height(report: Callable[[Console], None], width: int) -> int:
 def _print_run(
     request: Request, failure: Failure, run: FailingRun, shown: int, out: Console
 ) -> None:
-    if run.events:
+    # The end of a stuck run only repeats itself, so a full report shows how it began.
+    from_start = request.full and isinstance(failure.error, Stuck)
+    end, events = ("first", run.events[:shown]) if from_start else ("last", run.events[-shown:])
+    if events:
         whole = counted(len(run.events), "event")
-        part = whole if shown == len(run.events) else f"the last {shown} of {whole}"
+        part = whole if shown == len(run.events) else f"the {end} {shown} of {whole}"
         put(out, f"A run of {failure.play.nodes} nodes, {part}:", 0, style="bold")
-    for event in run.events[-shown:]:
+    for event in events:
         _print_event(out, event, request.full, is_last=event is run.events[-1])
     for state in run.states:
         put(out, state, 0)

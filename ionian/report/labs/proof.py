@@ -36,7 +36,7 @@ def prove_handlers(out: Console, solution: Solution, seed: int) -> str:
         _print_scope(out, proofs)
     else:
         _print_obstacles(out, solution, proof)
-        out.print(f"Read: {path_to('docs/labs/paxos.md')}", soft_wrap=True)
+        out.print(f"Read: {path_to('proofs/labs/paxos.md')}", soft_wrap=True)
         where = proof.refuted.name if proof.refuted else proof.objection
         print_verdict(out, proof.verdict, f"{solution.name}: {where}")
     return proof.verdict

@@ -8,6 +8,7 @@ from dataclasses import replace
 from ionian.conformance.counterexamples.reason import decisive_refusal, reason_of
 from ionian.conformance.labs.paxos_runs import LEARNS
 from ionian.conformance.labs.raft_reasons import STEPS_DOWN
+from ionian.conformance.labs.raft_runs import APPLIES, COMMITS, ELECTS, KEEPS_ITS_LEADER
 from ionian.conformance.labs.stages import ELECTIONS, Stage
 from ionian.conformance.labs.value_types import WrongValue
 from ionian.conformance.oracles.liveness import Stuck
@@ -36,6 +37,7 @@ _OF_VARIABLES = {
 _IN_THE_SKELETON = {
     r"max_bal\[(\w+)\] on disk": r"\1's `promised`",
     r"max_vote\[(\w+)\] on disk": r"\1's `accepted`",
+    r"\bnull\b": "None",
     r"\. If it writes its vote in a later step.*": "",  # an option of traces
     r"\. The message is .*": "",  # the run shows it
 }
@@ -72,7 +74,9 @@ _CHAPTERS = {
         raft_rules.ACKNOWLEDGES_ITS_LOG,
         IN_ORDER,
         ONLY_COMMITTED,
+        APPLIES,
     ),
+    "proofs/chapters/8-progress.md": (ELECTS, KEEPS_ITS_LEADER, COMMITS),
 }
 
 
@@ -106,10 +110,9 @@ def _rule_of(violation: RefinementViolation) -> str:
 def page_for(error: Exception, stage: Stage) -> str:
     """The chapter of the course; for a mistake in Python, the page of the lab."""
     if not isinstance(error, Stuck | RefinementViolation):
-        return f"docs/labs/{stage.lab}.md"
+        return f"proofs/labs/{stage.lab}.md"
     if stage.lab == "paxos":
         return "proofs/chapters/5-paxos.md"
-    if isinstance(error, Stuck):
-        return "proofs/chapters/8-progress.md"
+    rule = reason_for(error).rule
     usual = _ELECTIONS if stage is ELECTIONS else "proofs/chapters/2-log-matching.md"
-    return next((page for page, rules in _CHAPTERS.items() if _rule_of(error) in rules), usual)
+    return next((page for page, rules in _CHAPTERS.items() if rule in rules), usual)

@@ -120,44 +120,122 @@ PAXOS_STYLES = {
 _BY_STAGE = {
     "elections": {
         "votes twice": (raft.VOTE_ONCE, {" and self.voted_for in (None, sender)": ""}),
-        "clears its vote at a heartbeat": (raft.VOTE_ONCE, {"  # yields": "; self.voted_for = None"}),
-        "keeps its vote in a new term": (raft_rules.VOTE_OF_TERM, {"self.voted_for = None  # of": "#"}),
-        "does not vote for itself": (raft_rules.CANDIDATE_VOTES, {"self.voted_for = self.name": "self.voted_for = None"}),
+        "clears its vote at a heartbeat": (
+            raft.VOTE_ONCE,
+            {"  # yields": "; self.voted_for = None"},
+        ),
+        "keeps its vote in a new term": (
+            raft_rules.VOTE_OF_TERM,
+            {"self.voted_for = None  # of": "#"},
+        ),
+        "does not vote for itself": (
+            raft_rules.CANDIDATE_VOTES,
+            {"self.voted_for = self.name": "self.voted_for = None"},
+        ),
         "takes half for a majority": (raft.MAJORITY_OF_VOTES, {"2 * count >": "2 * count >="}),
-        "counts a vote twice": (raft.MAJORITY_OF_VOTES, {"= {self.name}": "= [self.name]", "votes.add": "votes.append"}),
-        "counts old votes": (raft.IGNORE_STALE_TERMS, {"m.term == self.current_term and m.vote": "m.vote"}),
-        "keeps the votes of its last election": (raft.MAJORITY_OF_VOTES, {"votes = {self.name}": "votes |= {self.name}"}),
-        "votes in an old term": (raft.IGNORE_STALE_TERMS, {"granted = m.term == self.current_term and": "granted ="}),
+        "counts a vote twice": (
+            raft.MAJORITY_OF_VOTES,
+            {"= {self.name}": "= [self.name]", "votes.add": "votes.append"},
+        ),
+        "counts old votes": (
+            raft.IGNORE_STALE_TERMS,
+            {"m.term == self.current_term and m.vote": "m.vote"},
+        ),
+        "keeps the votes of its last election": (
+            raft.MAJORITY_OF_VOTES,
+            {"votes = {self.name}": "votes |= {self.name}"},
+        ),
+        "votes in an old term": (
+            raft.IGNORE_STALE_TERMS,
+            {"granted = m.term == self.current_term and": "granted ="},
+        ),
         "adopts an earlier term": (raft_rules.TERM_RISES, {"if term > self": "if term != self"}),
         "does not step down": (STEPS_DOWN, {'self.role = "follower"  # steps': "#"}),
-        "does not reset its timer": (KEEPS_ITS_LEADER, {"self.reset_election_timer()  # hears": "#"}),
+        "does not reset its timer": (
+            KEEPS_ITS_LEADER,
+            {"self.reset_election_timer()  # hears": "#"},
+        ),
         "has a fixed timeout": (ELECTS, {"random.randint(5, 10)": "7"}),
     },
     "replication": {
-        "compares only the lengths of logs": (raft.UP_TO_DATE, {IS_RECENT: "m.last_log_index >= last"}),
-        "compares only the last terms": (raft.UP_TO_DATE, {IS_RECENT: "m.last_log_term >= self.term_at(last)"}),
-        "ignores prev_log_term": (raft.CONSISTENCY_CHECK, {" or self.term_at(prev) != m.prev_log_term": ""}),
+        "compares only the lengths of logs": (
+            raft.UP_TO_DATE,
+            {IS_RECENT: "m.last_log_index >= last"},
+        ),
+        "compares only the last terms": (
+            raft.UP_TO_DATE,
+            {IS_RECENT: "m.last_log_term >= self.term_at(last)"},
+        ),
+        "ignores prev_log_term": (
+            raft.CONSISTENCY_CHECK,
+            {" or self.term_at(prev) != m.prev_log_term": ""},
+        ),
         "reads beyond its log": (RAISES_NOTHING, {"prev > len(self.log) or ": ""}),
-        "always truncates": (raft_rules.ONLY_CONFLICTS_GO, {" and self.term_at(index) != entry.term": ""}),
-        "overwrites only the conflict": (raft.TRUNCATE, {"del self.log[index - 1 :]": "self.log[index - 1] = entry"}),
-        "acknowledges its whole log": (raft_rules.ACKNOWLEDGES_ITS_LOG, {"True, last)": "True, len(self.log))"}),
-        "does not clamp the commit index": (raft.CLAMP_COMMIT, ONE_AT_A_TIME | {"min(m.leader_commit, last)": "m.leader_commit"}),
-        "lowers its commit index": (raft_rules.COMMIT_RISES, {"m.leader_commit > self.commit_index": "True"}),
-        "takes a reply for its whole log": (raft.MAJORITY_OF_COPIES, {"[sender], m.match_index)": "[sender], len(self.log))"}),
-        "counts old acknowledgements": (raft.IGNORE_STALE_TERMS, {" or m.term != self.current_term": "", "[sender], m.match_index)": "[sender], min(m.match_index, len(self.log)))"}),
-        "waits for all copies": (COMMITS, {"self.is_majority(copies)": "copies == len(self.nodes)"}),
+        "always truncates": (
+            raft_rules.ONLY_CONFLICTS_GO,
+            {" and self.term_at(index) != entry.term": ""},
+        ),
+        "overwrites only the conflict": (
+            raft.TRUNCATE,
+            {"del self.log[index - 1 :]": "self.log[index - 1] = entry"},
+        ),
+        "acknowledges its whole log": (
+            raft_rules.ACKNOWLEDGES_ITS_LOG,
+            {"True, last)": "True, len(self.log))"},
+        ),
+        "does not clamp the commit index": (
+            raft.CLAMP_COMMIT,
+            ONE_AT_A_TIME | {"min(m.leader_commit, last)": "m.leader_commit"},
+        ),
+        "lowers its commit index": (
+            raft_rules.COMMIT_RISES,
+            {"m.leader_commit > self.commit_index": "True"},
+        ),
+        "takes a reply for its whole log": (
+            raft.MAJORITY_OF_COPIES,
+            {"[sender], m.match_index)": "[sender], len(self.log))"},
+        ),
+        "counts old acknowledgements": (
+            raft.IGNORE_STALE_TERMS,
+            {
+                " or m.term != self.current_term": "",
+                "[sender], m.match_index)": "[sender], min(m.match_index, len(self.log)))",
+            },
+        ),
+        "waits for all copies": (
+            COMMITS,
+            {"self.is_majority(copies)": "copies == len(self.nodes)"},
+        ),
         "never backs off": (COMMITS, {BACKS_OFF: "self.next_index[sender]"}),
-        "appends as a follower": (raft_rules.LOG_FROM_LEADER, {'if self.role == "leader":': "if self.current_term:"}),
-        "applies before the commit": (ONLY_COMMITTED, {"applied < self.commit_index": "applied < len(self.log)"}),
-        "applies only the last entry": (IN_ORDER, {"last_applied += 1": "last_applied = self.commit_index"}),
-        "applies one entry too few": (APPLIES, {"applied < self.commit_index": "applied < self.commit_index - 1"}),
+        "appends as a follower": (
+            raft_rules.LOG_FROM_LEADER,
+            {'if self.role == "leader":': "if self.current_term:"},
+        ),
+        "applies before the commit": (
+            ONLY_COMMITTED,
+            {"applied < self.commit_index": "applied < len(self.log)"},
+        ),
+        "applies only the last entry": (
+            IN_ORDER,
+            {"last_applied += 1": "last_applied = self.commit_index"},
+        ),
+        "applies one entry too few": (
+            APPLIES,
+            {"applied < self.commit_index": "applied < self.commit_index - 1"},
+        ),
     },
     "crashes": {
         "does not save its vote": (raft.VOTES_SURVIVE, {"self.save()  # the vote": ""}),
         "does not save its candidacy": (raft.VOTES_SURVIVE, {"self.save()  # the candidacy": ""}),
-        "does not save the leader's entries": (raft.VOTES_SURVIVE, {"self.save()  # the entries": ""}),
+        "does not save the leader's entries": (
+            raft.VOTES_SURVIVE,
+            {"self.save()  # the entries": ""},
+        ),
         "does not save its own entries": (raft.VOTES_SURVIVE, {APPENDS: f"return {APPENDS}"}),
-        "restores its role": (raft_rules.STARTS_AS_FOLLOWER, {"self.voted_for, self.log": "self.voted_for, self.role, self.log"}),
+        "restores its role": (
+            raft_rules.STARTS_AS_FOLLOWER,
+            {"self.voted_for, self.log": "self.voted_for, self.role, self.log"},
+        ),
     },
     "figure-8": {
         "commits an old entry": (raft.COMMIT_OWN_TERM, ANY_TERM),
@@ -166,16 +244,34 @@ _BY_STAGE = {
     "acceptor": {
         "promises any ballot": (REMEMBERS_ITS_BALLOT, {"m.ballot > self.promised": "True"}),
         "breaks its promise": (paxos.KEEP_THE_PROMISE, {"m.ballot >= self.promised": "True"}),
-        "compares only rounds": (paxos.KEEP_THE_PROMISE, {"m.ballot >= self.promised": "m.ballot.round >= self.promised.round"}),
-        "votes without a promise": (REMEMBERS_ITS_BALLOT, {"self.promised = m.ballot  # votes": ""}),
-        "hides its vote": (paxos.REPORT_THE_VOTE, {"(m.ballot, self.accepted)": "(m.ballot, None)"}),
-        "keeps its first vote": (REMEMBERS_ITS_VOTE, {"self.accepted = ": "self.accepted = self.accepted or "}),
-        "refuses the promised ballot": (STEPS[Accepted], {"m.ballot >= self.promised": "m.ballot > self.promised"}),
+        "compares only rounds": (
+            paxos.KEEP_THE_PROMISE,
+            {"m.ballot >= self.promised": "m.ballot.round >= self.promised.round"},
+        ),
+        "votes without a promise": (
+            REMEMBERS_ITS_BALLOT,
+            {"self.promised = m.ballot  # votes": ""},
+        ),
+        "hides its vote": (
+            paxos.REPORT_THE_VOTE,
+            {"(m.ballot, self.accepted)": "(m.ballot, None)"},
+        ),
+        "keeps its first vote": (
+            REMEMBERS_ITS_VOTE,
+            {"self.accepted = ": "self.accepted = self.accepted or "},
+        ),
+        "refuses the promised ballot": (
+            STEPS[Accepted],
+            {"m.ballot >= self.promised": "m.ballot > self.promised"},
+        ),
     },
     "proposer": {
         "proposes its own value": (paxos.ADOPT_THE_VALUE, {PICKS: "value = client_value"}),
         "adopts the last vote": (paxos.ADOPT_THE_VALUE, {"max(votes)": "votes[-1]"}),
-        "adopts the highest value": (paxos.ADOPT_THE_VALUE, {"max(votes).value": "max(vote.value for vote in votes)"}),
+        "adopts the highest value": (
+            paxos.ADOPT_THE_VALUE,
+            {"max(votes).value": "max(vote.value for vote in votes)"},
+        ),
         "counts old promises": (paxos.QUORUM_OF_PROMISES, {"m.ballot != self.ballot or ": ""}),
         "keeps its promises": (paxos.QUORUM_OF_PROMISES, {"self.promises = {}": ""}),
         "picks again": (paxos.ONE_VALUE, {" or self.proposed is not None": ""}),
@@ -184,7 +280,12 @@ _BY_STAGE = {
     },
     "learner": {
         "believes one vote": (LEARNS, {"self.is_quorum(voters)": "voters"}),
-        "adds up ballots": (LEARNS, {"is_quorum(voters)": "is_quorum(a for v, s in self.votes.values() if v == value for a in s)"}),
+        "adds up ballots": (
+            LEARNS,
+            {
+                "(voters)": "(a for v, s in self.votes.values() if v == value for a in s)"
+            },
+        ),
         "forgets votes": (LEARNS, {"votes.setdefault": "votes.get"}),
     },
 }

@@ -160,6 +160,12 @@ class User:
 
         self.runner = in_the_clone
 
+    def paxos_lab(self, mistake):
+        from tests.conformance.labs.lab_edits import MISTAKES
+        from tests.conformance.labs.lab_files import write
+
+        write(Path(), "paxos", MISTAKES[mistake].edits)
+
     def wrong_paxos(self):
         from tests.docs.test_check_a_refactor import WRONG_PAXOS
 

@@ -1,0 +1,149 @@
+"""`ionian lab` as a student meets it, and the labs' pages."""
+
+import re
+from pathlib import Path
+
+import pytest
+
+import ionian
+from ionian.cli.main import run
+from ionian.conformance.labs import grading
+from ionian.impl import paxos
+from tests.conformance.labs.lab_edits import MISTAKES, PAXOS_STYLES, then
+from tests.conformance.labs.lab_files import write
+from tests.docs.pages import assert_shown, text_of, transcripts
+
+pytestmark = [pytest.mark.slow, pytest.mark.inside]
+CAMPAIGNS = "self.current_term += 1"
+PROMISES = "self.promised = m.ballot  # promises"
+FIRST = {"raft": "elections", "paxos": "acceptor"}
+
+
+@pytest.fixture
+def grade(tmp_path, monkeypatch, capsys):
+    monkeypatch.chdir(tmp_path)
+    monkeypatch.setenv("COLUMNS", "80")
+
+    def graded(lab, edits, *words):
+        status = run(["lab", "grade", write(tmp_path, lab, edits).name, *(words or [FIRST[lab]])])
+        out, err = capsys.readouterr()
+        return status, out or err
+
+    return graded
+
+
+def shown_in(lab):
+    return transcripts(f"../proofs/labs/{lab}.md")
+
+
+@pytest.mark.parametrize("lab", FIRST)
+def test_the_page_begins_as_shown_and_a_second_copy_keeps_the_work(lab, grade, capsys):
+    for (command, shown), status in zip(shown_in(lab), (0, 2), strict=False):
+        assert run(command.split()) == status
+        assert_shown(shown, "".join(capsys.readouterr()))
+    (file,) = Path().iterdir()
+    file.write_text("my work")
+    assert run(["lab", "copy", lab]) == run(["lab", "copy", lab, f"{file}/below"]) == 2
+    assert f"{file} exists, and is kept" in capsys.readouterr().err
+    assert file.read_text() == "my work"
+
+
+def test_a_report_has_the_run_the_rule_and_the_chapter(grade):
+    status, report = grade("raft", MISTAKES["counts old votes"].edits)
+    assert status == 1
+    assert_shown(shown_in("raft")[2][1], report)
+    assert "in on_vote_reply" in report
+    assert "Rules of leader election" in Path(re.search("Read: (.*)", report)[1]).read_text("utf-8")
+
+
+def test_the_test_of_a_teacher_grades_the_file(grade):
+    (program,) = re.findall(r"```python\n(.*?)```", text_of("../proofs/labs/raft.md"), re.DOTALL)
+    exec(program, names := {})
+    write(Path(), "raft", MISTAKES["does not vote for itself"].edits)
+    with pytest.raises(AssertionError, match="stage crashes, seed 7"):
+        names["test_raft"]("crashes")
+    with pytest.raises(ionian.IonianError, match="no stage '1'; raft has elections"):
+        names["test_raft"]("1")
+
+
+@pytest.mark.parametrize(
+    ("lab", "edits", "status", "words"),
+    [
+        ("raft", {CAMPAIGNS: "self.current_term +="}, 2, r"my_raft.py:\d+: invalid syntax"),
+        ("raft", {"import random": "import rnadom"}, 2, "my_raft.py:9: ModuleNotFoundError"),
+        ("raft", {CAMPAIGNS: "raise SystemExit"}, 2, r"my_raft.py:\d+: this line ends the process"),
+        ("raft", {CAMPAIGNS: "yield"}, 2, "on_election_timeout never runs"),
+        ("raft", {"self.votes = set()": "1 / 0"}, 1, "in __init__: 1 / 0 ZeroDivisionError"),
+        ("raft", {CAMPAIGNS: "self.term += 1"}, 1, "in on_election_timeout: .* AttributeError"),
+        ("raft", {'role = "candidate"': 'role = "Candidate"'}, 1, "self.role is 'Candidate', but"),
+        ("raft", {"self.term_at(last)))": "None))"}, 1, "RequestVote.last_log_term is None"),
+        ("raft", {"in self.peers:": "in self.nodes:"}, 1, "must be one of self.peers"),
+        ("raft", {"self.send(sender, VoteReply": "return (VoteReply"}, 1, "pass it to self.send"),
+        ("paxos", {PROMISES: "self.promised = m.ballot.round"}, 1, "self.promised is 1, but must"),
+        ("paxos", {PROMISES: "self.promise = m.ballot"}, 1, "did you mean `promised`"),
+        ("paxos", {"self.promised is None or ": ""}, 1, "in on_prepare: .* TypeError"),
+        ("paxos", {"= Proposal(": "= ("}, 1, "must be None or a Proposal"),
+    ],
+)
+def test_a_slip_gets_a_clear_report(lab, edits, status, words, grade):
+    found, report = grade(lab, edits)
+    assert found == status, report
+    assert re.search(words, " ".join(report.split())), report
+
+
+@pytest.mark.needs("unix shell")
+@pytest.mark.parametrize(
+    ("lab", "line"), [("raft", "import random"), ("raft", CAMPAIGNS), ("paxos", PROMISES)]
+)
+def test_an_endless_loop_is_stopped(lab, line, grade, monkeypatch):
+    monkeypatch.setattr(grading, "_SECONDS", 0.2)
+    status, report = grade(lab, {line: "while True: print('again')"})
+    assert status == 2
+    assert re.fullmatch(rf"error: my_{lab}.py:\d+: .* let this loop end\n", report)
+
+
+def test_prints_appear_at_their_events_and_the_report_fits_a_screen(grade):
+    prints = then("self.promises[m.sender] = m", r"print('[b]heard\n' * 30, end='')")
+    _, report = grade("paxos", MISTAKES["adopts the last vote"].edits | prints, "proposer")
+    assert "    prints: [b]heard\n    sends Accept" in report
+    assert len(report.splitlines()) < 24
+    assert "heard" not in grade("paxos", prints, "proposer")[1]
+
+
+def test_the_proof_is_about_the_students_code_and_leaves_ionians_alone(grade):
+    classes = {*paxos.Acceptor.__mro__, paxos.Proposer, paxos.Learner}
+    before = [{k: v for k, v in vars(cls).items() if callable(v)} for cls in classes]
+    status, report = grade("paxos", {}, "proof")
+    assert status == 0
+    assert_shown(shown_in("paxos")[2][1], report)
+    assert re.search(r"compared with [1-9]\d* real runs", report)
+    # No run finds this bug, and the cache has the proof of the code without it.
+    rare = {"m.ballot >= self.promised": "m.ballot >= self.promised or m.ballot.round == 9999"}
+    status, report = grade("paxos", rare, "proof")
+    assert status == 1
+    assert "Rule: keep the promise" in report
+    assert "REFUTED" in report
+    assert before == [{k: v for k, v in vars(cls).items() if callable(v)} for cls in classes]
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("style", "status", "words"),
+    [
+        ("repeats its answers", 0, "for any number of nodes"),
+        ("counts its ballots", 0, "for any number of nodes"),
+        ("loops", 0, "cannot take this code.* for 1 to 5 nodes"),
+        ("sorts", 0, "cannot take this code.* for 1 to 5 nodes"),
+        ("keeps the best vote", 3, "fields that you have added"),
+    ],
+)
+def test_the_proof_of_another_style(style, status, words, grade):
+    found, report = grade("paxos", PAXOS_STYLES[style], "proof")
+    assert found == status, report
+    assert re.search(words, report, re.DOTALL)
+
+
+@pytest.mark.long
+def test_ionians_own_paxos_is_proved_after_a_students(grade):
+    assert grade("paxos", PAXOS_STYLES["counts its ballots"], "proof")[0] == 0
+    assert ionian.prove_impl("paxos")
