@@ -50,7 +50,7 @@ def _acceptor_handles(machine: Any, m: Message) -> None:
     vote, me = machine.state.max_vote, machine.config.id
     if isinstance(m, Prepare) and vote is not None and vote.ballot == m.ballot:
         return  # an answer would be harmless, but the spec has none; so this request is lost
-    own = machine._student_class()
+    own = machine._handlers(machine)
     own.promised, own.accepted = machine.state.max_bal, vote
     own.promises_to_send, own.votes_to_send = [], []
     machine._run(own, own.on_prepare if isinstance(m, Prepare) else own.on_accept, m)
@@ -62,7 +62,7 @@ def _acceptor_handles(machine: Any, m: Message) -> None:
 
 
 def _proposer_of(machine: Any) -> Any:
-    own = machine._student_class()
+    own = machine._handlers(machine)
     own.config, own.id = machine.config, machine.config.id
     own.ballot = Ballot(machine.state.round, machine.config.id)
     own.promises = machine._promises
@@ -105,7 +105,7 @@ def tick(machine: paxos.Proposer) -> None:
 
 
 def _learner_handles(machine: Any, m: Message) -> None:
-    own = machine._student_class()
+    own = machine._handlers(machine)
     own.config, own.votes, own.chosen = machine.config, machine._votes, machine.chosen
     machine._run(own, own.on_accepted, m)
     machine._votes, machine.chosen = own.votes, own.chosen
@@ -116,19 +116,30 @@ def _run(machine: Receiver, own: object, handler: Any, *arguments: object) -> No
     handler(*arguments)
 
 
-def _run_with_added_fields(machine: Any, own: object, handler: Any, *arguments: object) -> None:
+def _attach(own: Any, machine: Receiver) -> None:
+    own._ionian_machine = machine
+
+
+def _added_field(name: str) -> property:
     """The machine keeps the fields that a student has added, so the proof infers their shapes."""
-    for name, kept in machine._added:
-        setattr(own, name, getattr(machine, kept))
-    handler(*arguments)
-    for name, kept in machine._added:
-        setattr(machine, kept, getattr(own, name))
+
+    def read(own: Any) -> object:
+        return own._ionian_machine.added_fields[name]
+
+    def write(own: Any, value: object) -> None:
+        own._ionian_machine.added_fields[name] = value
+
+    return property(read, write)
 
 
 def _init_with_added_fields(machine: Any, *arguments: object) -> None:
     machine._shipped_init(*arguments)
-    for name, kept in machine._added:
-        setattr(machine, kept, getattr(machine._student_class(), name))
+    machine.added_fields = {n: getattr(machine._student_class(), n) for n in machine._added}
+
+
+def has_added_fields() -> bool:
+    """Whether the installed solution has fields that the skeleton lacks."""
+    return hasattr(Receiver, "_added")
 
 
 _ADAPTERS: dict[str, dict[str, object]] = {
@@ -146,11 +157,13 @@ def installed(solution: Solution, stage: Stage) -> Iterator[None]:
         cls, student_class = getattr(paxos, role), getattr(solution.module, role)
         with solution.errors_reported():
             added = sorted(vars(student_class()).keys() - _FIELDS[role])
+        properties = {name: _added_field(name) for name in added}
         changes[cls] = {
             **dict.fromkeys(_private_methods(cls)),  # no path would reach the shipped handlers
             **_ADAPTERS[role],
-            "_run": _run_with_added_fields if added else _run,
-            "_added": tuple((name, f"_added_{name}") for name in added),
+            "_run": _run,
+            "_added": tuple(added),
+            "_handlers": type(role, (student_class,), {"__init__": _attach, **properties}),
             "_student_class": student_class,
             "_module": solution.module,  # so the proof examines what its import reads
         }

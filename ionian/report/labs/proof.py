@@ -5,12 +5,13 @@ from __future__ import annotations
 from rich.console import Console
 
 from ionian.conformance.code_proofs import prove_code
+from ionian.conformance.labs.paxos_roles import has_added_fields
 from ionian.conformance.labs.solution import Solution
 from ionian.model_check.shared.process.progress import live
 from ionian.model_check.shared.words.wording import counted
 from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, SIZES, Settings
 from ionian.model_check.symbolic.proving.results import CodeProof, Doubt
-from ionian.page_paths import path_to, with_paths
+from ionian.page_paths import path_to
 from ionian.report.implementations.code_proof import bars, count_of
 from ionian.report.shared.printing import console, print_verdict, put
 
@@ -22,11 +23,12 @@ def prove_handlers(out: Console, solution: Solution, seed: int) -> str:
     """Within `loaded`: prove any size of cluster, or else each small one. Returns the verdict."""
     proof = _prove(ANY_SIZE, seed)
     proofs, sizes = [proof], "any number of nodes"
-    obstacles = [doubt for doubt in proof.doubts if doubt.needs_a_size]
+    obstacles = [doubt for outcome in proof.outcomes for doubt in outcome.doubts]
     if obstacles and not proof.refuted:
         proofs, sizes = [], f"{SIZES[0]} to {SIZES[-1]} nodes"
-        put(out, f"The proof for any size cannot take this code, so {sizes} follow:", 0)
+        put(out, "The proof for any size cannot take this code:", 0)
         put(out, _described(obstacles[0]), 2)
+        put(out, f"Trying {sizes} instead, which can take minutes.", 0)
         for nodes in SIZES:
             proofs.append(proof := _prove(nodes, seed))
             if not proof:
@@ -35,7 +37,7 @@ def prove_handlers(out: Console, solution: Solution, seed: int) -> str:
         print_verdict(out, proof.verdict, f"{solution.name} follows Paxos, for {sizes}")
         _print_scope(out, proofs)
     else:
-        _print_obstacles(out, solution, proof)
+        _print_obstacles(out, proof)
         out.print(f"Read: {path_to('proofs/labs/paxos.md')}", soft_wrap=True)
         where = proof.refuted.name if proof.refuted else proof.objection
         print_verdict(out, proof.verdict, f"{solution.name}: {where}")
@@ -69,7 +71,7 @@ def _print_scope(out: Console, proofs: list[CodeProof]) -> None:
     put(out, f"not covered: {'; '.join(last.leaves_out)}", 0)
 
 
-def _print_obstacles(out: Console, solution: Solution, proof: CodeProof) -> None:
+def _print_obstacles(out: Console, proof: CodeProof) -> None:
     if proof.refuted and (example := proof.refuted.counterexample):
         for label, text in example.lines:
             if label in _SHOWN:
@@ -81,5 +83,13 @@ def _print_obstacles(out: Console, solution: Solution, proof: CodeProof) -> None
         return
     for doubt in [*proof.doubts][:_MAX_DOUBTS]:
         put(out, _described(doubt), 0, style="bold")
-        advice = "remove the needless condition or code" if doubt in proof.gaps else doubt.advice
-        put(out, f"to do: {with_paths(advice)}", 2)
+        put(out, f"to do: {_advice_for(doubt, proof)}", 2)
+    if has_added_fields():
+        put(out, "The proof does not know the meaning of the fields that you have added.", 0)
+
+
+def _advice_for(doubt: Doubt, proof: CodeProof) -> str:
+    """The engine's own advice is for a maintainer, who may edit the proof."""
+    if doubt in proof.gaps:
+        return "remove the needless condition or code"
+    return "use simpler Python: no prints, no libraries, and only the skeleton's fields"

@@ -282,9 +282,7 @@ _BY_STAGE = {
         "believes one vote": (LEARNS, {"self.is_quorum(voters)": "voters"}),
         "adds up ballots": (
             LEARNS,
-            {
-                "(voters)": "(a for v, s in self.votes.values() if v == value for a in s)"
-            },
+            {"(voters)": "(a for v, s in self.votes.values() if v == value for a in s)"},
         ),
         "forgets votes": (LEARNS, {"votes.setdefault": "votes.get"}),
     },

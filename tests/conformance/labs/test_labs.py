@@ -96,7 +96,7 @@ def test_an_empty_or_idle_solution_fails(stage, tmp_path, unshortened):
     file.write_text("")
     assert "has no method" in report_on(file, stage.name)
     file.write_text(skeleton.read_text().replace("  ...", "  pass"))
-    assert "could talk" in report_on(file, stage.name)
+    assert "DIVERGES" in report_on(file, stage.name)
 
 
 def test_a_seed_determines_the_report(tmp_path, unshortened):
