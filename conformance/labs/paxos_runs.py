@@ -18,11 +18,11 @@ from ionian.conformance.own_raft.output import NodeOutput, Transcript
 from ionian.conformance.paxos.cluster import PaxosCluster
 from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
 from ionian.impl.host import Host, events
-from ionian.impl.paxos import Accept, Accepted, Ballot, Phase, Prepare, Promise, Proposal
+from ionian.impl.paxos import Accept, Accepted, Ballot, Message, Phase, Prepare, Promise, Proposal
 from ionian.model_check.traces.reasons import Reason
 from ionian.spec.language.errors import nearest_or
 
-STEPS = {
+STEPS: dict[type[Message], str] = {
     Prepare: "A proposer asks for promises in a new, higher ballot",
     Promise: "An acceptor answers a Prepare whose ballot is higher than all that it has promised",
     Accept: "A proposer that has the promises of a majority proposes a value",

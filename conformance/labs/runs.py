@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import replace
 from itertools import count
 from random import Random
-from typing import Any
+from typing import Any, ClassVar
 
 from ionian.conformance.labs.stages import Stage
 from ionian.conformance.own_raft.output import Transcript
@@ -33,7 +33,7 @@ class LaterRule(Exception):
 class LabCluster(ScriptedCluster, ABC):
     """A cluster of a student's nodes. It has only the events of the stage in its settings."""
 
-    needed: Any = ("make_node", "stage")
+    needed: ClassVar[Any] = ("make_node", "stage")
     cost = 100
     transcript: Transcript
 

@@ -33,6 +33,7 @@ def prove_handlers(out: Console, solution: Solution, seed: int) -> str:
             proofs.append(proof := _prove(nodes, seed))
             if not proof:
                 break
+            put(out, f"proved for {counted(nodes, 'node')}", 2)
     if proof:
         print_verdict(out, proof.verdict, f"{solution.name} follows Paxos, for {sizes}")
         _print_scope(out, proofs)
