@@ -28,8 +28,9 @@ from ionian.impl.paxos import (
     Promise,
     ProposerState,
 )
-from ionian.impl.paxos.machine import Receiver
 
+_BASE: Any = paxos.Learner.__base__
+"""The base class of all three machines."""
 _FIELDS = {
     "Acceptor": {"promised", "accepted", "promises_to_send", "votes_to_send"},
     "Proposer": {
@@ -111,12 +112,12 @@ def _learner_handles(machine: Any, m: Message) -> None:
     machine._votes, machine.chosen = own.votes, own.chosen
 
 
-def _run(machine: Receiver, own: object, handler: Any, *arguments: object) -> None:
+def _run(machine: object, own: object, handler: Any, *arguments: object) -> None:
     """The runs wrap this, to check the types in the student's object."""
     handler(*arguments)
 
 
-def _attach(own: Any, machine: Receiver) -> None:
+def _attach(own: Any, machine: object) -> None:
     own._ionian_machine = machine
 
 
@@ -139,7 +140,7 @@ def _init_with_added_fields(machine: Any, *arguments: object) -> None:
 
 def has_added_fields() -> bool:
     """Whether the installed solution has fields that the skeleton lacks."""
-    return hasattr(Receiver, "_added")
+    return hasattr(_BASE, "_added")
 
 
 _ADAPTERS: dict[str, dict[str, object]] = {
@@ -168,8 +169,8 @@ def installed(solution: Solution, stage: Stage) -> Iterator[None]:
             "_module": solution.module,  # so the proof examines what its import reads
         }
         if added:
-            constructors = {"__init__": _init_with_added_fields, "_shipped_init": Receiver.__init__}
-            changes[Receiver] = {**constructors, "_added": ()}
+            constructors = {"__init__": _init_with_added_fields, "_shipped_init": _BASE.__init__}
+            changes[_BASE] = {**constructors, "_added": ()}
     changes[paxos.Proposer]["tick"] = tick
     with ExitStack() as patches:
         for cls, members in changes.items():

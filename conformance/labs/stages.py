@@ -42,6 +42,8 @@ PROOF = Stage("paxos", "proof", "Learner")
 
 STAGES = (ELECTIONS, REPLICATION, CRASHES, FIGURE_8, ACCEPTOR, PROPOSER, LEARNER, PROOF)
 FIRST_STAGES = {"raft": ELECTIONS, "paxos": ACCEPTOR}
+PAGES = {"raft": "proofs/labs/raft.md", "paxos": "proofs/labs/paxos.md"}
+SKELETONS = {"raft": "examples/labs/my_raft.py", "paxos": "examples/labs/my_paxos.py"}
 
 
 def stage_named(name: str) -> Stage:

@@ -24,10 +24,12 @@ LOOKS_LIKE_A_NAME = re.compile(r"\.md\b|(?<![\w/])(docs|examples)/")
 PATH = re.compile(r"[^\s(]+\.md\b")
 
 PRINTED_ELSEWHERE = {
+    "conformance/labs/stages.py": "PAGES[name]",
     "conformance/multi_paxos/variants.py": "core.example",
     "conformance/paxos/variants.py": "core.example",
     "conformance/raft/refinement/variants.py": "core.example",
     "impl/runtime/replica/divergence/state_comparison.py": "ADVICE",
+    "ionian/report/labs/rules.py": "page_for(failure.error, request.stage)",
     "model_check/symbolic/proving/prover.py": "doubt.advice",
     "model_check/symbolic/values/signals.py": "doubt.advice",
     "model_check/symbolic/views/file.py": "doubt.advice",

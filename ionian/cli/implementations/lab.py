@@ -8,9 +8,9 @@ import click
 
 from ionian.cli.shared.help_with_pages import GroupedCommandWithPages
 from ionian.conformance.labs.solution import Solution
-from ionian.conformance.labs.stages import FIRST_STAGES, stage_named
+from ionian.conformance.labs.stages import FIRST_STAGES, PAGES, SKELETONS, stage_named
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
-from ionian.page_paths import path_to
+from ionian.page_paths import with_paths
 from ionian.platforms.shell import quoted
 from ionian.report.labs.grade import Request, grade
 from ionian.report.shared.printing import console, print_next
@@ -31,7 +31,7 @@ def copy_lab(name: str, folder: Path) -> int:
     NAME is raft or paxos. FOLDER is the current one by default. No file is overwritten.
     """
     file = folder / f"my_{name}.py"
-    skeleton = Path(path_to(f"examples/labs/{file.name}")).read_bytes()
+    skeleton = Path(with_paths(SKELETONS[name])).read_bytes()
     try:
         folder.mkdir(parents=True, exist_ok=True)
         with file.open("xb") as copy:
@@ -41,7 +41,7 @@ def copy_lab(name: str, folder: Path) -> int:
     except OSError as error:
         raise IonianError(f"{file} cannot be written: {error.strerror}") from None
     click.echo(f"wrote {file}")
-    click.echo(f"read: {path_to(f'proofs/labs/{name}.md')}")
+    click.echo(f"read: {with_paths(PAGES[name])}")
     print_next(console(), f"next: ionian lab grade {quoted(file)} {FIRST_STAGES[name].name}")
     return 0
 

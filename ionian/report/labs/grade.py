@@ -19,7 +19,7 @@ from ionian.conformance.oracles.liveness import Stuck
 from ionian.conformance.scenarios.outcome import Failure
 from ionian.model_check.shared.process.progress import live_line
 from ionian.model_check.shared.words.wording import counted
-from ionian.page_paths import path_to
+from ionian.page_paths import with_paths
 from ionian.platforms.engine_lock import exclusive
 from ionian.platforms.shell import joined
 from ionian.report.implementations.conformance import SCREEN
@@ -124,7 +124,7 @@ def _print_run(
     reason = reason_for(failure.error)
     put(out, f"{capitalized(reason.why)}.", 0, style="bold")
     put(out, f"Rule: {reason.rule}", 0)
-    out.print(f"Read: {path_to(page_for(failure.error, request.stage))}", soft_wrap=True)
+    out.print(f"Read: {with_paths(page_for(failure.error, request.stage))}", soft_wrap=True)
     print_verdict(out, "diverges", request.subject)
     if run.events and not request.full:
         print_next(out, f"next: {request.command(request.stage)} --full")

@@ -11,7 +11,7 @@ from ionian.model_check.shared.process.progress import live
 from ionian.model_check.shared.words.wording import counted
 from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, SIZES, Settings
 from ionian.model_check.symbolic.proving.results import CodeProof, Doubt
-from ionian.page_paths import path_to
+from ionian.page_paths import with_paths
 from ionian.report.implementations.code_proof import bars, count_of
 from ionian.report.shared.printing import console, print_verdict, put
 
@@ -39,7 +39,7 @@ def prove_handlers(out: Console, solution: Solution, seed: int) -> str:
         _print_scope(out, proofs)
     else:
         _print_obstacles(out, proof)
-        out.print(f"Read: {path_to('proofs/labs/paxos.md')}", soft_wrap=True)
+        out.print(f"Read: {with_paths('proofs/labs/paxos.md')}", soft_wrap=True)
         where = proof.refuted.name if proof.refuted else proof.objection
         print_verdict(out, proof.verdict, f"{solution.name}: {where}")
     return proof.verdict

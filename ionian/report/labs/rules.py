@@ -9,7 +9,7 @@ from ionian.conformance.counterexamples.reason import decisive_refusal, reason_o
 from ionian.conformance.labs.paxos_runs import LEARNS
 from ionian.conformance.labs.raft_reasons import STEPS_DOWN
 from ionian.conformance.labs.raft_runs import APPLIES, COMMITS, ELECTS, KEEPS_ITS_LEADER
-from ionian.conformance.labs.stages import ELECTIONS, Stage
+from ionian.conformance.labs.stages import ELECTIONS, PAGES, Stage
 from ionian.conformance.labs.value_types import WrongValue
 from ionian.conformance.oracles.liveness import Stuck
 from ionian.conformance.oracles.violation import RefinementViolation
@@ -110,7 +110,7 @@ def _rule_of(violation: RefinementViolation) -> str:
 def page_for(error: Exception, stage: Stage) -> str:
     """The chapter of the course; for a mistake in Python, the page of the lab."""
     if not isinstance(error, Stuck | RefinementViolation):
-        return f"proofs/labs/{stage.lab}.md"
+        return PAGES[stage.lab]
     if stage.lab == "paxos":
         return "proofs/chapters/5-paxos.md"
     rule = reason_for(error).rule

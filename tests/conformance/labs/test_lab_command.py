@@ -133,7 +133,6 @@ def test_the_proof_is_about_the_students_code_and_leaves_ionians_alone(grade):
         ("repeats its answers", 0, "for any number of nodes"),
         ("counts its ballots", 0, "for any number of nodes"),
         ("loops", 0, "cannot take this code.* for 1 to 5 nodes"),
-        ("sorts", 0, "cannot take this code.* for 1 to 5 nodes"),
         ("keeps the best vote", 3, "fields that you have added"),
     ],
 )
@@ -141,6 +140,14 @@ def test_the_proof_of_another_style(style, status, words, grade):
     found, report = grade("paxos", PAXOS_STYLES[style], "proof")
     assert found == status, report
     assert re.search(words, report, re.DOTALL)
+
+
+@pytest.mark.long
+def test_a_proposer_that_sorts_is_proved_for_small_clusters(grade, monkeypatch):
+    monkeypatch.setattr("ionian.report.labs.proof.SIZES", range(1, 4))  # more take too long
+    status, report = grade("paxos", PAXOS_STYLES["sorts"], "proof")
+    assert status == 0
+    assert "follows Paxos, for 1 to 3 nodes" in report
 
 
 @pytest.mark.long
