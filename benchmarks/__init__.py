@@ -22,7 +22,7 @@ Targets and comparisons with an earlier release are only printed:
 - `walks.py`, with the spec `deep_violation.py`: the random walks during a long `check`.
 - `in_turns.py`: the cores and `refine impl`.
 - `proof_targets.py`: the proofs, and `prove impl --call` after an edit.
-- `second_runs.py`: proofs and `--against` after an edit, with the cache.
+- `second_runs.py`: proofs after an edit, with the cache.
 - `refactors/`: `prove impl raft`, and `--against` for ten edits in a row.
 - `shortening.py`: the report of a failing refinement test.
 - `timeouts.py`: `linearize` with and without timeouts that nobody reads.

@@ -24,11 +24,6 @@ _LEMMA = '''
         """A candidate has voted for itself."""
         return all(self.voted_for[n] == n for n in Node if self.role[n] == Role.CANDIDATE)
 '''
-_SORTING = "held.sort(reverse=True)\n        index = held[self.majority - 1]"
-_REWRITES = (
-    "index = sorted(held, reverse=True)[self.majority - 1]",
-    "held.sort()\n        index = held[(len(held) - 1) // 2]",
-)
 
 
 class Timing(NamedTuple):
@@ -71,17 +66,6 @@ def _variant(code: Path, cache: Path) -> list[Timing]:
     return [Timing("`prove impl raft --variant` after an edit of one handler", 1 / 3, run)]
 
 
-def _against(code: Path, cache: Path) -> list[Timing]:
-    for words in (["init"], ["add", "impl", "conformance", "spec", "proofs"], ["commit", "-m."]):
-        _git(code, *words)
-    runs = []
-    for old, new in zip((_SORTING, *_REWRITES), _REWRITES, strict=False):
-        _replace(code / "impl/raft/quorum.py", old, new)
-        runs.append(run_command("refine impl raft --against HEAD", code, cache, code))
-    work = "`--against HEAD` after rewriting `reached_by_quorum`"
-    return [Timing(f"{work}, empty cache", 1, runs[0]), Timing(work, 1 / 2, runs[1])]
-
-
 def _plain(code: Path, cache: Path) -> list[Timing]:
     return [Timing("`refine impl raft`", 1, run_command("refine impl raft", code, cache, code))]
 
@@ -90,7 +74,6 @@ WORK: dict[str, Callable[[Path, Path], list[Timing]]] = {
     "whole": _whole,
     "lemma": _one_more_lemma,
     "variant": _variant,
-    "against": _against,
     "plain": _plain,
 }
 

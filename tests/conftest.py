@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ctypes
+import faulthandler
 import gc
 import math
 import os
@@ -40,6 +41,10 @@ if platform.libc_ver()[0] == "glibc":
 # A script's background job ignores Ctrl-C, and so would the servers that tests stop with it.
 if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
     signal.signal(signal.SIGINT, signal.default_int_handler)
+
+# Some tests leave a worker so little memory that Z3 crashes. A fork would print pytest's stack.
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=faulthandler.disable)
 
 # Tests pin counterexamples, which must not depend on the load. Those of the walks turn them on.
 time_share.FIRST_TURN = math.inf

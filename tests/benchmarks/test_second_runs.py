@@ -13,4 +13,4 @@ def test_each_edit_fits_the_checkout(monkeypatch, capsys):
     for name in ("run_command", "after_a_change"):
         monkeypatch.setattr(second_runs, name, lambda *_: Run(1.0, 1.0, 0))
     assert second_runs.main([str(ROOT)]) == 0
-    assert capsys.readouterr().out.count("1.0 s beside 1.0 s") == 6
+    assert capsys.readouterr().out.count("1.0 s beside 1.0 s") == 4
