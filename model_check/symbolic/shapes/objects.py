@@ -92,7 +92,7 @@ class Objects:
         if isinstance(now.run, Replay):
             now.run.starts_anew &= all(value == constants[name] for name, value in values.items())
         else:
-            now.run.writes.allow(made, set(free))
+            now.run.writes.allow(made, None if _ignores_misfits.get() else set(free))
         now.run.note_built(made)
         self._made[id(made)] = _Made(made, table, template, values)
         return made

@@ -10,6 +10,7 @@ pytestmark = [pytest.mark.inside, pytest.mark.slow]
 
 ACCEPTING = "self.phase = Phase.ACCEPTING"
 MISFIT = Edit("paxos.proposer", ACCEPTING, f"{ACCEPTING}; self._refusals = -1")
+NEW_FIELD = Edit("paxos.proposer", ACCEPTING, f"{ACCEPTING}; self._has_picked = True")
 LOWEST_VOTE = Edit("paxos.proposer", "max(votes)", "min(votes)")
 
 
@@ -18,6 +19,8 @@ LOWEST_VOTE = Edit("paxos.proposer", "max(votes)", "min(votes)")
     [
         ([MISFIT], Status.NOT_APPLICABLE),
         ([MISFIT, LOWEST_VOTE], Status.OPEN),
+        ([NEW_FIELD], Status.NOT_APPLICABLE),
+        ([NEW_FIELD, LOWEST_VOTE], Status.OPEN),
     ],
 )
 def test_the_claims_after_a_misfit_are_tried(edits, status):
