@@ -56,6 +56,10 @@ class Logic:
         """`len`."""
         return len(value)
 
+    def attribute(self, thing: object, name: str) -> object:
+        """`thing.name`. This is the only operation that may run the core's code."""
+        return getattr(thing, name)
+
     def apply(self, function: Callable[..., object], *values: object) -> object:
         """The result of a function; None if an argument is None."""
         return None if any(value is None for value in values) else function(*values)
@@ -119,7 +123,7 @@ class Subject:
     def field(self, name: str) -> object:
         """A field of the node."""
         special = self.special or {}
-        return special[name] if name in special else getattr(self.node, name)
+        return special[name] if name in special else self.logic.attribute(self.node, name)
 
     def converted(self, value: object) -> Any:
         """A value of the code as a function passes it on."""
@@ -279,7 +283,7 @@ class _Evaluation:
             case ast.Attribute(ast.Name("node"), name):
                 return subject.field(name)
             case ast.Attribute(whole, name):
-                return logic.apply(operator.attrgetter(name), self._unconverted(whole))
+                return logic.apply(partial(logic.attribute, name=name), self._unconverted(whole))
             case ast.Name(name):
                 return self.names[name]
             case ast.Constant(value):

@@ -10,11 +10,10 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass, replace
 from functools import partial
-from operator import attrgetter
-from typing import Any, Protocol, cast
+from typing import Any, NoReturn, Protocol, cast
 from weakref import WeakKeyDictionary
 
 from ionian.conformance.mappings.advice import advice_on_unmapped_actions
@@ -45,8 +44,9 @@ from ionian.model_check.symbolic.values.choices import (
 )
 from ionian.model_check.symbolic.values.lists import length
 from ionian.model_check.symbolic.values.run import Fact, now
-from ionian.model_check.symbolic.values.signals import Claim, Violation
+from ionian.model_check.symbolic.values.signals import Claim, Unanswered, Violation
 from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, not_
+from ionian.model_check.symbolic.views.confinement import without_effects
 from ionian.proofs.code.node_sets import Count, SymbolicSets
 from ionian.spec.language import ir, types
 from ionian.spec.language.errors import shown_place
@@ -65,6 +65,16 @@ class Formulas(Logic):
     same = staticmethod(same)
     either = staticmethod(either)
     length = staticmethod(length)
+
+    def attribute(self, thing: object, name: str) -> object:
+        """A property that fills a cache would repair each pre-state, but no real node."""
+
+        def refuse(_changed: object, _field: str) -> NoReturn:
+            reason = f"the variant reads the property `{name}`, which has an effect"
+            raise Unanswered(reason, "read the fields behind that property")
+
+        with without_effects(refuse) if now.is_symbolic else nullcontext():
+            return getattr(thing, name)
 
     def apply(self, function: Callable[..., object], *values: object) -> object:
         """The result for each combination of cases."""
@@ -127,7 +137,12 @@ def _typed(value: Any, type_: types.Type) -> object:
     """
     match type_:
         case types.RecordType(cls=cls, fields=fields):
-            return cls(*[_typed(mapped(value, attrgetter(name)), of) for name, of in fields])
+            return cls(
+                *[
+                    _typed(mapped(value, partial(FORMULAS.attribute, name=name)), of)
+                    for name, of in fields
+                ]
+            )
         case types.SortType(ordered=True):
             return scalar(value, -1)
         case types.SortType() if any(type_of(x) is bytes for _, x in cases_of(value)):

@@ -33,12 +33,13 @@ def _refuse_change(thing: object, name: str) -> NoReturn:
 
 
 @contextmanager
-def _confined() -> Iterator[None]:
+def without_effects(refuse: Callable[[object, str], NoReturn]) -> Iterator[None]:
+    """On a path: the code that runs in the body changes nothing, and counts as no call."""
     path = now.path
     frame, tallies = path.frame, len(path.tallies)
     path.frame, path.view.is_running = _NoLoop(), True
     try:
-        with path.writes.fenced(_refuse_change):
+        with path.writes.fenced(refuse):
             yield
     finally:
         path.frame, path.view.is_running = frame, False
@@ -48,7 +49,7 @@ def _confined() -> Iterator[None]:
 def confined(action: Callable[[], object], place: str) -> Any:
     """The result of an action that a line of the view asks for. Raises Undecided."""
     try:
-        with _confined() if now.is_symbolic else nullcontext():
+        with without_effects(_refuse_change) if now.is_symbolic else nullcontext():
             return action()
     except PathEnd:
         raise Undecided("the view ends a path before its claims", EDIT_THE_VIEW, place) from None
