@@ -67,7 +67,7 @@ def certify(obligations: Obligations, entry: Entry, closed: ClosedSet) -> Ending
                 steps = _check_certificate(obligations, entry, closed)
             if options.audit:
                 closed.audit(steps)
-            if options.audit and outcome.rounds:
+            if options.audit and outcome.rounds and outcome.cross_checked is None:
                 _cross_check_rounds(obligations, entry, closed)
     except Rejected as rejection:
         reason = f"the certificate of the search ({entry.name}) was rejected: {rejection}"
@@ -91,7 +91,7 @@ def _check_certificate(
         with doing("checking the certificate"):
             claim, certificate = obligations.claim_for(entry), closed.certificate()
             if isinstance(certificate, RoundCertificate):
-                return _check_rounds(claim, certificate, options.workers, poll)
+                return _check_rounds(claim, certificate, obligations, entry, closed)
             return _check_invariant(claim, certificate, options.workers, poll)
     except (TooLarge, NotCompilable) as limit:
         outcome.not_certified = limit.args[0]
@@ -138,11 +138,20 @@ def _check_invariant(
 
 
 def _check_rounds(
-    claim: Claim, certificate: RoundCertificate, workers: int, poll: Callable[[], None]
+    claim: Claim, certificate: RoundCertificate, obligations: Obligations, entry: Entry, closed: ClosedSet
 ) -> StepsAgree:
     from ionian.model_check.explore.certify.checker.rounds import checking, node_steps  # noqa: PLC0415  # they load Z3
+    from ionian.model_check.explore.certify.round_workers import processes_for  # noqa: PLC0415  # it loads LLVM
 
-    checker = checking.RoundChecker(claim, certificate)
+    def cross_check_early() -> None:
+        # The certificate may yet be rejected. If it is not, `certify` meets the same error again.
+        with suppress(Exception):
+            _cross_check_rounds(obligations, entry, closed)
+
+    outcome, checker = closed.outcome, checking.RoundChecker(claim, certificate)
+    processes = processes_for(obligations.request.protocol, entry.options)
+    processes.meanwhile = cross_check_early if entry.options.audit else None
     with rare_collections():
-        checker.run(workers, poll)
+        checker.run(processes, _poll_for(entry, outcome))
+    outcome.memory = max(outcome.memory, processes.peak_memory)
     return node_steps.NodeSteps(checker.new_graph()).are_exactly

@@ -6,7 +6,8 @@ import functools
 import mmap
 import os
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
+from contextlib import suppress
 from typing import TypeVar
 
 import psutil
@@ -26,6 +27,22 @@ _SHARE = 0.8
 def held() -> int:
     """The memory of this process, in bytes: the search, Python and the compiler."""
     return int(_process(os.getpid()).memory_info().rss)
+
+
+def held_with(workers: Iterable[int]) -> int:
+    """The memory of this process and of others, given their ids. On Linux, each page counts once."""
+    total = 0
+    for number in (os.getpid(), *workers):
+        with suppress(psutil.NoSuchProcess):
+            total += _share_of(psutil.Process(number))
+    return total
+
+
+def _share_of(process: psutil.Process) -> int:
+    if sys.platform == "linux":
+        with suppress(psutil.AccessDenied):
+            return int(process.memory_full_info().pss)
+    return int(process.memory_info().rss)
 
 
 @functools.cache

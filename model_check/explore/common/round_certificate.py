@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from enum import IntEnum
 from typing import TYPE_CHECKING, NamedTuple, TypeAlias
 
@@ -147,12 +147,14 @@ class Round:
         onward: For each box, where its states are once the round is forgotten. The last round
             needs none.
         order: The numbers of all boxes, such that neighbours have many local states in common.
+        cuts: The positions in `order` where neighbours have few, so the work divides well.
     """
 
     boxes: list[Box]
     exits: list[list[int]]
     onward: list[Link]
     order: list[int]
+    cuts: list[int] = field(default_factory=list, kw_only=True)
 
 
 @dataclass(frozen=True)

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from ionian.model_check.explore.certify.checker.kernel.memory import pair
 from ionian.model_check.explore.certify.checker.rounds.kernel.commands import Command, execute
-from ionian.model_check.explore.certify.checker.rounds.kernel.labels import intersection, union
+from ionian.model_check.explore.certify.checker.rounds.kernel.labels import address_of, intersection, union
 from ionian.model_check.explore.certify.checker.rounds.kernel.records import (
     Edges,
     Labels,
@@ -25,7 +25,7 @@ from ionian.model_check.explore.certify.checker.rounds.kernel.steps import (
     sent_after,
 )
 from ionian.model_check.explore.native.kernel_types import Array, Word
-from ionian.model_check.explore.native.records import NULL, List
+from ionian.model_check.explore.native.records import NULL, Items, List
 
 
 def explore(words: Array[Word], command: Word, a: Word, b: Word, c: Word, d: Word) -> Word:
@@ -37,6 +37,8 @@ def explore(words: Array[Word], command: Word, a: Word, b: Word, c: Word, d: Wor
     elif command == Command.BEGIN:
         for member in Members(H, a):
             lower_debts(H, local_of(H, member), H.nothing)
+    elif command == Command.LOAD:
+        result = load_states(H)
     elif command == Command.DISTANCES:
         result = distances(H, Members(H, a), List[Local](H, b), List[List[Word]](H, c))
     elif command == Command.SOURCES:
@@ -111,6 +113,25 @@ def lower_debts(H: Memory, local: Local, owes: Labels) -> None:
         local.owes = owes
         H.has_lowered_debts |= local.is_in_debt
         let_wait(H, local)
+
+
+def load_states(H: Memory) -> Word:
+    """The list of the local states in `H.given`, which has each row and then what it owes.
+
+    Another heap has their steps, so any change of their debts must begin the round again.
+    """
+    found = collect(H)
+    for i in range(H.given.count // (H.fixed + 1)):
+        row = Items[Word](H, H.given.address + i * (H.fixed + 1))
+        words = H.scratch.load_local.assign(row, H.fixed)
+        words.append(H.round)
+        local, owes = H.locals.intern(words), Labels(H, row[H.fixed])
+        if local.owes and local.owes != owes:
+            H.has_lowered_debts = True
+        lower_debts(H, local, owes)
+        local.is_in_debt = True
+        found.append(local)
+    return address_of(H, found)
 
 
 def distances(H: Memory, members: Members, goals: List[Local], inbox: List[List[Word]]) -> Word:

@@ -86,6 +86,8 @@ class Routes:
 
     def _distances_in(self, box: Box, goals: Sequence[Locals]) -> Iterator[int]:
         for node, each in enumerate(box.sets):
+            # If a worker has expanded the box, this heap lacks the steps of its exits so far.
+            list(self.boxes.exits(box, node))
             wanted = self.graph.address_of(goals[node].tolist())
             yield self._distances(each.members, wanted, self.boxes.inbox(box, node))
 
@@ -105,6 +107,7 @@ class Routes:
         options = [self._within(sets, viable) for sets in self._payments(visit, visit.exit)]
         goals = chance.choice([each for each in options if all(map(len, each))] or options)
         members = before.sets[node].members
+        list(self.boxes.exits(before, node))  # as in `_distances_in`
         goals[node] = self.graph.array(self.graph.run(Command.SOURCES, members, distances[node]))
         return same, goals
 

@@ -16,6 +16,7 @@ from ionian.model_check.explore.certify.checker.rounds.graph import Graph, Undef
 from ionian.model_check.explore.certify.checker.rounds.invariants import Invariants
 from ionian.model_check.explore.certify.checker.rounds.program import Program
 from ionian.model_check.explore.certify.checker.rounds.structure import Unmet
+from ionian.model_check.explore.certify.round_workers import processes_for
 from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.contract import (
     ActionCoverage,
@@ -37,6 +38,7 @@ from ionian.model_check.explore.search.rounds.kernel import explore
 from ionian.model_check.explore.search.rounds.planning import explained, plan_for
 from ionian.model_check.explore.search.rounds.route import Routes
 from ionian.model_check.explore.search.rounds.runs import Runner
+from ionian.model_check.explore.search.rounds.shared_sweep import SharedSweep
 from ionian.model_check.explore.search.rounds.suspicions import (
     PRICE_OF_ATTEMPT,
     attempts_at,
@@ -84,6 +86,7 @@ class RoundSearch:
         self._limit = memory.limit_of(options.max_memory)
         self._began = self._reported_at = time.perf_counter()
         self._sweep: Sweep | None = None
+        self._processes = processes_for(protocol, options)
         self._paid = 0
         self._left_out: set[str] = set()
 
@@ -147,7 +150,7 @@ class RoundSearch:
         invariants, halted = Invariants(boxes), list[_Halted]()
         runner = Runner(Routes(boxes), random.Random(SEED))
         for joined in choices:
-            self._sweep = sweep = Sweep(boxes, invariants, joined, joined_at_last)
+            self._sweep = sweep = SharedSweep(self._processes, invariants, joined, joined_at_last)
             alarms = sweep.alarms(self._look)
             if (alarm := next(alarms, None)) is None:
                 self._offer_runs(sweep, runner)
@@ -169,7 +172,8 @@ class RoundSearch:
             if run is not None:
                 self.outcome.violation = violation_in(run, self.checks)
                 return
-        # The next search has the limits.
+        # The next search has the limits, and the cores.
+        self._processes.count = 1
         self.options = replace(self.options, progress=None, max_time=None, max_boxes=None)
         self.suspicions = SideTask(further_attempts(attempts, runner, self.checks))
         found = "fails in a box, but no run has confirmed that"
@@ -206,7 +210,7 @@ class RoundSearch:
     def _note_costs(self) -> None:
         out = self.outcome
         out.seconds = time.perf_counter() - self._began
-        out.memory = max(out.memory, memory.held())
+        out.memory = max(out.memory, memory.held(), self._processes.peak_memory)
         if sweep := self._sweep:
             out.distinct_states, out.depth = sweep.count, sweep.depth
             out.generated_states = sweep.offers + len(sweep.rounds)

@@ -3,16 +3,21 @@
 from __future__ import annotations
 
 import functools
+import itertools
 from collections import defaultdict
-from collections.abc import Callable, Collection, Iterator
+from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass, field
+from typing import NamedTuple
 
+from ionian.model_check.explore.certify.checker.claim import Rejected
+from ionian.model_check.explore.certify.checker.kernel.memory import ADDRESS_BITS
 from ionian.model_check.explore.certify.checker.rounds.boxes import Boxes, Exit
 from ionian.model_check.explore.certify.checker.rounds.graph import Names
 from ionian.model_check.explore.certify.checker.rounds.invariants import Invariants, Suspect
 from ionian.model_check.explore.certify.checker.rounds.kernel.commands import Command
 from ionian.model_check.explore.common.round_certificate import Box, Link, NodeSet, Round
 from ionian.model_check.explore.search.rounds.boundary import Boundary
+from ionian.spec.language import ir
 
 
 @dataclass(frozen=True, eq=False)
@@ -38,19 +43,35 @@ class Alarm:
     suspect: Suspect
 
 
+class Offer(NamedTuple):
+    """An exit, and a box with its results whose sets are not closed yet."""
+
+    seed: Box
+    exit: Exit
+
+
+class Expansion(NamedTuple):
+    """A closed box that raises no alarm, and its offers."""
+
+    box: Box
+    offers: list[Offer]
+
+
+class _Waiting(NamedTuple):
+    offer: Offer
+    before: Visit | None
+    links: list[int]
+    """Gets the number of the box that contains the seed."""
+
+
 @dataclass
 class _Round:
     visits: list[Visit] = field(default_factory=list)
     exits: list[list[int]] = field(default_factory=list)
     numbers: dict[Box, int] = field(default_factory=dict)
     """The box that contains each seed so far."""
-
-
-@dataclass(frozen=True)
-class _Offer:
-    seed: Box
-    source: int
-    exit: Exit
+    expanded: dict[Box, Expansion] = field(default_factory=dict)
+    """By seed. Workers may fill it in before the visits."""
 
 
 class Sweep:
@@ -80,13 +101,17 @@ class Sweep:
         paying = {x.action for x in plan.decisions} | {x.action.name for x in actions if x.shared}
         self._only_choosing = plan.splitting - paying
         """These note no payments, which would refute nothing, and only tell equal boxes apart."""
+        changed = {x for each in self.graph.program.exit_actions for x in ir.written(each.action)}
+        local = self.graph.structure.local
+        self._group_mask = boxes.kept_mask & self.graph.mask_of(local - changed, 0)
         self._closed = functools.cache(self._closure)
         self._saturated = functools.cache(self._saturation)
 
     @property
     def count(self) -> int:
-        """The number of boxes so far."""
-        return len(self.visits) + len(self._round.visits)
+        """The number of boxes so far. A few of those that workers expand get no visit."""
+        now = self._round
+        return len(self.visits) + max(len(now.visits), len(now.expanded) * 7 // 8)
 
     def alarms(self, look: Callable[[], None]) -> Iterator[Alarm]:
         """Search, and pause at each alarm. `look` is called often, and may end the search."""
@@ -106,23 +131,47 @@ class Sweep:
                 boxes.enter(rank + 1)
                 starts, onward = self._next_starts(done.visits, look)
             listed = [visit.box for visit in done.visits]
-            order = sorted(range(len(listed)), key=lambda n: self._typical_member(listed[n]))
-            self.rounds.append(Round(listed, done.exits, onward, order))
+            order, cuts = grouped([self._group_of(_first_exit(visit)) for visit in done.visits])
+            self.rounds.append(Round(listed, done.exits, onward, order, cuts=cuts))
 
-    def _typical_member(self, box: Box) -> int:
-        """One of the largest set. Local states that were found together have close addresses."""
-        words = self.graph.words
-        count, members = max((words.item(x.members - 1), x.members) for x in box.sets)
-        return int(words.item(members + count // 2))
+    def expansions_after(
+        self, offers: list[list[Offer]], look: Callable[[], None]
+    ) -> dict[Box, Expansion]:
+        """Search only below some offers of each first box. Raises Rejected at an alarm."""
+        self.graph.memory.has_lowered_debts = True
+        while self.graph.memory.has_lowered_debts:
+            self._begin([])
+            for some in offers:
+                waiting = [_Waiting(each, None, []) for each in some]
+                if next(self._below([], waiting, self.joined, look), None):
+                    raise Rejected("an invariant fails in a box")
+        return self._round.expanded
+
+    def _group_of(self, first: Exit | None) -> int:
+        """What the node of a round's first exit has kept, and no exit changes: a new leader's log.
+
+        The boxes below exits of different groups have few local states in common.
+        """
+        if first is None:
+            return 0
+        local = self.graph.words.item(first.targets.members) >> ADDRESS_BITS
+        return self.graph.number(local) & self._group_mask
 
     def _round_from(
         self, starts: list[Visit], joined: Collection[str], look: Callable[[], None]
     ) -> Iterator[Alarm]:
-        self.graph.memory.has_lowered_debts = True
-        while self.graph.memory.has_lowered_debts:
-            self._begin(starts)
+        self._begin(starts)
+        self._expand_ahead(joined, look)
+        while True:
+            if self.graph.memory.has_lowered_debts:
+                self._begin(starts)
             for number in range(len(starts)):
-                yield from self._below(number, joined, look)
+                yield from self._below([number], [], joined, look)
+            if not self.graph.memory.has_lowered_debts:
+                return
+
+    def _expand_ahead(self, joined: Collection[str], look: Callable[[], None]) -> None:
+        """A subclass may expand boxes of the round that has just begun."""
 
     def _begin(self, starts: list[Visit]) -> None:
         """Begin a round. It begins again if an exit turns out to owe less than it seemed to."""
@@ -146,51 +195,64 @@ class Sweep:
 
     def _add(self, seed: Box, before: Visit | None, step: Exit | None, names: Names = ()) -> int:
         depth, now = before.depth + 1 if before else 0, self._round
-        box = self._close(seed, step.node if step else 0)
+        known = now.expanded.get(seed)
+        box = known.box if known else self._close(seed, step.node if step else 0)
         now.visits.append(Visit(self.boxes.rank, box, seed, before, step, names, depth))
         now.exits.append([])
         self.depth = max(self.depth, depth)
         return len(now.visits) - 1
 
     def _below(
-        self, start: int, joined: Collection[str], look: Callable[[], None]
+        self,
+        level: Sequence[int],
+        waiting: list[_Waiting],
+        joined: Collection[str],
+        look: Callable[[], None],
     ) -> Iterator[Alarm]:
-        """Follow all exits from the first box of a round, level by level."""
-        now, level = self._round, [start]
+        """Follow all exits from a first box of the round, or from its offers, level by level."""
+        now = self._round
         alike = defaultdict[tuple[int, int], list[int]](list)
-        while level:
-            offers: list[_Offer] = []
+        while level or waiting:
             for number in level:
                 look()
-                visit = now.visits[number]
-                if suspect := self.invariants.suspect_in(visit.box):
-                    yield Alarm(visit, suspect)
+                visit, links = now.visits[number], now.exits[number]
+                if alarm := self._expand(visit, joined):
+                    yield alarm
                 else:
-                    offers += self._offers(number, joined)
-            self.offers += len(offers)
+                    waiting += (_Waiting(x, visit, links) for x in now.expanded[visit.seed].offers)
+            self.offers += len(waiting)
             first_new = len(now.visits)
             # A larger box may contain a smaller one, which then need not be searched.
-            for offer in sorted(offers, key=self._size, reverse=True):
+            for offer, before, links in sorted(waiting, key=self._size, reverse=True):
                 seed = offer.seed
                 if seed not in now.numbers:
                     rivals = alike[seed.shared, offer.exit.targets.members]
-                    now.numbers[seed] = self._place(offer, rivals)
-                now.exits[offer.source].append(now.numbers[seed])
-            level = list(range(first_new, len(now.visits)))
+                    now.numbers[seed] = self._place(offer, before, rivals)
+                links.append(now.numbers[seed])
+            level, waiting = range(first_new, len(now.visits)), []
 
-    def _place(self, offer: _Offer, rivals: list[int]) -> int:
+    def _expand(self, visit: Visit, joined: Collection[str]) -> Alarm | None:
+        """Record the expansion of a box, unless it raises an alarm."""
+        expanded = self._round.expanded
+        if visit.seed not in expanded:
+            if suspect := self.invariants.suspect_in(visit.box):
+                return Alarm(visit, suspect)
+            expanded[visit.seed] = Expansion(visit.box, list(self._offers(visit.box, joined)))
+        return None
+
+    def _place(self, offer: Offer, before: Visit | None, rivals: list[int]) -> int:
         visits = self._round.visits
         for number in rivals:
             if self.boxes.contains(visits[number].box, offer.seed):
                 return number
-        rivals.append(self._add(offer.seed, visits[offer.source], offer.exit))
+        rivals.append(self._add(offer.seed, before, offer.exit))
         return rivals[-1]
 
-    def _size(self, offer: _Offer) -> int:
-        return sum(self.graph.words.item(each.members - 1) for each in offer.seed.sets)
+    def _size(self, waiting: _Waiting) -> int:
+        return sum(self.graph.words.item(each.members - 1) for each in waiting.offer.seed.sets)
 
-    def _offers(self, number: int, joined: Collection[str]) -> Iterator[_Offer]:
-        boxes, box = self.boxes, self._round.visits[number].box
+    def _offers(self, box: Box, joined: Collection[str]) -> Iterator[Offer]:
+        boxes = self.boxes
         for node in boxes.representatives(box):
             for step in boxes.exits(box, node):
                 if not step.sent or boxes.is_refuted(box, step):
@@ -199,9 +261,9 @@ class Sweep:
                 if step.action in self._only_choosing:
                     results = (result._replace(payments=box.payments) for result in results)
                 if step.action not in joined:
-                    yield from (_Offer(result, number, step) for result in results)
+                    yield from (Offer(result, step) for result in results)
                 elif next(results, None):
-                    yield _Offer(boxes.after(box, step), number, step)
+                    yield Offer(boxes.after(box, step), step)
 
     # --- Closing the sets
 
@@ -238,3 +300,18 @@ class Sweep:
     def _saturation(self, members: int, more: int, inbox: int) -> NodeSet:
         closed = self.graph.run(Command.CLOSE, members, more, inbox)
         return NodeSet(closed, self.boxes.messages.outbox_of(self.graph.memory.relaxed.address))
+
+
+def _first_exit(visit: Visit) -> Exit | None:
+    while visit.exit and visit.before and visit.before.exit:
+        visit = visit.before
+    return visit.exit
+
+
+def grouped(groups: Sequence[int]) -> tuple[list[int], list[int]]:
+    """The positions of a list with equal values together, and where each such group ends."""
+    positions = defaultdict[int, list[int]](list)
+    for position, group in enumerate(groups):
+        positions[group].append(position)
+    parts = [positions[group] for group in sorted(positions)]
+    return list(itertools.chain(*parts)), list(itertools.accumulate(map(len, parts)))

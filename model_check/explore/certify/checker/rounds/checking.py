@@ -1,12 +1,22 @@
-"""Checks a certificate from a search by rounds."""
+"""Checks a certificate from a search by rounds.
+
+The check consists of independent jobs, and succeeds only once each one has succeeded. A worker does
+each job in an empty heap, and loads only the boxes that it needs. All heaps agree on what a local
+state owes, because the job `_Beginnings` loads every box, and so meets any state with two debts.
+"""
 
 from __future__ import annotations
 
+import ctypes
 import functools
-import gc
-from collections import deque
+import multiprocessing
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
+from dataclasses import dataclass
+from typing import TypeAlias
+
+import numpy as np
+import numpy.typing as npt
 
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
 from ionian.model_check.explore.certify.checker.kernel.memory import MAX_WORDS
@@ -18,7 +28,7 @@ from ionian.model_check.explore.certify.checker.rounds.kernel.commands import Co
 from ionian.model_check.explore.certify.checker.rounds.kernel.verifying import verify
 from ionian.model_check.explore.certify.checker.rounds.program import Program
 from ionian.model_check.explore.certify.checker.rounds.structure import Structure
-from ionian.model_check.explore.common.memory import if_it_fits
+from ionian.model_check.explore.certify.checker.rounds.processes import NoWorkers, Processes
 from ionian.model_check.explore.common.round_certificate import (
     Box,
     NodeSet,
@@ -26,9 +36,10 @@ from ionian.model_check.explore.common.round_certificate import (
     RoundCertificate,
 )
 from ionian.model_check.explore.native.compiling import compiler
-from ionian.model_check.shared.process.threads import ThreadPool
+from ionian.model_check.shared.process.children import StartMethod, start_method
 
-BOXES_FOR_TWO_WORKERS = 50
+BOXES_FOR_TWO_WORKERS = 200
+_MAX_BOXES_PER_JOB = 1500
 _BOXES_PER_POLL = 16
 _MALFORMED = "it is malformed"
 
@@ -45,6 +56,31 @@ def structure_for(claim: Claim, certificate: RoundCertificate) -> Structure:
     return Structure(claim, certificate.node, messages, certificate.invariants, hidden)
 
 
+@dataclass(frozen=True)
+class _SideConditions:
+    """The job of Z3."""
+
+
+@dataclass(frozen=True)
+class _Beginnings:
+    """The job to check that each round has the states with which it begins."""
+
+    rounds: list[Round]
+
+
+@dataclass(frozen=True)
+class _Part:
+    """The job to check some boxes of one round, given the boxes that each one links to."""
+
+    round: int
+    boxes: list[Box]
+    links: list[list[Box]]
+
+
+_Job: TypeAlias = _SideConditions | _Beginnings | _Part
+_Data: TypeAlias = "npt.NDArray[np.int64] | ctypes.Array[ctypes.c_int64]"
+
+
 class RoundChecker:
     """The check of one certificate. Its constructor and `run` raise Rejected or TooLarge."""
 
@@ -56,96 +92,106 @@ class RoundChecker:
         """An empty heap, which can load the sets of the certificate."""
         return Graph(self.program, verify, self.certificate.data)
 
-    def run(self, workers: int = 1, poll: Callable[[], None] = lambda: None) -> None:
+    def run(self, workers: int | Processes = 1, poll: Callable[[], None] = lambda: None) -> None:
         """Return only if the certificate proves the claim. `poll` may raise, to end the check."""
-        count = sum(len(each.boxes) for each in self.certificate.rounds)
-        if workers > 1 and count >= BOXES_FOR_TWO_WORKERS:
-            with suppress(MemoryError):
-                return self._run_with_helper(poll)
-            gc.collect()  # the exception and its frames, which hold the heaps, form a cycle
-        return self._run_first(_Tasks(self.certificate), poll)
+        processes = Processes(workers) if isinstance(workers, int) else workers
+        rounds = self.certificate.rounds
+        for each in rounds:
+            count = len(each.boxes)
+            if len(each.exits) != count or sorted(each.order) != [*range(count)]:
+                raise Rejected(_MALFORMED)
+        if processes.are_repaid(sum(len(each.boxes) for each in rounds), BOXES_FOR_TWO_WORKERS):
+            jobs: list[_Job] = [_SideConditions(), _Beginnings(rounds), *self._parts(processes)]
+            with suppress(NoWorkers):
+                work = functools.partial(_do_in_empty_heap, _for_workers(self.certificate.data))
+                list(processes.results(self.program, work, jobs, poll))
+                return
+        Conditions(self.program.structure).demand_all(self.program.plan)
+        heap = _Heap(self.new_graph(), poll)
+        heap.check_beginnings(rounds)
+        for number, each in enumerate(rounds):
+            heap.check_part(self._part(number, each.order))
 
-    def _run_first(self, tasks: _Tasks, poll: Callable[[], None]) -> None:
-        Conditions(self.program.structure).demand_all(self.certificate.plan)
-        _Worker(self, tasks).run(poll, is_first=True)
+    def _parts(self, processes: Processes) -> Iterator[_Part]:
+        """The last round is the largest, so it comes first."""
+        for number, each in reversed(list(enumerate(self.certificate.rounds))):
+            for places in processes.parts(each.order, each.cuts, _MAX_BOXES_PER_JOB):
+                yield self._part(number, places)
 
-    def _run_second(self, tasks: _Tasks) -> None:
-        if worker := if_it_fits(lambda: _Worker(self, tasks)):
-            worker.run(lambda: None, is_first=False)
-
-    def _run_with_helper(self, poll: Callable[[], None]) -> None:
-        """The helper begins while Z3 works. More threads would mostly wait for the GIL."""
-        tasks = _Tasks(self.certificate)
-        with ThreadPool(1) as pool:
-            helper = pool.submit(self._run_second, tasks)
-            try:
-                self._run_first(tasks, poll)
-            finally:
-                tasks.drop_all()
-        return helper.result()
-
-
-class _Tasks:
-    """The numbers of the boxes that no worker has taken yet, for each round."""
-
-    def __init__(self, certificate: RoundCertificate) -> None:
-        self._left = [deque(each.order) for each in certificate.rounds]
-
-    def of_round(self, number: int, from_start: bool) -> Iterator[int]:
-        """Neighbours share sets, so two workers begin at opposite ends."""
-        left = self._left[number]
-        with suppress(IndexError):
-            while True:
-                yield left.popleft() if from_start else left.pop()
-
-    def drop_all(self) -> None:
-        for left in self._left:
-            left.clear()
+    def _part(self, number: int, places: Sequence[int]) -> _Part:
+        whole = self.certificate.rounds[number]
+        links = [[_numbered(whole.boxes, link) for link in whole.exits[place]] for place in places]
+        return _Part(number, [whole.boxes[place] for place in places], links)
 
 
-class _Worker:
-    """Checks some boxes of each round, in a heap of its own.
+def _for_workers(data: npt.NDArray[np.int64]) -> _Data:
+    """Forks inherit the data, and spawned processes share one copy."""
+    if start_method() is StartMethod.FORK:
+        return data
+    try:
+        copy = multiprocessing.RawArray(ctypes.c_int64, len(data))
+    except (OSError, MemoryError):
+        raise NoWorkers from None
+    np.frombuffer(copy, np.int64)[:] = data
+    return copy
 
-    Each worker first loads all boxes of the round, in the same order. So all workers agree on what
-    each local state owes, even if the certificate lists it twice.
-    """
 
-    def __init__(self, checker: RoundChecker, tasks: _Tasks) -> None:
-        self.certificate, self.tasks = checker.certificate, tasks
-        self.graph = checker.new_graph()
-        self.boxes = Boxes(self.graph)
+def _do_in_empty_heap(data: _Data, program: Program, job: _Job) -> None:
+    if isinstance(job, _SideConditions):
+        Conditions(program.structure).demand_all(program.plan)
+        return
+    heap = _Heap(Graph(program, verify, np.frombuffer(data, np.int64)), lambda: None)
+    if isinstance(job, _Beginnings):
+        heap.check_beginnings(job.rounds)
+    else:
+        heap.check_part(job)
+
+
+class _Heap:
+    """Checks boxes, and at most one part of each round."""
+
+    def __init__(self, graph: Graph, poll: Callable[[], None]) -> None:
+        self.graph, self.poll = graph, poll
+        self.boxes = Boxes(graph)
         self.invariants = Invariants(self.boxes)
         self._members = functools.cache(self._load_members)
+        self._set = functools.cache(self._load_set)
         self._sends = functools.cache(self._demand_closed)
 
-    def run(self, poll: Callable[[], None], is_first: bool) -> None:
-        boxes, rounds = self.boxes, self.certificate.rounds
+    def check_beginnings(self, rounds: list[Round]) -> None:
+        boxes = self.boxes
         if len(rounds) != len(boxes.ranks) or not all(each.boxes for each in rounds):
             raise Rejected("it lacks a round")
         earlier: list[Box] = []
         for number, rank in enumerate(boxes.ranks):
+            self.poll()
             boxes.enter(rank)
-            listed, exits = list(map(self._loaded, rounds[number].boxes)), rounds[number].exits
-            if len(exits) != len(listed) or sorted(rounds[number].order) != [*range(len(listed))]:
-                raise Rejected(_MALFORMED)
-            if is_first and number:
+            listed = list(map(self._loaded, rounds[number].boxes))
+            if number:
                 self._check_beginning(earlier, rounds[number - 1], listed)
-            elif is_first:
+            else:
                 self._demand_start(listed[0], boxes.first_box())
-            for count, place in enumerate(self.tasks.of_round(number, is_first)):
-                if count % _BOXES_PER_POLL == 0:
-                    poll()
-                self._check_box(listed[place], [_numbered(listed, link) for link in exits[place]])
-            self.graph.run(Command.FINISH)
             earlier = listed
+
+    def check_part(self, part: _Part) -> None:
+        """A possible step ends in its box or in a linked one, so FINISH knows its target's debts."""
+        self.boxes.enter(self.boxes.ranks.start + part.round)
+        for count, (box, links) in enumerate(zip(part.boxes, part.links, strict=True)):
+            if count % _BOXES_PER_POLL == 0:
+                self.poll()
+            self._check_box(self._loaded(box), list(map(self._loaded, links)))
+        self.graph.run(Command.FINISH)
 
     def _loaded(self, box: Box) -> Box:
         nodes = range(self.graph.nodes)
         is_named = all(payment.node in nodes for payment in box.payments)
         if len(box.sets) != len(nodes) or box.shared & ~self.graph.shared_mask or not is_named:
             raise Rejected(_MALFORMED)
-        sets = (NodeSet(self._members(x.members, self.boxes.rank), x.outbox) for x in box.sets)
+        sets = [self._set(each, self.boxes.rank) for each in box.sets]
         return Box(box.shared, tuple(sets), box.payments)
+
+    def _load_set(self, listed: NodeSet, rank: int) -> NodeSet:
+        return NodeSet(self._members(listed.members, rank), listed.outbox)
 
     def _load_members(self, position: int, _rank: int) -> int:
         if not 0 < position < MAX_WORDS:

@@ -71,6 +71,7 @@ class Graph:
         memory.lists.header, memory.locals.header = List.HEADER, Local.HEADER
         self._call = compiler.with_arrays(compiler.shared_loops(loop), self.words, *arrays)
         self._given = np.asarray(array_of(memory.given, ROOM))
+        self._given_count, self._image = memory.given.address - 1, memory.image.address
         self.row = functools.cache(self._row)
         self.number = functools.cache(self._number)
         self.renamed = functools.cache(self._renamed)
@@ -157,12 +158,16 @@ class Graph:
 
     # --- Lists and rows
 
-    def address_of(self, items: Sequence[int]) -> int:
-        """The address of the list with some words."""
+    def give(self, items: Sequence[int] | npt.NDArray[np.int64]) -> None:
+        """Put some words into `Memory.given`, for the next command."""
         if len(items) > ROOM:
             raise TooLarge("a list is too long")
         self._given[: len(items)] = items
-        self.memory.given.count = len(items)
+        self.words[self._given_count] = len(items)
+
+    def address_of(self, items: Sequence[int] | npt.NDArray[np.int64]) -> int:
+        """The address of the list with some words."""
+        self.give(items)
         return self.run(Command.ADDRESS_OF)
 
     def array(self, address: int) -> npt.NDArray[np.int64]:
@@ -220,7 +225,7 @@ class Graph:
         self.run(
             Command.ASK, Question.RENAME_ROW, self.row(row), self._names(names), self.row(mask)
         )
-        return self.number_at(self.memory.image.address)
+        return self.number_at(self._image)
 
     def local_in(self, row: int, node: int) -> int:
         """The local state of a node in a whole row, with that node named 0."""

@@ -36,16 +36,22 @@ def label_of(H: Memory, message: Word, cause: Word) -> Label:
 
 
 def single(H: Memory, message: Word, cause: Word) -> Labels:
-    """The set of one label."""
+    """The set of one label. Most messages have one cause, so the cache has only the first."""
+    known = H.single.get(message)
+    if known and known[0][1] == cause:
+        return known
     labels = H.scratch.single
     labels[0], labels.count = label_of(H, message, cause), 1
-    return Labels(H, address_of(H, labels))
+    found = Labels(H, address_of(H, labels))
+    return found if known else H.single.put(message, found)
 
 
 def union(H: Memory, some: Labels, others: Labels) -> Labels:
     """The union of two sets."""
     if some == others or others.count == 0:
         return some
+    if some.count == 0:
+        return others
     known = H.union.get(pair(some, others))
     if known:
         return known

@@ -224,6 +224,7 @@ class Memory(Allocator):
     locals: Values[Local] = inline()
 
     # Each cache has the results of the function of its name.
+    single: Table[Labels] = inline()
     union: Table[Labels] = inline()
     intersection: Table[Labels] = inline()
     renamed: Table[Labels] = inline()

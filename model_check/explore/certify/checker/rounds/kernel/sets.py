@@ -10,7 +10,7 @@ from ionian.model_check.explore.native.records import List
 
 from .labels import address_of, ask, is_within
 from .records import InvariantGroup, Labels, Members, Memory, Question, Row, local_of, sent_of
-from .steps import masked, sort_peers
+from .steps import is_unchanged, masked, sort_peers
 
 
 def collect(H: Memory) -> Scratch[Any]:
@@ -59,13 +59,14 @@ def having_sent(H: Memory, members: Members, wanted: List[Labels]) -> Word:
 
 
 def views_of(H: Memory, members: Members, mask: Row) -> Word:
-    """The different values that some bits have in a set."""
-    found, last = collect(H), 0
+    """The different values that some bits have in a set. Neighbours often have the same."""
+    found = collect(H)
     for member in members:
-        view = address_of(H, masked(H, local_of(H, member), mask))
-        if view != last:
-            found.append(view)
-        last = view
+        local = local_of(H, member)
+        if mask == H.local_mask:
+            found.append(local)  # it begins with its row
+        elif found.count == 0 or not is_unchanged(H, local, Row(H, found[found.count - 1]), mask):
+            found.append(address_of(H, masked(H, local, mask)))
     return as_set(H, found)
 
 

@@ -94,8 +94,11 @@ def sorting(H: Memory, peers: Row) -> Renaming:
 def sort_peers(H: Memory, row: Items[Word]) -> tuple[Local, Renaming]:
     """The local state of a row in its usual order of peers, and the renaming that leads there."""
     renaming = sorting(H, Row(H, address_of(H, masked(H, row, H.peers_mask))))
-    ask(H, Question.RENAME_LOCAL, row.address, renaming.address, 0)
-    words = H.scratch.sort_peers.assign(H.image, H.fixed)
+    if renaming == H.identity:
+        words = masked(H, row, H.local_mask)
+    else:
+        ask(H, Question.RENAME_LOCAL, row.address, renaming.address, 0)
+        words = H.scratch.sort_peers.assign(H.image, H.fixed)
     words.append(H.round)
     return H.locals.intern(words), renaming
 

@@ -82,7 +82,7 @@ def load_labels(H: Memory, data: Array[Word], position: Word) -> Labels:
 
 
 def load_local(H: Memory, data: Array[Word], position: Word) -> Local:
-    """A local state of the current round. Once it owes something, that never changes."""
+    """A local state of the current round. If it is listed twice, it must owe the same."""
     key, row = pair(position, H.round + 1), H.scratch.load_local
     local = H.load_local.get(key)
     if local or not read_list(H, data, position, H.fixed, row):
@@ -90,8 +90,10 @@ def load_local(H: Memory, data: Array[Word], position: Word) -> Local:
     words = masked(H, row, H.local_mask)
     words.append(H.round)
     local = H.locals.intern(words)
-    if not local.owes:
-        local.owes = load_labels(H, data, data[position - _OWES])
+    owes = load_labels(H, data, data[position - _OWES])
+    if local.owes and local.owes != owes:
+        H.fail(Failure.MALFORMED)
+    local.owes = owes
     return H.load_local.put(key, local)
 
 

@@ -1,0 +1,210 @@
+"""Runs jobs about one program in worker processes, for the checker and for the search.
+
+Threads would mostly wait for the GIL. A fork inherits the program. A spawned process must load the
+spec again, because its classes cannot be sent, and works only if it then has the same program.
+"""
+
+from __future__ import annotations
+
+import gc
+import multiprocessing
+import time
+from collections.abc import Callable, Collection, Generator, Iterator, Sequence
+from contextlib import closing
+from dataclasses import dataclass, fields
+from functools import partial
+from typing import Generic, NoReturn, TypeVar
+
+from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
+from ionian.model_check.explore.certify.checker.rounds.program import Program
+from ionian.model_check.explore.certify.checker.rounds.structure import Structure
+from ionian.model_check.explore.common import memory
+from ionian.model_check.explore.common.certificate import TooLarge
+from ionian.model_check.explore.common.contract import Stopped
+from ionian.model_check.explore.common.round_certificate import Plan
+from ionian.model_check.explore.common.spec_digest import spec_digest
+from ionian.model_check.shared.process.children import StartMethod, start_method
+from ionian.model_check.shared.process.garbage import rare_collections
+from ionian.model_check.shared.process.resources import SEARCH_WORKER_BYTES
+from ionian.model_check.shared.process.workers import Worker, share
+from ionian.spec.language import IonianError, Protocol
+from ionian.spec.language.types import SortType
+
+T = TypeVar("T")
+R = TypeVar("R")
+
+SPAWN_FACTOR = 15
+"""How much more work it takes to repay spawned processes than forks."""
+_MEASURE_SECONDS = 0.5
+
+
+class NoWorkers(Exception):
+    """The workers cannot start, or lack memory. One process may still do all the work."""
+
+
+@dataclass(frozen=True)
+class _Numbered(Generic[T]):
+    number: int
+    value: T
+
+
+@dataclass
+class Processes:
+    """The terms on which workers may start.
+
+    Attributes:
+        max_memory: The limit for this process and its workers together.
+        load: Loads the spec in a spawned process. Without it, workers can only be forked.
+        meanwhile: Other work for this process, once the workers have their first jobs.
+        peak_memory: The most that all processes have held so far.
+    """
+
+    count: int
+    max_memory: int | None = None
+    load: Callable[[], Protocol] | None = None
+    meanwhile: Callable[[], None] | None = None
+    peak_memory: int = 0
+    _measured_at: float = 0.0
+
+    def are_repaid(self, work: int, least_for_forks: int) -> bool:
+        """Whether workers can start, and some counted work is worth their start."""
+        if self.count < 2 or multiprocessing.current_process().daemon:
+            return False
+        if start_method() is StartMethod.FORK:
+            return work >= least_for_forks
+        return self.load is not None and work >= SPAWN_FACTOR * least_for_forks
+
+    def parts(self, items: Sequence[T], cuts: Collection[int], most: int) -> Iterator[Sequence[T]]:
+        """Consecutive parts that together have each item once. They end at `cuts` if possible.
+
+        Each job has a fixed cost, so the first parts are large. The last ones are small, so that
+        all workers end at about the same time.
+        """
+        start, total = 0, len(items)
+        while start < total:
+            share_of_rest = max((total - start) // 2, total // 5) // self.count
+            size = min(most, max(share_of_rest, 1 + most // 10))
+            near = (cut for cut in (*cuts, total) if start < cut <= start + 4 * size)
+            wanted = start + size
+            end = min(near, key=lambda cut: abs(cut - wanted), default=wanted)
+            yield items[start:end]
+            start = end
+
+    def results(
+        self,
+        program: Program,
+        work: Callable[[Program, T], R],
+        jobs: Sequence[T],
+        poll: Callable[[], None],
+    ) -> Generator[R, None, None]:
+        """The result of every job, in order. Close the generator to end the processes.
+
+        Raises NoWorkers, a job's Rejected or TooLarge, or Stopped if a worker has died.
+        """
+        room = memory.limit_of(self.max_memory) - memory.held()
+        count, started = min(self.count, room // SEARCH_WORKER_BYTES), list[int]()
+        if count < 2:
+            raise NoWorkers
+
+        def new_worker() -> Worker[_Numbered[T], _Numbered[R | Exception]]:
+            try:
+                worker = Worker(partial(_begin, self._source(program), work), _lost)
+            except IonianError:
+                raise NoWorkers from None
+            assert worker.process.pid is not None
+            started.append(worker.process.pid)
+            return worker
+
+        numbered = [_Numbered(number, job) for number, job in enumerate(jobs)]
+        done: dict[int, R | Exception] = {}
+        watch = partial(self._watch, started, poll)
+        with closing(share(numbered, new_worker, count, watch)) as answers:
+            for job in numbered:
+                while job.number not in done:
+                    answer = next(answers)
+                    done[answer.number] = answer.value
+                result = done.pop(job.number)
+                if isinstance(result, Exception):
+                    raise result
+                yield result
+
+    def _source(self, program: Program) -> Program | _Description:
+        if start_method() is StartMethod.FORK:
+            return program
+        if self.load is None:
+            raise NoWorkers
+        return _Description(program, self.load)
+
+    def _watch(self, workers: list[int], poll: Callable[[], None]) -> None:
+        poll()
+        if task := self.meanwhile:
+            self.meanwhile = None
+            task()
+        if time.monotonic() - self._measured_at >= _MEASURE_SECONDS:
+            held, self._measured_at = memory.held_with(workers), time.monotonic()
+            self.peak_memory = max(self.peak_memory, held)
+            if held > memory.limit_of(self.max_memory):
+                raise NoWorkers
+
+
+def _lost(_job: object, _reason: str, _seconds: float) -> NoReturn:
+    raise Stopped("a worker process has died")
+
+
+class _Description:
+    """A program in a form that can be sent."""
+
+    def __init__(self, program: Program, load: Callable[[], Protocol]) -> None:
+        structure = program.structure
+        self.load, self.digest = load, _digest(program)
+        self.messages = structure.messages
+        self.properties = [each.name for each in structure.claim.properties]
+        self.invariants = [each.name for each in structure.invariants]
+        self.refinement = structure.refinement.name if structure.refinement else None
+        self.plan = Plan(**{each.name: getattr(program.plan, each.name) for each in fields(Plan)})
+
+    def program(self) -> Program | None:
+        """None if the spec is no longer the same. Its file may have been edited in any way."""
+        try:
+            program = Program(self._structure(self.load()), self.plan)
+        except Exception:
+            return None
+        return program if _digest(program) == self.digest else None
+
+    def _structure(self, protocol: Protocol) -> Structure:
+        spec = protocol.ir
+        properties = tuple(each for each in spec.properties if each.name in self.properties)
+        refinement = next((x for x in spec.refinements if x.name == self.refinement), None)
+        claim = Claim(protocol, tuple(protocol.initial_states()), properties, refinement)
+        node = spec.variable(self.plan.rank).keys[0]
+        assert isinstance(node, SortType)
+        return Structure(claim, node, self.messages, self.invariants, self.plan.hidden)
+
+
+def _digest(program: Program) -> str:
+    """The code has the scope and the quorums, as far as steps and invariants depend on them."""
+    structure, protocol = program.structure, program.structure.protocol
+    claim = structure.node, structure.invariants, structure.on_steps, structure.refinement
+    initial = program.layout.pack(structure.initial)
+    return spec_digest(protocol.ir, claim, sorted(protocol.without), initial, program.code.source)
+
+
+def _begin(
+    source: Program | _Description, work: Callable[[Program, T], R]
+) -> Callable[[_Numbered[T]], _Numbered[R | Exception]]:
+    program = source if isinstance(source, Program) else source.program()
+    gc.freeze()
+
+    def result_of(job: T) -> R | Exception:
+        gc.collect()  # the heap of the last job is part of a cycle
+        try:
+            with rare_collections():
+                return work(program, job) if program else NoWorkers()
+        except Rejected as reason:
+            return Rejected(str(reason))  # its subclasses cannot be sent
+        except TooLarge as limit:
+            return limit
+        except MemoryError:
+            return NoWorkers()
+
+    return lambda job: _Numbered(job.number, result_of(job.value))
