@@ -17,6 +17,7 @@ Targets and comparisons with an earlier release are only printed:
 - `diagrams.py`, with `against_release.py`: decision diagrams compared with explicit states.
 - `certificates.py`: `check` with and without certification.
 - `rounds.py`: large scopes of Raft, round by round.
+- `workers.py`: how that method uses several workers, and that small checks do not pay for it.
 - `owed_messages.py`: one part of that method alone, beside plain boxes.
 - `edit_loop.py`: `check` on small clusters, with an empty cache and after an edit.
 - `walks.py`, with the spec `deep_violation.py`: the random walks during a long `check`.

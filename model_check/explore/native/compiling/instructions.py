@@ -52,7 +52,7 @@ def text_of(file: str) -> str:
     return "".join(linecache.getlines(file))
 
 
-@functools.lru_cache(maxsize=16)
+@functools.lru_cache(maxsize=64)
 def _definitions(text: str) -> dict[str, ast.FunctionDef]:
     """The functions and methods of a file, by their qualified names."""
     module = ast.parse(text).body

@@ -10,6 +10,7 @@ are only compared for equality, so a result for some of them holds for all.
 
 from __future__ import annotations
 
+import functools
 import operator
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
@@ -162,7 +163,7 @@ class Possibilities:
     def value(self, e: ir.Expr, world: Branch) -> Outcomes:
         """All possible values of an expression."""
         poll()
-        handler = getattr(self, f"_{type(e).__name__}", None)
+        handler = getattr(self, _handler_of(type(e).__name__), None)
         return [(UNKNOWN, world)] if handler is None else handler(e, world)
 
     def _Const(self, e: ir.Const, branch: Branch) -> Outcomes:
@@ -506,6 +507,12 @@ class Possibilities:
         if s.variable in self.lasting:
             return [(v, after) for v, after in executions if not _exceeds(v)]
         return [(UNKNOWN if _exceeds(v) else v, after) for v, after in executions]
+
+
+@functools.cache
+def _handler_of(kind: str) -> str:
+    """Python finds an attribute far sooner if its name is the same object each time."""
+    return f"_{kind}"
 
 
 def _unknown(value: Any) -> bool:
