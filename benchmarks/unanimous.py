@@ -7,6 +7,6 @@ from ionian.spec.raft import Node, Raft
 class Unanimous(Raft, variant=True):
     """Elections and commits need every node."""
 
-    def has_quorum(self, n: Node, nodes: Set[Node]) -> bool:
+    def has_quorum(self, n: Node, supporters: Set[Node]) -> bool:
         """Whether a set has all nodes."""
-        return all(peer in nodes for peer in Node)
+        return all(peer in supporters for peer in Node)

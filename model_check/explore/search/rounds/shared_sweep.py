@@ -26,11 +26,11 @@ from ionian.model_check.explore.search.rounds.kernel import explore
 from ionian.model_check.explore.search.rounds.sweep import Expansion, Offer, Sweep, grouped
 from ionian.model_check.explore.search.rounds.transfer import PackedSets, Unpacked, packed
 
-STATES_FOR_WORKERS = 7_000
-"""After the effort for so many local states, the next round repays forks. Rounds grow quickly."""
+STATES_TO_FORK, STATES_TO_SPAWN = 12_000, 100_000
+"""After the effort for so many local states, the next round repays workers."""
 _STATES_PER_BOX = 25
 """A box takes about as long as this many local states."""
-_MAX_BRANCHES, _MAX_BOXES = 600, 50_000
+BRANCHES_PER_JOB, _MAX_BOXES = 600, 50_000
 """The limits of a job. Its effort counts only once it has ended."""
 
 
@@ -70,11 +70,11 @@ class SharedSweep(Sweep):
 
     def _expand_ahead(self, joined: Collection[str], look: Callable[[], None]) -> None:
         effort = self.graph.memory.locals.by_hash.count + _STATES_PER_BOX * self.count
-        if not self._processes.are_repaid(effort, STATES_FOR_WORKERS):
+        if not self._processes.are_repaid(effort, STATES_TO_FORK, STATES_TO_SPAWN):
             return
         branches = self._branches(joined, look)
         order, cuts = grouped([self._group_of(each.offer.exit) for each in branches])
-        parts = self._processes.parts([branches[n] for n in order], cuts, _MAX_BRANCHES)
+        parts = self._processes.parts([branches[n] for n in order], cuts, BRANCHES_PER_JOB)
         jobs = [self._job(part, joined) for part in parts]
         if len(jobs) < 2:
             return

@@ -38,8 +38,9 @@ from ionian.model_check.explore.common.round_certificate import (
 from ionian.model_check.explore.native.compiling import compiler
 from ionian.model_check.shared.process.children import StartMethod, start_method
 
-BOXES_FOR_TWO_WORKERS = 200
-_MAX_BOXES_PER_JOB = 1500
+BOXES_FOR_TWO_WORKERS, BOXES_TO_SPAWN = 50, 2500
+"""So many boxes repay forks, and spawned processes."""
+BOXES_PER_JOB = 2000
 _BOXES_PER_POLL = 16
 _MALFORMED = "it is malformed"
 
@@ -100,14 +101,15 @@ class RoundChecker:
             count = len(each.boxes)
             if len(each.exits) != count or sorted(each.order) != [*range(count)]:
                 raise Rejected(_MALFORMED)
-        if processes.are_repaid(sum(len(each.boxes) for each in rounds), BOXES_FOR_TWO_WORKERS):
+        heap = _Heap(self.new_graph(), poll)  # this loads the machine code, which forks inherit
+        total = sum(len(each.boxes) for each in rounds)
+        if processes.are_repaid(total, BOXES_FOR_TWO_WORKERS, BOXES_TO_SPAWN):
             jobs: list[_Job] = [_SideConditions(), _Beginnings(rounds), *self._parts(processes)]
             with suppress(NoWorkers):
                 work = functools.partial(_do_in_empty_heap, _for_workers(self.certificate.data))
                 list(processes.results(self.program, work, jobs, poll))
                 return
         Conditions(self.program.structure).demand_all(self.program.plan)
-        heap = _Heap(self.new_graph(), poll)
         heap.check_beginnings(rounds)
         for number, each in enumerate(rounds):
             heap.check_part(self._part(number, each.order))
@@ -115,7 +117,7 @@ class RoundChecker:
     def _parts(self, processes: Processes) -> Iterator[_Part]:
         """The last round is the largest, so it comes first."""
         for number, each in reversed(list(enumerate(self.certificate.rounds))):
-            for places in processes.parts(each.order, each.cuts, _MAX_BOXES_PER_JOB):
+            for places in processes.parts(each.order, each.cuts, BOXES_PER_JOB):
                 yield self._part(number, places)
 
     def _part(self, number: int, places: Sequence[int]) -> _Part:

@@ -33,8 +33,6 @@ from ionian.spec.language.types import SortType
 T = TypeVar("T")
 R = TypeVar("R")
 
-SPAWN_FACTOR = 15
-"""How much more work it takes to repay spawned processes than forks."""
 _MEASURE_SECONDS = 0.5
 
 
@@ -66,13 +64,13 @@ class Processes:
     peak_memory: int = 0
     _measured_at: float = 0.0
 
-    def are_repaid(self, work: int, least_for_forks: int) -> bool:
+    def are_repaid(self, work: int, least_to_fork: int, least_to_spawn: int) -> bool:
         """Whether workers can start, and some counted work is worth their start."""
         if self.count < 2 or multiprocessing.current_process().daemon:
             return False
         if start_method() is StartMethod.FORK:
-            return work >= least_for_forks
-        return self.load is not None and work >= SPAWN_FACTOR * least_for_forks
+            return work >= least_to_fork
+        return self.load is not None and work >= least_to_spawn
 
     def parts(self, items: Sequence[T], cuts: Collection[int], most: int) -> Iterator[Sequence[T]]:
         """Consecutive parts that together have each item once. They end at `cuts` if possible.

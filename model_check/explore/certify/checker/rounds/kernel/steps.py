@@ -165,7 +165,8 @@ def merge(H: Memory, edges: PackedList[Edge], target: Local, effect: Effect) -> 
         if edge.target == target and old.renaming == effect.renaming:
             received = intersection(H, old.received, effect.received)
             sent, relaxed = union(H, old.sent, effect.sent), union(H, old.relaxed, effect.relaxed)
-            edge.effect = effect_of(H, old.renaming, received, sent, relaxed)
+            if received != old.received or sent != old.sent or relaxed != old.relaxed:
+                edge.effect = effect_of(H, old.renaming, received, sent, relaxed)
             return True
     return False
 
