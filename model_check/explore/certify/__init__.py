@@ -6,4 +6,5 @@
 - `compiled_steps.py`: lets the audit compare the checker's generated code with CPython.
 - `cross_check/`: tests the boxes of a search by rounds under CPython, without the checker's code.
 - `round_answers.py`: the checker's answers, with which that cross-check compares its own.
+- `round_workers.py`: whether workers may be spawned for rounds, and how they load the spec.
 """

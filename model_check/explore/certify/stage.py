@@ -138,7 +138,11 @@ def _check_invariant(
 
 
 def _check_rounds(
-    claim: Claim, certificate: RoundCertificate, obligations: Obligations, entry: Entry, closed: ClosedSet
+    claim: Claim,
+    certificate: RoundCertificate,
+    obligations: Obligations,
+    entry: Entry,
+    closed: ClosedSet,
 ) -> StepsAgree:
     from ionian.model_check.explore.certify.checker.rounds import checking, node_steps  # noqa: PLC0415  # they load Z3
     from ionian.model_check.explore.certify.round_workers import processes_for  # noqa: PLC0415  # it loads LLVM

@@ -30,7 +30,7 @@ def held() -> int:
 
 
 def held_with(workers: Iterable[int]) -> int:
-    """The memory of this process and of others, given their ids. On Linux, each page counts once."""
+    """The memory of this process and of others, by their ids. On Linux, each page counts once."""
     total = 0
     for number in (os.getpid(), *workers):
         with suppress(psutil.NoSuchProcess):

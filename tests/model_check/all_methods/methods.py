@@ -25,6 +25,7 @@ from ionian.model_check.prove.solving.processes import IN_THIS_PROCESS
 from ionian.model_check.prove.solving.prover import Limits
 from tests.model_check.all_methods.random_claims import Form
 from tests.model_check.all_methods.specs import MAX_INTERPRETED, Case, TooLarge
+from tests.model_check.explore.search.rounds.small_jobs import workers_at_once
 
 HARMLESS = (Cause.METHOD, Cause.NOT_COMPILABLE, Cause.STUTTER)
 """After any other fallback the verdict may be right, but only because a cross-check stepped in."""
@@ -87,6 +88,12 @@ def search(by: str, case: Case, **options) -> bool:
     _compare_searches(case, result)
     is_checked = case.is_false or result.certified or not result.eager
     return answered_by(result) == by and is_checked
+
+
+def shared_rounds(workers: int, case: Case) -> bool:
+    with workers_at_once() as jobs:
+        is_answered = search("rounds", case, workers=workers, **_ROUNDS)
+    return is_answered and bool(jobs)
 
 
 def both_engines_with_symmetry(case: Case) -> bool:
@@ -265,7 +272,9 @@ METHODS = (
     Method("boxes with symmetry", partial(_boxes, symmetry=True), _has_messages, true=3),
     Method("boxes with two workers", partial(_boxes, workers=2), _has_messages, false=1),
     Method("resumed boxes", resumed_boxes, _may_save_boxes, false=1),
-    Method("rounds", partial(search, "rounds", **_ROUNDS), _has_rank, true=4, false=5),
+    Method("rounds", partial(search, "rounds", workers=1, **_ROUNDS), _has_rank, true=4, false=5),
+    Method("rounds with two workers", partial(shared_rounds, 2), _has_rank, false=1),
+    Method("rounds with five workers", partial(shared_rounds, 5), _has_rank, false=1),
     Method("diagrams", _diagrams),
     Method("diagrams with two workers", partial(_diagrams, workers=2), false=1),
     Method("refine", partial(refinement, "native", "Same"), _is_about_states, false=1),

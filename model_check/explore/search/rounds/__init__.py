@@ -18,6 +18,7 @@ a box is an *alarm*. Like a witness, it counts only with a real run, which CPyth
   `hiding.py` guesses what the boxes can do without.
 - `fallback.py`: tells the user if it has none.
 - `sweep.py`: the boxes of all rounds. `kernel.py` closes their sets.
+- `shared_sweep.py`: lets workers expand a large round. `transfer.py` copies sets between heaps.
 - `boundary.py`: the boxes with which a round begins.
 - `route.py`, `runs.py`: turn a path of boxes into a real run. `hidden_steps.py` adds the steps
   that no box shows.

@@ -8,7 +8,11 @@ from __future__ import annotations
 
 from ionian.model_check.explore.certify.checker.kernel.memory import pair
 from ionian.model_check.explore.certify.checker.rounds.kernel.commands import Command, execute
-from ionian.model_check.explore.certify.checker.rounds.kernel.labels import address_of, intersection, union
+from ionian.model_check.explore.certify.checker.rounds.kernel.labels import (
+    address_of,
+    intersection,
+    union,
+)
 from ionian.model_check.explore.certify.checker.rounds.kernel.records import (
     Edges,
     Labels,

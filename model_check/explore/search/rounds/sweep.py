@@ -161,6 +161,8 @@ class Sweep:
         self, starts: list[Visit], joined: Collection[str], look: Callable[[], None]
     ) -> Iterator[Alarm]:
         self._begin(starts)
+        while self.graph.memory.has_lowered_debts:
+            self._begin(starts)
         self._expand_ahead(joined, look)
         while True:
             if self.graph.memory.has_lowered_debts:

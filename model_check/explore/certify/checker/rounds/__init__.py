@@ -91,7 +91,7 @@ Read in this order:
 - `structure.py`, `guards.py`, `approximation.py`: the form of the spec.
 - `conditions.py`, `circuits.py`: the side conditions, and the states and steps in their queries.
 - `fixes.py`: what a user can write if the form or a condition is not met.
-- `checking.py`: the tests of the boxes.
+- `checking.py`: the tests of the boxes, as jobs. `processes.py` runs jobs in workers.
 - `boxes.py`, `debts.py`, `messages.py`, `invariants.py`: what a box means.
 - `graph.py`, `kernel/`, `program.py`: the local states, their compiled loops, and the spec's code.
 - `node_steps.py`: lets the audit compare that code with CPython.

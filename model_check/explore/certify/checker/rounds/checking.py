@@ -26,9 +26,9 @@ from ionian.model_check.explore.certify.checker.rounds.graph import Graph
 from ionian.model_check.explore.certify.checker.rounds.invariants import Invariants
 from ionian.model_check.explore.certify.checker.rounds.kernel.commands import Command
 from ionian.model_check.explore.certify.checker.rounds.kernel.verifying import verify
+from ionian.model_check.explore.certify.checker.rounds.processes import NoWorkers, Processes
 from ionian.model_check.explore.certify.checker.rounds.program import Program
 from ionian.model_check.explore.certify.checker.rounds.structure import Structure
-from ionian.model_check.explore.certify.checker.rounds.processes import NoWorkers, Processes
 from ionian.model_check.explore.common.round_certificate import (
     Box,
     NodeSet,
@@ -101,7 +101,6 @@ class RoundChecker:
             count = len(each.boxes)
             if len(each.exits) != count or sorted(each.order) != [*range(count)]:
                 raise Rejected(_MALFORMED)
-        heap = _Heap(self.new_graph(), poll)  # this loads the machine code, which forks inherit
         total = sum(len(each.boxes) for each in rounds)
         if processes.are_repaid(total, BOXES_FOR_TWO_WORKERS, BOXES_TO_SPAWN):
             jobs: list[_Job] = [_SideConditions(), _Beginnings(rounds), *self._parts(processes)]
@@ -110,6 +109,7 @@ class RoundChecker:
                 list(processes.results(self.program, work, jobs, poll))
                 return
         Conditions(self.program.structure).demand_all(self.program.plan)
+        heap = _Heap(self.new_graph(), poll)
         heap.check_beginnings(rounds)
         for number, each in enumerate(rounds):
             heap.check_part(self._part(number, each.order))
@@ -176,7 +176,7 @@ class _Heap:
             earlier = listed
 
     def check_part(self, part: _Part) -> None:
-        """A possible step ends in its box or in a linked one, so FINISH knows its target's debts."""
+        """A possible step ends in its box or a linked one, so FINISH knows its target's debts."""
         self.boxes.enter(self.boxes.ranks.start + part.round)
         for count, (box, links) in enumerate(zip(part.boxes, part.links, strict=True)):
             if count % _BOXES_PER_POLL == 0:

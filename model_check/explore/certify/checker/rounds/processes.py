@@ -16,14 +16,16 @@ from functools import partial
 from typing import Generic, NoReturn, TypeVar
 
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
+from ionian.model_check.explore.certify.checker.rounds.graph import ANSWER_TYPES
 from ionian.model_check.explore.certify.checker.rounds.program import Program
 from ionian.model_check.explore.certify.checker.rounds.structure import Structure
 from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.certificate import TooLarge
-from ionian.model_check.explore.common.contract import Stopped
+from ionian.model_check.explore.common.contract import NotCompilable, Stopped
 from ionian.model_check.explore.common.round_certificate import Plan
 from ionian.model_check.explore.common.spec_digest import spec_digest
-from ionian.model_check.shared.process.children import StartMethod, start_method
+from ionian.model_check.explore.native.compiling import compiler
+from ionian.model_check.shared.process.children import StartMethod, as_internal_error, start_method
 from ionian.model_check.shared.process.garbage import rare_collections
 from ionian.model_check.shared.process.resources import SEARCH_WORKER_BYTES
 from ionian.model_check.shared.process.workers import Worker, share
@@ -82,7 +84,7 @@ class Processes:
         while start < total:
             share_of_rest = max((total - start) // 2, total // 5) // self.count
             size = min(most, max(share_of_rest, 1 + most // 10))
-            near = (cut for cut in (*cuts, total) if start < cut <= start + 4 * size)
+            near = (cut for cut in (*cuts, total) if start < cut <= start + 3 * size)
             wanted = start + size
             end = min(near, key=lambda cut: abs(cut - wanted), default=wanted)
             yield items[start:end]
@@ -128,6 +130,7 @@ class Processes:
 
     def _source(self, program: Program) -> Program | _Description:
         if start_method() is StartMethod.FORK:
+            compiler.address_of(program.code.answer, ANSWER_TYPES, 0)  # or each fork compiles it
             return program
         if self.load is None:
             raise NoWorkers
@@ -202,7 +205,9 @@ def _begin(
             return Rejected(str(reason))  # its subclasses cannot be sent
         except TooLarge as limit:
             return limit
-        except MemoryError:
+        except (MemoryError, IonianError, NotCompilable):  # the parent reports these if they recur
             return NoWorkers()
+        except Exception as error:  # it must wait: an earlier job may reject what has caused it
+            return as_internal_error(error)
 
     return lambda job: _Numbered(job.number, result_of(job.value))

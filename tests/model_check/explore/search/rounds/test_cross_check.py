@@ -18,6 +18,8 @@ from tests.model_check.explore.search.boxes.test_box_mutants import mutate
 from tests.model_check.explore.search.rounds import bare_nodes
 from tests.model_check.explore.search.rounds.bare_nodes import relay
 from tests.model_check.explore.search.rounds.elections import by_rounds, election
+from tests.model_check.explore.search.rounds.small_jobs import workers_at_once
+from tests.tiers import long_except
 
 pytestmark = pytest.mark.slow
 
@@ -101,12 +103,13 @@ def protocol_in(module):
     return (getattr(module, "Relay", None) or module.Election)()
 
 
+@pytest.mark.parametrize("workers", long_except([3], [1, 3]))
 @pytest.mark.parametrize("name", BUGS)
-def test_a_bug_of_the_checker(name, load_spec, monkeypatch, only_the_cross_check):
+def test_a_bug_of_the_checker(name, workers, load_spec, monkeypatch, only_the_cross_check):
     mutant, text, findings = BUGS[name]
     mutate(monkeypatch, *mutant)
-    with pytest.raises(Refused, match=findings):
-        by_rounds(protocol_in(load_spec(text)))
+    with pytest.raises(Refused, match=findings), workers_at_once():
+        by_rounds(protocol_in(load_spec(text)), workers=workers)
 
 
 @pytest.mark.parametrize("part", ["WORK_FOR_RUNS", "WORK_FOR_DRAWS"])

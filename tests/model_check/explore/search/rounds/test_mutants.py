@@ -4,7 +4,6 @@ from dataclasses import replace
 
 import pytest
 
-from ionian.model_check.explore.certify.checker.rounds import checking
 from ionian.model_check.explore.common.round_certificate import Delivery
 from ionian.model_check.explore.prepare import stage
 from ionian.model_check.explore.search.rounds import boundary, kernel, search, witnesses
@@ -14,12 +13,13 @@ from ionian.spec.language import Scope
 from ionian.spec.raft import Raft
 from tests.model_check.explore.search.boxes.test_box_mutants import mutate
 from tests.model_check.explore.search.rounds.elections import by_rounds, election, was_rejected
+from tests.model_check.explore.search.rounds.small_jobs import workers_at_once
 from tests.tiers import long_except
 
 pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore:overflow")]
 
 MUTANTS = {
-    "no invariant is evaluated": (Sweep._below, "self.invariants.suspect_in(visit.box)", "None"),
+    "no invariant is evaluated": (Sweep._expand, "self.invariants.suspect_in(visit.box)", "None"),
     "every exit is refuted": (Sweep._offers, "boxes.is_refuted(box, step)", "True"),
     "a second winner is refuted": (Sweep._offers, "boxes.is_refuted(box, step)", "box.payments"),
     "nobody can pay": (Sweep._offers, "next(results, None)", "False"),
@@ -64,10 +64,16 @@ def only_the_certificate(monkeypatch):
     monkeypatch.setattr(witnesses, "ATTEMPTS", 0)
 
 
+def assert_always_rejected(protocol):
+    for workers in (1, 3):
+        with workers_at_once():
+            result = by_rounds(protocol, workers=workers)
+        assert was_rejected(result), f"with {workers} workers"
+        assert not result.rounds
+
+
 def assert_rejected(text, load_spec):
-    result = by_rounds(load_spec(text).Election())
-    assert was_rejected(result)
-    assert not result.rounds
+    assert_always_rejected(load_spec(text).Election())
 
 
 def test_the_intact_search_is_certified(load_spec):
@@ -79,7 +85,7 @@ def test_the_intact_search_is_certified(load_spec):
 def test_a_mutant_of_the_sweep(name, load_spec, monkeypatch):
     mutate(monkeypatch, *MUTANTS[name])
     if MUTANTS[name][0].__module__ == boundary.__name__:  # here, the nodes must end a round unalike
-        assert was_rejected(by_rounds(Raft(Scope(node=3, term=3, index=1, value=1))))
+        assert_always_rejected(Raft(Scope(node=3, term=3, index=1, value=1)))
         return
     needs_bug = name in ("no invariant is evaluated", "a second winner is refuted")
     assert_rejected(election(rounds=1, grants=2) if needs_bug else election(), load_spec)
@@ -93,7 +99,7 @@ def test_a_mutant_of_the_loops(name, load_spec, monkeypatch):
 
 
 @pytest.mark.parametrize("from_start", [True, False])
-def test_two_workers_find_a_fault_at_either_end_of_a_round(from_start, load_spec, monkeypatch):
+def test_a_fault_at_either_end_of_a_round(from_start, load_spec, monkeypatch):
     certificate_of = search.RoundSearch.certificate
 
     def without_some_links(self):
@@ -102,20 +108,8 @@ def test_two_workers_find_a_fault_at_either_end_of_a_round(from_start, load_spec
         [links for links in exits if links][0 if from_start else -1].clear()
         return certificate
 
-    def of_round(self, number, is_first):
-        """Whoever is faster, each worker gets its half."""
-        half = len(self._left[number]) // 2
-        return list(self._left[number])[:half] if is_first else list(self._left[number])[half:]
-
-    monkeypatch.setattr(checking, "BOXES_FOR_TWO_WORKERS", 1)
-    protocol = load_spec(election()).Election()
-    intact = by_rounds(protocol, workers=2)
-    assert (intact.rounds, intact.certified) == (True, True)
     monkeypatch.setattr(search.RoundSearch, "certificate", without_some_links)
-    assert was_rejected(by_rounds(protocol, workers=2))
-    monkeypatch.setattr(checking._Tasks, "of_round", of_round)
-    monkeypatch.setattr(checking._Tasks, "drop_all", lambda _: None)
-    assert was_rejected(by_rounds(protocol, workers=2))
+    assert_rejected(election(), load_spec)
 
 
 def with_messages(plan, name, **changes):
