@@ -24,6 +24,7 @@ from ionian.model_check.explore.certify.checker.rounds.kernel.records import (
 )
 from ionian.model_check.explore.certify.checker.rounds.kernel.sets import as_set, collect
 from ionian.model_check.explore.certify.checker.rounds.kernel.steps import (
+    masked,
     owed_after,
     plain_edges,
     sent_after,
@@ -127,7 +128,7 @@ def load_states(H: Memory) -> Word:
     found = collect(H)
     for i in range(H.given.count // (H.fixed + 1)):
         row = Items[Word](H, H.given.address + i * (H.fixed + 1))
-        words = H.scratch.load_local.assign(row, H.fixed)
+        words = masked(H, row, H.local_mask)
         words.append(H.round)
         local, owes = H.locals.intern(words), Labels(H, row[H.fixed])
         if local.owes and local.owes != owes:
