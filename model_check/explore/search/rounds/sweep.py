@@ -161,8 +161,6 @@ class Sweep:
         self, starts: list[Visit], joined: Collection[str], look: Callable[[], None]
     ) -> Iterator[Alarm]:
         self._begin(starts)
-        while self.graph.memory.has_lowered_debts:
-            self._begin(starts)
         self._expand_ahead(joined, look)
         while True:
             if self.graph.memory.has_lowered_debts:
@@ -177,13 +175,15 @@ class Sweep:
 
     def _begin(self, starts: list[Visit]) -> None:
         """Begin a round. It begins again if an exit turns out to owe less than it seemed to."""
-        self._round = _Round()
         for members in {each.members for start in starts for each in start.seed.sets}:
             self.graph.run(Command.BEGIN, members)
-        self.boxes.steps.cache_clear()
-        self.graph.memory.has_lowered_debts = False
-        for start in starts:
-            self._add(start.seed, start.before, None, start.names)
+        self.graph.memory.has_lowered_debts = True
+        while self.graph.memory.has_lowered_debts:
+            self._round = _Round()
+            self.boxes.steps.cache_clear()
+            self.graph.memory.has_lowered_debts = False
+            for start in starts:
+                self._add(start.seed, start.before, None, start.names)
 
     def _next_starts(
         self, visits: list[Visit], look: Callable[[], None]

@@ -70,8 +70,9 @@ def packed(
 def _reached_states(graph: Graph) -> Words:
     table = graph.memory.locals.by_hash
     _keys, states = graph.words[table.slots.address :][: 2 * (table.mask + 1)].reshape(-1, 2).T
-    found: Words = states[states != 0]
-    return found[graph.words[found + _OWES] != 0]
+    states = states[states != 0]
+    reached: Words = states[graph.words[states + _OWES] != 0]
+    return reached
 
 
 class Unpacked:

@@ -134,7 +134,7 @@ def _for_workers(data: npt.NDArray[np.int64]) -> _Data:
         copy = multiprocessing.RawArray(ctypes.c_int64, len(data))
     except (OSError, MemoryError):
         raise NoWorkers from None
-    np.frombuffer(copy, np.int64)[:] = data
+    np.asarray(copy, np.int64)[:] = data
     return copy
 
 
@@ -142,7 +142,7 @@ def _do_in_empty_heap(data: _Data, program: Program, job: _Job) -> None:
     if isinstance(job, _SideConditions):
         Conditions(program.structure).demand_all(program.plan)
         return
-    heap = _Heap(Graph(program, verify, np.frombuffer(data, np.int64)), lambda: None)
+    heap = _Heap(Graph(program, verify, np.asarray(data, np.int64)), lambda: None)
     if isinstance(job, _Beginnings):
         heap.check_beginnings(job.rounds)
     else:
