@@ -35,7 +35,8 @@ from ionian.spec.language.types import SortType
 T = TypeVar("T")
 R = TypeVar("R")
 
-_MEASURE_SECONDS = 0.5
+_OFTEN, _SELDOM = 0.25, 1.5
+"""The seconds between two measurements of the memory, near the limit and far below it."""
 
 
 class NoWorkers(Exception):
@@ -64,7 +65,7 @@ class Processes:
     load: Callable[[], Protocol] | None = None
     meanwhile: Callable[[], None] | None = None
     peak_memory: int = 0
-    _measured_at: float = 0.0
+    _measure_at: float = 0.0
 
     def are_repaid(self, work: int, least_to_fork: int, least_to_spawn: int) -> bool:
         """Whether workers can start, and some counted work is worth their start."""
@@ -141,10 +142,11 @@ class Processes:
         if task := self.meanwhile:
             self.meanwhile = None
             task()
-        if time.monotonic() - self._measured_at >= _MEASURE_SECONDS:
-            held, self._measured_at = memory.held_with(workers), time.monotonic()
+        if time.monotonic() >= self._measure_at:
+            held, limit = memory.held_with(workers), memory.limit_of(self.max_memory)
+            self._measure_at = time.monotonic() + (_OFTEN if 4 * held > limit else _SELDOM)
             self.peak_memory = max(self.peak_memory, held)
-            if held > memory.limit_of(self.max_memory):
+            if held > limit:
                 raise NoWorkers
 
 
