@@ -13,12 +13,8 @@ the installed command needs it.
 - `raft/`, `paxos/` and `multi_paxos/` have each protocol's mapping, rules and scenarios.
 - `mappings/` reads a variant, with the functions that map the code to its spec. `cores.py` finds
   the core that it is for.
-<<<<<<< HEAD
 - `runs_by_core.py` imports the tests of a core on request.
-- `own_raft/` runs a user's Raft.
-=======
 - `own_raft/` runs a user's Raft. `labs/` grades a student's Raft or Paxos.
->>>>>>> b540c162 (Add a Raft lab and a Paxos lab)
 - `refactor_check/` compares the working tree with a git revision.
 - `code_proofs.py` loads the proofs in `proofs/code/` by name, because a refactor may break them.
   `proof_sources.py` says which modules state them.

@@ -9,7 +9,7 @@ from random import seed as seed_random
 from typing import Any, ClassVar
 
 from ionian.conformance.labs.runs import LabCluster
-from ionian.conformance.labs.stages import ACCEPTOR, LEARNER, PROPOSER, Stage
+from ionian.conformance.labs.stages import ACCEPTOR, LEARNER, PROOF, PROPOSER, Stage
 from ionian.conformance.labs.value_types import NATURAL, Expected, WrongValue, demand_fields
 from ionian.conformance.oracles.describe import describe_ballot, describe_message, node_names
 from ionian.conformance.oracles.liveness import Stuck, World
@@ -21,6 +21,8 @@ from ionian.impl.host import Host, events
 from ionian.impl.paxos import Accept, Accepted, Ballot, Message, Phase, Prepare, Promise, Proposal
 from ionian.model_check.traces.reasons import Reason
 from ionian.spec.language.errors import nearest_or
+from ionian.spec.rules.paxos import ADOPT_THE_VALUE, ONE_VALUE
+from ionian.spec.rules.record import Rule
 
 STEPS: dict[type[Message], str] = {
     Prepare: "A proposer asks for promises in a new, higher ballot",
@@ -35,6 +37,11 @@ LEARNS = (
 )
 _VALUES = (b"", b"x", b"y", b"z")
 _SPARE_BALLOTS, _MAX_BALLOTS = 5, 300
+
+
+def cited(rule: Rule) -> str:
+    """The spec's "leader" is the skeleton's "proposer"."""
+    return rule.cited.replace("leader", "proposer")
 
 
 def _is_tally(tally: object) -> bool:
@@ -58,9 +65,9 @@ _PROMISES = Expected(
     lambda held: isinstance(held, dict) and all(type(m) is Promise for m in held.values()),
 )
 _TALLIES = Expected(
-    "a dict from a Ballot to a tuple (value, set of senders)",
+    "a plain dict from a Ballot to a tuple (value, set of senders), for the proof",
     lambda votes: (
-        isinstance(votes, dict)
+        type(votes) is dict
         and all(_BALLOT.fits(ballot) and _is_tally(tally) for ballot, tally in votes.items())
     ),
 )
@@ -91,7 +98,7 @@ def _check_proposer(own: Any) -> None:
 
 
 def _check_learner(own: Any) -> None:
-    demand_fields("self", own, {"votes": _TALLIES, "chosen": _VOTE})
+    demand_fields("self", own, {"chosen": _VOTE})
 
 
 _CHECKS = {ACCEPTOR: _check_acceptor, PROPOSER: _check_proposer, LEARNER: _check_learner}
@@ -105,6 +112,10 @@ class PaxosLabCluster(LabCluster, PaxosCluster):
     def __init__(self, nodes: int, seed: int = 0, **settings: Any) -> None:
         self.transcript = Transcript()
         self._handler: object = None
+        self._own: Any = None
+        """The student's object that has handled the last event."""
+        self._proposed_before: bytes | None = None
+        self._similar_field = ""
         super().__init__(nodes, seed, **settings)
         if not self.hurried:
             self.checker.sampler.moments = ()  # a stage does not demand the proof's invariant
@@ -133,15 +144,28 @@ class PaxosLabCluster(LabCluster, PaxosCluster):
         self.produced = [*getattr(event, "messages", ())]
         super()._observe(event)
 
-    def _run(self, stage: Stage, machine: Any, own: object, handler: Any, *given: object) -> None:
-        self._handler = handler
+    def _run(self, stage: Stage, machine: Any, own: Any, handler: Any, *given: object) -> None:
+        self._handler, self._own = handler, own
+        self._proposed_before = getattr(own, "proposed", None)
         seed_random(self.calls)  # a student may draw the next round
         known = [*vars(own)]
+        if not hasattr(machine, "late_fields"):  # its first event; a crash replaces the machine
+            machine.late_fields = {}
+            if stage is LEARNER:
+                own.votes = getattr(machine._student_class(), "votes", own.votes)
+        vars(own).update(machine.late_fields)
         type(machine)._run(machine, own, handler, *given)
-        for name in sorted(vars(own).keys() - known):
-            fix = nearest_or(name, known, "create it in an `__init__(self)`")
-            raise WrongValue(f"self.{name} is set, but {stage.owner} has no such field; {fix}")
+        late = {name: value for name, value in vars(own).items() if name not in known}
+        for name in sorted(late.keys() - machine.late_fields.keys()):
+            if PROOF in self.stages:
+                fix = "the proof needs it to be created in an `__init__(self)`"
+                raise WrongValue(f"self.{name} is a new field of {stage.owner}; {fix}")
+            if question := nearest_or(name, known, ""):
+                self._similar_field = f"the skeleton has no self.{name} ({question})"
+        machine.late_fields = late
         _CHECKS[stage](own)
+        if stage is LEARNER and PROOF in self.stages:
+            _TALLIES.demand("self.votes", own.votes)
 
     # --- Runs
 
@@ -241,6 +265,18 @@ class PaxosLabCluster(LabCluster, PaxosCluster):
         return None
 
     # --- For reports
+
+    def remark(self, rule: str) -> str:
+        """The value that the proposer had to keep or adopt, or a field that may be misspelled."""
+        is_false = "b'' is a value, but it is false in an `if`; compare with None"
+        if rule == cited(ONE_VALUE) and self._proposed_before == b"":
+            return f"the first proposal {is_false}"
+        if rule == cited(ADOPT_THE_VALUE):
+            promises = getattr(self._own, "promises", {}).values()
+            if votes := [m.highest_vote for m in promises if m.highest_vote]:
+                highest = f"in `promises`, the vote in the highest ballot is {_shown(max(votes))}"
+                return highest if max(votes).value else f"{highest}. Note that {is_false}"
+        return self._similar_field
 
     def state_of(self, n: int) -> dict[str, str]:
         """The fields of the student's roles."""

@@ -11,6 +11,7 @@ from collections.abc import Sequence
 from typing import Any, NamedTuple
 
 from ionian.conformance.labs.raft_node import Node
+from ionian.model_check.shared.words.wording import abridged
 from ionian.model_check.traces.raft_rules import (
     ACKNOWLEDGES_ITS_LOG,
     NEW_ENTRIES_ARE_STORED,
@@ -23,6 +24,8 @@ STEPS_DOWN = (
     "A node that hears of a later term adopts it, and becomes follower (Raft, Figure 2, all "
     "servers)."
 )
+ONLY_FIGURE_2 = "The lab demands the steps of Figure 2, and refuses even a safe departure."
+_SHOWN_ENTRIES = 16
 
 
 class State(NamedTuple):
@@ -65,6 +68,43 @@ def skipped_rule(before: State, m: Any, after: State, sent: Sequence[Any]) -> Re
     return None
 
 
+def added_step(before: State, m: Any, after: State, sent: Sequence[Any]) -> Reason | None:
+    """What a follower has done beyond Figure 2. It may be safe, so no rule of safety is cited."""
+    if m.shown.kind != "append_entries":
+        return None
+    had_voted = before.term == after.term and before.voted_for is not None
+    if not had_voted and after.voted_for == f"n{m.sender}" != before.voted_for:
+        why = f"n{m.receiver} has voted for n{m.sender} in term {m.term} without a RequestVote"
+        return Reason(why, ONLY_FIGURE_2)
+    has_rejected = any(not getattr(reply, "success", True) for reply in sent)
+    if has_rejected and after.commit_index > before.commit_index:
+        why = f"n{m.receiver} rejected this AppendEntries, but raised its commit_index"
+        return Reason(why, ONLY_FIGURE_2)
+    return None
+
+
+def omission(before: State, m: Any, node: Node) -> str:
+    """What a node has left undone for the message `m`, if that can hinder an election."""
+    name, sender = f"n{m.receiver}", f"n{m.sender}"
+    if m.term != node.term:
+        return ""
+    if m.shown.kind == "append_entries" and node.role == "candidate":
+        return f"{name} stayed candidate after {sender}'s AppendEntries of its own term {m.term}"
+    if m.shown.kind == "request_vote" and node.voted_for is None:
+        log = before.log_terms
+        if (m.last_log_term, m.last_log_index) >= (log[-1] if log else 0, len(log)):
+            return (
+                f"{name} had not voted in term {m.term}, but refused {sender}, whose log was at "
+                "least as up to date: lengths count only if the last terms are equal"
+            )
+    return ""
+
+
+def shown_log(terms: Sequence[object]) -> str:
+    """Such as `[t1 t3]`."""
+    return f"[{' '.join(abridged([f't{term}' for term in terms], _SHOWN_ENTRIES))}]"
+
+
 def _of_an_acknowledgement(old: list[int], m: Any, new: list[int], match: int) -> Reason | None:
     name, prev, carried = f"n{m.receiver}", m.prev_log_index, [*m.entries.terms]
     if prev and old[prev - 1 : prev] != [m.prev_log_term]:
@@ -73,7 +113,7 @@ def _of_an_acknowledgement(old: list[int], m: Any, new: list[int], match: int) -
     last, held = prev + len(carried), old[prev : prev + len(carried)]
     right = old if held == carried else old[:prev] + carried
     if new != right:
-        why = f"the terms in {name}'s log must now be {right}, but are {new}"
+        why = f"{name}'s log must now be {shown_log(right)}, but is {shown_log(new)}"
         if held != carried[: len(held)]:
             return Reason(why, TRUNCATE.cited)
         return Reason(why, NEW_ENTRIES_ARE_STORED if new[: len(old)] == old else ONLY_CONFLICTS_GO)

@@ -6,7 +6,13 @@ from collections.abc import Sequence
 from random import Random
 from typing import Any
 
-from ionian.conformance.labs.raft_reasons import State, skipped_rule
+from ionian.conformance.labs.raft_reasons import (
+    State,
+    added_step,
+    omission,
+    shown_log,
+    skipped_rule,
+)
 from ionian.conformance.labs.runs import LabCluster, LaterRule
 from ionian.conformance.labs.stages import CRASHES, FIGURE_8, REPLICATION
 from ionian.conformance.oracles.describe import node_names
@@ -16,7 +22,6 @@ from ionian.conformance.own_raft.cluster import OwnRaftCluster
 from ionian.conformance.own_raft.values import unpacked
 from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
 from ionian.impl.host import events
-from ionian.model_check.shared.words.wording import abridged
 from ionian.model_check.traces.ionian.lines import MESSAGES
 from ionian.spec.rules.raft import COMMIT_OWN_TERM
 
@@ -30,13 +35,14 @@ COMMITS = (
     "the followers (Raft, section 5.3)."
 )
 APPLIES = "Each node applies all entries up to its commitIndex (Raft, Figure 2, all servers)."
-_SHOWN_ENTRIES = 16
 _STABLE = 21
 """A leader must last for this many ticks, which is more than an election timeout."""
 
 
 class RaftLabCluster(LabCluster, OwnRaftCluster):
     """Commands arrive from the second stage on, and nodes crash from the third on."""
+
+    _omission = _stale_match = ""
 
     def propose(self, n: int, command: bytes | None = None) -> bool:
         """A client's command arrives."""
@@ -58,13 +64,27 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
             super()._handle(event)
         except RefinementViolation as violation:
             if isinstance(event, events.Deliver):
-                cause = skipped_rule(before, event.message, State.of(node), self.produced)
-                violation.reason = cause or violation.reason
+                step = before, event.message, State.of(node), self.produced
+                violation.reason = skipped_rule(*step) or added_step(*step) or violation.reason
             # Any change of leaders can break the rule of Figure 8, so no choice of runs avoids it.
             rule = violation.reason and violation.reason.rule
             if rule == COMMIT_OWN_TERM.cited and FIGURE_8 not in self.stages:
                 raise LaterRule from None
             raise
+        finally:
+            if node and before.role != "leader" and node.role == "leader":
+                self._note_stale_match(event.host)
+        if node and isinstance(event, events.Deliver):
+            self._omission = omission(before, event.message, node) or self._omission
+
+    def _note_stale_match(self, n: int) -> None:
+        node = self.hosts[n].own
+        matches = getattr(node.student, "match_index", None)
+        for peer in self.others(n) if isinstance(matches, dict) else ():
+            match = node.student.match_index.get(f"n{peer}")
+            if isinstance(match, int) and match > 0:
+                began = f"n{n} began to lead term {node.term} with match_index[n{peer}] = {match}"
+                self._stale_match = f"{began}, but Figure 2 resets it to 0 after each election"
 
     # --- Runs
 
@@ -77,8 +97,11 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
             self._figure_8()
         elif number == 2:
             self._late_replies()
+            minority = ()  # the slow follower must be repaired too
         elif number == 3:
             self._late_votes()
+        elif number == 4 and len(self.ids) == 3:
+            self._longer_but_older_log()
         elif number % 8 == 0:
             RandomEvents(self, random).events(200)
         else:
@@ -156,6 +179,15 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
             self.reboot(voter)
             for peer in peers:
                 self._repeat_all(peer, n)
+
+    def _longer_but_older_log(self) -> None:
+        """Two of three nodes remain, so the longer log must vote for the one with a later term."""
+        older, voter, newer = self.ids
+        for leader, commands in ((older, 3), (newer, 1)):
+            self._elect(leader, [voter])
+            self.propose_many(leader, commands)
+        self._elect(older, [newer])  # it cannot win, but it deposes the leader
+        self.recover(World(down=(voter,), brief=True))
 
     def _repeat_all(self, sender: int, receiver: int) -> None:
         for number in range(len(self.history[sender, receiver])):
@@ -238,6 +270,12 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
 
     # --- For reports
 
+    def remark(self, rule: str) -> str:
+        """What a node has left undone earlier in the run."""
+        if rule == COMMIT_OWN_TERM.cited:
+            return "like Figure 2, the lab would make no exception even if all nodes stored it"
+        return self._omission if rule in (ELECTS, KEEPS_ITS_LEADER) else self._stale_match
+
     def state_of(self, n: int) -> dict[str, str]:
         """The fields of Figure 2. A log is shown by its terms."""
         node = self.hosts[n].own
@@ -273,5 +311,4 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
 
 
 def _terms(entries: Sequence[Any]) -> str:
-    terms = [f"t{entry[0]}" if isinstance(entry, tuple | list) else "?" for entry in entries]
-    return f"[{' '.join(abridged(terms, _SHOWN_ENTRIES))}]"
+    return shown_log([entry[0] if isinstance(entry, tuple | list) else "?" for entry in entries])

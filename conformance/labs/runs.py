@@ -61,6 +61,10 @@ class LabCluster(ScriptedCluster, ABC):
     def describe(self, message: Any) -> str:
         """A message in the skeleton's terms."""
 
+    @abstractmethod
+    def remark(self, rule: str) -> str:
+        """A fact of this run that helps with a broken rule, or "". It changes no verdict."""
+
     def repeat_old_messages(self, n: int, random: Random) -> None:
         """Copies of some earlier messages arrive at a node, mostly of recent ones."""
         for sender in random.choices(self.ids, k=len(self.ids)):

@@ -11,7 +11,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from types import ModuleType
 
-from ionian.conformance.labs.stages import Stage
+from ionian.conformance.labs.stages import FIRST_STAGES, Stage
 from ionian.conformance.own_raft.limits import limits_refused
 from ionian.conformance.own_raft.output import NodeOutput, Transcript
 from ionian.spec.language.errors import IonianError, short_path, shown_place
@@ -67,6 +67,11 @@ class Solution:
 
     def demand_handlers(self, stage: Stage) -> None:
         """Raise IonianError for the first handler that a stage needs, and that is not written."""
+        begun = [first for first in FIRST_STAGES.values() if hasattr(self.module, first.owner)]
+        if begun and FIRST_STAGES[stage.lab] not in begun:
+            names = ", ".join(each.name for each in (begun[0], *begun[0].later))
+            found = f"{self.name} is for the {begun[0].lab} lab, which has no stage {stage.name}"
+            raise IonianError(f"{found}; its stages are {names}")
         empty = {
             shown_place(self.file, node.lineno)
             for node in ast.walk(self.tree)

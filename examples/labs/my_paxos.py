@@ -6,8 +6,8 @@ Each handler runs to its end before anything else happens. Messages may be lost,
 or very late. To refuse a request, send nothing.
 
 The grader creates the fields that each class lists, and writes the persistent ones to disk before
-your messages leave. The proof relies on their types and meanings. You may add methods, and create
-further fields in an `__init__(self)`. A crash resets those.
+your messages leave. The proof relies on their types and meanings. You may add methods, and fields,
+which a crash resets. For the proof, create those in an `__init__(self)`.
 
 A `Ballot(round, proposer)` is the paper's proposal number. Ballots compare with `<` and `==`.
 A vote is an accepted `Proposal(ballot, value)`. A value is any bytes, even b"".
@@ -60,7 +60,10 @@ class Proposer:
         ...
 
     def on_promise(self, m, client_value):
-        """Phase 2a: `m.sender` has promised `m.ballot`. `m.highest_vote` is a Proposal or None."""
+        """Phase 2a: `m.sender` has promised `m.ballot`. `m.highest_vote` is a Proposal or None.
+
+        It never runs before `start_ballot`, which also comes first after each crash.
+        """
         ...
 
     # --- Given

@@ -111,7 +111,11 @@ class Node:
         ...
 
     def on_append_reply(self, sender, m):
-        """An AppendReply has arrived."""
+        """An AppendReply has arrived.
+
+        A rejection may be repeated, or answer a request of an earlier term although it carries the
+        current one. So keep next_index from falling below 1.
+        """
         ...
 
     # --- Stage 2, replication. Also extend the handlers above, including those for votes.

@@ -8,7 +8,7 @@ import click
 
 from ionian.cli.shared.help_with_pages import GroupedCommandWithPages
 from ionian.conformance.labs.solution import Solution
-from ionian.conformance.labs.stages import FIRST_STAGES, PAGES, SKELETONS, stage_named
+from ionian.conformance.labs.stages import FIRST_STAGES, PAGES, SKELETONS, STAGES, stage_named
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.page_paths import with_paths
 from ionian.platforms.shell import quoted
@@ -67,5 +67,8 @@ def grade_stage(file: Path, stage: str, seed: int, full: bool) -> int:
     Exit status: 0 conforms or proved, 1 diverges or refuted, 2 the file is unfinished or cannot
     run, 3 interrupted or inconclusive.
     """
+    names = [each.name for each in STAGES]
+    if str(file) in names and stage not in names:
+        raise IonianError(f"the file comes before the stage; swap {file} and {stage}")
     found = stage_named(stage)
     return EXIT_STATUS[grade(console(), Request(Solution(file), found, seed, full))]

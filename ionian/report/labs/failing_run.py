@@ -13,6 +13,7 @@ from ionian.conformance.oracles.describe import node_names
 from ionian.conformance.oracles.driven_cluster import Move
 from ionian.conformance.oracles.liveness import Stuck
 from ionian.conformance.scenarios.outcome import Failure
+from ionian.report.labs.rules import reason_for
 
 _TIMERS = {"on_election_timeout": "election timeout", "on_heartbeat_timeout": "heartbeat timeout"}
 
@@ -34,6 +35,7 @@ class FailingRun:
     states: list[str] = field(default_factory=list)
     handler: str = ""
     """The handler of the last event, with its place."""
+    remark: str = ""
 
 
 def repeated(failure: Failure) -> FailingRun:
@@ -64,6 +66,7 @@ def repeated(failure: Failure) -> FailingRun:
     if isinstance(error, Stuck):
         run.states = [f"n{n}: {_fields(cluster.state_of(n)) or 'down'}" for n in cluster.ids]
         run.handler = ""
+    run.remark = cluster.remark(reason_for(error).rule)
     return run
 
 

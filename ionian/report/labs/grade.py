@@ -79,7 +79,8 @@ def _print_success(out: Console, request: Request, campaign: Campaign) -> None:
     put(out, f"covered: {runs}, {counted(campaign.events, 'event')}", 0)
     if postponed := campaign.covered[POSTPONED]:
         rest = f"the rest of {counted(postponed, 'run')}"
-        put(out, f"not covered: {rest}, which broke the rule of stage {FIGURE_8.name}", 0)
+        put(out, f"not covered: {rest}, after a leader committed an entry of an earlier term", 0)
+        put(out, f"This is expected until stage {FIGURE_8.name}, which adds the rule for it.", 2)
     put(out, "These runs are a sample, and no proof. Each seed has other runs.", 0)
     for stage in request.stage.later[:1]:
         print_next(out, f"next: {request.command(stage)}")
@@ -123,6 +124,8 @@ def _print_run(
         put(out, f"The last event began at {run.handler}.", 0)
     reason = reason_for(failure.error)
     put(out, f"{capitalized(reason.why)}.", 0, style="bold")
+    if run.remark:
+        put(out, f"{capitalized(run.remark)}.", 0)
     put(out, f"Rule: {reason.rule}", 0)
     out.print(f"Read: {with_paths(page_for(failure.error, request.stage))}", soft_wrap=True)
     print_verdict(out, "diverges", request.subject)

@@ -17,6 +17,10 @@ from ionian.report.shared.printing import console, print_verdict, put
 
 _MAX_DOUBTS = 3
 _SHOWN = ("state", "call", "after", "raises")
+PICKS_A_VALUE = (
+    "votes = [p.highest_vote for p in self.promises.values() if p.highest_vote]",
+    "value = max(votes).value if votes else client_value",
+)
 
 
 def prove_handlers(out: Console, solution: Solution, seed: int) -> str:
@@ -25,15 +29,15 @@ def prove_handlers(out: Console, solution: Solution, seed: int) -> str:
     proofs, sizes = [proof], "any number of nodes"
     obstacles = [doubt for outcome in proof.outcomes for doubt in outcome.doubts]
     if obstacles and not proof.refuted:
-        proofs, sizes = [], f"{SIZES[0]} to {SIZES[-1]} nodes"
+        sizes = f"{SIZES[0]} to {SIZES[-1]} nodes"
         put(out, "The proof for any size cannot take this code:", 0)
         put(out, _described(obstacles[0]), 2)
+        put(out, "If that code picks the value, this form can be proved for any size:", 0)
+        for line in PICKS_A_VALUE:
+            out.print(f"  {line}", markup=False, soft_wrap=True)
         put(out, f"Trying {sizes} instead, which can take minutes.", 0)
-        for nodes in SIZES:
-            proofs.append(proof := _prove(nodes, seed))
-            if not proof:
-                break
-            put(out, f"proved for {counted(nodes, 'node')}", 2)
+        proofs = _prove_each_size(out, seed)
+        proof = proofs[-1]
     if proof:
         print_verdict(out, proof.verdict, f"{solution.name} follows Paxos, for {sizes}")
         _print_scope(out, proofs)
@@ -43,6 +47,23 @@ def prove_handlers(out: Console, solution: Solution, seed: int) -> str:
         where = proof.refuted.name if proof.refuted else proof.objection
         print_verdict(out, proof.verdict, f"{solution.name}: {where}")
     return proof.verdict
+
+
+def _prove_each_size(out: Console, seed: int) -> list[CodeProof]:
+    """Up to the first size that is not proved."""
+    proofs: list[CodeProof] = []
+    try:
+        for nodes in SIZES:
+            proof = _prove(nodes, seed)
+            if not proof:
+                return [*proofs, proof]
+            proofs.append(proof)
+            put(out, f"proved for {counted(nodes, 'node')}", 2)
+    except KeyboardInterrupt:
+        proved = ", ".join(map(str, SIZES[: len(proofs)])) or "none"
+        put(out, f"Cluster sizes that are proved: {proved}. All others are undecided.", 0)
+        raise
+    return proofs
 
 
 def _prove(nodes: int, seed: int) -> CodeProof:

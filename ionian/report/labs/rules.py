@@ -6,8 +6,9 @@ import re
 from dataclasses import replace
 
 from ionian.conformance.counterexamples.reason import decisive_refusal, reason_of
-from ionian.conformance.labs.paxos_runs import LEARNS
-from ionian.conformance.labs.raft_reasons import STEPS_DOWN
+from ionian.conformance.labs.paxos_runs import LEARNS, cited
+from ionian.conformance.labs.raft_node import KINDS
+from ionian.conformance.labs.raft_reasons import ONLY_FIGURE_2, STEPS_DOWN
 from ionian.conformance.labs.raft_runs import APPLIES, COMMITS, ELECTS, KEEPS_ITS_LEADER
 from ionian.conformance.labs.stages import ELECTIONS, PAGES, Stage
 from ionian.conformance.labs.value_types import WrongValue
@@ -22,8 +23,8 @@ KEEPS_TYPES = "Fields and messages keep the types that the skeleton declares."
 RAISES_NOTHING = "A handler raises no error, however late or often a message arrives."
 FOLLOWS_THE_PAPER = "A node changes its state and sends messages only as the paper describes."
 REMEMBERS_ITS_BALLOT = (
-    "An acceptor remembers the highest ballot in which it has promised or voted, and promises no "
-    "lower one (Paxos Made Simple, section 2.2)."
+    "An acceptor promises no ballot below `promised` (Paxos Made Simple, section 2.2). The "
+    "skeleton demands that each promise and each vote raises this field to its ballot."
 )
 REMEMBERS_ITS_VOTE = (
     "An acceptor remembers the highest proposal that it has accepted (Paxos Made Simple, "
@@ -37,6 +38,7 @@ _OF_VARIABLES = {
 _IN_THE_SKELETON = {
     r"max_bal\[(\w+)\] on disk": r"\1's `promised`",
     r"max_vote\[(\w+)\] on disk": r"\1's `accepted`",
+    **{rf"\b{kind}\b": name for name, kind in KINDS.items()},
     r"\bnull\b": "None",
     r"\. If it writes its vote in a later step.*": "",  # an option of traces
     r"\. The message is .*": "",  # the run shows it
@@ -48,6 +50,7 @@ _OF_DISKS = [
 """These come from the dissertation. Figure 2 has one rule for all of them."""
 _ELECTIONS = "proofs/chapters/1-inductive-invariants.md"
 _CHAPTERS = {
+    PAGES["raft"]: (ONLY_FIGURE_2,),
     _ELECTIONS: (
         raft.VOTE_ONCE.cited,
         raft.MAJORITY_OF_VOTES.cited,
@@ -100,7 +103,7 @@ def _rule_of(violation: RefinementViolation) -> str:
     if rule := violation.reason and violation.reason.rule:
         return raft.VOTES_SURVIVE.cited if rule in _OF_DISKS else rule
     if refusal := decisive_refusal(violation):
-        named = {rule.name: rule.cited for rule in paxos.RULES}
+        named = {rule.name: cited(rule) for rule in paxos.RULES}
         return named.get(rule_of(refusal), REMEMBERS_ITS_BALLOT)  # that of phase 1b has no name
     if violation.differences:
         return _OF_VARIABLES.get(violation.differences[0].variable, FOLLOWS_THE_PAPER)

@@ -1,7 +1,7 @@
 """Edits of the solutions: other correct styles, and the mistakes that students make."""
 
-from ionian.conformance.labs.paxos_runs import LEARNS, STEPS
-from ionian.conformance.labs.raft_reasons import STEPS_DOWN
+from ionian.conformance.labs.paxos_runs import LEARNS, STEPS, cited
+from ionian.conformance.labs.raft_reasons import ONLY_FIGURE_2, STEPS_DOWN
 from ionian.conformance.labs.raft_runs import APPLIES, COMMITS, ELECTS, KEEPS_ITS_LEADER
 from ionian.conformance.own_raft.applied import IN_ORDER, ONLY_COMMITTED
 from ionian.impl.paxos import Accept, Accepted, Prepare
@@ -98,6 +98,19 @@ PAXOS_STYLES = {
         value, voters = self.votes[m.ballot]""",
     },
     "loops": {VOTES: LOOP, PICKS: "value = best.value if best else client_value"},
+    "creates a field in a handler": {
+        **then("self.promises = {}", "self.promisers = set()"),
+        **then("self.promises[m.sender] = m", "self.promisers.add(m.sender)"),
+        "is_quorum(self.promises)": "is_quorum(self.promisers)",
+    },
+    "tallies only the senders": {
+        "from ionian": "from collections import defaultdict\nfrom ionian",
+        "def on_accepted(": """def __init__(self):
+        self.votes = defaultdict(set)
+
+    def on_accepted(""",
+        TALLIES: "value, voters = m.value, self.votes[m.ballot]",
+    },
     "sorts": {"max(votes)": "sorted(votes, key=lambda vote: vote.ballot)[-1]"},
     "counts its ballots": {
         "def start_ballot(self):": """def __init__(self):
@@ -155,6 +168,11 @@ _BY_STAGE = {
             KEEPS_ITS_LEADER,
             {"self.reset_election_timer()  # hears": "#"},
         ),
+        "stays candidate": (KEEPS_ITS_LEADER, {'self.role = "follower"  # yields': ""}),
+        "votes unasked": (
+            ONLY_FIGURE_2,
+            {"  # yields": "; self.voted_for = self.voted_for or sender"},
+        ),
         "has a fixed timeout": (ELECTS, {"random.randint(5, 10)": "7"}),
     },
     "replication": {
@@ -165,6 +183,31 @@ _BY_STAGE = {
         "compares only the last terms": (
             raft.UP_TO_DATE,
             {IS_RECENT: "m.last_log_term >= self.term_at(last)"},
+        ),
+        "demands a later and longer log": (
+            ELECTS,
+            {IS_RECENT: "m.last_log_term >= self.term_at(last) and m.last_log_index >= last"},
+        ),
+        "never backs off below an old match": (
+            COMMITS,
+            {
+                "{peer: 0 for": "{peer: min(len(self.log), self.match_index.get(peer, 0)) for",
+                BACKS_OFF: "max(self.match_index[sender] + 1, self.next_index[sender] - 1)",
+            },
+        ),
+        "counts an old match": (
+            raft.MAJORITY_OF_COPIES,
+            {
+                "{peer: 0 for": "{peer: self.match_index.get(peer, 0) for",
+                "max(self.match_index[sender], m.match_index)": "m.match_index",
+            },
+        ),
+        "commits while it rejects": (
+            ONLY_FIGURE_2,
+            then(
+                "self.send(sender, AppendReply(m.term, False))",
+                "self.commit_index = max(self.commit_index, min(m.leader_commit, len(self.log)))",
+            ),
         ),
         "ignores prev_log_term": (
             raft.CONSISTENCY_CHECK,
@@ -275,6 +318,7 @@ _BY_STAGE = {
         "counts old promises": (paxos.QUORUM_OF_PROMISES, {"m.ballot != self.ballot or ": ""}),
         "keeps its promises": (paxos.QUORUM_OF_PROMISES, {"self.promises = {}": ""}),
         "picks again": (paxos.ONE_VALUE, {" or self.proposed is not None": ""}),
+        "takes b'' for no value": (paxos.ONE_VALUE, {"self.proposed is not None": "self.proposed"}),
         "stays in phase 2": (STEPS[Accept], {"self.proposed = None": ""}),
         "reuses its ballot": (STEPS[Prepare], {"self.ballot.round + 1": "1"}),
     },
@@ -287,8 +331,21 @@ _BY_STAGE = {
         "forgets votes": (LEARNS, {"votes.setdefault": "votes.get"}),
     },
 }
+DETAILS = {
+    "stays candidate": r"stayed candidate after n\d's AppendEntries",
+    "demands a later and longer log": "refused n3, whose log was at least as up to date",
+    "never backs off below an old match": r"with match_index\[n2\] = 1, but",
+    "counts an old match": r"with match_index\[n\d\] = [1-9]",
+    "always truncates": r"log must now be \[t\d",
+    "commits an old entry": "no exception even if all nodes stored it",
+    "proposes its own value": r"the highest ballot is b'\w?' in .* Rule: A proposer",
+    "takes b'' for no value": "false in an `if`",
+}
+"""What the report on a mistake says besides its rule."""
 MISTAKES = {
-    name: Mistake(stage, getattr(rule, "cited", rule), edits)
+    name: Mistake(
+        stage, cited(rule) if rule in paxos.RULES else getattr(rule, "cited", rule), edits
+    )
     for stage, mistakes in _BY_STAGE.items()
     for name, (rule, edits) in mistakes.items()
 }

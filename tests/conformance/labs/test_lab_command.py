@@ -1,7 +1,9 @@
 """`ionian lab` as a student meets it, and the labs' pages."""
 
+import io
 import re
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
@@ -9,7 +11,9 @@ import ionian
 from ionian.cli.main import run
 from ionian.conformance.labs import grading
 from ionian.impl import paxos
-from tests.conformance.labs.lab_edits import MISTAKES, PAXOS_STYLES, then
+from ionian.report.labs import proof
+from ionian.report.shared.printing import console
+from tests.conformance.labs.lab_edits import MISTAKES, PAXOS_STYLES, PICKS, VOTES, then
 from tests.conformance.labs.lab_files import write
 from tests.docs.pages import assert_shown, text_of, transcripts
 
@@ -91,6 +95,27 @@ def test_a_slip_gets_a_clear_report(lab, edits, status, words, grade):
     assert re.search(words, " ".join(report.split())), report
 
 
+def test_mixed_up_arguments_are_named(grade, capsys):
+    status, report = grade("paxos", {}, "crashes")
+    assert status == 2
+    assert "is for the paxos lab" in report
+    assert run(["lab", "grade", "acceptor", "my_paxos.py"]) == 2
+    assert "the file comes before the stage" in capsys.readouterr().err
+
+
+def test_an_interrupted_fallback_has_named_the_remedy_and_the_proved_sizes(monkeypatch):
+    doubt = Mock(place="my_paxos.py:70", reason="a loop")
+    undecided = Mock(refuted=None, outcomes=[Mock(doubts=[doubt])])
+    results = [undecided, Mock(), Mock(), KeyboardInterrupt]
+    monkeypatch.setattr(proof, "_prove", Mock(side_effect=results))
+    text = io.StringIO()
+    with pytest.raises(KeyboardInterrupt):
+        proof.prove_handlers(console(text, width=80), Mock(), 0)
+    before, after = text.getvalue().split("Trying")
+    assert all(line in before for line in proof.PICKS_A_VALUE)
+    assert "proved: 1, 2. " in after
+
+
 @pytest.mark.needs("unix shell")
 @pytest.mark.parametrize(
     ("lab", "line"), [("raft", "import random"), ("raft", CAMPAIGNS), ("paxos", PROMISES)]
@@ -113,13 +138,14 @@ def test_prints_appear_at_their_events_and_the_report_fits_a_screen(grade):
 def test_the_proof_is_about_the_students_code_and_leaves_ionians_alone(grade):
     classes = {*paxos.Acceptor.__mro__, paxos.Proposer, paxos.Learner}
     before = [{k: v for k, v in vars(cls).items() if callable(v)} for cls in classes]
-    status, report = grade("paxos", {}, "proof")
+    advised = dict(zip((VOTES, PICKS), proof.PICKS_A_VALUE, strict=True))
+    status, report = grade("paxos", advised, "proof")
     assert status == 0
     assert_shown(shown_in("paxos")[2][1], report)
     assert re.search(r"compared with [1-9]\d* real runs", report)
     # No run finds this bug, and the cache has the proof of the code without it.
     rare = {"m.ballot >= self.promised": "m.ballot >= self.promised or m.ballot.round == 9999"}
-    status, report = grade("paxos", rare, "proof")
+    status, report = grade("paxos", advised | rare, "proof")
     assert status == 1
     assert "Rule: keep the promise" in report
     assert "REFUTED" in report

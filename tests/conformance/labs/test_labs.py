@@ -1,12 +1,14 @@
 """Correct solutions pass, and each known mistake fails in its own stage, under its rule."""
 
+import re
+
 import pytest
 
 from ionian import assert_stage
 from ionian.conformance.campaign import Campaign
 from ionian.conformance.labs import runs
 from ionian.conformance.labs.stages import PROOF, STAGES, stage_named
-from tests.conformance.labs.lab_edits import MISTAKES, PAXOS_STYLES, RAFT_STYLES
+from tests.conformance.labs.lab_edits import DETAILS, MISTAKES, PAXOS_STYLES, RAFT_STYLES
 from tests.conformance.labs.lab_files import SKELETONS, write
 from tests.seeds import shifted
 
@@ -61,6 +63,13 @@ def test_a_mistake_fails_under_its_rule(name, tmp_path, unshortened):
     stage, rule, edits = MISTAKES[name]
     report = report_on(write(tmp_path, stage_named(stage).lab, edits), stage)
     assert f"Rule: {rule}" in report
+    assert re.search(DETAILS.get(name, ""), report), report
+    assert not re.search(r"\b(append_entries|request_vote)", report)
+
+
+@pytest.mark.parametrize("style", ["creates a field in a handler", "tallies only the senders"])
+def test_the_proof_refuses_fields_that_it_cannot_see(style, tmp_path, unshortened):
+    assert "the proof" in report_on(write(tmp_path, "paxos", PAXOS_STYLES[style]), "proof")
 
 
 @pytest.mark.long
