@@ -5,6 +5,7 @@ from __future__ import annotations
 import functools
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
 from itertools import pairwise
 from pathlib import Path
 from typing import Any
@@ -60,6 +61,35 @@ class ProveCommand(GroupedCommand):
         from ionian.cli.proofs.prove_impl import prove_impl  # noqa: PLC0415  # another engine
 
         return prove_impl.make_context(f"{info_name} impl", args[1:], parent, **extra)
+
+
+@dataclass(frozen=True, kw_only=True)
+class _Request:
+    """The arguments and options of the command."""
+
+    spec: str
+    liveness: bool
+    lemmas: tuple[str, ...]
+    why: str | None
+    actions: tuple[str, ...]
+    without: tuple[str, ...]
+    seed: int
+    timeout: float
+    jobs: int | None
+    fresh: bool
+    max_memory: int | None
+    stats: bool
+    graph_file: Path | None
+    suggesting: bool
+    candidates: str | None
+    max_time: float | None
+    json_file: Path | None
+    smt_folder: Path | None
+
+    def limits_for(self, workers: int) -> Limits:
+        """The limits of each worker. They share the memory."""
+        memory = None if self.max_memory is None else self.max_memory // workers
+        return Limits(self.timeout, self.seed, memory)
 
 
 @click.command(cls=ProveCommand)
@@ -135,27 +165,7 @@ class ProveCommand(GroupedCommand):
 @resume_option
 @smt_option
 @why_option
-def prove(
-    *,
-    spec: str,
-    liveness: bool,
-    lemmas: tuple[str, ...],
-    why: str | None,
-    actions: tuple[str, ...],
-    without: tuple[str, ...],
-    seed: int,
-    timeout: float,
-    jobs: int | None,
-    fresh: bool,
-    max_memory: int | None,
-    stats: bool,
-    graph_file: Path | None,
-    suggesting: bool,
-    candidates: str | None,
-    max_time: float | None,
-    json_file: Path | None,
-    smt_folder: Path | None,
-) -> int:
+def prove(**options: Any) -> int:
     """Prove a spec for clusters of any size.
 
     SPEC is `paxos`, `multi-paxos`, `raft`, `deployed-raft`, `durable-raft`, `any-raft`, `voting`,
@@ -179,79 +189,82 @@ def prove(
     Exit status: 0 proved, 1 CPython found a violation, 2 usage or spec error, 3 not proved, or only
     for some actions (--action).
     """
-    _check_options(click.get_current_context().params)
+    asked = _Request(**options)
+    _check_options(asked)
+    spec, alone = asked.spec, asked.limits_for(workers=1)
     if is_asking():
-        check_asked(find_liveness_proof(spec) if liveness else find_proof(spec))
-    alone = Limits(timeout, seed, max_memory)
-    if why is not None:
-        name = None if why == ALL_NAMES else why
-        return answer(Explainer(spec, alone, stats, json_file), name, liveness=liveness)
-    if suggesting:
-        return suggest_lemmas(spec, candidates, alone, max_time, stats)
-    workers = jobs or default_workers(SOLVER_BYTES, max_memory)
-    limits = Limits(timeout, seed, None if max_memory is None else max_memory // workers)
-    if liveness:
-        from ionian.cli.proofs.prove_liveness import prove_theorems  # noqa: PLC0415  # another engine
-
-        run = functools.partial(prove_theorems, limits=limits, jobs=workers, stats=stats)
-        return run(spec, theorems=lemmas, without=without, json_file=json_file)
-    caching = Caching.for_user(fresh=fresh)
-    proof = _prove_safety(spec, Selection(lemmas, actions), without, limits, workers, caching)
-    write_json(json_file, proof.to_json())
-    if graph_file is not None or smt_folder is not None:
-        _write_files(proof, graph_file, smt_folder)
-    _print_report(proof, stats)
-    return EXIT_STATUS[proof.verdict]
+        check_asked(find_liveness_proof(spec) if asked.liveness else find_proof(spec))
+    if asked.why is not None:
+        name = None if asked.why == ALL_NAMES else asked.why
+        explainer = Explainer(spec, alone, asked.stats, asked.json_file)
+        return answer(explainer, name, liveness=asked.liveness)
+    if asked.suggesting:
+        return suggest_lemmas(spec, asked.candidates, alone, asked.max_time, asked.stats)
+    workers = asked.jobs or default_workers(SOLVER_BYTES, asked.max_memory)
+    if asked.liveness:
+        return _prove_liveness(asked, workers)
+    return _report(asked, _prove_safety(asked, workers))
 
 
-def _prove_safety(
-    spec: str,
-    selection: Selection,
-    without: tuple[str, ...],
-    limits: Limits,
-    jobs: int,
-    caching: Caching,
-) -> Proof:
+def _prove_liveness(asked: _Request, workers: int) -> int:
+    from ionian.cli.proofs.prove_liveness import prove_theorems  # noqa: PLC0415  # another engine
+
+    return prove_theorems(
+        asked.spec,
+        theorems=asked.lemmas,
+        without=asked.without,
+        limits=asked.limits_for(workers),
+        jobs=workers,
+        stats=asked.stats,
+        json_file=asked.json_file,
+    )
+
+
+def _prove_safety(asked: _Request, workers: int) -> Proof:
     # The obligations of the lemmas that the proof has used may follow.
-    more_may_follow = bool(selection.lemmas) and not selection.actions
+    more_may_follow = bool(asked.lemmas) and not asked.actions
     errors = console(stderr=True)
     with live_line(errors, "starting the solvers") as show:
         line = _ProgressLine(show, more_may_follow, errors.width)
         return prove_named(
-            functools.partial(find_proof, spec),
-            selection=selection,
-            without=without,
-            limits=limits,
-            jobs=jobs,
+            functools.partial(find_proof, asked.spec),
+            selection=Selection(asked.lemmas, asked.actions),
+            without=asked.without,
+            limits=asked.limits_for(workers),
+            jobs=workers,
             progress=line.count,
-            caching=caching,
+            caching=Caching.for_user(fresh=asked.fresh),
             watcher=Watcher(line.name_running, line.show_counterexample),
         )
 
 
-def _print_report(proof: Proof, stats: bool) -> None:
-    print_proof(console(), proof, stats)
+def _report(asked: _Request, proof: Proof) -> int:
+    write_json(asked.json_file, proof.to_json())
+    if asked.graph_file is not None or asked.smt_folder is not None:
+        _write_files(proof, asked.graph_file, asked.smt_folder)
+    print_proof(console(), proof, asked.stats)
     if proof.cross_check is not None and proof.cross_check.refutation is not None:
         show_broken_lemmas(proof.cross_check.refutation.trace, None)
+    return EXIT_STATUS[proof.verdict]
 
 
-def _check_options(asked: Mapping[str, object]) -> None:
+def _check_options(asked: _Request) -> None:
     """Refuse options that cannot be combined."""
-    if asked["candidates"] is not None and not asked["suggesting"]:
+    if asked.candidates is not None and not asked.suggesting:
         raise click.UsageError("--candidates needs --suggest")
-    if asked["max_time"] is not None and not asked["suggesting"]:
+    if asked.max_time is not None and not asked.suggesting:
         raise click.UsageError("--max-time needs --suggest; --timeout limits each query of a proof")
-    files = {"--graph": asked["graph_file"], "--smt": asked["smt_folder"]}
-    actions = {"--action": asked["actions"]}
-    parts = {"--property": asked["lemmas"], **actions, "--without": asked["without"]}
-    suggest = {"--suggest": asked["suggesting"]}
-    if asked["liveness"]:
+    files = {"--graph": asked.graph_file, "--smt": asked.smt_folder}
+    actions = {"--action": asked.actions}
+    parts = {"--property": asked.lemmas, **actions, "--without": asked.without}
+    suggest = {"--suggest": asked.suggesting}
+    if asked.liveness:
         _refuse(actions | files | suggest, "--liveness proves whole theorems")
-    if asked["why"] is not None:
+    if asked.why is not None:
         _refuse(parts | files | suggest, "--why explains one lemma of the whole proof")
-    if asked["suggesting"]:
+    if asked.suggesting:
         reason = "--suggest looks at the whole proof, with all rules, and only prints its result"
-        _refuse(parts | files | {"--json": asked["json_file"]}, reason)
+        _refuse(parts | files | {"--json": asked.json_file}, reason)
 
 
 def _refuse(options: Mapping[str, object], reason: str) -> None:
