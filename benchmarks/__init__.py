@@ -25,6 +25,7 @@ Targets and comparisons with an earlier release are only printed:
 - `proof_targets.py`: the proofs, and `prove impl --call` after an edit.
 - `second_runs.py`: proofs after an edit, with the cache.
 - `refactors/`: `prove impl raft`, and `--against` for ten edits in a row.
+- `spec_proofs.py`: the proofs of specs, with and without their hints.
 - `shortening.py`: the report of a failing refinement test.
 - `timeouts.py`: `linearize` with and without timeouts that nobody reads.
 

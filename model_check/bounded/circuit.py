@@ -17,8 +17,9 @@ from typing import Any, TypeAlias
 
 import z3
 
+from ionian.model_check.shared.process.deadline import check_deadline
 from ionian.model_check.shared.process.threads import ThreadPool
-from ionian.model_check.shared.process.time_limit import poll, wait_for
+from ionian.model_check.shared.process.time_limit import wait_for
 from ionian.model_check.shared.process.z3_context import allow_frees_from_any_thread
 
 allow_frees_from_any_thread()
@@ -43,9 +44,15 @@ class Circuit:
         self._shared: dict[tuple[int, ...], Literal] = {}
         self._gates: dict[int, tuple[int, ...]] = {}
 
+    def copy(self) -> Circuit:
+        """A circuit with the same literals, which grows independently."""
+        other = Circuit()
+        other.count, other._shared, other._gates = self.count, dict(self._shared), dict(self._gates)
+        return other
+
     def variable(self) -> Literal:
         """A fresh variable."""
-        poll()
+        check_deadline()
         self.count += 1
         return self.count
 

@@ -27,6 +27,7 @@ on the clock.
 - `unfinished.py`: the best lemmas of a search that has failed.
 - `confirming.py`: checks the lemmas with the prover.
 - `refuting.py`: a short run, if the spec is wrong.
+- `limits.py`: the specs for which the search is not worth trying.
 - `lemmas.py`: the text to paste.
 - `candidates/`: guesses and templates.
 - `search/`: steps 2 to 4.

@@ -36,7 +36,7 @@ If an obligation resists, the model checker searches a small scope for its lemma
 rest of its time.
 
 **Finite models** (`counterexamples/finite_models.py`). Z3 is worst at satisfiable queries with
-quantifiers: for a wrong lemma it often says `unknown`. So if an obligation is not proved at once, a
+quantifiers: for a wrong lemma it often says `unknown`. So if an obligation finds no support, a
 counterexample is sought in small clusters, with the circuits of `bounded`: two, then three elements
 of each sort, and finally a single node. The search looks for a step from a state in which all
 lemmas hold to one in which the lemma fails, or a step that no step of the abstract protocol
@@ -44,11 +44,13 @@ matches. CPython replays that step. A step of a small cluster is also a step of 
 encoding, so it answers the query. If the solver fails, too, `diagnosis.py` tries larger clusters.
 
 **Supports** (`solving/prover.py`). The *support* of a query is the set of lemmas that it assumes.
-With few lemmas a query is quick; with all of them it often never ends. The prover first tries the
-support from the hints, then the lemma alone, then the lemmas that share most symbols with the
-query, then all. If a change gives an action other paths, it tries the lemmas of all old paths. A
-support from the hints goes first to Z3's SMT core: with E-matching alone, then with only the
-relevant axioms, and with several seeds if it was slow.
+With few lemmas a query is quick; with all of them it often never ends. The prover first tries each
+obligation briefly: with the support from the hints, the lemma alone, its `uses`, and all lemmas. If
+a change gives an action other paths, it tries the lemmas of all old paths. What stays open goes to
+the end of the queue, unless it has a small counterexample. Then a SAT solver chooses its lemmas
+(`solving/support_search.py`): it adds one that is false in a small counterexample to the present
+choice, until none is left. Z3 must refute the query with these. If no such choice works, it gets
+the lemmas that share most symbols with the query, and finally all.
 
 **Proof hints** (`hints/`) record the support of each obligation, the time, the solver and the seed.
 They only decide what is tried first. Wrong hints cost time, but cannot prove anything. A subclass

@@ -11,7 +11,11 @@ from ionian.model_check.bounded.counterexample import Counterexample, explain_fa
 from ionian.model_check.cross_check import CrossCheck
 from ionian.model_check.prove.counterexamples.cti_records import truth
 from ionian.model_check.prove.counterexamples.failing_sizes import smallest_violation
-from ionian.model_check.prove.counterexamples.finite_models import SmallClusters, SmallStep
+from ionian.model_check.prove.counterexamples.finite_models import (
+    LARGER_SLOTS,
+    SmallClusters,
+    SmallStep,
+)
 from ionian.model_check.prove.encoding.thresholds.inventory import inventory_of
 from ionian.model_check.prove.preparation.optional_parts import with_idle_history
 from ionian.model_check.prove.proof_obligations.arithmetic import arithmetic_of
@@ -97,7 +101,7 @@ def _with_larger_clusters(proof: Proof) -> Proof:
         if each.result != "not tried" and each.counterexample is None
         if each.obligation.lemma not in facts and not lacked_memory(each.reason)
     ]
-    clusters, ends = SmallClusters(proof.protocol, proof.without), time.monotonic()
+    clusters, ends = SmallClusters(proof.protocol, proof.without, LARGER_SLOTS), time.monotonic()
     better: dict[Obligation, Discharge] = {}
     for each in unexplained:
         obligation, ends = each.obligation, ends + proof.limits.timeout / len(unexplained)

@@ -48,6 +48,7 @@ from ionian.model_check.prove.proof_obligations.arithmetic import arithmetic_of
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import (
     IMPLICATION,
+    LEMMAS_ARE_DEFINED,
     Obligation,
     obligations_of,
 )
@@ -70,9 +71,6 @@ class Watcher:
     """Receives the obligations in progress, whenever they change."""
     counterexample: Callable[[Proof], None] = lambda _: None
     """Receives a proof with only one outcome, which has a counterexample to induction."""
-
-
-_LEMMAS_ARE_DEFINED = Obligation(IMPLICATION, DEFINED)
 
 
 class _WrongLemmaError(Exception):
@@ -180,8 +178,8 @@ def _discharged(
     began = time.perf_counter()
     level = [outcome.obligation for outcome in proof.outcomes]
     ends_early = task.searches_runs and not proof.without
-    if ends_early and _LEMMAS_ARE_DEFINED not in level:
-        level += [o for o in _definedness(proof.protocol, level) if o == _LEMMAS_ARE_DEFINED]
+    if ends_early and LEMMAS_ARE_DEFINED not in level:
+        level += [o for o in _definedness(proof.protocol, level) if o == LEMMAS_ARE_DEFINED]
     wanted = list(level)
     found: dict[Obligation, Discharge] = {}
     unfinished: dict[Obligation, None] = {}
@@ -190,13 +188,17 @@ def _discharged(
     def show_running() -> None:
         watcher.running([*islice(unfinished, max(jobs, 1))])  # a free worker takes the first one
 
+    def postpone(obligation: Obligation) -> None:
+        unfinished[obligation] = unfinished.pop(obligation)
+        show_running()
+
     def note(outcome: Discharge) -> None:
         found[outcome.obligation] = outcome
         unfinished.pop(outcome.obligation, None)
         progress(outcome, len(wanted))
         show_running()
         if outcome.counterexample is not None:
-            if ends_early and outcome.obligation == _LEMMAS_ARE_DEFINED:
+            if ends_early and outcome.obligation == LEMMAS_ARE_DEFINED:
                 # The report must not depend on how far the other workers have come.
                 found.clear()
                 found[outcome.obligation] = outcome
@@ -211,7 +213,7 @@ def _discharged(
             unfinished = dict.fromkeys(_defined_first(_longest_first(level, task.hints)))
             show_running()
             with suppress(_WrongLemmaError):
-                discharge_all(task, [*unfinished], jobs, note)
+                discharge_all(task, [*unfinished], jobs, note, postpone)
         except KeyboardInterrupt:
             stopped = "interrupted"
         # Also after an interrupt: without the next level, the selected lemmas are not proved.
@@ -351,7 +353,7 @@ def _definedness(protocol: type[Protocol], proved: Sequence[Obligation]) -> list
 
 def _defined_first(obligations: Sequence[Obligation]) -> list[Obligation]:
     """Z3 may spend all its time on a formula that reads a missing entry, and explain nothing."""
-    return sorted(obligations, key=lambda o: (o != _LEMMAS_ARE_DEFINED, o.lemma != DEFINED))
+    return sorted(obligations, key=lambda o: (o != LEMMAS_ARE_DEFINED, o.lemma != DEFINED))
 
 
 def _longest_first(

@@ -10,7 +10,9 @@ from typing import Any
 from ionian.model_check.bounded.bmc import beyond_solvers, temporal_names
 from ionian.model_check.cross_check import CrossCheck, Refutation
 from ionian.model_check.explore.common.spec_digest import as_saved
+from ionian.model_check.prove.counterexamples.finite_models import LARGER_SLOTS, bounded_sets
 from ionian.model_check.prove.encoding.thresholds.inventory import inventory_of
+from ionian.model_check.prove.encoding.thresholds.other_guards import other_guards
 from ionian.model_check.prove.encoding.thresholds.terms import text_of
 from ionian.model_check.prove.hints.proof_hints import entry_of, solver_version
 from ionian.model_check.prove.preparation.inheritance import Inheritance
@@ -36,8 +38,7 @@ from ionian.model_check.shared.verdicts.spec_caveats import class_caveats, remov
 from ionian.model_check.shared.verdicts.verdict import BaseResult, as_json
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, naming
 from ionian.spec.language import Protocol, ir
-from ionian.spec.language.source import text_at
-from ionian.spec.language.types import INT, SeqType
+from ionian.spec.language.types import SeqType
 
 
 @dataclass(frozen=True)
@@ -132,7 +133,7 @@ class Proof(BaseResult):
             "solver": solver_version(),
             "seed": self.limits.seed,
             "timeout": self.limits.timeout,
-            "obligations": [_entry(f, self.searched.get(f.obligation)) for f in self.outcomes],
+            "obligations": [_entry(self, f) for f in self.outcomes],
             "reused": self.reused,
             "stopped": self.stopped,
             "objection": self.objection,
@@ -236,15 +237,18 @@ def _false_lemma(found: Refutation) -> dict[str, Any]:
     return where | {"trace": as_json(found.trace), "explanation": as_json(found.explanation)}
 
 
-def _entry(found: Discharge, searched: Sequence[dict[str, int]] | None) -> dict[str, Any]:
+def _entry(proof: Proof, found: Discharge) -> dict[str, Any]:
     """An outcome as JSON data. An open one has its reason or its counterexample."""
     entry = entry_of(found)
     if found.reason:
         entry["reason"] = found.reason
     if found.counterexample is not None:
         entry["counterexample_to_induction"] = found.counterexample.to_json()
-    if searched is not None:
+    if found.tried is not None:
+        entry["tried_supports"] = [list(support) for support in found.tried]
+    if (searched := proof.searched.get(found.obligation)) is not None:
         entry["searched_scopes"] = list(searched)
+        entry["bounded"] = dict.fromkeys(bounded_sets(proof.protocol, searched), LARGER_SLOTS)
     return entry
 
 
@@ -287,21 +291,6 @@ def _about_sizes(protocol: type[Protocol], without: Collection[str]) -> list[str
     return [f"({text_of(t)})" if isinstance(t, ir.Junction) else text_of(t) for t in tests]
 
 
-def _other_guards(protocol: type[Protocol], without: Collection[str]) -> list[str]:
-    """The guards of `init` that may exclude sizes in another way, such as `len(faulty) == f`."""
-    spec = protocol.ir
-    if not inventory_of(spec).depends_on_sizes:
-        return []
-    stated = {each.place for each in inventory_of(spec).assumptions}
-    guards = (node for node in reversed(ir.walk(spec.init)) if isinstance(node, ir.Require))
-    return [
-        f"`init` requires {text_at(guard.condition.place)}"
-        for guard in guards
-        if guard.rule not in without and guard.place not in stated
-        if any(isinstance(node, ir.Expr) and node.type == INT for node in ir.walk(guard))
-    ]
-
-
 class Origin(Enum):
     """The part of a protocol that an assumption comes from."""
 
@@ -322,7 +311,7 @@ class Axiom:
 def _of_sizes_and_quorums(
     protocol: type[Protocol], without: Collection[str], called: str
 ) -> Iterator[Axiom]:
-    for text in (*_about_sizes(protocol, without), *_other_guards(protocol, without)):
+    for text in (*_about_sizes(protocol, without), *other_guards(protocol.ir, without)):
         yield Axiom(Origin.INIT, text)
     majorities = [sort.name for sort in inventory_of(protocol.ir).majorities]
     for text in quorum_axioms(protocol.ir, called, majorities):

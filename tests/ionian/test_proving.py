@@ -142,7 +142,7 @@ def test_ctrl_c_ends_the_tests(monkeypatch):
     def interrupt(*_):
         raise KeyboardInterrupt
 
-    monkeypatch.setattr(processes, "_discharge", interrupt)
+    monkeypatch.setattr(processes, "_work_on", interrupt)
     assert prove(LockProof).verdict == "inconclusive"
     with pytest.raises(KeyboardInterrupt):
         assert_proved(LockProof)

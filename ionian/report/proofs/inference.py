@@ -17,7 +17,7 @@ from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.solving.prover import Discharge
 from ionian.model_check.shared.words.wording import counted, duration
 from ionian.report.model_checking.cross_check import print_refutation, refuted
-from ionian.report.proofs.proof import failure_of, print_proof
+from ionian.report.proofs.proof import failure_of, lemmas_by_hand, print_proof
 from ionian.report.shared.printing import print_verdict, put
 from ionian.spec import language
 
@@ -48,6 +48,8 @@ def print_inference(out: Console, found: Inference, stats: bool = False) -> None
         0,
         style="dim",
     )
+    if advice := lemmas_by_hand(provable_part(lambda: found.draft.spec)):
+        out.print(Text(advice, style="dim"), soft_wrap=True)
 
 
 def _what_is_open(found: Discharge, draft: Draft) -> str:

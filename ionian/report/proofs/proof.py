@@ -15,7 +15,12 @@ from rich.text import Text
 from ionian.model_check.cross_check import Refutation
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.prove.counterexamples.failing_sizes import in_words
-from ionian.model_check.prove.counterexamples.finite_models import SmallStep, next_cluster
+from ionian.model_check.prove.counterexamples.finite_models import (
+    LARGER_SLOTS,
+    SmallStep,
+    bounded_sets,
+    next_cluster,
+)
 from ionian.model_check.prove.encoding.thresholds.fact_search import facts_of
 from ionian.model_check.prove.encoding.thresholds.inventory import inventory_of
 from ionian.model_check.prove.encoding.thresholds.terms import text_of
@@ -28,7 +33,7 @@ from ionian.model_check.prove.proof_obligations.obligations import (
     Obligation,
 )
 from ionian.model_check.prove.result import Proof, scope_of
-from ionian.model_check.prove.solving.prover import Discharge
+from ionian.model_check.prove.solving.prover import Discharge, Support
 from ionian.model_check.shared.process.workers import MEMORY_ADVICE, lacked_memory
 from ionian.model_check.shared.running.trace import base_suffix, scope_option, spec_reference
 from ionian.model_check.shared.words.caveats import Caveat
@@ -196,7 +201,24 @@ def _find_lemmas(proof: Proof) -> str:
     facts = arithmetic_of(proof.protocol)
     if any(each.action == INITIATION or each.lemma in facts for each in obligations):
         return ""
-    return f"to search for the missing lemmas: ionian prove {_reference(proof.protocol)} --suggest"
+    search = (
+        f"to search for the missing lemmas: ionian prove {_reference(proof.protocol)} --suggest"
+    )
+    return lemmas_by_hand(proof.protocol) or search
+
+
+def lemmas_by_hand(protocol: type[Protocol]) -> str:
+    """The manual's section for a spec whose lemmas `--suggest` cannot find; else empty."""
+    from ionian.model_check.infer_lemmas import limits  # noqa: PLC0415  # another engine
+
+    if limits.replicates_logs(protocol.ir) or limits.changes_members(protocol.ir):
+        section = "Logs and membership changes"
+    elif limits.is_too_large(protocol):
+        section = "Write the lemmas"
+    else:
+        return ""
+    page = with_paths("docs/how-to/prove-a-spec.md")
+    return f'to write the missing lemmas: see "{section}" in {page}'
 
 
 def _drop_refinements(proof: Proof) -> str:
@@ -256,6 +278,8 @@ def print_open(out: Console, proof: Proof) -> str:
     for found in tried[:_LISTED]:
         changed = _change(proof, found.obligation.action)
         put(out, f"open: {_what_is_open(proof, found)}{changed}", 0, style="yellow")
+        if found.result == "unknown" and found.tried is not None:
+            put(out, _what_was_tried(found.obligation, found.tried), 2)
     if len(tried) > _LISTED:
         put(
             out, f"open: {number(len(tried) - _LISTED)} more (--stats shows all)", 0, style="yellow"
@@ -290,6 +314,8 @@ def _print_searched(out: Console, proof: Proof, obligations: list[Obligation]) -
     lacking = [each for each in obligations if each in proof.searched]
     for each in lacking:
         scopes = _scopes_in_short(proof.searched[each])
+        if bounded := bounded_sets(proof.protocol, proof.searched[each]):
+            scopes += f", and at most {LARGER_SLOTS} members in {' and in '.join(bounded)}"
         by_scopes.setdefault(scopes, []).append(each.label)
     for scopes, names in by_scopes.items():
         put(out, f"no counterexample to {', '.join(names)} {scopes}", 0)
@@ -369,6 +395,18 @@ def _what_is_open(proof: Proof, found: Discharge) -> str:
     counts = inventory_of(proof.protocol.ir).thresholds and not late
     fix = "check the thresholds, or add" if counts else "add"
     return f"perhaps {what}: not decided {why} {fix} a lemma that this step needs"
+
+
+def _what_was_tried(obligation: Obligation, supports: Sequence[Support]) -> str:
+    others = [[name for name in each if name != obligation.lemma] for each in supports]
+    choices = [names for names in others if names]
+    if not choices:
+        return "tried: no other lemma, and all lemmas; small models suggest no choice among them"
+    shortest = min(choices, key=len)
+    return (
+        f"tried: no other lemma, all lemmas, and {counted(len(choices), 'choice')} that small "
+        f"models suggest, such as {', '.join(shortest)}"
+    )
 
 
 def _print_small_step(

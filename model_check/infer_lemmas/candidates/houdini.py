@@ -7,7 +7,6 @@ Each action must preserve a candidate if all remaining ones hold (Flanagan and L
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Iterator
 from dataclasses import replace
 
 import z3
@@ -18,7 +17,6 @@ from ionian.model_check.prove.proof_obligations.obligations import (
     IMPLICATION,
     INITIATION,
     Obligation,
-    Query,
 )
 from ionian.model_check.prove.solving.prover import Discharge, Limits, Prover, Support
 from ionian.spec.language import Protocol
@@ -47,19 +45,12 @@ class Houdini(Prover):
             if n in self.alive and (obligation.action == IMPLICATION or n not in theorems)
         ]
 
-    def attempts(
-        self, query: Query, obligation: Obligation, hint: Support | None
-    ) -> Iterator[Support]:
-        """The sets of lemmas to try: first those that people wrote, then also templates."""
-        said = tuple(n for n in self.usable(obligation) if n not in self.generated)
-        yield said
-        yield from super().attempts(query, obligation, hint)
-
-    def at_once(
-        self, query: Query, obligation: Obligation, hint: Support | None, seconds: float
-    ) -> Support | None:
-        """None. This shortcut only postpones the search in small clusters, which is unused here."""
-        return None
+    def discharge(
+        self, obligation: Obligation, hint: Discharge | None = None, related: Support = ()
+    ) -> Discharge:
+        """Prefer the lemmas that people wrote to the templates."""
+        written = (n for n in self.usable(obligation) if n not in self.generated)
+        return super().discharge(obligation, hint, (*related, *written))
 
     def small_step(self, obligation: Obligation) -> SmallStep | None:
         """None. A small cluster would assume all candidates, dropped ones included."""

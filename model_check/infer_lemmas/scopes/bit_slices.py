@@ -9,6 +9,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from ionian.model_check.bounded.circuit import FALSE, TRUE, Circuit, Literal
+from ionian.model_check.shared.process.deadline import check_deadline
 
 Bits = NDArray[np.bool_]
 
@@ -41,6 +42,7 @@ class BitSlices:
 
     def compute(self, gates: Gates) -> None:
         """Compute gates from their inputs."""
+        check_deadline()
         values, everywhere = self.values, self.everywhere
         for x, is_choice, inputs in gates.gates:
             if is_choice:

@@ -18,7 +18,7 @@ from ionian.model_check.infer_lemmas.scopes.bit_slices import Bits
 from ionian.model_check.infer_lemmas.scopes.instance import Instance
 from ionian.model_check.prove.counterexamples.finite_models import goal_of
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
-from ionian.model_check.shared.process.deadline import check_deadline
+from ionian.model_check.shared.process.deadline import check_deadline, seconds_for_query
 from ionian.spec.language import ir
 
 Goal: TypeAlias = str | Clause
@@ -77,7 +77,9 @@ class _CoreSolver(Solver):
         if FALSE in assumed:
             return {FALSE}
         terms = {x: self._term(x) for x in assumed if x != TRUE}
+        self._solver.set("timeout", sat.z3_limit(1000 * seconds_for_query()))
         verdict = self._interruptibly(list(terms.values()))
+        check_deadline()
         if verdict == z3.sat:
             return Answer("sat", self.circuit, model=self._solver.model())
         if verdict != z3.unsat:

@@ -15,12 +15,15 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
+from ionian.model_check.bounded.arbitrary_state import Arbitrary
 from ionian.model_check.bounded.counterexample import DEFINED as EVERYTHING_DEFINED
 from ionian.model_check.bounded.counterexample import (
+    MASK_LIMIT,
     Counterexample,
     InductionSteps,
     explain_failure,
 )
+from ionian.model_check.bounded.steps import Encoder
 from ionian.model_check.explore.interpreted.checks import RefinementMapping
 from ionian.model_check.prove.counterexamples.cti_records import (
     Clusters,
@@ -52,6 +55,8 @@ and of ordered sorts. In the last cluster, one node is a quorum.
 """
 SLOTS = 2
 """The maximum number of members of a set that is too large to enumerate."""
+LARGER_SLOTS = 4
+"""The same for an obligation that the solver has left open. It is the default of `induct`."""
 
 
 def goal_of(lemma: str) -> str:
@@ -110,6 +115,12 @@ def next_cluster(
         if allows(protocol.ir, without, sizes | {name: size}):
             sizes[name] = size
     return {name: size for name, size in sizes.items() if name not in kind_names(protocol.ir)}
+
+
+def bounded_sets(protocol: type[Protocol], scopes: Iterable[dict[str, int]]) -> list[str]:
+    """The variables that have a set too large to enumerate, in any of these scopes."""
+    encoders = (Encoder(protocol(Scope(**sizes)), MASK_LIMIT) for sizes in scopes)
+    return sorted({name for each in encoders for name in Arbitrary(each, SLOTS).bounded})
 
 
 def _usable(
@@ -181,8 +192,10 @@ class SmallStep:
 class SmallClusters:
     """The small clusters of a protocol with lemmas. Some of its rules may be removed."""
 
-    def __init__(self, protocol: type[Protocol], without: frozenset[str]) -> None:
-        self.protocol, self.without = protocol, without
+    def __init__(
+        self, protocol: type[Protocol], without: frozenset[str], slots: int = SLOTS
+    ) -> None:
+        self.protocol, self.without, self._slots = protocol, without, slots
         self._clusters = Clusters(protocol, without)
         self._steps: dict[Scope, InductionSteps] = {}
         self.searched: dict[Obligation, list[dict[str, int]]] = {}
@@ -208,7 +221,7 @@ class SmallClusters:
             if obligation.action == INITIATION:
                 example = _initial(cluster, obligation.lemma, ends)
             elif obligation.action == IMPLICATION:
-                example = _implied(cluster, goal, ends)
+                example = _implied(cluster, goal, self._slots, ends)
             else:
                 example = self._step(cluster, obligation, ends)
             if example is not None:
@@ -225,7 +238,7 @@ class SmallClusters:
         """Find a step of the action that violates the goal, from a state with all lemmas true."""
         if cluster.scope not in self._steps:
             properties, mappings = cluster.ir.safety_properties, cluster.ir.refinements
-            self._steps[cluster.scope] = InductionSteps(cluster, 1, properties, SLOTS)
+            self._steps[cluster.scope] = InductionSteps(cluster, 1, properties, self._slots)
             # Build all goals at once. The numbers of the gates, and so the counterexample, must not
             # depend on the order of queries.
             for goal in (*(p.name for p in properties), DEFINED, *(m.name for m in mappings)):
@@ -260,7 +273,9 @@ def _is_switched_off(cluster: Protocol, obligation: Obligation) -> bool:
     return bool({obligation.action, obligation.lemma} & (whole - left))
 
 
-def _implied(cluster: Protocol, goal: ir.Property | None, ends: float) -> Counterexample | None:
+def _implied(
+    cluster: Protocol, goal: ir.Property | None, slots: int, ends: float
+) -> Counterexample | None:
     """Find a state that violates a theorem but satisfies all lemmas and the earlier theorems.
 
     Without a goal, find a state in which some property has no value.
@@ -269,9 +284,9 @@ def _implied(cluster: Protocol, goal: ir.Property | None, ends: float) -> Counte
     if goal is not None:
         later = cluster.theorems[cluster.theorems.index(goal.name) :]
         assumed = [prop for prop in invariants if prop.name not in later]
-        unrolling = InductionSteps(cluster, 0, assumed, SLOTS)
+        unrolling = InductionSteps(cluster, 0, assumed, slots)
         return unrolling.find(goal.name, unrolling.fails(goal.name), ends)
-    unrolling = InductionSteps(cluster, 0, (), SLOTS)
+    unrolling = InductionSteps(cluster, 0, (), slots)
     for prop in invariants:
         holds, defined = unrolling.value(prop)
         unrolling.conditions.append(unrolling.encoder.circuit.any_of((holds, -defined)))

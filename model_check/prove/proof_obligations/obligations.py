@@ -68,6 +68,10 @@ class Obligation:
         return f"{self.action}/{self.lemma}"
 
 
+LEMMAS_ARE_DEFINED = Obligation(IMPLICATION, DEFINED)
+"""It is decided before all others, because an undefined lemma makes them meaningless."""
+
+
 @dataclass(frozen=True)
 class Query:
     """One path of an obligation, or one case of it.

@@ -13,12 +13,15 @@ import z3
 from ionian.model_check.prove.counterexamples.false_lemmas import LemmaSearch
 from ionian.model_check.prove.proof_obligations.obligations import Obligation
 from ionian.model_check.prove.solving.cache import Caching, ObligationCache
-from ionian.model_check.prove.solving.prover import Discharge, Limits, Prover, Support
+from ionian.model_check.prove.solving.prover import Discharge, Limits, Postponed, Prover, Support
 from ionian.model_check.shared.process import workers
 from ionian.spec.language import Protocol
 
 IN_THIS_PROCESS = -1
 """In the place of a number of jobs: start no process. Then the task need not be picklable."""
+
+_Job = Obligation | Postponed
+_Outcome = Discharge | Postponed
 
 
 @dataclass(frozen=True)
@@ -40,43 +43,40 @@ class Task:
     """Whether to look for a run that makes a lemma false, if one of its obligations resists."""
 
 
-def _begin(task: Task) -> Callable[[Obligation], Discharge]:
+def _begin(task: Task) -> Callable[[_Job], _Outcome]:
     try:
         return _discharger(task)
     except z3.Z3Exception as error:
         raise MemoryError(str(error)) from error
 
 
-def _discharger(task: Task) -> Callable[[Obligation], Discharge]:
+def _discharger(task: Task) -> Callable[[_Job], _Outcome]:
     protocol, limits = task.load(), task.limits
     prover = Prover(protocol, task.without, limits)
     if task.searches_runs:
         prover.falsify = LemmaSearch(protocol, task.without, limits.timeout, limits.memory).find
     cache = None if task.caching is Caching.OFF else ObligationCache(prover.known, limits.seed)
-    return lambda obligation: _discharge(prover, obligation, task, cache)
+    return lambda job: _work_on(prover, job, task, cache)
 
 
-def _discharge(
-    prover: Prover, obligation: Obligation, task: Task, cache: ObligationCache | None
-) -> Discharge:
-    began = time.perf_counter()
+def _work_on(prover: Prover, job: _Job, task: Task, cache: ObligationCache | None) -> _Outcome:
+    began, obligation = time.perf_counter(), _obligation_of(job)
     try:
         hint, related = task.hints.get(obligation), task.related.get(obligation, ())
-        if cache is None:
-            return prover.discharge(obligation, hint, related)
-        is_fresh = task.caching is Caching.RENEW
-        return prover.recall_or_discharge(obligation, hint, related, cache, is_fresh=is_fresh)
+        return prover.work_on(job, hint, related, cache, is_fresh=task.caching is Caching.RENEW)
     except (MemoryError, z3.Z3Exception) as error:
-        return Discharge(
-            obligation, "unknown", time.perf_counter() - began, reason=str(error) or "out of memory"
-        )
+        return _lost(job, str(error) or "out of memory", time.perf_counter() - began)
 
 
-def _lost(obligation: Obligation, reason: str, seconds: float) -> Discharge:
-    return Discharge(obligation, "unknown", seconds, reason=reason)
+def _obligation_of(job: _Job) -> Obligation:
+    return job.obligation if isinstance(job, Postponed) else job
 
 
-class Worker(workers.Worker[Obligation, Discharge]):
+def _lost(job: _Job, reason: str, seconds: float) -> Discharge:
+    return Discharge(_obligation_of(job), "unknown", seconds, reason=reason)
+
+
+class Worker(workers.Worker[_Job, _Outcome]):
     """A prover's process. The outcome is `unknown` if the process dies."""
 
     def __init__(self, task: Task) -> None:
@@ -85,24 +85,36 @@ class Worker(workers.Worker[Obligation, Discharge]):
     @property
     def obligation(self) -> Obligation | None:
         """The obligation that the process is working on."""
-        return self.job
+        return None if self.job is None else _obligation_of(self.job)
 
-    def give(self, obligation: Obligation) -> None:
+    def give(self, obligation: _Job) -> None:
         """Send the process an obligation. `take` returns the outcome."""
         super().give(obligation)
 
 
 def discharge_all(
-    task: Task, obligations: Sequence[Obligation], jobs: int, progress: Callable[[Discharge], None]
+    task: Task,
+    obligations: Sequence[Obligation],
+    jobs: int,
+    progress: Callable[[Discharge], None],
+    postpone: Callable[[Obligation], None] = lambda _: None,
 ) -> None:
     """Discharge obligations in several processes.
 
-    `progress` receives each outcome as it comes. No process outlives the call.
+    All are tried briefly before the hard ones get more time. `progress` receives each outcome as it
+    comes, and `postpone` each obligation that goes to the end of the queue. No process outlives the
+    call.
     """
+    queue: list[_Job] = list(obligations)
     if jobs == IN_THIS_PROCESS:
-        for outcome in map(_discharger(task), obligations):
-            progress(outcome)
-        return
-    with closing(workers.share(obligations, partial(Worker, task), jobs)) as outcomes:
+        work_on = _discharger(task)
+        outcomes = (work_on(job) for job in queue)
+    else:
+        outcomes = workers.share(queue, partial(Worker, task), jobs)
+    with closing(outcomes):
         for outcome in outcomes:
-            progress(outcome)
+            if isinstance(outcome, Postponed):
+                queue.append(outcome)
+                postpone(outcome.obligation)
+            else:
+                progress(outcome)

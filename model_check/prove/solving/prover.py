@@ -1,4 +1,7 @@
-"""Discharges obligations: one solver query for each path, first with few lemmas, then with more.
+"""Discharges obligations: one solver query for each path, with as few lemmas as possible.
+
+Brief attempts decide most obligations. The others are postponed, and then get a search for their
+lemmas, a search for a counterexample, and the solver's full time.
 
 Only `unsat` counts. An obligation is open if no set of lemmas discharges it within the limit. Then
 the proof is open, too.
@@ -7,10 +10,9 @@ the proof is open, too.
 from __future__ import annotations
 
 import functools
-import itertools
 import time
-from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 
 import z3
 
@@ -24,12 +26,14 @@ from ionian.model_check.prove.encoding.thresholds.inventory import inventory_of
 from ionian.model_check.prove.proof_obligations.obligations import (
     IMPLICATION,
     INITIATION,
+    LEMMAS_ARE_DEFINED,
     UNTOUCHED,
     Encoding,
     Obligation,
     Query,
 )
 from ionian.model_check.prove.solving.cache import ObligationCache
+from ionian.model_check.prove.solving.support_search import SupportSearch
 from ionian.model_check.shared.process.deadline import check_deadline, seconds_for_query
 from ionian.model_check.shared.process.workers import lacked_memory
 from ionian.spec.language import Protocol
@@ -42,6 +46,9 @@ query only after CLOCK_FACTOR times its seconds.
 
 _MATCHING, _RESTART = 0.15, 0.5
 """The seconds of the attempts with a hint: by matching alone, and then for each seed."""
+
+_BRIEF = 0.04
+"""The seconds of each first attempt without a hint."""
 
 _RESISTS = 2.0
 """A query resists if it is open after this many seconds. Compiling its lemma takes as long."""
@@ -56,6 +63,21 @@ Support = tuple[str, ...]
 
 A variable's name denotes the formula that its value exists.
 """
+
+
+@dataclass(frozen=True)
+class _Strategy:
+    options: Mapping[str, int]
+    is_bare: bool = False
+
+
+_STRATEGIES = (
+    _Strategy({}),
+    _Strategy({"mbqi.max_cexs": 8}),
+    _Strategy({"pull_nested_quantifiers": True}),
+    _Strategy({}, is_bare=True),
+)
+"""Even with the right lemmas, one of these often takes a moment where the others never end."""
 
 
 @dataclass(frozen=True)
@@ -82,6 +104,8 @@ class Discharge:
         counterexample: A counterexample to induction in a small cluster, if one was found.
         false_lemma: A run that makes its lemma false. The solver has then not had its full time.
         is_reused: Whether the answer comes from the cache.
+        tried: For the path that stays open, the supports that the search has suggested in vain.
+            None if there was no search.
     """
 
     obligation: Obligation
@@ -92,11 +116,21 @@ class Discharge:
     counterexample: SmallStep | None = None
     false_lemma: FalseLemma | None = None
     is_reused: bool = False
+    tried: tuple[Support, ...] | None = field(default=None, kw_only=True)
 
     @property
     def discharged(self) -> bool:
         """Whether the obligation is proved."""
         return self.result == "unsat"
+
+
+@dataclass(frozen=True)
+class Postponed:
+    """An obligation that the brief attempts have not decided. An open path has no support."""
+
+    obligation: Obligation
+    support: tuple[Support | None, ...]
+    seconds: float = 0.0
 
 
 class Prover:
@@ -111,6 +145,7 @@ class Prover:
     ) -> None:
         self.encoding = encoding or Encoding(protocol, without)
         self.clusters = SmallClusters(protocol, without)
+        self.search = SupportSearch(self.encoding, self.known)
         self.limits = limits
         self.falsify: Callable[[Obligation], FalseLemma | None] = lambda _: None
         """Looks for a run that makes the lemma false, if an obligation resists."""
@@ -151,78 +186,167 @@ class Prover:
 
         The lemmas of an earlier outcome, the `hint`, are tried first, and then also those in
         `related`.
-
-        If the first quick queries fail, the small clusters are searched next. Only then does the
-        solver get its full time.
         """
-        began = time.perf_counter()
-        return self._solve(obligation, self.encoding.queries(obligation), hint, related, began)
-
-    def recall_or_discharge(
-        self,
-        obligation: Obligation,
-        hint: Discharge | None,
-        related: Support,
-        cache: ObligationCache,
-        *,
-        is_fresh: bool = False,
-    ) -> Discharge:
-        """The same, but with the cache's answer unless `is_fresh`. Only `unsat` is kept."""
-        began, encoding = time.perf_counter(), self.encoding
-        queries = encoding.queries(obligation)
-        key = cache.key_of(obligation, queries)
-        usable = {*self.usable(obligation), *encoding.totality}
-        support = None if is_fresh else cache.find(key, encoding.axioms, usable)
-        if support is not None:
-            seconds = time.perf_counter() - began
-            return Discharge(obligation, "unsat", seconds, support, is_reused=True)
-        found = self._solve(obligation, queries, hint, related, began)
-        if found.discharged:
-            cache.keep(key, encoding.axioms, found.support)
+        job: Obligation | Postponed = obligation
+        while isinstance(found := self.work_on(job, hint, related), Postponed):
+            job = found
         return found
 
-    def _solve(
+    def work_on(
+        self,
+        job: Obligation | Postponed,
+        hint: Discharge | None,
+        related: Support,
+        cache: ObligationCache | None = None,
+        *,
+        is_fresh: bool = False,
+    ) -> Discharge | Postponed:
+        """Try a new obligation briefly, or finish a postponed one.
+
+        The cache answers unless `is_fresh`. It keeps only `unsat`.
+        """
+        began, encoding = time.perf_counter(), self.encoding
+        obligation = job.obligation if isinstance(job, Postponed) else job
+        queries = encoding.queries(obligation)
+        key = cache.key_of(obligation, queries) if cache else ""
+        if cache and not is_fresh:
+            support = cache.find(key, encoding.axioms, self._assumable(obligation))
+            if support is not None:
+                seconds = time.perf_counter() - began
+                return Discharge(obligation, "unsat", seconds, support, is_reused=True)
+        found: Discharge | Postponed
+        if isinstance(job, Postponed):
+            found = self._finish(job, queries, hint, related)
+            began -= job.seconds
+        else:
+            found = self._begin(job, queries, hint, related)
+        if cache and isinstance(found, Discharge) and found.discharged:
+            cache.keep(key, encoding.axioms, found.support)
+        return replace(found, seconds=time.perf_counter() - began)
+
+    def _begin(
         self,
         obligation: Obligation,
         queries: Sequence[Query],
         hint: Discharge | None,
         related: Support,
-        began: float,
-    ) -> Discharge:
-        used: list[Support] = []
-        looked, patience = False, 0.0 if hint is None else 5 * hint.seconds
+    ) -> Discharge | Postponed:
+        used: list[Support | None] = []
+        seconds = 0.0 if hint is None else 5 * hint.seconds
         for query, known in zip(queries, self.hinted(hint, len(queries)), strict=True):
-            support = self.as_before(query, obligation, known, patience)
+            support = self.as_before(query, obligation, known, seconds)
             if support is None:
-                support = self.at_once(query, obligation, known, max(1.0, patience))
-            if support is None and related:
-                support = self.with_related(query, obligation, (*(known or ()), *related))
-            if support is None and not looked:
-                looked, found = True, self.small_step(obligation)
-                if found is not None:
-                    return Discharge(
-                        obligation,
-                        "sat",
-                        time.perf_counter() - began,
-                        tuple(used),
-                        counterexample=found,
-                    )
+                support = self._briefly(query, obligation, (*(known or ()), *related))
+            # A counterexample must not wait for the hard obligations.
+            if support is None and self.search.seems_false(query, self.everything(obligation)):
+                if step := self.small_step(obligation):
+                    return Discharge(obligation, "sat", counterexample=step)
+                used += [None] * (len(queries) - len(used))
+                break
+            used.append(support)
+        postponed = Postponed(obligation, tuple(used))
+        if None in used and obligation != LEMMAS_ARE_DEFINED:
+            return postponed
+        return self._finish(postponed, queries, hint, related)
+
+    def _finish(
+        self, job: Postponed, queries: Sequence[Query], hint: Discharge | None, related: Support
+    ) -> Discharge:
+        obligation, hints = job.obligation, self.hinted(hint, len(queries))
+        used: list[Support] = []
+        for query, earlier, known in zip(queries, job.support, hints, strict=True):
+            support = earlier
             if support is None:
-                result, support = self.refute(query, obligation, known)
-                if result != z3.unsat:
-                    return Discharge(
-                        obligation,
-                        str(result),
-                        time.perf_counter() - began,
-                        tuple(used),
-                        self._reason,
-                        false_lemma=self._false_lemma(obligation) if result == z3.unknown else None,
-                    )
+                likely = self._with_own(obligation, (*(known or ()), *related))
+                found = self._thoroughly(query, obligation, likely if related else known)
+                if not found.discharged:
+                    return replace(found, support=tuple(used))
+                (support,) = found.support
             if obligation.about is not None and support:
                 # Hints are for all properties. Each lemma that stays here must be proved, too.
                 support = self.core(query, support, 1.0)
             used.append(support)
-        return Discharge(obligation, "unsat", time.perf_counter() - began, tuple(used))
+        return Discharge(obligation, "unsat", support=tuple(used))
+
+    def _briefly(self, query: Query, obligation: Obligation, likely: Support) -> Support | None:
+        """Try the lemma alone, with its `uses`, with the likely lemmas, and with all."""
+        own, seconds = self._with_own(obligation, ()), min(_BRIEF, self.limits.timeout / 8)
+        if query is UNTOUCHED:
+            return own
+        choices = ((), self._uses(obligation), likely, self.usable(obligation))
+        for support in dict.fromkeys(self._with_own(obligation, each) for each in choices):
+            if self._by_matching(query, support, seconds):
+                return own if support == own else self._reduced(query, support)
+            if support == own and self.check(query, own, seconds) == z3.unsat:
+                return own
+        return None
+
+    def _thoroughly(self, query: Query, obligation: Obligation, hint: Support | None) -> Discharge:
+        """The outcome of one hard path. The search has its own time, which no hint can use up."""
+        tried: list[Support] = []
+        if (support := self._search(query, obligation, hint or (), tried)) is not None:
+            return Discharge(obligation, "unsat", support=(support,))
+        support = tuple(self.usable(obligation))
+        if not self.confirms(query, support, 0):
+            if step := self.small_step(obligation):
+                return Discharge(obligation, "sat", counterexample=step)
+            result, support = self.refute(query, obligation, hint)
+            if result != z3.unsat:
+                return Discharge(
+                    obligation,
+                    str(result),
+                    reason=self._reason,
+                    false_lemma=self._false_lemma(obligation) if result == z3.unknown else None,
+                    tried=tuple(dict.fromkeys(tried)) if self.usable(obligation) else None,
+                )
+        return Discharge(obligation, "unsat", support=(self._reduced(query, support),))
+
+    def _search(
+        self, query: Query, obligation: Obligation, likely: Support, tried: list[Support]
+    ) -> Support | None:
+        """The first suggested support that refutes a query. The others are added to `tried`."""
+        own, left = self._with_own(obligation, ()), self.limits.timeout
+        offered = self._by_preference(query, obligation, likely)
+        for support in self.search.suggestions(query, own, offered):
+            if self._by_matching(query, support, min(_BRIEF, left)):
+                return support
+            seconds = min(_RESTART * (1 + tried.count(support)), left / len(_STRATEGIES))
+            if self._by_any_strategy(query, support, seconds, self.limits.seed + len(tried)):
+                return support
+            tried.append(support)
+            left -= len(_STRATEGIES) * seconds
+            if left <= 0:
+                break
+        return None
+
+    def _by_any_strategy(self, query: Query, support: Support, seconds: float, seed: int) -> bool:
+        formulas = self._relevant(query, support)
+        for strategy in _STRATEGIES:
+            solver = self._solver(seconds, strategy.is_bare)
+            solver.set(random_seed=seed, **strategy.options)
+            if (result := self._ask(solver, formulas, seconds)) != z3.unknown:
+                return bool(result == z3.unsat)
+        return False
+
+    def _by_preference(self, query: Query, obligation: Obligation, likely: Support) -> Support:
+        """All that may be assumed. A late theorem spares the solver the longest argument."""
+        ranked = self.ranked(query, self.usable(obligation))
+        lemmas = sorted(ranked, key=lambda name: self._traits(name)[1])
+        first = (*self._uses(obligation), *likely, *reversed(self.encoding.theorems))
+        return self._with_own(obligation, (*first, *lemmas, *self.everything(obligation)))
+
+    def _assumable(self, obligation: Obligation) -> set[str]:
+        return {*self.usable(obligation), *self.encoding.totality}
+
+    def _with_own(self, obligation: Obligation, names: Sequence[str]) -> Support:
+        """The obligation's lemma and some others, as far as they may be assumed."""
+        assumable = self._assumable(obligation)
+        return tuple(n for n in dict.fromkeys((obligation.lemma, *names)) if n in assumable)
+
+    def _uses(self, obligation: Obligation) -> Support:
+        properties = self.encoding.properties
+        stated = properties.get(obligation.lemma)
+        return tuple(present_name(name, properties) for name in (stated.uses if stated else ()))
 
     @staticmethod
     def hinted(hint: Discharge | None, count: int) -> tuple[Support | None, ...]:
@@ -245,6 +369,11 @@ class Prover:
             *(self.known(name) for name in support),
         ]
 
+    def _relevant(self, query: Query, support: Support) -> list[z3.BoolRef]:
+        """The same without the axioms that concern none of the other formulas."""
+        own = [*query.facts, query.goal, *map(self.known, support)]
+        return [*self.encoding.axioms_for(own), *own]
+
     def small_step(self, obligation: Obligation) -> SmallStep | None:
         """A counterexample to induction in a small cluster."""
         if obligation.lemma in self.encoding.arithmetic:
@@ -254,12 +383,15 @@ class Prover:
     def as_before(
         self, query: Query, obligation: Obligation, hint: Support | None, seconds: float
     ) -> Support | None:
-        """The usable lemmas of a hint, if `confirms` refutes the query with them."""
+        """The usable lemmas of a hint, if they refute the query in about the given time."""
         if hint is None:
             return None
-        usable = {*self.usable(obligation), *self.encoding.totality}
-        support = tuple(name for name in hint if name in usable)
-        return support if self.confirms(query, support, seconds) else None
+        assumable = self._assumable(obligation)
+        support = tuple(name for name in hint if name in assumable)
+        if self.confirms(query, support, seconds):
+            return support
+        seconds = min(max(1.0, seconds), self.limits.timeout / 2)
+        return support if self.check(query, support, seconds) == z3.unsat else None
 
     def confirms(self, query: Query, support: Support, seconds: float) -> bool:
         """Whether short attempts refute a query for which the right lemmas are known.
@@ -272,12 +404,9 @@ class Prover:
         if query.is_arithmetic:
             return False
         most = self.limits.timeout / 4
-        solver = self._solver(min(_MATCHING, most), is_bare=True)
-        solver.set("mbqi", False)
-        if self._ask(solver, self.formulas(query, support), _MATCHING) == z3.unsat:
+        if self._by_matching(query, support, min(_MATCHING, most)):
             return True
-        own = [*query.facts, query.goal, *map(self.known, support)]
-        formulas = [*self.encoding.axioms_for(own), *own]
+        formulas = self._relevant(query, support)
         for attempt in range(max(1, int(min(seconds, most) / _RESTART))):
             solver = self._solver(min(_RESTART, most), is_bare=True)
             solver.set("random_seed", self.limits.seed + attempt)
@@ -285,27 +414,10 @@ class Prover:
                 return bool(result == z3.unsat)
         return False
 
-    def at_once(
-        self, query: Query, obligation: Obligation, hint: Support | None, seconds: float
-    ) -> Support | None:
-        """Try to refute a query without a search for lemmas.
-
-        It tries the lemmas from the hint, and the lemma alone. Returns None if neither works within
-        the time.
-        """
-        for support in itertools.islice(self.attempts(query, obligation, hint), 2):
-            if self.check(query, support, min(seconds, self.limits.timeout / 2)) == z3.unsat:
-                return support
-        return None
-
-    def with_related(self, query: Query, obligation: Obligation, lemmas: Support) -> Support | None:
-        """Try to refute a query with the obligation's lemma and some others, in a short time."""
-        usable = {*self.usable(obligation), *self.encoding.totality}
-        support = tuple(n for n in dict.fromkeys((obligation.lemma, *lemmas)) if n in usable)
-        seconds = self.limits.timeout / 8
-        if self.confirms(query, support, 0) or self.check(query, support, seconds) == z3.unsat:
-            return support
-        return None
+    def _by_matching(self, query: Query, support: Support, seconds: float) -> bool:
+        """Whether E-matching alone refutes a query."""
+        result = self._ask(self._matcher(seconds), self.formulas(query, support), seconds)
+        return bool(result == z3.unsat)
 
     def refute(
         self, query: Query, obligation: Obligation, hint: Support | None
@@ -320,6 +432,8 @@ class Prover:
         has_thresholds = bool(inventory_of(self.encoding.ir).thresholds)
         if hint is None and has_thresholds and self.confirms(query, usable, left / 4):
             return z3.unsat, usable
+        uses = self._uses(obligation)
+        named = self._with_own(obligation, uses) if uses else None
         for support in self.attempts(query, obligation, hint):
             if (
                 self.check(
@@ -328,7 +442,8 @@ class Prover:
                 == z3.unsat
             ):
                 return z3.unsat, support
-            left -= self._spent
+            if support != named:  # a wrong `uses` must not take the time of the others
+                left -= self._spent
             resists = self.limits.timeout - left > _RESISTS
             if left <= 0 or (resists and self._false_lemma(obligation)):
                 return z3.unknown, ()
@@ -357,10 +472,8 @@ class Prover:
         own = (obligation.lemma,) if obligation.lemma in usable else ()
         if hint is not None and set(hint) <= {*usable, *self.encoding.totality}:
             yield hint
-        stated = self.encoding.properties.get(obligation.lemma)
-        if stated is not None and stated.uses:
-            named = (present_name(name, self.encoding.properties) for name in stated.uses)
-            yield (*own, *(name for name in named if name in usable))
+        if uses := self._uses(obligation):
+            yield self._with_own(obligation, uses)
         if usable:
             yield own
             # At first, leave out lemmas whose instantiation keeps producing new terms.
@@ -394,10 +507,16 @@ class Prover:
         return self._ask(self._solver(seconds), self.formulas(query, support), seconds)
 
     def _ask(
-        self, solver: z3.Solver, formulas: Sequence[z3.BoolRef], seconds: float
+        self,
+        solver: z3.Solver,
+        formulas: Sequence[z3.BoolRef],
+        seconds: float,
+        tracked: Support = (),
     ) -> z3.CheckSatResult:
         try:
             assert_all(solver, formulas)
+            for name in tracked:
+                solver.assert_and_track(self.known(name).translate(solver.ctx), f"{_USES}{name}")
             result = solver.check()
             self._spent = solver.statistics().get_key_value("rlimit count") / STEPS_PER_SECOND
         except z3.Z3Exception as error:
@@ -412,12 +531,15 @@ class Prover:
         solver = (z3.SimpleSolver if is_bare else z3.Solver)(ctx=z3.Context())
         solver.set("rlimit", z3_limit(seconds * STEPS_PER_SECOND))
         # A short attempt must not depend on the machine's load.
-        by_the_clock = CLOCK_FACTOR * (
-            max(seconds, self.limits.timeout / 8) if is_bare else seconds
-        )
+        by_the_clock = CLOCK_FACTOR * max(seconds, self.limits.timeout / 8)
         solver.set("timeout", z3_limit(1000 * min(by_the_clock, seconds_for_query())))
         solver.set("random_seed", self.limits.seed)
         solver.set("ctrl_c", False)
+        return solver
+
+    def _matcher(self, seconds: float) -> z3.Solver:
+        solver = self._solver(seconds, is_bare=True)
+        solver.set("mbqi", False)
         return solver
 
     def core(self, query: Query, support: Support, seconds: float) -> Support:
@@ -425,13 +547,26 @@ class Prover:
 
         All of it if finding this out takes the solver too much time.
         """
-        solver = self._solver(seconds)
-        context = solver.ctx
-        solver.add(*(formula.translate(context) for formula in self.formulas(query, ())))
-        for name in support:
-            solver.assert_and_track(self.known(name).translate(context), f"{_USES}{name}")
-        if solver.check() != z3.unsat:
-            return support
+        used = self._used(self._solver(seconds), query, support, seconds)
+        return support if used is None else used
+
+    def _reduced(self, query: Query, support: Support) -> Support:
+        """A part of a support that refutes the query, too, if one is found at once; else all.
+
+        With `--property`, each lemma in a support must be proved. And an edit to one repeats the
+        query.
+        """
+        used = self._used(self._matcher(_MATCHING), query, support, _MATCHING)
+        if used is None:
+            used = self.core(query, support, _RESTART)
+        return used if used == support or self.confirms(query, used, 0) else support
+
+    def _used(
+        self, solver: z3.Solver, query: Query, support: Support, seconds: float
+    ) -> Support | None:
+        """The solver's unsat core. None unless it refutes the query."""
+        if self._ask(solver, self.formulas(query, ()), seconds, tracked=support) != z3.unsat:
+            return None
         used = {str(mark).removeprefix(_USES) for mark in solver.unsat_core()}
         return tuple(name for name in support if name in used)
 

@@ -141,7 +141,7 @@ def unbounded(case: Case) -> str:
             INITIATION if case.refuted.before is None else case.refuted.action, case.claim
         )
 
-    def discharge_here(task, obligations, jobs, note):
+    def discharge_here(task, obligations, jobs, note, postpone):
         prover = Prover(task.load(), task.without, task.limits)
         for obligation in sorted(obligations, key=lambda each: each != false):
             note(outcome := prover.discharge(obligation))

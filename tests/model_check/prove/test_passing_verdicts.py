@@ -138,7 +138,7 @@ def load(load_spec):
 def prove(monkeypatch):
     """`prove` within this process, where a test can inject a bug."""
 
-    def discharge_all(task, obligations, jobs, note):
+    def discharge_all(task, obligations, jobs, note, postpone):
         prover = Prover(task.load(), frozenset(), Limits(timeout=2))
         for obligation in obligations:
             note(prover.discharge(obligation))

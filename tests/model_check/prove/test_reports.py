@@ -1,15 +1,22 @@
 """What the report of `prove` says beside its verdict, and what it finds out after a failure."""
 
 import re
+from pathlib import Path
 
 import pytest
 
 from ionian import SpecError, prove
 from ionian.cli.main import run
 from ionian.model_check.infer_lemmas.inference import infer
+from ionian.model_check.infer_lemmas.scopes.instance import Instance
 from ionian.model_check.prove.counterexamples import failing_sizes
+from ionian.model_check.prove.result import assumptions
 from ionian.model_check.prove.solving.processes import IN_THIS_PROCESS
 from ionian.model_check.prove_liveness.proof import prove_liveness
+from ionian.model_check.shared.process.deadline import TimeIsUpError, deadline
+from ionian.report.proofs.proof import lemmas_by_hand
+from ionian.spec.paxos import Paxos
+from ionian.spec.raft import Raft
 
 pytestmark = pytest.mark.slow
 
@@ -95,6 +102,79 @@ def test_a_proof_states_its_assumptions_about_sizes(load_spec):
     assert result.to_json()["assumed"] == stated
     assert "B_B_contain_A" in [each["lemma"] for each in result.to_json()["obligations"]]
     assert "never" not in result.report
+
+
+@pytest.mark.parametrize(
+    ("guard", "stated"),
+    [
+        ("require(self.f > 0 and len(faulty) <= 1)", "self.f > 0 and len(faulty) <= 1"),
+        ("few = len(faulty) <= 1; require(few)", "len(faulty) <= 1"),
+        ("if self.byzantine: require(len(Node) > 5)", "len(Node) > 5, if self.byzantine"),
+        ("if not self.byzantine: require(len(Node) > 5)", "len(Node) > 5, if not self.byzantine"),
+        ("if len(Node) > 5: require(not faulty)", "not faulty, if len(Node) > 5"),
+        ("if faulty: pass\n        else: require(self.f == 0)", "self.f == 0, unless faulty"),
+        ("require(self.f > 0 and len(Node) > 4)", None),
+    ],
+)
+def test_each_guard_about_sizes_is_stated_with_its_condition(load_spec, guard, stated):
+    text = VOTE.replace("require(len(faulty) <= self.f)", guard)
+    text = text.replace("f: Constant", "f: Constant\n    byzantine: Switch")
+    guards = [each for each in assumptions(load_spec(text).Vote) if "requires" in each]
+    assert guards == ([f"`init` requires {stated}"] if stated else [])
+
+
+MESSAGES = """
+from ionian import *
+
+class Node(Sort): pass
+
+@record
+class Message:
+    a: Node; b: Node; c: Node; d: Node; e: Node; f: Node; g: Node
+    h: bool; i: bool; j: bool; k: bool
+
+class Messages(Protocol):
+    default_scope = Scope(node=2)
+    sent: Set[Message]
+    safe: bool
+
+    def init(self) -> None:
+        self.sent, self.safe = set(), True
+
+    @action
+    def start(self) -> None:
+        require(len({m.a for m in self.sent}) >= NEEDED)
+        self.safe = False
+
+    @invariant
+    def stays_safe(self) -> bool:
+        return self.safe
+"""
+
+
+def test_a_counterexample_to_induction_may_need_three_large_messages(load_spec):
+    report = words(prove(load_spec(MESSAGES.replace("NEEDED", "3")).Messages))
+    assert "a state that satisfies all lemmas (node=3)" in report
+    assert '"Write the lemmas"' in report
+    assert "--suggest" not in report
+
+
+def test_a_search_in_vain_states_its_limit_on_sets(load_spec):
+    result = prove(load_spec(MESSAGES.replace("NEEDED", "5")).Messages)
+    assert ", and at most 4 members in sent" in words(result)
+    assert result.to_json()["obligations"][1]["bounded"] == {"sent": 4}
+
+
+def test_a_spec_with_logs_is_referred_to_the_manual():
+    section = "Logs and membership changes"
+    assert f'"{section}"' in lemmas_by_hand(Raft)
+    assert f"## {section}\n" in Path("docs/how-to/prove-a-spec.md").read_text("utf-8")
+    assert lemmas_by_hand(Paxos) == ""
+
+
+def test_the_deadline_of_suggest_also_holds_while_a_scope_is_built():
+    with deadline(-1), pytest.raises(TimeIsUpError):
+        Instance(Paxos(), [])
 
 
 def test_a_proof_names_what_its_cross_check_never_saw(load_spec):

@@ -15,8 +15,9 @@ clusters still count exactly.
 - `terms.py`: terms and tests over numbers, and whether a test is valid.
 - `recognizer.py`: what a comparison of numbers says about counts. Start here.
 - `inventory.py`: the thresholds of a protocol, and what `init` assumes about sizes.
+- `other_guards.py`: the further guards of `init` that a verdict must state.
 - `facts.py`: a fact as a claim of arithmetic, and as an axiom.
-- `fact_search.py`: chooses the facts. It is not trusted.
+- `fact_search.py`, `fact_forms.py`: choose the facts. They are not trusted.
 - `count_formulas.py`: the formula for a comparison.
 - `sizes.py`: the small scopes that the assumptions allow. It is not trusted.
 

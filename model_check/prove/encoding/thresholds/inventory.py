@@ -113,22 +113,30 @@ def _assumptions(body: tuple[ir.Statement, ...], frame: Frame) -> Iterator[Assum
             case ir.If(condition=ir.Const(value=True), then=then):
                 yield from _assumptions(then, frame)
             case ir.Require(condition=condition, rule=rule):
-                tests = _parts_about_sizes(condition, frame)
+                tests = parts_about_sizes(condition, frame)
                 yield from (Assumption(test, rule, statement.place) for test in tests)
 
 
-def _parts_about_sizes(condition: ir.Expr, frame: Frame) -> Iterator[ir.Expr]:
-    condition, frame = frame.unfold(condition)
-    if isinstance(condition, ir.Junction) and condition.operator == "and":
-        for operand in condition.operands:
-            yield from _parts_about_sizes(operand, frame)
-        return
-    with suppress(SpecError):  # the survey lists it
-        if test := without_state(condition, frame):
-            yield test
+def conjuncts(condition: ir.Expr, frame: Frame) -> Iterator[Later]:
+    """The operands of `and`, also behind helpers and local names."""
+    inner, inner_frame = frame.unfold(condition)
+    if isinstance(inner, ir.Junction) and inner.operator == "and":
+        for operand in inner.operands:
+            yield from conjuncts(operand, inner_frame)
+    else:
+        yield Later(condition, frame)
 
 
-def _is_about_numbers(node: object) -> bool:
+def parts_about_sizes(condition: ir.Expr, frame: Frame) -> Iterator[ir.Expr]:
+    """The conjuncts that read only sizes and constants."""
+    for part in conjuncts(condition, frame):
+        with suppress(SpecError):  # the survey lists it
+            if test := without_state(*part.frame.unfold(part.expr)):
+                yield test
+
+
+def is_about_numbers(node: object) -> bool:
+    """Whether a node of the IR is a number, or compares counts."""
     return isinstance(node, ir.IsMajority) or (isinstance(node, ir.Expr) and node.type == INT)
 
 
@@ -193,7 +201,7 @@ class _Survey:
         """Most helpers have no number, and are called many times."""
         if id(called) not in self._has_numbers:
             body = called.body if isinstance(called, ir.Procedure) else (called.body,)
-            has_numbers = any(map(_is_about_numbers, translated(body)))
+            has_numbers = any(map(is_about_numbers, translated(body)))
             is_closed = has_numbers and isinstance(called, ir.Helper) and is_opaque(called)
             self._has_numbers[id(called)] = has_numbers and not is_closed
         return self._has_numbers[id(called)]

@@ -14,7 +14,7 @@ from ionian.model_check.prove.proof_obligations.obligations import obligations_o
 from ionian.model_check.prove.solving import cache
 from ionian.model_check.prove.solving.cache import ObligationCache
 from ionian.model_check.prove.solving.processes import IN_THIS_PROCESS
-from ionian.model_check.prove.solving.prover import Limits, Prover
+from ionian.model_check.prove.solving.prover import Limits, Postponed, Prover
 from tests.seeds import shifted
 
 TEMPLATE = """
@@ -92,7 +92,8 @@ def outcomes(spec, *, is_cached=True, seed=0):
     if not is_cached:
         return [prover.discharge(each) for each in obligations_of(spec)]
     kept = ObligationCache(prover.known, seed)
-    return [prover.recall_or_discharge(each, None, (), kept) for each in obligations_of(spec)]
+    begun = [prover.work_on(each, None, (), kept) for each in obligations_of(spec)]
+    return [prover.work_on(x, None, (), kept) if isinstance(x, Postponed) else x for x in begun]
 
 
 def reused(spec, **options):
@@ -162,6 +163,8 @@ def test_another_solver_or_seed_reuses_nothing(lock, monkeypatch):
 
 def test_an_open_obligation_is_not_kept(lock, folder, monkeypatch):
     monkeypatch.setattr(Prover, "check", lambda *_: z3.unknown)
+    for shortcut in ("_briefly", "_search", "confirms"):
+        monkeypatch.setattr(Prover, shortcut, lambda *_: None)
     assert not any(each.discharged for each in outcomes(lock()))
     assert not folder.exists()
 

@@ -21,21 +21,22 @@ pytestmark = pytest.mark.slow
 @pytest.fixture
 def attempts(monkeypatch):
     """Nothing before the solver finds a run, and the solver cannot decide `acquire/late`."""
-    seconds_given, check, queries = [], Prover.check, {}
+    seconds_given, ask, queries = [], Prover._ask, {}
 
-    def undecided(prover, query, support, seconds):
+    def undecided(prover, solver, formulas, seconds, tracked=()):
         if prover.encoding not in queries:
             hard = proof.Obligation("acquire", "late")
             queries[prover.encoding] = prover.encoding.queries(hard)
-        if not any(query.goal.eq(each.goal) for each in queries[prover.encoding]):
-            return check(prover, query, support, seconds)
+        if not any(one.eq(each.goal) for each in queries[prover.encoding] for one in formulas):
+            return ask(prover, solver, formulas, seconds, tracked)
         seconds_given.append(seconds)
         prover._spent, prover._reason = seconds, "timeout"
         return z3.unknown
 
     monkeypatch.setattr(proof, "_search_first", lambda *_: proof._FirstSearch())
     monkeypatch.setattr(Prover, "small_step", lambda *_: None)
-    monkeypatch.setattr(Prover, "check", undecided)
+    monkeypatch.setattr(Prover, "confirms", lambda *_: False)
+    monkeypatch.setattr(Prover, "_ask", undecided)
     return seconds_given
 
 
