@@ -90,9 +90,11 @@ class NamedCalls(Formulas):
         other._numbers = dict(self._numbers)
         return other
 
-    def range(self, domain: ir.Domain, type_: Type, frame: Frame) -> list[Case]:
+    def range(
+        self, domain: ir.Domain, type_: Type, frame: Frame, only: z3.ExprRef | None = None
+    ) -> list[Case]:
         """The cases for a name's domain."""
-        cases = super().range(domain, type_, frame)
+        cases = super().range(domain, type_, frame, only)
         if isinstance(domain, ir.QuorumDomain):
             self._quorums |= {id(value): (value, constant) for (constant,), _, value in cases}
         return cases

@@ -26,6 +26,17 @@ CORRECT = {
             and self.leader_log[m.term][m.index] == m.entry_term
             and m.prev_term == (self.leader_log[m.term][m.index - 1] if m.index > 1 else 0)
             for m in self.messages)""",
+        """all(any(m == Append(m.term, i, self.leader_log[m.term][i],
+                               self.term_before(self.leader_log[m.term], i))
+                for i in self.leader_log[m.term].indices())
+            for m in self.messages)""",
+        """all(any(i == m.index and self.leader_log[m.term][i] == m.entry_term
+                and self.term_before(self.leader_log[m.term], i) == m.prev_term
+                for i in self.leader_log[m.term].indices())
+            for m in self.messages)""",
+        """all(any(m == Append(t, i, self.leader_log[t][i], self.term_before(self.leader_log[t], i))
+                for t in Term for i in self.leader_log[t].indices())
+            for m in self.messages)""",
     ],
     "one_start": [
         """all(any(all(t <= self.current_term[v] for v in q) for q in quorums(Node))

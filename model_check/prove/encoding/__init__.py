@@ -3,6 +3,7 @@
 - `sorts.py`, `values.py`: uninterpreted sorts, and symbolic values.
 - `formulas.py`, `comparisons.py`, `sequences.py`, `environment.py`: translate expressions.
 - `steps.py`: translates actions into paths.
+- `one_point.py`: an `any` whose name must equal a known value needs no quantifier.
 - `min_max.py`: `min` and `max` of many values, and neighbours in a ring.
 - `thresholds/`: counts, such as `len(votes) > len(Node) // 2`.
 - `sort_order.py`: the order of sorts, if the protocol gives none.

@@ -7,7 +7,7 @@ ground formula claims to exist become constants. This avoids needless alternatio
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from typing import NoReturn, TypeVar
 
 import z3
@@ -24,6 +24,7 @@ from ionian.model_check.prove.encoding.min_max import (
     ring_step,
     wraps_in_ring,
 )
+from ionian.model_check.prove.encoding.one_point import only_witnesses
 from ionian.model_check.prove.encoding.refusals import refusal
 from ionian.model_check.prove.encoding.sequences import new_sequence
 from ionian.model_check.prove.encoding.sorts import (
@@ -124,6 +125,7 @@ class Formulas(Comparisons):
                     universal,
                     ground,
                     lambda inner, g: self.holds(body, inner, truth, g),
+                    only_witnesses(expr, frame),
                 )
             case ir.Call():
                 return passes(self, expr, frame, truth, ground)
@@ -245,16 +247,19 @@ class Formulas(Comparisons):
         universal: bool,
         ground: Ground | None,
         leaf: Callable[[Frame, Ground | None], z3.BoolRef],
+        witnesses: Mapping[str, z3.ExprRef] | None = None,
     ) -> z3.BoolRef:
         """The claim that all values of the binders satisfy the leaf, or that some do.
 
-        Existential variables become constants if the formula is ground.
+        Existential variables become constants if the formula is ground. For a name in `witnesses`,
+        no other value matters.
         """
         if not binders:
             return leaf(frame, ground)
         binder, *rest = binders
         parts = []
-        for variables, within, value in self.range(binder.domain, binder.type, frame):
+        only = witnesses.get(binder.name) if witnesses else None
+        for variables, within, value in self.range(binder.domain, binder.type, frame, only):
             inner, known = (
                 frame.bind(binder.name, value),
                 ground if not (variables and universal) else None,
@@ -263,7 +268,7 @@ class Formulas(Comparisons):
                 within(not universal, known),
                 *(self.holds(f, inner, not universal, known) for f in binder.filters),
             ]
-            body = self._quantified(tuple(rest), inner, universal, known, leaf)
+            body = self._quantified(tuple(rest), inner, universal, known, leaf, witnesses)
             if universal:
                 parts.append(forall(variables, fold_or([*limits, body])))
             else:
@@ -271,13 +276,17 @@ class Formulas(Comparisons):
                 parts.append(claim if known is not None else exists(variables, claim))
         return fold_and(parts) if universal else fold_or(parts)
 
-    def range(self, domain: ir.Domain, type_: Type, frame: Frame) -> list[Case]:
-        """The cases for a name's domain."""
+    def range(
+        self, domain: ir.Domain, type_: Type, frame: Frame, only: z3.ExprRef | None = None
+    ) -> list[Case]:
+        """The cases for a name's domain. They may leave out all values but `only`."""
         universe = self.universe
         match domain:
             case ir.SortDomain(type=SortType() as sort):
-                x = universe.fresh(universe.sort(sort), sort.name.lower())
-                return [((x,), lambda truth, _: signed(truth, universe.inside(x)), Scalar(sort, x))]
+                bound, x = self._variable(sort, sort.name.lower(), only)
+                return [
+                    (bound, lambda truth, _: signed(truth, universe.inside(x)), Scalar(sort, x))
+                ]
             case ir.SortDomain():
                 return [
                     ((), _always, rebuild(universe, type_, shape, ())) for shape, _ in shapes(type_)
@@ -296,14 +305,14 @@ class Formulas(Comparisons):
                 ]
             case ir.IndexDomain(sequence=sequence):
                 assert isinstance(type_, SortType)
-                i = universe.fresh(universe.sort(type_), "i")
+                bound, i = self._variable(type_, "i", only)
 
                 def positioned(truth: bool, ground: Ground | None) -> z3.BoolRef:
                     naming = Naming(universe, ground)
                     found = self.value_as(Entries, sequence, frame, naming)
                     return naming.close(signed(truth, found.has(i)))
 
-                return [((i,), positioned, Scalar(type_, i))]
+                return [(bound, positioned, Scalar(type_, i))]
             case ir.SetDomain(set=members):
                 return [
                     self._from_members(members, type_, shape, columns, frame)
@@ -311,6 +320,15 @@ class Formulas(Comparisons):
                 ]
             case _:
                 raise SpecError(f"`prove` cannot translate a name that ranges over {type_}")
+
+    def _variable(
+        self, sort: SortType, hint: str, only: z3.ExprRef | None
+    ) -> tuple[tuple[z3.ExprRef, ...], z3.ExprRef]:
+        """The variables to bind for an element of a sort, and its term."""
+        if only is not None:
+            return (), only
+        x = self.universe.fresh(self.universe.sort(sort), hint)
+        return (x,), x
 
     def _from_members(
         self, members: ir.Expr, type_: Type, shape: Shape, sorts: tuple[Type, ...], frame: Frame

@@ -317,8 +317,8 @@ def _filters_are_ignored(original: Any) -> Any:
 
 
 def _all_is_any(original: Any) -> Any:
-    return lambda self, binders, frame, universal, ground, leaf: original(
-        self, binders, frame, not universal, None, leaf
+    return lambda self, binders, frame, universal, ground, *rest: original(
+        self, binders, frame, not universal, None, *rest
     )
 
 
