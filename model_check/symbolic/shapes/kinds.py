@@ -7,6 +7,7 @@ which a proof starts include all states that its calls end in.
 from __future__ import annotations
 
 import dataclasses
+import inspect
 import math
 from abc import ABC, abstractmethod
 from collections import deque
@@ -38,7 +39,7 @@ from ionian.model_check.symbolic.values.reals import Real
 from ionian.model_check.symbolic.values.records import field_names, undeclared_in, with_parts
 from ionian.model_check.symbolic.values.rows import Rows
 from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.signals import Unanswered, Undecided
 from ionian.model_check.symbolic.values.terms import (
     INDEX,
     Opaque,
@@ -255,6 +256,10 @@ class Record(Shape):
 
     def any(self, name: str, **given: object) -> Any:
         """An arbitrary one, except for the given fields."""
+        if inspect.getattr_static(self._cls, "__eq__") is object.__eq__:
+            # Two real fields may hold one object, but each field of a pre-state has its own.
+            reason = f"the node holds a {self._cls.__name__}, which `==` compares by identity"
+            raise Unanswered(reason, "make it a named tuple, or a dataclass without `eq=False`")
         chosen = {f: s.any(f"{name}.{f}") for f, s in self._fields.items() if f not in given}
         return build(self._cls, **chosen, **given)
 

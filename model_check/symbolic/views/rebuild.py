@@ -162,11 +162,12 @@ class Builders:
         """A shape makes a record of its own. It would miss the changes of one that it shares."""
         for name, value in viewed.values().items():
             for _, part in held_when(value, lambda x: type(x) not in self._view.placements):
-                if (
-                    id(part) in owners
-                    and is_record(part)
-                    and type(part) not in self._view.placements
-                ):
+                if id(part) not in owners or type(part) in self._view.placements:
+                    continue
+                is_a_container = isinstance(part, Mutable) or is_python(type(part).__module__)
+                owning_field = owners[id(part)].rpartition(".")[2]
+                is_at_home = part is value and owning_field == name.rpartition(".")[2]
+                if is_record(part) or not (is_a_container or is_at_home):
                     reason = f"{owners[id(part)]} and {viewed.placement.name}.{name} are the same"
                     raise Undecided(f"{reason} object", "copy it")
 

@@ -13,7 +13,7 @@ from ionian.conformance.mappings.decorators import Kind
 from ionian.conformance.mappings.evaluation import Step
 from ionian.conformance.paxos.mapping import translate
 from ionian.impl.paxos import Accept, Accepted, Message, Phase, Prepare, Promise
-from ionian.model_check.symbolic.spec.values import Members, Quorum
+from ionian.model_check.symbolic.spec.values import Quorum
 from ionian.model_check.symbolic.values.choices import if_present, mapped, same
 from ionian.model_check.symbolic.values.clusters import Cluster, watched_members
 from ionian.model_check.symbolic.values.per_node_containers import size_of
@@ -84,8 +84,7 @@ class Steps:
 
     def forget_iterations(self) -> None:
         """The path after a loop omits the steps of its messages, so it must not rule them out."""
-        for name in sorted(self._basis.sets_of_messages):
-            self._w.spec.write(name, (), Members.open(*self._w.spec.read(name).known))
+        self._w.spec.let_grow(self._basis.sets_of_messages)
 
     # --- The variant's part of the invariant
 

@@ -33,6 +33,7 @@ _BETWEEN_CALLS = (
     *("let_time_pass", "expire_lease", "bootstrap"),
 )
 """The argument places these steps itself. No path would claim a new guard at the right moment."""
+_IN_LOOPS = ("choose_next_index", "append_entries", "send_snapshot")
 _RESERVED = (
     *("ready_term", "ready_vote", "ready_log", "ready_commit", "written", "snapshot_index"),
     *("disk_term", "disk_vote", "disk_log", "sent_round", "expired", "true_time", "old_before"),
@@ -90,8 +91,8 @@ class Basis:
     def changed_variables(self) -> frozenset[str]:
         """The variables that the variant's statements change, and that an induction could lose.
 
-        No guard reads history, and forgetting a new member of a set only loses knowledge. The
-        frame of `ready` relies on no value of `next_index`.
+        No guard reads history, and `sets_grown_by` has the sets. The frame of `ready`
+        relies on no value of `next_index`.
         """
         spec = self.variant.proved.ir
         writes = [write for each in spec.actions for write in added_writes(each, DurableRaft.ir)]
@@ -101,6 +102,33 @@ class Basis:
             for each in variables
             if each.kind != "history" and not isinstance(each.type, types.SetType)
         ) - {"next_index"}
+
+    def sets_grown_by(self, *actions: str) -> set[str]:
+        """The sets to which some steps may add, if a variant's step or function may notice that.
+
+        An induction takes only one of these steps. A guard such as "no such record exists" would
+        otherwise pass in each of them. The shipped guards only ask for members.
+        """
+        if not self.variant.file:
+            return set()
+        spec = self.variant.proved.ir
+        written = [
+            spec.variable(name) for each in actions for name in ir.written(spec.action(each))
+        ]
+        return {each.name for each in written if isinstance(each.type, types.SetType)}
+
+    @cached_property
+    def sets_grown_in_loops(self) -> set[str]:
+        """The same for the steps of an iteration: those that send, and those that are chosen."""
+        chosen = [name for each in self.variant.functions for name in each.actions]
+        return self.sets_grown_by(*_IN_LOOPS, *chosen)
+
+    @cached_property
+    def memory_read_in_a_crash(self) -> list[ir.Variable]:
+        """The variables of a node that only the variant's `restart` reads."""
+        spec = self.variant.proved.ir
+        names = ir.reads(spec.action("restart")) - ir.reads(DurableRaft.ir.action("restart"))
+        return [each for each in spec.variables if each.name in names and len(each.keys) == 1]
 
     @contextmanager
     def in_use(self) -> Iterator[None]:

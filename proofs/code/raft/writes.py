@@ -250,6 +250,10 @@ def start(pre_state: PreState) -> None:
         if not isinstance(fact, Fact):
             now.run.assume(fact)
     w.spec.use("logs_end_in_reached_terms")
+    # The pre-state has a follower or a candidate whose write has ended. But any node may crash.
+    for each in pre_state.basis.memory_read_in_a_crash:
+        lost = w.spec.universe.any(each.value_type, f"{each.name} before the crash")
+        w.spec.write(each.name, (w.me,), lost)
     w.spec.take("restart", w.me)
     w.applied = mine.snapshot_index
     now.run.show(

@@ -3,6 +3,12 @@
 import pytest
 
 from tests.conformance.refactor_check.repositories import Repository
+from tests.proofs.code.generated.rewrites import (
+    Code,
+    compare_by_identity,
+    make_a_mutable_record,
+    relay_a_request,
+)
 from tests.tiers import long_except
 
 pytestmark = [pytest.mark.inside, pytest.mark.slow]
@@ -83,3 +89,38 @@ def test_a_new_list_in_a_message_never_changes(call, old, new, tmp_path):
     copy.edit("impl/raft/reads.py", old, new)
     found = copy.ionian(f"prove impl raft --nodes 2 --call {call} --workers 1")
     assert "handed out never change" in found.text
+
+
+@pytest.mark.parametrize(
+    ("rewrite", "bug", "expected"),
+    [
+        (make_a_mutable_record, "a reused record", "are the same object"),
+        (compare_by_identity, "identity", "compares by identity"),
+        (relay_a_request, "a non-member", "REFUTED"),
+    ],
+)
+def test_the_pre_states_omit_no_record(rewrite, bug, expected, tmp_path):
+    copy, code = Repository(tmp_path / "copy"), Code(bug, steps=1)
+    rewrite(code, None)
+    for file, text in code.files.items():
+        (copy.folder / file).write_text(text)
+    assert expected in copy.ionian("prove impl paxos --call Accept --workers 1").text
+
+
+READS_A_PROPERTY = """
+from ionian.conformance.mappings import clause
+from ionian.impl import paxos
+from ionian.spec.paxos import Paxos
+class Same(Paxos, variant=True): pass
+@clause
+def is_filled(node: paxos.Proposer, spec):
+    assert node._filled == 1
+"""
+
+
+def test_a_clause_cannot_change_the_pre_state(tmp_path):
+    copy, getter = Repository(tmp_path / "copy"), "def _filled(self): self._wait = 1; return 1"
+    copy.edit(PROPOSER, "def tick(", f"@property\n    {getter}\n\n    def tick(")
+    (copy.folder / "variant.py").write_text(READS_A_PROPERTY)
+    found = copy.ionian("prove impl paxos --variant variant.py --call tick --workers 1")
+    assert "reads the property `_filled`, which has an effect" in found.text

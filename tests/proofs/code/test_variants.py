@@ -293,3 +293,33 @@ def test_plain_values_and_formulas_agree_with_cpython(tmp_path):
                 now.run.assume(same(value, getattr(node, name)))
             wrong = [not_(same(e.formula, w)) for e, w in zip(effects, wanted, strict=True)]
             assert not any(map(now.run.may_be, wrong))
+
+
+@pytest.mark.long
+def test_a_leader_may_crash(tmp_path):
+    guard = "require(self.role[n] != Role.LEADER)"
+    actions = f"def forget(self, n: Node) -> None:\n    {guard}\n    super().forget(n)\n"
+    assert "restart" in failed_claim(prove(write_variant(tmp_path, "", actions), "start"))
+
+
+ONLY_ONCE = """
+from ionian import lemma
+from ionian.proofs.raft.deployed.proof import DeployedRaftProof
+class Proof(Changed, DeployedRaftProof, variant=True):
+    @lemma("told")
+    def nothing_is_told(self) -> bool:
+        return all(False for _ in self.told)
+@clause(uses=("nothing_is_told",))
+def f(node, spec):
+    assert node.current_term >= 0
+"""
+
+
+@pytest.mark.long
+def test_an_iteration_sees_the_records_of_earlier_ones(tmp_path):
+    """The lemma holds before the loop, but the guard holds only for its first request."""
+    guard = "self.role[n] == Role.LEADER and i <= self.commit_index[n]"
+    actions = ACTIONS.replace(guard, "all(False for _ in self.told)")
+    carries = "@carries\ndef g(m: messages.RequestVote, spec):\n    spec.tell(m.sender, 0)\n"
+    file = write_variant(tmp_path, carries + ONLY_ONCE, actions)
+    assert "tell" in failed_claim(prove(file, "TimeoutNow, not leading", nodes=0))

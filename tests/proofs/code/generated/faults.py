@@ -37,5 +37,14 @@ FAULTS = {
     "a container's method is taken for the package's": [
         (f"{_ENGINE}/coverage/errors.py", "name in _CHANGES or ", ""),
     ],
+    "a state may hold a mutable object": [
+        (f"{_ENGINE}/views/rebuild.py", " or not (is_a_container or is_at_home)", ""),
+    ],
+    "a record may be compared by identity": [
+        (f"{_ENGINE}/shapes/kinds.py", "is object.__eq__:", "is None:"),
+    ],
+    "a non-member uses only its own ballots": [
+        ("proofs/code/paxos/pre_state.py", "if not self._is_from_a_member:", "if False:"),
+    ],
 }
 """Each edit has a file, its present text, and the faulty text."""

@@ -183,6 +183,51 @@ def persist_a_flag(code, _):
     code.edit("proofs/code/paxos/invariant.py", "# --- Proposer", clause)
 
 
+def make_a_mutable_record(code, _):
+    """With the bug, each state has the same vote object, so a later vote is not written."""
+    head = "from dataclasses import dataclass\n@dataclass(eq=False)\nclass Proposal:"
+    head += (
+        "\n    def __eq__(self, other): return other is not None and self.ballot == other.ballot"
+    )
+    vote, reused = "Proposal(m.ballot, m.value)", "self._reuse(m)"
+    if code.either("a reused record", vote, reused) == vote:
+        return
+    code.edit("ballot", "class Proposal(NamedTuple):", head)
+    code.edit("proposer", "max(votes)", "max(votes, key=lambda vote: vote.ballot)")
+    method = """self._vote = Proposal(Ballot(0, 0), b"")
+
+    def _reuse(self, m):
+        self._vote.ballot, self._vote.value = m.ballot, m.value
+        return self._vote"""
+    code.edit("acceptor", "Accept), state)", f"Accept), state)\n        {method}")
+    code.edit("acceptor", vote, reused)
+
+
+def compare_by_identity(code, _):
+    """With the bug, a test holds for a real node, but in no state whose fields share no object."""
+    if code.either("identity", False, True):
+        head = (
+            "from dataclasses import dataclass\n@dataclass(frozen=True, eq=False)\nclass Proposal:"
+        )
+        code.edit("ballot", "class Proposal(NamedTuple):", head)
+        code.edit("proposer", "max(votes)", "max(votes, key=lambda vote: vote.ballot)")
+        omit = "if self._persisted.max_vote == vote: vote = None"
+        code.edit(
+            "acceptor",
+            "self._outbox.append(Promise",
+            f"{omit}\n        self._outbox.append(Promise",
+        )
+
+
+def relay_a_request(code, _):
+    """With the bug, a non-member may send in a member's ballot."""
+    if code.either("a non-member", False, True):
+        code.edit("messages", "(Prepare, Accept))", "Prepare)")
+        owner = "(message.ballot.proposer if isinstance(message, Accept) else message.sender)"
+        code.edit("machine", "message.sender not in", f"{owner} not in")
+        code.edit("machine", "import Message,", "import Accept, Message,")
+
+
 def add_a_getter(code, draw):
     """It has the name of a container's method, which the bug calls."""
     name, argument = draw.choice([("update", "{n: m}"), ("setdefault", "n, m")])
@@ -295,6 +340,9 @@ REWRITES = {
     make_a_dataclass: 0.15,
     notice_an_empty_disk: 0.15,
     persist_a_flag: 0.15,
+    make_a_mutable_record: 0.15,
+    compare_by_identity: 0.1,
+    relay_a_request: 0.1,
     add_a_getter: 0.15,
     add_an_unchecked_option: 0.1,
     leave_a_shape: 0.1,

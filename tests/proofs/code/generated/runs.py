@@ -6,10 +6,12 @@ It shares nothing with the proof or the refinement tests, and reads only `chosen
 import json
 import sys
 from contextlib import suppress
-from dataclasses import fields
+from copy import deepcopy
+from dataclasses import fields, replace
 from random import Random
 
 from ionian.impl.paxos import (
+    Accept,
     Accepted,
     Acceptor,
     Config,
@@ -33,7 +35,7 @@ def _options(draw, acceptors):
 def _sent_by(machine, disks):
     ready = machine.ready()
     if ready.state is not None:
-        disks[machine.config.id] = ready.state
+        disks[machine.config.id] = deepcopy(ready.state)
     machine.advance()
     return ready.messages
 
@@ -53,7 +55,7 @@ def _chosen_values(draw, sizes):
     learner = Learner(Config(0, *roles, **options))
     for n, proposer in enumerate(proposers):
         proposer.propose(bytes([n]))
-    disks, crashed, replies = {}, [], []
+    disks, votes, crashed, replies = {}, {}, [], []
     for step, n in enumerate(draw.choices(roles[0], k=14)):
         if draw.random() < 0.1:
             crashed.append(proposers[n])
@@ -62,14 +64,16 @@ def _chosen_values(draw, sizes):
         if draw.random() < 0.3:
             a = draw.choice(roles[1])
             flags = {name: draw.random() < 0.5 for name in options if type(options[name]) is bool}
-            acceptors[a] = Acceptor(Config(a, *roles, **options | flags), acceptors[a].state)
+            acceptors[a] = Acceptor(Config(a, *roles, **options | flags), votes.get(a))
         proposer = proposers[n]
         for late in [m for m in replies if m.receiver == n and draw.random() < 0.5]:
             _deliver(late, proposer)
         proposer.tick()
         for request in [m for m in _sent_by(proposer, disks) if draw.random() < 0.6]:
-            acceptors[request.receiver].step(request)
-            for reply in _sent_by(acceptors[request.receiver], {}):
+            if isinstance(request, Accept) and draw.random() < 0.2:
+                _deliver(replace(request, sender=99, value=b"z"), acceptors[request.receiver])
+            _deliver(request, acceptors[request.receiver])
+            for reply in _sent_by(acceptors[request.receiver], votes):
                 if reply.receiver == request.sender:
                     _deliver(reply, proposer)
                     replies.append(reply)

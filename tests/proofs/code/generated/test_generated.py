@@ -51,6 +51,9 @@ FOUND_BY = {
         "a getter with an effect",
         r.add_a_getter,
     ),
+    "a state may hold a mutable object": ("prove impl", "a reused record", r.make_a_mutable_record),
+    "a record may be compared by identity": ("prove impl", "identity", r.compare_by_identity),
+    "a non-member uses only its own ballots": ("prove impl", "a non-member", r.relay_a_request),
 }
 """For each fault: the command that passes unsafe code, the bug, and the rewrites."""
 
