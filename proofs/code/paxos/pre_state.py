@@ -14,6 +14,7 @@ from typing import Any, TypeVar, get_args
 from ionian.impl.paxos import (
     Accept,
     Acceptor,
+    Ballot,
     Config,
     ConfigError,
     Learner,
@@ -408,6 +409,7 @@ class PreState(Frame):
         free = self.viewer.forget(self._shaped, "") | self.viewer.rebuild({"": self._shaped})
         if self._sends:
             self.box.forget("_outbox")
+        now.run.writes.freeze_all((*get_args(Message), Ballot, Proposal))  # it may be sent by now
         self._is_after_a_loop = True
         self.steps.forget_iterations()
         return lambda thing, name: thing is self.box or (id(thing), name) in free

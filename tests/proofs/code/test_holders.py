@@ -124,3 +124,35 @@ def test_a_clause_cannot_change_the_pre_state(tmp_path):
     (copy.folder / "variant.py").write_text(READS_A_PROPERTY)
     found = copy.ionian("prove impl paxos --variant variant.py --call tick --workers 1")
     assert "reads the property `_filled`, which has an effect" in found.text
+
+
+SENDS_AT_ONCE = """index, term = self.log.last_index, self.log.last_term
+            self._take(commands)
+            terms, batch = [self.current_term] * len(commands), list(commands)
+            {}
+            for p in self.followers:
+                head = self.current_term, self.id, p.id, index, term
+                self.send(AppendEntries(*head, {}, self.commit_index, 0))
+            {}
+"""
+RUN = "Entries(index + 1, terms, batch)"
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("parts", "is_proved"),
+    [
+        ((f"run = {RUN}", "run", "pass"), True),
+        ((f"run = {RUN}", "run", "run.commands = []"), False),
+        ((f"run = {RUN}", "run", "batch.clear()"), False),
+        (("pass", RUN, "batch.clear()"), False),
+    ],
+)
+def test_what_a_loop_has_sent_does_not_change_after_it(parts, is_proved, tmp_path):
+    copy, file = Repository(tmp_path / "copy"), "impl/raft/core.py"
+    errors = "from ionian.impl.raft.errors"
+    copy.edit(file, errors, f"from ionian.impl.raft.entries import Entries\n{errors}")
+    copy.edit(file, "self._take(commands)\n", SENDS_AT_ONCE.format(*parts))
+    found = copy.ionian("prove impl raft --call propose --workers 1")
+    assert ("PARTLY PROVED" if is_proved else "change") in found.text
+    assert ("PARTLY PROVED" in found.text) == is_proved
