@@ -342,19 +342,14 @@ class PreState(Frame):
     def restart(self) -> None:
         """A machine starts from a state that it has had. The spec has its steps up to there."""
         state = self.w.machine.state
+        self._change_the_options()
         if flag("has an empty disk"):  # its state has never changed, but it may have sent messages
-            now.run.assume(same(self._first_state(), state))
-            self._change_the_options()
             self.new_machine()
+            now.run.assume(same(on_disk(self.w.machine), state))  # by requirement 6
         else:
-            self._change_the_options()
             self.new_machine(state)
         now.run.claim(_KNOWS_ITS_DISK, same(on_disk(self.w.machine), state))
         now.run.claim("A machine starts with an empty outbox.", is_empty(self.w.machine._outbox))
-
-    def _first_state(self) -> object:
-        self.new_machine()
-        return on_disk(self.w.machine)
 
     def _change_the_options(self) -> None:
         """The caller must keep only the ids and the quorums, but a clause may read any option."""

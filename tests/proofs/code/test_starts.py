@@ -92,6 +92,13 @@ def test_a_restart_may_change_an_option_that_a_clause_reads(tmp_path):
     assert "an acceptor that has voted has the flag" in found.text
 
 
+@pytest.mark.long
+def test_the_first_state_may_depend_on_an_option(tmp_path):
+    copy = Repository(tmp_path / "copy")
+    copy.edit(PROPOSER, "or ProposerState()", "or ProposerState(config.retry_ticks)")
+    assert "PARTLY PROVED" in copy.ionian("prove impl paxos --call restart --workers 1").text
+
+
 def test_an_option_may_be_keyword_only(tmp_path):
     copy, option = Repository(tmp_path / "copy"), "x: bool = field(default=False, kw_only=True)"
     copy.edit(CONFIG, "retry_ticks: int =", f"{option}\n    retry_ticks: int =")
