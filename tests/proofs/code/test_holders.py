@@ -154,5 +154,4 @@ def test_what_a_loop_has_sent_does_not_change_after_it(parts, is_proved, tmp_pat
     copy.edit(file, errors, f"from ionian.impl.raft.entries import Entries\n{errors}")
     copy.edit(file, "self._take(commands)\n", SENDS_AT_ONCE.format(*parts))
     found = copy.ionian("prove impl raft --call propose --workers 1")
-    assert ("PARTLY PROVED" if is_proved else "change") in found.text
-    assert ("PARTLY PROVED" in found.text) == is_proved
+    assert ("PARTLY PROVED" if is_proved else "REFUTED") in found.text
