@@ -126,7 +126,9 @@ class Structure:
             type_ = stack.pop()
             match type_:
                 case EnumType(name=name, members=members, cls=cls):
-                    self.domains[name] = list(cls)
+                    # The second names are used if an earlier protocol has taken the first.
+                    self.domains[name] = self.domains[f"{name}:{','.join(members)}"] = list(cls)
+                    self.constants.update(zip([f"{name}.{m}" for m in members], cls, strict=True))
                     self.constants.update(zip(members, cls, strict=True))
                 case RecordType(name=name, fields=fields):
                     stack += [t for _, t in fields]
