@@ -316,6 +316,8 @@ def _print_searched(out: Console, proof: Proof, obligations: list[Obligation]) -
         scopes = _scopes_in_short(proof.searched[each])
         if bounded := bounded_sets(proof.protocol, proof.searched[each]):
             scopes += f", and at most {LARGER_SLOTS} members in {' and in '.join(bounded)}"
+        if any(p.name == each.lemma and p.on_step for p in proof.protocol.ir.properties):
+            scopes += ", among the steps for which it is defined"
         by_scopes.setdefault(scopes, []).append(each.label)
     for scopes, names in by_scopes.items():
         put(out, f"no counterexample to {', '.join(names)} {scopes}", 0)
@@ -383,10 +385,18 @@ def _what_is_open(proof: Proof, found: Discharge) -> str:
     """An open obligation as a sentence. If the solver did not decide, also what to do."""
     what = failure_of(proof.protocol, found.obligation)
     if found.result != "unknown":
-        return what
+        # The solver's model may be infinite, or use an order that no real sort has.
+        is_unconfirmed = found.counterexample is None and found.obligation in proof.searched
+        return f"perhaps {what}" if is_unconfirmed else what
     if lacked_memory(found.reason):
         return f"perhaps {what}: not decided ({found.reason}); {MEMORY_ADVICE}"
-    late = found.reason in {"", "timeout", "canceled", "max. resource limit exceeded"}
+    late = found.reason in {
+        "",
+        "timeout",
+        "canceled",
+        "push canceled",
+        "max. resource limit exceeded",
+    }
     why = (
         f"within {proof.limits.timeout:g} s; allow more with --timeout, or"
         if late

@@ -352,7 +352,7 @@ def _dict(source: Any = (), /, **named: Any) -> Dict:
 def _from_keys(keys: Any, value: object = None, /) -> object:
     if is_per_node(keys):
         return from_keys(rows_of(keys), value)
-    return _dict((key, value) for key in keys)
+    return _dict((key, value) for key in iterated(keys))
 
 
 def _deque(values: object = (), maxlen: object = None) -> Deque:

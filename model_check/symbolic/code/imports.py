@@ -18,6 +18,8 @@ _ALWAYS_ALIKE = {
     "abc", "bisect", "collections", "dataclasses", "enum", "functools", "heapq", "itertools",
     "json", "logging", "math", "operator", "re", "struct", "types", "typing",
 }  # fmt: skip
+_OF_LOGGERS = {"isEnabledFor", "getEffectiveLevel", "level", "disabled", "handlers", "hasHandlers"}
+"""The application configures its loggers."""
 _BUILT_IN = {"open", "input", "hash", "id", "eval", "exec", "__import__", "__debug__"}
 
 
@@ -68,6 +70,10 @@ def _parts_in(text: bytes, file: str, package: str) -> list[_Part]:
         for node in nodes:
             match node:
                 case ast.Name(used, ast.Load()) if used in foreign:
+                    part.uses.append(Use(used, file, node.lineno))
+                case ast.Attribute(_, used, ast.Load()) if (
+                    used in _OF_LOGGERS and b"logging" in text
+                ):
                     part.uses.append(Use(used, file, node.lineno))
                 case ast.Call(ast.Name(callee) | ast.Attribute(_, callee)):
                     part.calls.add(callee)

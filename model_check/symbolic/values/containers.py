@@ -75,7 +75,15 @@ class OfAllNodes(Mutable):
 
 def iterated(values: object) -> Iterator[object]:
     """`iter(values)`. A value that has no items raises Python's own error."""
-    return iter(cast("Iterable[object]", values))
+    return iter(cast("Iterable[object]", in_one_order(values)))
+
+
+def in_one_order(values: object) -> object:
+    """The same values. Refuses a constant set, which has another order in another process."""
+    is_a_set = now.is_symbolic and isinstance(values, set | frozenset) and len(values) > 1
+    if is_a_set and not all(type(each) is int for each in cast("set[object]", values)):
+        raise Undecided("the order of a set may differ between processes", "use a tuple")
+    return values
 
 
 def of_another_class(other: object) -> bool:

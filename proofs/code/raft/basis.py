@@ -33,6 +33,8 @@ _BETWEEN_CALLS = (
     *("let_time_pass", "expire_lease", "bootstrap"),
 )
 """The argument places these steps itself. No path would claim a new guard at the right moment."""
+_ON_A_COPY = ("confirm_read", "answer_read", "read_by_lease")
+"""A path drops the effects of these steps, and so never compares them with the node."""
 _IN_LOOPS = ("choose_next_index", "append_entries", "send_snapshot")
 _RESERVED = (
     *("ready_term", "ready_vote", "ready_log", "ready_commit", "written", "snapshot_index"),
@@ -198,6 +200,9 @@ def _check_writes(action: ir.Action, shipped: ir.ProtocolIR) -> None:
             place = action.place if is_shipped(place.file) else place
             problem = f"the proof of the code cannot follow a new change of `{name}`"
             raise place.error(f"{problem}; use a variable of the variant's own")
+        if action.name in _ON_A_COPY and name in {each.name for each in shipped.variables}:
+            problem = f"the proof of the code cannot follow a change of `{name}` in `{action.name}`"
+            raise action.place.error(f"{problem}; make that change in an action of its own")
         if name in history and not is_shipped(place.file):
             problem = f"the properties rely on `{name}`, so only the shipped methods may change it"
             raise place.error(f"{problem}; call one, such as `commit_next_entry`")

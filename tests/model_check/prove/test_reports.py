@@ -286,6 +286,7 @@ def test_a_counterexample_to_induction_may_need_four_elements(load_spec):
 
 def test_an_open_obligation_without_one_names_the_sizes_and_a_command(load_spec):
     result = prove(load_spec(marks(6)).Marks)
+    assert "perhaps skip does not preserve stays_safe" in words(result)
     assert "no counterexample to skip/stays_safe with epoch = 2, 3, 4, 5" in words(result)
     assert re.search(r"to try larger sizes: ionian induct \S+ --epoch 6\n", result.report)
     (entry,) = [each for each in result.to_json()["obligations"] if "searched_scopes" in each]

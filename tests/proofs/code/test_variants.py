@@ -177,7 +177,14 @@ _ACTION = "@action\ndef {}(self, n: Node) -> None:\n    {}\n"
     [
         ("@invariant\ndef no_stale_read(self) -> bool:\n    return True\n", "", "changes it"),
         (_ACTION.format("f", "self.answered_stale = False"), "", "only the shipped methods"),
-        (_ACTION.format("answer_read", "self.role[n] = self.role[n]"), "", "no longer records"),
+        (_ACTION.format("answer_read", "self.highest[n] = Index(0)"), "", "no longer records"),
+        (
+            _ACTION.format(
+                "read_by_lease", "self.commit_index[n] = self.log[n].last; super().read_by_lease(n)"
+            ),
+            "",
+            "a change of `commit_index` in `read_by_lease`",
+        ),
         (_ACTION.format("f", "self.expired[n] = Index(0)"), "", "a new change of `expired`"),
         (
             "@action\ndef expire_lease(self, n: Node, i: Index) -> None:\n"
