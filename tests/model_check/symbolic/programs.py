@@ -19,7 +19,7 @@ from ionian.model_check.symbolic.proving.replays import plain_form
 from ionian.model_check.symbolic.values.choices import same
 from ionian.model_check.symbolic.values.lists import items_of
 from ionian.model_check.symbolic.values.run import now, running
-from ionian.model_check.symbolic.values.signals import PathEnd, Undecided
+from ionian.model_check.symbolic.values.signals import PathEnd, Unanswered, Undecided
 from ionian.model_check.symbolic.values.tables import entries_of, members_of
 from ionian.model_check.symbolic.values.terms import all_of, not_
 
@@ -108,7 +108,7 @@ def on_paths(function, arguments, joins=False):
                 path.define(all_of(*pins))
                 if not path.is_possible():
                     continue
-                if value is Undecided or not path.for_replay.is_exact:
+                if value is Undecided or value is Unanswered or not path.for_replay.is_exact:
                     return None
                 if isinstance(value, type):
                     results.append(Result(value))
