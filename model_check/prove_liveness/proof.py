@@ -296,7 +296,8 @@ def _prove_claims(proof: LivenessProof, task: Task, jobs: int, show: Callable[[s
         proof.claims.update(zip(names, map(_begin(task), names), strict=True))
         return
     show("proving the stages")
-    new_worker = partial(workers.Worker, partial(_begin, task), _lost)
+    has_a_limit = task.limits.memory is not None
+    new_worker = partial(workers.Worker, partial(_begin, task), _lost, limits_memory=has_a_limit)
     with closing(workers.share(names, new_worker, jobs)) as results:
         for done, outcomes in enumerate(results, start=1):
             proof.claims[outcomes[0].theorem] = outcomes

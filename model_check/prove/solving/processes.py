@@ -80,7 +80,7 @@ class Worker(workers.Worker[_Job, _Outcome]):
     """A prover's process. The outcome is `unknown` if the process dies."""
 
     def __init__(self, task: Task) -> None:
-        super().__init__(partial(_begin, task), _lost)
+        super().__init__(partial(_begin, task), _lost, limits_memory=task.limits.memory is not None)
 
     @property
     def obligation(self) -> Obligation | None:

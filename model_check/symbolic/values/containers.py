@@ -82,7 +82,7 @@ def in_one_order(values: object) -> object:
     """The same values. Refuses a constant set, which has another order in another process."""
     is_a_set = now.is_symbolic and isinstance(values, set | frozenset) and len(values) > 1
     if is_a_set and not all(type(each) is int for each in cast("set[object]", values)):
-        raise Undecided("the order of a set may differ between processes", "use a tuple")
+        raise Undecided("the order of a set may differ between processes", "make it a tuple")
     return values
 
 

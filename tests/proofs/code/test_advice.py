@@ -58,6 +58,11 @@ class InCore:
 
 
 IN_TALLY = [
+    InTally("make it a tuple", "a, b = NAMES", "a, b = NAMES",
+            "NAMES = {'a', 'b'}", "NAMES = ('a', 'b')"),
+    InTally("move that part out of the `assert`",
+            "try: assert refuse()\nexcept ValueError: pass",
+            "try: refuse()\nexcept ValueError: pass", "def refuse(): raise ValueError"),
     InTally("remove it, or use the supported subset", "print(item)", "pass"),
     InTally("write `if`", "try: assert item\nexcept AssertionError: return", "if not item: return"),
     InTally(
@@ -237,6 +242,11 @@ IN_CLASSES = {
            ("impl/paxos/ballot.py", "    proposer: int\n", f"    proposer: int = field({given})\n")]
           for given in ("compare=False", "")],
     ),
+    "a dataclass without `eq=False`": (
+        "paxos", "acceptor, ready",
+        *[[("impl/paxos/machine.py", "slots=True)", f"slots=True, eq={eq})")]
+          for eq in (False, True)],
+    ),
     "compute it in a method or a property": (
         "raft", "transfer_leadership, leading",
         *[[("impl/raft/members.py", "    def encode(", f"{size}\n\n    def encode("),
@@ -248,6 +258,8 @@ IN_CLASSES = {
 """The package, the call, and the edits before and after. A change of a class needs a process."""
 NO_REWRITES = [
     "in a step of its own",  # for a variant, which the tutorial writes in that way
+    "read the fields behind",  # as the examples' variants do
+    "make its Entries before",  # `test_holders.py` proves that form
     "remove that guard", "remove that parameter",  # of a variant: see `test_composition.py`
     # About the machine, or a command. `tests/ionian/cli/advice` follows the options.
     "prove the source", "start Python again", "define the function in a file", "start again with",
