@@ -1,10 +1,11 @@
-"""Merges paths. This never changes a result: an expression with an effect forks as usual."""
+"""Merges paths. This never changes a result: an expression with an effect is left to a join."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
 from typing import Any, NamedTuple
 
+from ionian.model_check.symbolic.code.joins import join
 from ionian.model_check.symbolic.values.choices import joined, resolve
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import PathEnd, Undecided, Unmergeable
@@ -14,7 +15,9 @@ from ionian.model_check.symbolic.values.terms import KINDS, Bool, Int, Opaque, f
 def merged(expression: Callable[[], Any]) -> Any:
     """The value of an expression. If it is a number, a flag or None, its branches count as one."""
     outcomes = now.path.outcomes(expression) if now.is_symbolic else None
-    if outcomes is None or outcomes.raises:
+    if outcomes is None:
+        return join(expression)
+    if outcomes.raises:
         return expression()
     if len(outcomes.cases) == 1:
         return outcomes.cases[0][1]

@@ -8,6 +8,7 @@ from collections.abc import Callable, Container, Generator, Iterable
 from contextlib import closing
 from dataclasses import replace
 from functools import partial
+from typing import NamedTuple
 
 from ionian.model_check.shared.process.workers import Worker, share
 from ionian.model_check.symbolic.code.blocks import Block, Kind, Marked, Piece
@@ -27,6 +28,14 @@ from ionian.spec.language.errors import short_path
 Load = Callable[[], ProofTarget]
 """Builds the proof target. It must also work in another process."""
 _EXTEND_THE_TEST = "delete it, or give the proof's `run_test` an example that gets there"
+
+
+class _Job(NamedTuple):
+    """An obligation for a worker."""
+
+    number: int
+    reached: set[Block]
+    """What all workers have reached by the time that the job is sent. It needs no second query."""
 
 
 @exclusive
@@ -85,13 +94,13 @@ def _reopen_for_lost_blocks(proof: CodeProof) -> list[int]:
     return [obligations.index(each) for each in proof.unfinished]
 
 
-def _prover(
-    program: Program, target: ProofTarget, settings: Settings, reached: set[Block]
-) -> Callable[[int], Outcome]:
+def _prover(program: Program, target: ProofTarget, settings: Settings) -> Callable[[_Job], Outcome]:
     hints = hints_for(target.name, with_cache=not settings.fresh)
+    reached: set[Block] = set()
 
-    def prove_one(number: int) -> Outcome:
-        outcome = prove(program, target, target.obligations[number], settings, reached, hints)
+    def prove_one(job: _Job) -> Outcome:
+        reached.update(job.reached)
+        outcome = prove(program, target, target.obligations[job.number], settings, reached, hints)
         reached.update(outcome.reached if outcome.is_proved else ())
         return outcome
 
@@ -102,17 +111,21 @@ def _outcomes(
     load: Load, program: Program, proof: CodeProof, due: list[int]
 ) -> Generator[Outcome, None, None]:
     target, settings, reached = proof.subject, proof.settings, _reached_by(proof)
+    jobs = [_Job(number, reached) for number in due]
     if not settings.jobs:
-        prove_one = _prover(program, target, settings, reached)
-        return (prove_one(number) for number in due)
+        yield from map(_prover(program, target, settings), jobs)
+        return
 
-    def lost(number: int, reason: str, seconds: float) -> Outcome:
-        obligation = target.obligations[number]
+    def lost(job: _Job, reason: str, seconds: float) -> Outcome:
+        obligation = target.obligations[job.number]
         doubt = Doubt(reason, "start again with more free memory", is_open_claim=True)
         return Outcome(obligation.name, obligation.node, seconds=seconds, doubts=[doubt])
 
-    begin = partial(_begin, load, settings, _identity(program, target), reached)
-    return share(due, partial(Worker, begin, lost), settings.jobs)
+    begin = partial(_begin, load, settings, _identity(program, target))
+    with closing(share(jobs, partial(Worker, begin, lost), settings.jobs)) as outcomes:
+        for outcome in outcomes:
+            reached.update(outcome.reached if outcome.is_proved else ())
+            yield outcome
 
 
 def _identity(program: Program, target: ProofTarget) -> object:
@@ -120,16 +133,14 @@ def _identity(program: Program, target: ProofTarget) -> object:
     return program.outline, program.digests, trusted, target.digest
 
 
-def _begin(
-    load: Load, settings: Settings, expected: object, reached: set[Block]
-) -> Callable[[int], Outcome]:
+def _begin(load: Load, settings: Settings, expected: object) -> Callable[[_Job], Outcome]:
     """A worker reads the files afresh. Its outcomes count only if it finds the same code."""
     gc.set_threshold(100_000)  # most objects are terms, which stay; a higher one costs memory
     target = load()
     program = Program(target.package)
     if _identity(program, target) != expected:
         raise IonianError(f"{target.package} or its proof has changed meanwhile; start again")
-    return _prover(program, target, settings, reached)
+    return _prover(program, target, settings)
 
 
 def _names_in(program: Program) -> Names | None:

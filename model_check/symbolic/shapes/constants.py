@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import enum
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Container, Iterable, Sequence
 from types import FunctionType, MethodType
 from typing import Any, TypeVar, cast
 
@@ -85,15 +85,15 @@ def frozen(thing: T) -> T:
     return thing
 
 
-def held_by(*things: object) -> list[object]:
-    """These objects and containers, and all that they may hold."""
+def held_by(*things: object, stop_at: Container[type] = ()) -> list[object]:
+    """These objects and containers, and all that they may hold outside of some classes."""
     found: dict[int, object] = {}
     waiting = list(things)
     while waiting:
         thing = waiting.pop()
         if thing is not None and type(thing) not in KINDS and id(thing) not in found:
             found[id(thing)] = thing
-            waiting += parts_in(thing)
+            waiting += () if type(thing) in stop_at else parts_in(thing)
     return list(found.values())
 
 

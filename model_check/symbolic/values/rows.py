@@ -207,7 +207,8 @@ def _through(made: Callable[[object], list[object]], present: bool, item: object
     if type(value) is Opaque:
         value = choice(cases)
         if not all(x is None or isinstance(x, tuple) for _, x in cases_of(value)):
-            return next(((True, made) for when, made in cases if when), (False, None))  # it forks
+            # It forks. If no earlier case holds, the last one alone says whether there is an item.
+            return next(((True, made) for when, made in cases[:-1] if when), cases[-1])
     return any_of(*[when for when, _ in cases]), value
 
 

@@ -9,7 +9,7 @@ from contextlib import contextmanager
 from ionian.model_check.symbolic.code.allowed_classes import is_python
 from ionian.model_check.symbolic.paths.replay import Replay
 from ionian.model_check.symbolic.shapes import Shaped
-from ionian.model_check.symbolic.shapes.constants import parts_in
+from ionian.model_check.symbolic.shapes.constants import held_by, parts_in
 from ionian.model_check.symbolic.values.choices import Case, cases_of, is_none, one_of, resolve
 from ionian.model_check.symbolic.values.containers import Mutable
 from ionian.model_check.symbolic.values.records import is_record
@@ -161,7 +161,7 @@ class Builders:
     def _check_records(self, viewed: Viewed, owners: dict[int, str]) -> None:
         """A shape makes a record of its own. It would miss the changes of one that it shares."""
         for name, value in viewed.values().items():
-            for _, part in held_when(value, lambda x: type(x) not in self._view.placements):
+            for part in held_by(value, stop_at=self._view.placements):
                 if id(part) not in owners or type(part) in self._view.placements:
                     continue
                 is_a_container = isinstance(part, Mutable) or is_python(type(part).__module__)

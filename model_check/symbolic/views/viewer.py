@@ -82,6 +82,11 @@ class Viewer:
             self._viewed[id(real)] = Viewed(real, self._placement(real))
         return self._viewed[id(real)].abstract
 
+    def only_stores(self, abstract: object) -> bool:
+        """Whether the view neither computes, builds nor shares a field of this object."""
+        own = viewed_of(abstract).placement
+        return not (own.readers or own.properties or own.builders or own.shared)
+
     # --- Before a call
 
     def any(

@@ -53,8 +53,9 @@ def answer(w: World, requester: int, context: bytes, index: int, when: bool = Tr
     spec = w.spec.copy()
     awaited = Variables(spec, w.me).awaited_round
     spec.take("confirm_read", w.me, w.me, when=is_watched)
-    for p in w.followers:
-        spec.take("confirm_read", w.me, p.id, when=all_of(is_watched, p.read_round > awaited))
+    for follows, p in w.possible_followers:
+        has_confirmed = all_of(is_watched, follows, p.read_round > awaited)
+        spec.take("confirm_read", w.me, p.id, when=has_confirmed)
     with spec.with_quorum(when=is_watched):
         spec.take("answer_read", w.me, when=is_watched)
     now.run.claim(_IS_NOT_BEHIND, implies(is_watched, w.watched.index <= index))

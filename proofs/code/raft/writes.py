@@ -181,8 +181,8 @@ def _tear(w: World, entries: Entries) -> None:
 
 
 def _storage_is_the_disk(w: World) -> list[tuple[Claim, bool | Fact]]:
-    stored, mine = w.storage._hard_state, w.mine
-    hard_state = same((stored.current_term, stored.voted_for), (mine.disk_term, mine.disk_vote))
+    mine = w.mine
+    hard_state = same(w.stored_term_and_vote, (mine.disk_term, mine.disk_vote))
     log = [w.stored_snapshot_index == mine.snapshot_index, *storage_has(w, mine.disk_log)]
     return [(_HAS_HARD_STATE, hard_state), *[(_HAS_LOG, fact) for fact in log]]
 

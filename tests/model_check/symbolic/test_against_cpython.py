@@ -211,6 +211,23 @@ def test_joined_ways_have_the_result_of_cpython(examples, tmp_path):
     assert compare(examples, tmp_path, joins=True) > 0.8
 
 
+WITH_EFFECTS = ["p", "a < b", "box.raise_to(b)", "s.add(k)", "xs.pop() > a", "(not ys.append(a))"]
+CONDITIONS = ["{} and {} or {}", "({} or {}) and {}", "{} if {} else {}"]
+
+
+@pytest.mark.slow
+def test_a_joined_expression_with_effects_has_the_result_of_cpython(tmp_path):
+    @settings(max_examples=30, suppress_health_check=list(HealthCheck))
+    @given(st.sampled_from(CONDITIONS), st.permutations(WITH_EFFECTS), ARGUMENTS)
+    def agrees(form, operands, arguments):
+        text = PROGRAM.format(body=f"    p = {form.format(*operands)}", last="0")
+        with imported(text, tmp_path) as module:
+            wanted = in_cpython(module.run, arguments)
+            assert on_paths(module.run, arguments, joins=True) == [wanted]
+
+    agrees()
+
+
 @pytest.mark.parametrize("a", [0, 2])
 @pytest.mark.parametrize("ways", [SHARING[1:3], SHARING[2:0:-1]])
 def test_a_join_keeps_a_list_shared_on_just_one_way(ways, a, tmp_path):

@@ -153,6 +153,22 @@ def some_of(nodes, others):
         if is_new: found.add(n)
     return found
 
+class Box:
+    def __init__(self, n):
+        self.n = n
+
+def boxed(nodes, old, node):
+    known = {{n: Box(1) for n in old}}
+    found = {{n: known.get(n) or Box(2) for n in nodes}}
+    return len(found), found[node].n if node in found else 0
+
+def fail_at(n, node):
+    if n == node: raise KeyError
+
+def visit(nodes, node):
+    for n in nodes: fail_at(n, node)
+    return len(nodes)
+
 def run(ids, a, b, s, d, g, h):
     return {}
 """
@@ -226,6 +242,14 @@ def test_each_form_allows_the_result_of_cpython(kind, depth, tmp_path):
     chance = random.Random(0)
     for form in FORMS[kind] * (1 + depth):
         compare(AS_NUMBERS[kind].format(_filled(form, chance, depth)), chance, tmp_path)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("form", ["boxed(S, S, K)", "visit(S, K)"])
+def test_a_node_may_be_absent_without_a_path_of_its_own(form, tmp_path):
+    chance = random.Random(0)
+    for _ in range(12):
+        compare(_filled(form, chance, 0), chance, tmp_path)
 
 
 def test_a_list_that_a_loop_has_filled_has_no_second_name(tmp_path):

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 import sys
 from contextlib import contextmanager
+from dataclasses import replace
 from functools import partial
 from itertools import combinations
 from pathlib import Path
@@ -120,6 +121,17 @@ def test_a_clause_may_end_in_any_false_value(value):
     invariant = Invariant()
     invariant.clause()(lambda _: value)
     assert [fact for _, fact in invariant.facts(None)] == [value]
+
+
+@pytest.mark.inside
+@pytest.mark.parametrize("joins", [False, True])
+@pytest.mark.parametrize("place", ["\n    ", "\n"], ids=["in the loop", "after it"])
+@pytest.mark.parametrize("size", range(3))
+def test_a_loop_hides_no_length_of_its_list(prove, size, place, joins):
+    add = f"for x in self.items:\n    pass{place}[0][int(len(self.items) == {size})]"
+    proof = prove(lambda: replace(target(), joins=joins), add=add)
+    never_runs = size == 0 and place != "\n"
+    assert proof.verdict == ("proved" if never_runs else "refuted")
 
 
 @pytest.mark.inside

@@ -6,6 +6,7 @@ import pytest
 
 from ionian.cli.main import run
 from ionian.conformance.code_proofs import DEFAULT_NODES, reproduction, subject_of
+from ionian.impl.raft import Raft
 from ionian.impl.raft.configurations import Configurations
 from ionian.model_check.symbolic.proving import prover
 from ionian.proofs.code.raft.membership.obligations import SUFFIX
@@ -204,6 +205,34 @@ def test_an_iterable_is_also_a_collection(test):
     first = "membership.change_members("
     with edited(Edit("raft.core", first, f"if {test}: self.commit_index += 1\n        {first}")):
         assert "commit index" in refuted("change_members, not leading")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("defaults", [(None,), None])
+def test_the_learners_may_be_omitted(defaults, monkeypatch):
+    monkeypatch.setattr(Raft.change_members, "__defaults__", defaults)
+    assert doubts_for_any_size("raft", "change_members, not leading")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("wrong", "reason"),
+    [
+        ("p.match_index = -1", "`match_index` for each follower"),
+        ("p.next_index += 2", "at most one beyond the log"),
+        ("p.send_snapshot(0, 7)", "`snapshot_term` is the term"),
+        ("p.read_round = 1", "has answered that round"),
+        ("p.sent_commit = None", "outside its shape"),
+    ],
+)
+def test_a_peer_that_may_become_a_follower_has_all_claims(wrong, reason):
+    make = f"def _new(*given):\n    p = Progress(*given)\n    {wrong}\n    return p\n\n"
+    with edited(
+        Edit("raft.membership", "or Progress(", "or _new("),
+        Edit("raft.membership", "def proceed(", f"{make}def proceed("),
+    ):
+        (doubt,) = doubts_for_any_size("raft", "advance, not leading")
+    assert reason in doubt.reason
 
 
 @pytest.mark.long

@@ -6,7 +6,7 @@ from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 from inspect import unwrap
-from types import MethodType
+from types import FunctionType, MethodType
 from typing import Any, cast
 
 from ionian.impl.raft import ProposalRefused, UsageError
@@ -75,7 +75,10 @@ def change_members(w: World, refinement: MembershipRefinement) -> None:
     refinement.goal = Goal(voters.nodes.flags, learners.nodes.flags)
     now.run.show("named", lambda: f"voters {voters.as_list()}, learners {learners.as_list()}")
     given = [voters.as_any_iterable()]
-    if flag("omits the learners"):
+    omits_the_learners = flag("omits the learners")
+    if now.is_symbolic and _second_defaults_to_an_empty_tuple(w.real.change_members):
+        now.run.assume(not_(omits_the_learners))  # the other case includes the very same call
+    if omits_the_learners:
         now.run.assume(not_(learners.nodes.is_filled()))
     else:
         given.append(learners.as_any_iterable())
@@ -88,6 +91,15 @@ def change_members(w: World, refinement: MembershipRefinement) -> None:
     now.run.claim("Fixed members never change.", w.node.config.dynamic_members)
     is_right = all_of(index == before + 1, w.node.log.last_index == index)
     now.run.claim("`change_members` returns the index of its entry.", is_right)
+
+
+def _second_defaults_to_an_empty_tuple(method: object) -> bool:
+    """Whether `method(x)` is `method(x, ())`. Unlike the code, a signature could be forged."""
+    if type(method) is not MethodType or type(method.__func__) is not FunctionType:
+        return False
+    defaults = method.__func__.__defaults__ or (None,)
+    takes_two = method.__func__.__code__.co_argcount == 3  # `self` counts too
+    return takes_two and type(defaults[-1]) is tuple and not defaults[-1]
 
 
 def ready(w: World, refinement: MembershipRefinement) -> None:
