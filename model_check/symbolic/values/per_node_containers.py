@@ -203,6 +203,13 @@ class PerNodeTuple(PerNodeContainer):
     __hash__ = PerNodeContainer.__hash__
 
 
+class Ends:
+    """The order of a list of which only the first and the last item can be read."""
+
+    def __init__(self, first: Callable[[], object], last: Callable[[], object]) -> None:
+        self.first, self.last = first, last
+
+
 class PerNodeList(PerNodeTuple):
     """A list. Once it is sorted, its positions are modelled."""
 
@@ -212,8 +219,8 @@ class PerNodeList(PerNodeTuple):
 
     def __init__(self, rows: Rows) -> None:
         super().__init__(rows)
-        self.falls: bool | None = None
-        """Whether the list is sorted in descending order; None if it is not sorted."""
+        self.falls: bool | Ends | None = None
+        """For sorted numbers, whether they descend. None if the list is not sorted."""
 
     def __iadd__(self, other: object) -> Self:
         self._become((self + other).rows)
@@ -231,12 +238,10 @@ class PerNodeList(PerNodeTuple):
     def append(self, item: object) -> None:
         self.__iadd__([item])
 
-    def sort(self, key: object = None, reverse: object = False) -> None:
-        are_numbers = all(type_of(item) is int for _, item in self.rows.cases())
-        if key is not None or type(reverse) is not bool or not are_numbers:
-            refuse("sorting values other than numbers, or by a key,")
+    def sort(self, falls: bool | Ends) -> None:
+        """The code's calls come through `code/per_node_calls.py`, which evaluates their keys."""
         self.changes()
-        self.falls = reverse
+        self.falls = falls
 
     def __getitem__(self, index: object) -> object:
         """The value that so many items reach, and fewer exceed."""
@@ -252,6 +257,10 @@ class PerNodeList(PerNodeTuple):
         index = index + size if index < 0 else index
         if not all_of(index >= 0, index < size):
             raise IndexError("list index out of range")
+        if isinstance(ends := self.falls, Ends):
+            if index == size - 1:
+                return ends.last()
+            return ends.first() if index == 0 else refuse("this position among sorted records")
         above = index if self.falls else size - 1 - index
         found = now.run.new("sorted item", int)
         reach = self.rows.each(None, lambda item: as_int(item) >= found).count()
@@ -260,7 +269,7 @@ class PerNodeList(PerNodeTuple):
         return found
 
     def _listed(self) -> List:
-        if not self.rows.cluster.is_bounded:
+        if not self.rows.cluster.is_bounded or isinstance(self.falls, Ends):
             refuse("a position in a list of nodes")
         if self.falls is None:
             return List(list(iter(self)))
@@ -275,6 +284,8 @@ class SortedPrefix(OfAllNodes):
 
     def __init__(self, whole: PerNodeList, stop: int) -> None:
         super().__init__()
+        if isinstance(whole.falls, Ends):
+            refuse("a slice of sorted records")
         self._whole, size = PerNodeList(whole.rows), whole.rows.size()
         self._whole.falls = whole.falls
         self._size = ite(stop < 0, greatest(size + stop, 0), least(stop, size))

@@ -46,7 +46,7 @@ def refuse(what: str) -> NoReturn:
     """A use that is modelled only for a fixed number of nodes."""
     advice = (
         "use a comprehension over the nodes, with `len`, `sum`, `any`, `all`, `min` or `max`; "
-        "`max(items, key=...)` picks a record, and `sorted` works only on numbers"
+        "`max(items, key=...)` picks a record, as does one end of a sorted list"
     )
     raise NeedsASize(f"{what} is not modelled for any number of nodes", advice)
 

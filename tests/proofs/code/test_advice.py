@@ -212,7 +212,7 @@ IN_CORES = [
     ),
     InCore(
         "`max(items, key=...)` picks a record", "proposer, Promise", "paxos.proposer",
-        "max(votes).value", "sorted(votes)[-1].value",
+        "max(votes).value", "sorted(votes)[-1:][0].value",
         "max(votes, key=lambda vote: vote.ballot).value", ANY_SIZE,
     ),
     InCore(
