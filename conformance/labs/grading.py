@@ -11,6 +11,7 @@ from ionian.conformance.labs.paxos_roles import installed
 from ionian.conformance.labs.paxos_runs import PaxosLabCluster
 from ionian.conformance.labs.raft_node import Node
 from ionian.conformance.labs.raft_runs import RaftLabCluster
+from ionian.conformance.labs.raft_spec import LabRaft
 from ionian.conformance.labs.runs import SIZES, LabRuns
 from ionian.conformance.labs.solution import Solution
 from ionian.conformance.labs.stages import Stage
@@ -18,7 +19,6 @@ from ionian.conformance.own_raft.cleanup import one_run_at_a_time
 from ionian.conformance.own_raft.limits import events_bounded
 from ionian.conformance.own_raft.loading import reference_to
 from ionian.spec.paxos import Paxos
-from ionian.spec.raft_family.any_raft import AnyRaft
 
 _SECONDS = 2
 """The processor time after which a handler counts as endless."""
@@ -46,7 +46,7 @@ def run_stage(solution: Solution, stage: Stage, seed: int) -> Campaign:
     settings: dict[str, object] = {"stage": stage}
     if stage.lab == "raft":
         settings["make_node"] = reference_to(partial(Node, solution.module.Node))
-        runs = LabRuns(RaftLabCluster, AnyRaft, lambda _: {**settings}, {}, {})
+        runs = LabRuns(RaftLabCluster, LabRaft, lambda _: {**settings}, {}, {})
     else:
         runs = LabRuns(PaxosLabCluster, Paxos, lambda _: {**settings}, {}, {})
     campaign = _LabCampaign(runs)

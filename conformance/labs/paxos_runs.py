@@ -13,6 +13,7 @@ from ionian.conformance.labs.stages import ACCEPTOR, LEARNER, PROOF, PROPOSER, S
 from ionian.conformance.labs.value_types import NATURAL, Expected, WrongValue, demand_fields
 from ionian.conformance.oracles.describe import describe_ballot, describe_message, node_names
 from ionian.conformance.oracles.liveness import Stuck, World
+from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.own_raft.limits import limits_refused
 from ionian.conformance.own_raft.output import NodeOutput, Transcript
 from ionian.conformance.paxos.cluster import PaxosCluster
@@ -35,6 +36,10 @@ LEARNS = (
     "A learner takes a value as chosen exactly when a majority has accepted it in one ballot "
     "(Paxos Made Simple, section 2.3)."
 )
+MEANS_PROMISED = (
+    "The skeleton defines `promised` as the highest ballot in which the acceptor has promised or "
+    "voted. The lab demands this meaning, whether or not your code is safe without it."
+)
 _VALUES = (b"", b"x", b"y", b"z")
 _SPARE_BALLOTS, _MAX_BALLOTS = 5, 300
 
@@ -42,13 +47,6 @@ _SPARE_BALLOTS, _MAX_BALLOTS = 5, 300
 def cited(rule: Rule) -> str:
     """The spec's "leader" is the skeleton's "proposer"."""
     return rule.cited.replace("leader", "proposer")
-
-
-def _is_tally(tally: object) -> bool:
-    match tally:
-        case (bytes(), set() | frozenset()):
-            return type(tally) is tuple
-    return False
 
 
 _VALUE = Expected("bytes", lambda value: type(value) is bytes)
@@ -63,13 +61,6 @@ _VOTE = Expected(
 _PROMISES = Expected(
     "a dict of whole Promise messages, by their senders",
     lambda held: isinstance(held, dict) and all(type(m) is Promise for m in held.values()),
-)
-_TALLIES = Expected(
-    "a plain dict from a Ballot to a tuple (value, set of senders), for the proof",
-    lambda votes: (
-        type(votes) is dict
-        and all(_BALLOT.fits(ballot) and _is_tally(tally) for ballot, tally in votes.items())
-    ),
 )
 
 
@@ -142,7 +133,21 @@ class PaxosLabCluster(LabCluster, PaxosCluster):
 
     def _observe(self, event: events.Event) -> None:
         self.produced = [*getattr(event, "messages", ())]
-        super()._observe(event)
+        try:
+            super()._observe(event)
+        except RefinementViolation as violation:
+            violation.reason = self._vote_above_promise(event.host) or violation.reason
+            raise
+
+    def _vote_above_promise(self, n: int) -> Reason | None:
+        """The paper's text keeps promises and votes apart, so no rule of the paper is cited."""
+        if getattr(self._handler, "__name__", "") != "on_accept":
+            return None
+        promised, vote = self._own.promised, self._own.accepted
+        if vote is None or (promised is not None and promised >= vote.ballot):
+            return None
+        why = f"n{n} has voted in {_shown(vote.ballot)}, but its `promised` is {_shown(promised)}"
+        return Reason(why, MEANS_PROMISED)
 
     def _run(self, stage: Stage, machine: Any, own: Any, handler: Any, *given: object) -> None:
         self._handler, self._own = handler, own
@@ -164,8 +169,6 @@ class PaxosLabCluster(LabCluster, PaxosCluster):
                 self._similar_field = f"the skeleton has no self.{name} ({question})"
         machine.late_fields = late
         _CHECKS[stage](own)
-        if stage is LEARNER and PROOF in self.stages:
-            _TALLIES.demand("self.votes", own.votes)
 
     # --- Runs
 

@@ -18,13 +18,18 @@ from ionian.model_check.traces.raft_rules import (
     ONLY_CONFLICTS_GO,
 )
 from ionian.model_check.traces.reasons import Reason
-from ionian.spec.rules.raft import CONSISTENCY_CHECK, IGNORE_STALE_TERMS, TRUNCATE, VOTE_ONCE
+from ionian.spec.rules.raft import (
+    CLAMP_COMMIT,
+    CONSISTENCY_CHECK,
+    IGNORE_STALE_TERMS,
+    TRUNCATE,
+    VOTE_ONCE,
+)
 
 STEPS_DOWN = (
     "A node that hears of a later term adopts it, and becomes follower (Raft, Figure 2, all "
     "servers)."
 )
-ONLY_FIGURE_2 = "The lab demands the steps of Figure 2, and refuses even a safe departure."
 _SHOWN_ENTRIES = 16
 
 
@@ -65,21 +70,10 @@ def skipped_rule(before: State, m: Any, after: State, sent: Sequence[Any]) -> Re
         return Reason(why, VOTE_ONCE.cited)
     if acks and m.shown.kind == "append_entries":
         return _of_an_acknowledgement(before.log_terms, m, after.log_terms, acks[0].match_index)
-    return None
-
-
-def added_step(before: State, m: Any, after: State, sent: Sequence[Any]) -> Reason | None:
-    """What a follower has done beyond Figure 2. It may be safe, so no rule of safety is cited."""
-    if m.shown.kind != "append_entries":
-        return None
-    had_voted = before.term == after.term and before.voted_for is not None
-    if not had_voted and after.voted_for == f"n{m.sender}" != before.voted_for:
-        why = f"n{m.receiver} has voted for n{m.sender} in term {m.term} without a RequestVote"
-        return Reason(why, ONLY_FIGURE_2)
     has_rejected = any(not getattr(reply, "success", True) for reply in sent)
     if has_rejected and after.commit_index > before.commit_index:
-        why = f"n{m.receiver} rejected this AppendEntries, but raised its commit_index"
-        return Reason(why, ONLY_FIGURE_2)
+        why = f"{name} rejected this AppendEntries, but committed entry {after.commit_index}"
+        return Reason(why, CLAMP_COMMIT.cited)
     return None
 
 

@@ -6,9 +6,9 @@ from collections.abc import Sequence
 from random import Random
 from typing import Any
 
+from ionian.conformance.labs.raft_checker import LabChecker
 from ionian.conformance.labs.raft_reasons import (
     State,
-    added_step,
     omission,
     shown_log,
     skipped_rule,
@@ -42,6 +42,7 @@ _STABLE = 21
 class RaftLabCluster(LabCluster, OwnRaftCluster):
     """Commands arrive from the second stage on, and nodes crash from the third on."""
 
+    checker_class = LabChecker
     _omission = _stale_match = ""
 
     def propose(self, n: int, command: bytes | None = None) -> bool:
@@ -65,7 +66,7 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
         except RefinementViolation as violation:
             if isinstance(event, events.Deliver):
                 step = before, event.message, State.of(node), self.produced
-                violation.reason = skipped_rule(*step) or added_step(*step) or violation.reason
+                violation.reason = skipped_rule(*step) or violation.reason
             # Any change of leaders can break the rule of Figure 8, so no choice of runs avoids it.
             rule = violation.reason and violation.reason.rule
             if rule == COMMIT_OWN_TERM.cited and FIGURE_8 not in self.stages:
@@ -102,6 +103,8 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
             self._late_votes()
         elif number == 4 and len(self.ids) == 3:
             self._longer_but_older_log()
+        elif number == 5:
+            self._stale_tail()
         elif number % 8 == 0:
             RandomEvents(self, random).events(200)
         else:
@@ -189,6 +192,29 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
         self._elect(older, [newer])  # it cannot win, but it deposes the leader
         self.recover(World(down=(voter,), brief=True))
 
+    def _stale_tail(self) -> None:
+        """A request with a high commit index ends before the entries that a follower must lose."""
+        stale, *rest = self.ids
+        self._commit_among(stale, rest)
+        self.propose_many(stale, 2)
+        for leader in rest[:2]:
+            self._commit_among(leader, self.others(stale, leader))
+        waiting = self.links[leader, stale]
+        self._lead(leader, [stale], 1)
+        for _ in range(8):  # the copies of a rejection make the leader back off too far
+            self.redeliver(stale, leader, max(0, len(self.history[stale, leader]) - 1))
+        earlier = len(waiting)
+        self.tick(leader)
+        latest = range(earlier, len(waiting))
+        self.deliver(leader, stale, min(latest, key=lambda at: len(waiting[at].data), default=0))
+
+    def _commit_among(self, leader: int, peers: Sequence[int]) -> None:
+        self._elect(leader, peers)
+        self.propose_many(leader, 2)
+        for _ in range(3):
+            self.tick(leader)
+            self.talk([leader, *peers], 2)
+
     def _repeat_all(self, sender: int, receiver: int) -> None:
         for number in range(len(self.history[sender, receiver])):
             self.redeliver(sender, receiver, number)
@@ -272,8 +298,6 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
 
     def remark(self, rule: str) -> str:
         """What a node has left undone earlier in the run."""
-        if rule == COMMIT_OWN_TERM.cited:
-            return "like Figure 2, the lab would make no exception even if all nodes stored it"
         return self._omission if rule in (ELECTS, KEEPS_ITS_LEADER) else self._stale_match
 
     def state_of(self, n: int) -> dict[str, str]:

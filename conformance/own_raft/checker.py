@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from typing import ClassVar
 
 from ionian.conformance.oracles.describe import describe_event
 from ionian.conformance.oracles.safety import MONITORED, NodeFacts, Safety
@@ -32,9 +33,11 @@ from ionian.spec.language.values.context import activate
 class Checker:
     """An observer: call it with each event, right after the event."""
 
+    trace_class: ClassVar[type[TraceChecker]] = TraceChecker
+
     def __init__(self, hosts: Mapping[int, Host]) -> None:
         self.hosts = hosts
-        self.trace = TraceChecker(hosts[1].header)
+        self.trace = self.trace_class(hosts[1].header)
         self.steps, self.run = self.trace.steps, self.trace.steps.run
         self.events = 0
         self.safety = Safety()

@@ -29,7 +29,10 @@ class Acceptor:
         ...
 
     def on_accept(self, m):
-        """Phase 2b: a proposer asks for a vote for `m.value` in `m.ballot`."""
+        """Phase 2b: a proposer asks for a vote for `m.value` in `m.ballot`.
+
+        Unlike in the paper's text, a vote also raises `promised` to its ballot.
+        """
         ...
 
     # --- Given

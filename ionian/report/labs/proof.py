@@ -6,6 +6,7 @@ from rich.console import Console
 
 from ionian.conformance.code_proofs import prove_code
 from ionian.conformance.labs.paxos_roles import has_added_fields
+from ionian.conformance.labs.paxos_votes import FORMS, votes_translated
 from ionian.conformance.labs.solution import Solution
 from ionian.model_check.shared.process.progress import live
 from ionian.model_check.shared.words.wording import counted
@@ -25,6 +26,16 @@ PICKS_A_VALUE = (
 
 def prove_handlers(out: Console, solution: Solution, seed: int) -> str:
     """Within `loaded`: prove any size of cluster, or else each small one. Returns the verdict."""
+    translated = votes_translated(solution)
+    if translated is None:
+        put(out, f"The proof needs `votes` to be {FORMS}.", 0)
+        print_verdict(out, "inconclusive", f"{solution.name}: the learner has another form")
+        return "inconclusive"
+    with translated:
+        return _prove_and_report(out, solution, seed)
+
+
+def _prove_and_report(out: Console, solution: Solution, seed: int) -> str:
     proof = _prove(ANY_SIZE, seed)
     proofs, sizes = [proof], "any number of nodes"
     obstacles = [doubt for outcome in proof.outcomes for doubt in outcome.doubts]

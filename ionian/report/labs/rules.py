@@ -6,9 +6,9 @@ import re
 from dataclasses import replace
 
 from ionian.conformance.counterexamples.reason import decisive_refusal, reason_of
-from ionian.conformance.labs.paxos_runs import LEARNS, cited
+from ionian.conformance.labs.paxos_runs import LEARNS, MEANS_PROMISED, cited
 from ionian.conformance.labs.raft_node import KINDS
-from ionian.conformance.labs.raft_reasons import ONLY_FIGURE_2, STEPS_DOWN
+from ionian.conformance.labs.raft_reasons import STEPS_DOWN
 from ionian.conformance.labs.raft_runs import APPLIES, COMMITS, ELECTS, KEEPS_ITS_LEADER
 from ionian.conformance.labs.stages import ELECTIONS, PAGES, Stage
 from ionian.conformance.labs.value_types import WrongValue
@@ -50,7 +50,6 @@ _OF_DISKS = [
 """These come from the dissertation. Figure 2 has one rule for all of them."""
 _ELECTIONS = "proofs/chapters/1-inductive-invariants.md"
 _CHAPTERS = {
-    PAGES["raft"]: (ONLY_FIGURE_2,),
     _ELECTIONS: (
         raft.VOTE_ONCE.cited,
         raft.MAJORITY_OF_VOTES.cited,
@@ -114,8 +113,8 @@ def page_for(error: Exception, stage: Stage) -> str:
     """The chapter of the course; for a mistake in Python, the page of the lab."""
     if not isinstance(error, Stuck | RefinementViolation):
         return PAGES[stage.lab]
-    if stage.lab == "paxos":
-        return "proofs/chapters/5-paxos.md"
     rule = reason_for(error).rule
+    if stage.lab == "paxos":
+        return PAGES["paxos"] if rule == MEANS_PROMISED else "proofs/chapters/5-paxos.md"
     usual = _ELECTIONS if stage is ELECTIONS else "proofs/chapters/2-log-matching.md"
     return next((page for page, rules in _CHAPTERS.items() if rule in rules), usual)

@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from operator import attrgetter
 from types import MappingProxyType
-from typing import Any
+from typing import Any, ClassVar
 
 from ionian.model_check.traces.ionian.after_mismatch import deliver, take_as_given
 from ionian.model_check.traces.ionian.before_the_trace import Past
@@ -54,6 +54,8 @@ class TraceChecker:
         goes_on: Whether the check continues after an invalid line, and takes that line as given.
     """
 
+    steps_class: ClassVar[type[Steps]] = Steps
+
     def __init__(
         self,
         header: Header,
@@ -61,7 +63,7 @@ class TraceChecker:
         goes_on: bool = False,
     ) -> None:
         self.header = header
-        self.steps = Steps(header, given)
+        self.steps = self.steps_class(header, given)
         self.past = Past(self.steps, given)
         self.pending = [PendingLines() for _ in header.nodes]
         self._heard: set[tuple[str, int, int, int]] = set()

@@ -62,9 +62,10 @@ class CommitPropagation:
         if prev or entries or leader_commit < index:
             return False
         # Without this, the heartbeat would commit whatever the node holds, and be right by luck.
-        return self._has_acknowledged(run, line.node, m.term, index)
+        return self.has_acknowledged(run, line.node, m.term, index)
 
-    def _has_acknowledged(self, run: Run, node: int, term: int, index: int) -> bool:
+    def has_acknowledged(self, run: Run, node: int, term: int, index: int) -> bool:
+        """Whether a node has told the leader of a term that it holds an entry."""
         disk = self._given.get(node)
         if disk is not None and disk.state.term == term and index <= len(disk.log):
             return True  # perhaps before the trace began

@@ -10,7 +10,7 @@ import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
-from typing import Any
+from typing import Any, ClassVar
 
 from ionian.model_check.shared.explaining.refusal import false_helpers
 from ionian.model_check.shared.given_steps.run import Run
@@ -60,6 +60,8 @@ Said = RequestVote | VoteReply | AppendEntries | AppendReply | None
 class Steps:
     """The run of the spec against which a trace is checked, and the trace's names."""
 
+    spec_class: ClassVar[type[AnyRaft]] = AnyRaft
+
     def __init__(self, header: Header, given: Mapping[int, GivenDisk]) -> None:
         self.header = header
         self.nodes = tuple(Node(i) for i in range(len(header.nodes)))
@@ -99,8 +101,10 @@ class Steps:
         """A run in which the header's voters vote."""
         scope = Scope(node=len(self.nodes), term=HUGE, index=HUGE, value=HUGE)
         if self.header.commit_quorum is not None:
-            return Run(AnyRaft(scope, quorums={"node": lambda _: self.quorums(self._acting)}))
-        run = Run(AnyRaft(scope.replace(members=1)))
+            return Run(
+                self.spec_class(scope, quorums={"node": lambda _: self.quorums(self._acting)})
+            )
+        run = Run(self.spec_class(scope.replace(members=1)))
         run.take("bootstrap", self.members.spoken(self.members.first).voters)
         return Run(run.protocol, run.state)
 

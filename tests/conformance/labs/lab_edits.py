@@ -1,7 +1,7 @@
 """Edits of the solutions: other correct styles, and the mistakes that students make."""
 
-from ionian.conformance.labs.paxos_runs import LEARNS, STEPS, cited
-from ionian.conformance.labs.raft_reasons import ONLY_FIGURE_2, STEPS_DOWN
+from ionian.conformance.labs.paxos_runs import LEARNS, MEANS_PROMISED, STEPS, cited
+from ionian.conformance.labs.raft_reasons import STEPS_DOWN
 from ionian.conformance.labs.raft_runs import APPLIES, COMMITS, ELECTS, KEEPS_ITS_LEADER
 from ionian.conformance.own_raft.applied import IN_ORDER, ONLY_COMMITTED
 from ionian.impl.paxos import Accept, Accepted, Prepare
@@ -24,6 +24,12 @@ RESTORES = 'self.current_term, self.voted_for, self.log = self.disk["state"]'
 ONE_AT_A_TIME = {"self.log[prev:]": "self.log[prev : prev + 1]"}
 NO_OP = then('self.role = "leader"', "self.on_command(None)")
 ANY_TERM = {" and self.term_at(index) == self.current_term": ""}
+ON_ALL_NODES = {
+    "self.term_at(index) == self.current_term": (
+        "(self.term_at(index) == self.current_term or copies >= len(self.nodes))"
+    )
+}
+COMMITS_ITS_LOG = "self.commit_index = max(self.commit_index, min(m.leader_commit, len(self.log)))"
 AT_ONCE = {
     **then(WINS, "self.on_heartbeat_timeout()"),
     **then(APPENDS, "self.on_heartbeat_timeout()"),
@@ -65,6 +71,38 @@ RAFT_STYLES = {
         "self.send(peer, m)",
         "self.send(peer, AppendEntries(m.term, prev, m.prev_log_term, (), m.leader_commit))",
     ),
+    "commits what all nodes store": ON_ALL_NODES,
+    "gives a free vote to its leader": {
+        "  # yields": "; self.voted_for = self.voted_for or sender; self.save()"
+    },
+    "replaces its vote by its leader": {"  # yields": "; self.voted_for = sender"},
+    "commits its whole log if that ends in the leader's term": {
+        **ONE_AT_A_TIME,
+        **then("self.send(peer, m)", "self.next_index[peer] += len(entries)"),
+        BACKS_OFF: "self.match_index[sender] + 1",
+        "prev = m.prev_log_index": f"""if self.term_at(len(self.log)) == m.term:
+            {COMMITS_ITS_LOG}
+        prev = m.prev_log_index""",
+    },
+    "remembers the highest leader_commit": {
+        **then("self.votes = set()", "self.heard = 0"),
+        "if m.leader_commit > self.commit_index:": "if True:",
+        "self.commit_index = min(m.leader_commit, last)": (
+            "self.heard = max(self.heard, m.leader_commit); "
+            "self.commit_index = max(self.commit_index, min(self.heard, last))"
+        ),
+    },
+    "acknowledges its whole log if that ends in the leader's term": {
+        "True, last)": "True, len(self.log) if self.term_at(len(self.log)) == m.term else last)"
+    },
+    "commits in apply_committed": {
+        "self.advance()": "pass",
+        "while self.last_": "if self.role == 'leader': self.advance()\n        while self.last_",
+    },
+    "saves its state machine": {
+        SAVES: f"{SAVES}; self.disk['applied'] = self.last_applied, self.applied",
+        **then(RESTORES, "self.last_applied, self.applied = self.disk['applied']"),
+    },
     "saves its commit index": {
         SAVES: f"{SAVES}; self.disk['commit'] = self.commit_index",
         **then(RESTORES, "self.commit_index = self.disk['commit']"),
@@ -112,6 +150,15 @@ PAXOS_STYLES = {
         TALLIES: "value, voters = m.value, self.votes[m.ballot]",
     },
     "sorts": {"max(votes)": "sorted(votes, key=lambda vote: vote.ballot)[-1]"},
+    "sorts in place, and tallies by proposals": {
+        VOTES: f"{VOTES}; votes.sort(reverse=True)",
+        "max(votes)": "votes[0]",
+        TALLIES: "value = m.value; voters = self.votes.setdefault((m.ballot, value), set())",
+    },
+    "tallies in lists": {"(m.value, set())": "(m.value, [])", "voters.add": "voters.append"},
+    "votes only in the promised ballot": {
+        "self.promised is None or m.ballot >= self.promised": "m.ballot == self.promised"
+    },
     "counts its ballots": {
         "def start_ballot(self):": """def __init__(self):
         self.attempts = 0
@@ -169,9 +216,9 @@ _BY_STAGE = {
             {"self.reset_election_timer()  # hears": "#"},
         ),
         "stays candidate": (KEEPS_ITS_LEADER, {'self.role = "follower"  # yields': ""}),
-        "votes unasked": (
-            ONLY_FIGURE_2,
-            {"  # yields": "; self.voted_for = self.voted_for or sender"},
+        "votes for a former leader": (
+            raft.IGNORE_STALE_TERMS,
+            {"  # stale": "; self.voted_for = sender"},
         ),
         "has a fixed timeout": (ELECTS, {"random.randint(5, 10)": "7"}),
     },
@@ -203,11 +250,8 @@ _BY_STAGE = {
             },
         ),
         "commits while it rejects": (
-            ONLY_FIGURE_2,
-            then(
-                "self.send(sender, AppendReply(m.term, False))",
-                "self.commit_index = max(self.commit_index, min(m.leader_commit, len(self.log)))",
-            ),
+            raft.CLAMP_COMMIT,
+            then("self.send(sender, AppendReply(m.term, False))", COMMITS_ITS_LOG),
         ),
         "ignores prev_log_term": (
             raft.CONSISTENCY_CHECK,
@@ -229,6 +273,19 @@ _BY_STAGE = {
         "does not clamp the commit index": (
             raft.CLAMP_COMMIT,
             ONE_AT_A_TIME | {"min(m.leader_commit, last)": "m.leader_commit"},
+        ),
+        "clamps the commit index to its whole log": (
+            raft.CLAMP_COMMIT,
+            {"min(m.leader_commit, last)": "min(m.leader_commit, len(self.log))"}
+            | RAFT_STYLES["also sends empty heartbeats"],
+        ),
+        "commits beyond a short request": (
+            raft.CLAMP_COMMIT,
+            {"min(m.leader_commit, last)": "min(m.leader_commit, len(self.log))"} | ONE_AT_A_TIME,
+        ),
+        "commits all that it stores": (
+            raft.CLAMP_COMMIT,
+            {"min(m.leader_commit, last)": "max(self.commit_index, last)"},
         ),
         "lowers its commit index": (
             raft_rules.COMMIT_RISES,
@@ -282,6 +339,10 @@ _BY_STAGE = {
     },
     "figure-8": {
         "commits an old entry": (raft.COMMIT_OWN_TERM, ANY_TERM),
+        "commits what all nodes but one store": (
+            raft.COMMIT_OWN_TERM,
+            ON_ALL_NODES | {"copies >= len(self.nodes)": "copies >= len(self.peers)"},
+        ),
         "relies on its no-op": (raft.COMMIT_OWN_TERM, ANY_TERM | NO_OP | ONE_AT_A_TIME),
     },
     "acceptor": {
@@ -292,7 +353,7 @@ _BY_STAGE = {
             {"m.ballot >= self.promised": "m.ballot.round >= self.promised.round"},
         ),
         "votes without a promise": (
-            REMEMBERS_ITS_BALLOT,
+            MEANS_PROMISED,
             {"self.promised = m.ballot  # votes": ""},
         ),
         "hides its vote": (
@@ -337,7 +398,6 @@ DETAILS = {
     "never backs off below an old match": r"with match_index\[n2\] = 1, but",
     "counts an old match": r"with match_index\[n\d\] = [1-9]",
     "always truncates": r"log must now be \[t\d",
-    "commits an old entry": "no exception even if all nodes stored it",
     "proposes its own value": r"the highest ballot is b'\w?' in .* Rule: A proposer",
     "takes b'' for no value": "false in an `if`",
 }

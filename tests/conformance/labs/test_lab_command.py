@@ -158,6 +158,9 @@ def test_the_proof_is_about_the_students_code_and_leaves_ionians_alone(grade):
     [
         ("repeats its answers", 0, "for any number of nodes"),
         ("counts its ballots", 0, "for any number of nodes"),
+        ("sorts", 0, "for any number of nodes"),
+        ("tallies only the senders", 0, "for any number of nodes"),
+        ("sorts in place, and tallies by proposals", 0, "for any number of nodes"),
         ("loops", 0, "cannot take this code.* for 1 to 5 nodes"),
         ("keeps the best vote", 3, "fields that you have added"),
     ],
@@ -169,11 +172,18 @@ def test_the_proof_of_another_style(style, status, words, grade):
 
 
 @pytest.mark.long
-def test_a_proposer_that_sorts_is_proved_for_small_clusters(grade, monkeypatch):
-    monkeypatch.setattr("ionian.report.labs.proof.SIZES", range(1, 4))  # more take too long
-    status, report = grade("paxos", PAXOS_STYLES["sorts"], "proof")
-    assert status == 0
-    assert "follows Paxos, for 1 to 3 nodes" in report
+@pytest.mark.parametrize(
+    ("rarely", "status", "words"),
+    [
+        ("self.chosen = Proposal(m.ballot, value)", 1, "A quorum has voted"),
+        ("voters |= self.votes[Ballot(1, 1)]", 3, "only the entry for `m`"),
+    ],
+)
+def test_a_rare_bug_in_a_tally_of_senders_is_not_proved(rarely, status, words, grade):
+    bug = {"voters.add(": f"if m.ballot.round == 9999: {rarely}\n        voters.add("}
+    found, report = grade("paxos", PAXOS_STYLES["tallies only the senders"] | bug, "proof")
+    assert found == status, report
+    assert words in " ".join(report.split())
 
 
 @pytest.mark.long

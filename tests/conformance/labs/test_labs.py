@@ -4,10 +4,12 @@ import re
 
 import pytest
 
-from ionian import assert_stage
+from ionian import assert_stage, check
 from ionian.conformance.campaign import Campaign
 from ionian.conformance.labs import runs
+from ionian.conformance.labs.raft_spec import LabRaft
 from ionian.conformance.labs.stages import PROOF, STAGES, stage_named
+from ionian.spec.language import Scope
 from tests.conformance.labs.lab_edits import DETAILS, MISTAKES, PAXOS_STYLES, RAFT_STYLES
 from tests.conformance.labs.lab_files import SKELETONS, write
 from tests.seeds import shifted
@@ -67,9 +69,20 @@ def test_a_mistake_fails_under_its_rule(name, tmp_path, unshortened):
     assert not re.search(r"\b(append_entries|request_vote)", report)
 
 
-@pytest.mark.parametrize("style", ["creates a field in a handler", "tallies only the senders"])
-def test_the_proof_refuses_fields_that_it_cannot_see(style, tmp_path, unshortened):
-    assert "the proof" in report_on(write(tmp_path, "paxos", PAXOS_STYLES[style]), "proof")
+@pytest.mark.parametrize(
+    ("style", "words"),
+    [
+        ("creates a field in a handler", "the proof needs it to be created"),
+        ("tallies in lists", "The proof needs `votes` to be .* INCONCLUSIVE"),
+    ],
+)
+def test_the_proof_refuses_fields_that_it_cannot_see(style, words, tmp_path, unshortened, few_runs):
+    assert re.search(words, report_on(write(tmp_path, "paxos", PAXOS_STYLES[style]), "proof"))
+
+
+@pytest.mark.long
+def test_the_added_steps_are_safe_in_the_scope_of_figure_8():
+    assert check(LabRaft(Scope(node=3, term=4, index=1, value=1))).verdict == "holds"
 
 
 @pytest.mark.long
