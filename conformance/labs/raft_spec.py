@@ -14,6 +14,9 @@ from ionian.spec.raft_family.any_raft import AnyRaft
 class LabRaft(AnyRaft, variant=True):
     """AnyRaft, plus the steps that correct solutions of the lab take."""
 
+    # The lab has no snapshots, and `vote_for_leader` needs each request to come from a leader.
+    dropped_actions = ("share_snapshot",)
+
     @action("{n} commits entry {self.commit_index[n]}, which all nodes store")
     def commit_everywhere(self, n: Node, i: Index) -> None:
         """Leader n commits its next entry, because all nodes store entry i (section 5.4.2).
@@ -34,8 +37,3 @@ class LabRaft(AnyRaft, variant=True):
         require(m.term == self.current_term[n])
         require(self.role[n] == Role.FOLLOWER)
         self.voted_for[n] = m.leader
-
-    @action
-    def share_snapshot(self, n: Node, last: Index) -> None:
-        """The lab has no snapshots, so each AppendEntries comes from a leader."""
-        require(False)

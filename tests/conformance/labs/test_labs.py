@@ -4,12 +4,11 @@ import re
 
 import pytest
 
-from ionian import assert_stage, check
+from ionian import assert_stage
+from ionian.cli.main import run
 from ionian.conformance.campaign import Campaign
-from ionian.conformance.labs import runs
-from ionian.conformance.labs.raft_spec import LabRaft
+from ionian.conformance.labs import raft_spec, runs
 from ionian.conformance.labs.stages import PROOF, STAGES, stage_named
-from ionian.spec.language import Scope
 from tests.conformance.labs.lab_edits import DETAILS, MISTAKES, PAXOS_STYLES, RAFT_STYLES
 from tests.conformance.labs.lab_files import SKELETONS, write
 from tests.seeds import shifted
@@ -82,7 +81,7 @@ def test_the_proof_refuses_fields_that_it_cannot_see(style, words, tmp_path, uns
 
 @pytest.mark.long
 def test_the_added_steps_are_safe_in_the_scope_of_figure_8():
-    assert check(LabRaft(Scope(node=3, term=4, index=1, value=1))).verdict == "holds"
+    assert run(["check", f"{raft_spec.__file__}:LabRaft", "--terms", "4", "--workers", "1"]) == 0
 
 
 @pytest.mark.long
