@@ -75,7 +75,7 @@ RAFT_STYLES = {
     "gives a free vote to its leader": {
         "  # yields": "; self.voted_for = self.voted_for or sender; self.save()"
     },
-    "replaces its vote by its leader": {"  # yields": "; self.voted_for = sender"},
+    "replaces its vote by its leader": {"  # yields": "; self.voted_for = sender; self.save()"},
     "commits its whole log if that ends in the leader's term": {
         **ONE_AT_A_TIME,
         **then("self.send(peer, m)", "self.next_index[peer] += len(entries)"),
