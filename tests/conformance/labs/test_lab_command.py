@@ -110,7 +110,7 @@ def test_an_interrupted_fallback_has_named_the_remedy_and_the_proved_sizes(monke
     monkeypatch.setattr(proof, "_prove", Mock(side_effect=results))
     text = io.StringIO()
     with pytest.raises(KeyboardInterrupt):
-        proof.prove_handlers(console(text, width=80), Mock(), 0)
+        proof._prove_and_report(console(text, width=80), Mock(), 0)
     before, after = text.getvalue().split("Trying")
     assert all(line in before for line in proof.PICKS_A_VALUE)
     assert "proved: 1, 2. " in after
