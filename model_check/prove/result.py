@@ -281,7 +281,10 @@ def scope_of(protocol: type[Protocol], without: Collection[str] = ()) -> str:
             f"{' and '.join([', '.join(counted[:-1]), counted[-1]] if counted[1:] else counted)}"
         )
     extent = f"any {(' and ' if len(found) == 2 else ', ').join(found)}"
-    sizes = " and ".join(_about_sizes(protocol, without))
+    conditions = _about_sizes(protocol, without)
+    if other_guards(protocol.ir, without):
+        conditions.append("the guards of `init` hold")
+    sizes = " and ".join(conditions)
     return (extent if found else "all reachable states") + (f", if {sizes}" if sizes else "")
 
 

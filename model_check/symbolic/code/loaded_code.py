@@ -34,6 +34,7 @@ from ionian.model_check.symbolic.code.assignments import (
     type_of_parameter,
 )
 from ionian.model_check.symbolic.code.blocks import Marked
+from ionian.model_check.symbolic.code.identity import watching_identities
 from ionian.model_check.symbolic.code.imports import read_from_outside
 from ionian.model_check.symbolic.code.sources import Rewritten, Source, codes_in, digest_of
 from ionian.model_check.symbolic.values.signals import Undecided
@@ -290,7 +291,8 @@ class Program(hooks.Program):
         try:
             for function in [*self._names, *self._rewritten]:
                 self._swap(function)
-            yield
+            with watching_identities(self._classes):
+                yield
         finally:
             hooks.program = before
             self._restore()

@@ -27,6 +27,7 @@ from ionian.model_check.symbolic.code.allowed_classes import (
     is_python,
     is_special,
 )
+from ionian.model_check.symbolic.code.identity import is_watcher
 from ionian.model_check.symbolic.code.loaded_code import EVERYTHING, Program
 from ionian.model_check.symbolic.coverage.errors import Errors
 from ionian.model_check.symbolic.coverage.exclusions import Excluded
@@ -401,7 +402,7 @@ def _members_of(name: str, cls: type) -> Iterator[tuple[str, object]]:
     for key, member in members.items():
         value = getattr(member, "__func__", member)
         is_public = is_own(value) if is_special(key) else not key.startswith("_")
-        if not is_public or key in _NO_CALLS or is_added_hook(member):
+        if not is_public or key in _NO_CALLS or is_added_hook(member) or is_watcher(member):
             continue
         if isinstance(value, property):
             yield f"{name}.{key}", value.fget

@@ -256,8 +256,8 @@ class Record(Shape):
 
     def any(self, name: str, **given: object) -> Any:
         """An arbitrary one, except for the given fields."""
-        if inspect.getattr_static(self._cls, "__eq__") is object.__eq__:
-            # Two real fields may hold one object, but each field of a pre-state has its own.
+        has_no_eq = inspect.getattr_static(self._cls, "__eq__") is object.__eq__
+        if has_no_eq and not dataclasses.is_dataclass(self._cls):  # see `code/identity.py`
             reason = f"the node holds a {self._cls.__name__}, which `==` compares by identity"
             raise Unanswered(reason, "make it a named tuple, or a dataclass without `eq=False`")
         chosen = {f: s.any(f"{name}.{f}") for f, s in self._fields.items() if f not in given}

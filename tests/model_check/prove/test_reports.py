@@ -97,7 +97,8 @@ def words(result):
 
 def test_a_proof_states_its_assumptions_about_sizes(load_spec):
     result = prove(load_spec(VOTE).Vote)
-    assert "PROVED for any number of nodes and values, if len(Node) > 3 * f" in words(result)
+    conditions = "if len(Node) > 3 * f and the guards of `init` hold"
+    assert f"PROVED for any number of nodes and values, {conditions}" in words(result)
     stated = ["len(Node) > 3 * f", "`init` requires len(faulty) <= self.f"]
     assert result.to_json()["assumed"] == stated
     assert "B_B_contain_A" in [each["lemma"] for each in result.to_json()["obligations"]]

@@ -244,7 +244,7 @@ IN_CLASSES = {
     ),
     "a dataclass without `eq=False`": (
         "paxos", "acceptor, ready",
-        *[[("impl/paxos/machine.py", "slots=True)", f"slots=True, eq={eq})")]
+        *[[("impl/paxos/acceptor.py", "slots=True)", f"slots=True, eq={eq})")]
           for eq in (False, True)],
     ),
     "compute it in a method or a property": (

@@ -41,7 +41,19 @@ FAULTS = {
         (f"{_ENGINE}/views/rebuild.py", " or not (is_a_container or is_at_home)", ""),
     ],
     "a record may be compared by identity": [
-        (f"{_ENGINE}/shapes/kinds.py", "is object.__eq__:", "is None:"),
+        (f"{_ENGINE}/code/identity.py", "is vars(object)[name]:", "is cls:"),
+    ],
+    "an error within an assert counts as a refusal": [
+        (f"{_ENGINE}/code/hooks.py", "*_OF_A_MODEL, AssertionError)", "Exception)"),
+    ],
+    "a logger's level counts as a constant": [
+        (f"{_ENGINE}/code/imports.py", '{"isEnabledFor", ', "{"),
+    ],
+    "a set has one order": [
+        (f"{_ENGINE}/values/containers.py", "if is_a_set and", "if False and"),
+    ],
+    "a clause may have an effect": [
+        ("proofs/code/mapped.py", "(refuse) if now.is_symbolic", "(refuse) if False"),
     ],
     "a non-member uses only its own ballots": [
         ("proofs/code/paxos/pre_state.py", "if not self._is_from_a_member:", "if False:"),

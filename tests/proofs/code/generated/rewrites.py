@@ -1,5 +1,8 @@
 """Composes refactors of `impl/paxos`. Each has places where a bug can be injected."""
 
+import os
+import subprocess
+import sys
 from dataclasses import dataclass, field
 from functools import cache
 from itertools import count
@@ -8,6 +11,7 @@ from random import Random
 from tests.conformance.refactor_check.repositories import ROOT
 
 VARIANT = "variant.py"
+HASH_SEED = {"PYTHONHASHSEED": "1"}
 PHASE_1, PHASE_2 = "self.config.is_phase_1_quorum", "self.config.is_phase_2_quorum"
 
 
@@ -205,18 +209,49 @@ def make_a_mutable_record(code, _):
 
 def compare_by_identity(code, _):
     """With the bug, a test holds for a real node, but in no state whose fields share no object."""
+    code.edit("machine", "slots=True)", "slots=True, eq=False)")
     if code.either("identity", False, True):
-        head = (
-            "from dataclasses import dataclass\n@dataclass(frozen=True, eq=False)\nclass Proposal:"
-        )
+        head = "@dataclass(frozen=True, eq=False)\nclass Proposal:"
+        code.edit("ballot", "from typing", "from dataclasses import dataclass\nfrom typing")
         code.edit("ballot", "class Proposal(NamedTuple):", head)
         code.edit("proposer", "max(votes)", "max(votes, key=lambda vote: vote.ballot)")
         omit = "if self._persisted.max_vote == vote: vote = None"
-        code.edit(
-            "acceptor",
-            "self._outbox.append(Promise",
-            f"{omit}\n        self._outbox.append(Promise",
-        )
+        send = "self._outbox.append(Promise"
+        code.edit("acceptor", send, f"{omit}\n        {send}")
+
+
+def _check_the_sizes_only_if(code, condition, definitions):
+    refusal = ':\n            raise ConfigError(\n                f"{names}: {q1} +'
+    code.edit("config", refusal, f" and {condition}{refusal}")
+    code.edit("config", "_TICKS = ", f"{definitions}\n_TICKS = ")
+
+
+def assert_the_sizes(code, _):
+    """With the bug, `python -O` checks no sizes."""
+    read = "q1, q2 = self.phase_1_quorum, self.phase_2_quorum"
+    call = "self._checked_sizes()"
+    check = code.either("a check within an assert", f"ok = {call}; assert ok", f"assert {call}")
+    code.edit("config", f"q1, q2 = {call}", f"{read}; {check}")
+
+
+def add_a_logger(code, _):
+    is_on = code.either("a logger's level", "True", "_LOG.isEnabledFor(logging.WARNING)")
+    logger = "import logging\n_LOG = logging.getLogger(__name__)"
+    _check_the_sizes_only_if(code, "_WARNS", f"{logger}\n_WARNS = {is_on}")
+
+
+@cache
+def _order_in_the_commands(names):
+    command = [sys.executable, "-c", f"print(tuple({names}))"]
+    return subprocess.check_output(command, env=os.environ | HASH_SEED, text=True).strip()
+
+
+def unpack_a_constant(code, _):
+    """With the bug, the sizes are checked only in a process that has the commands' hash seed."""
+    names = "set('abcdefgh')"
+    order = _order_in_the_commands(names)
+    constant = code.either("the order of a set", order, names)
+    _check_the_sizes_only_if(code, f"(lambda *x: x)(*_NAMES) == {order}", f"_NAMES = {constant}")
 
 
 def relay_a_request(code, _):
@@ -326,6 +361,44 @@ def add_a_variant(code, _):
     )
 
 
+LAZY = """@property
+    def _promised(self):
+        if self._floor is None:
+            self._floor = self.state.max_bal
+        return self._floor
+
+    def _handle("""
+SAME_SPEC = """
+from ionian.impl import paxos
+from ionian.spec.paxos import Paxos
+class Same(Paxos, variant=True): pass
+"""
+LOADED = '''
+from ionian.conformance.mappings import clause
+@clause
+def loaded(node: paxos.Acceptor, spec):
+    """The loaded promise is that of the state."""
+    if node.{0} is not None:
+        assert node.state.max_bal is not None
+        if node.state.max_bal is not None:
+            assert node.{0}.round == node.state.max_bal.round
+            assert node.{0}.proposer == node.state.max_bal.proposer
+'''
+
+
+def load_a_field_lazily(code, _):
+    """With the bug, an Accept does not load the promise, but reading the clause does."""
+    read, in_clause = "self._promised", "_floor"
+    if code.either("a clause with an effect", False, True):
+        read += " if isinstance(message, Prepare) else self._floor"
+        in_clause = "_promised"
+    code.edit("acceptor", "max_bal = self.state.max_bal", f"max_bal = {read}")
+    code.edit("acceptor", "self.state = Acc", "self._floor = m.ballot; self.state = Acc")
+    code.edit("acceptor", "Accept), state)", "Accept), state); self._floor: Ballot | None = None")
+    code.edit("acceptor", "def _handle(", LAZY)
+    code.files[VARIANT] = code.files.get(VARIANT, SAME_SPEC) + LOADED.format(in_clause)
+
+
 def rename(code, draw):
     names = [("._promises", "._replies"), ("._value", "._wish"), ("_ask(", "_request(")]
     for old, new in draw.sample(names, 2):
@@ -342,6 +415,9 @@ REWRITES = {
     persist_a_flag: 0.15,
     make_a_mutable_record: 0.15,
     compare_by_identity: 0.1,
+    assert_the_sizes: 0.1,
+    add_a_logger: 0.1,
+    unpack_a_constant: 0.1,
     relay_a_request: 0.1,
     add_a_getter: 0.15,
     add_an_unchecked_option: 0.1,
@@ -349,6 +425,7 @@ REWRITES = {
     add_a_flag: 0.3,
     add_a_class_constant: 0.2,
     add_a_variant: 0.25,
+    load_a_field_lazily: 0.1,
     rename: 0.5,
 }
 """In the order in which they apply, each with its probability."""

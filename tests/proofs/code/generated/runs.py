@@ -90,5 +90,5 @@ def _is_unsafe(sizes):
     return False
 
 
-if __name__ == "__main__":
+def main():
     json.dump([*filter(_is_unsafe, [(3, 3, 3), (2, 3, 1), (2, 4, 1), (2, 2, 1)])], sys.stdout)

@@ -54,6 +54,14 @@ FOUND_BY = {
     "a state may hold a mutable object": ("prove impl", "a reused record", r.make_a_mutable_record),
     "a record may be compared by identity": ("prove impl", "identity", r.compare_by_identity),
     "a non-member uses only its own ballots": ("prove impl", "a non-member", r.relay_a_request),
+    "an error within an assert counts as a refusal": (
+        "prove impl",
+        "a check within an assert",
+        r.assert_the_sizes,
+    ),
+    "a logger's level counts as a constant": ("prove impl", "a logger's level", r.add_a_logger),
+    "a set has one order": ("prove impl", "the order of a set", r.unpack_a_constant),
+    "a clause may have an effect": ("prove impl", "a clause with an effect", r.load_a_field_lazily),
 }
 """For each fault: the command that passes unsafe code, the bug, and the rewrites."""
 

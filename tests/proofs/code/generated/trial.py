@@ -7,7 +7,7 @@ import sys
 
 from ionian.folders import FOLDERS
 from tests.conformance.refactor_check.repositories import ROOT, Repository
-from tests.proofs.code.generated.rewrites import VARIANT, versions_of
+from tests.proofs.code.generated.rewrites import HASH_SEED, VARIANT, versions_of
 
 
 class Trial:
@@ -16,6 +16,7 @@ class Trial:
     def __init__(self, seed, folder, fault=()):
         self._versions = versions_of(seed)
         self._copy = copy = Repository(folder / "copy")
+        copy.environment |= HASH_SEED
         self._variant = f"--variant {VARIANT}" if VARIANT in self._versions[0].files else ""
         edited = [*self._versions[0].files, *[file for file, _, _ in fault]]
         for name in {*FOLDERS} & {file.partition("/")[0] for file in edited} - {"impl"}:
@@ -63,8 +64,11 @@ class Trial:
             (self._copy.folder / file).write_text(text)
 
     def _find_unsafe_sizes(self):
-        copy, command = self._copy, [sys.executable, "-m", "tests.proofs.code.generated.runs"]
-        return json.loads(subprocess.check_output(command, cwd=copy.folder, env=copy.environment))
+        """As in production, the process has no asserts, no log and another hash seed."""
+        runs = "from tests.proofs.code.generated.runs import main; main()"
+        command = [sys.executable, "-O", "-c", f"import logging; logging.disable(); {runs}"]
+        environment = self._copy.environment | {"PYTHONHASHSEED": "2"}
+        return json.loads(subprocess.check_output(command, cwd=self._copy.folder, env=environment))
 
     def _prove(self, options=""):
         command = f"prove impl paxos --workers 1 --json ../result.json {self._variant} {options}"
