@@ -103,6 +103,16 @@ def _declarations_of(cls: type) -> str:
     return _ADDRESS.sub("", repr((written, meant, options)))
 
 
+def _overrides_in(cls: type) -> str:
+    """Who defines each name that several bases have. A new one may hide what a proof has run."""
+    owners = defaultdict(list)
+    for base in cls.__mro__:
+        for name in vars(base):
+            if not is_special(name):  # the outline has each special member
+                owners[name].append(base.__qualname__)
+    return repr(sorted((name, bases) for name, bases in owners.items() if len(bases) > 1))
+
+
 class Program(hooks.Program):
     """The modules of a package, and all that their globals hold."""
 
@@ -130,6 +140,9 @@ class Program(hooks.Program):
         found = pkgutil.walk_packages(getattr(root, "__path__", []), f"{package}.")
         for name in [package, *sorted(module.name for module in found)]:
             self._visit(importlib.import_module(name), name)
+        for name, value in vars(root).items():
+            if isinstance(value, type) and hooks.would_catch_the_proof(value):
+                self._refuse(f"the error `{name}` is Python's own {value.__name__}")
         if used := read_from_outside(self._modules, path_of(package).partition("/")[0]):
             reason = f"the import uses `{used.name}`, so a constant may differ in another process"
             self._refuse(reason, f"{short_path(used.file)}:{used.line}")
@@ -173,7 +186,7 @@ class Program(hooks.Program):
         note(name, type(thing).__name__, *[getattr(thing, n, None) for n in _NAMES])
         for part, value in self._parts(thing, name):
             self._visit(value, part)
-        return None
+        return note("the end of", name)  # otherwise `[[1], 2]` would look like `[[1, 2]]`
 
     def _refuse(self, reason: str, place: str = "") -> None:
         self.obstacle = self.obstacle or Undecided(reason, place=place)
@@ -208,7 +221,8 @@ class Program(hooks.Program):
             file = getattr(sys.modules.get(cls.__module__), "__file__", "")
             self._refuse(f"{fault} of {cls.__name__} is not modelled", short_path(file))
         others = [(name, part) for part in (*cls.__bases__, *allowed_classes.factories_of(cls))]
-        return [*self._members(name, vars(cls)), *others, (name, _declarations_of(cls))]
+        others += [(name, _declarations_of(cls)), (name, _overrides_in(cls))]
+        return [*self._members(name, vars(cls)), *others]
 
     def _members(self, owner: str, members: Mapping[str, object]) -> list[tuple[str, object]]:
         """Functions and imports stay out of the outline. A new one repeats only what uses it."""
@@ -348,6 +362,10 @@ class Program(hooks.Program):
             return False
         self._swap(function)
         return self._merges[id(function.__code__)]
+
+    def has_class(self, cls: type) -> bool:
+        """Whether a class is part of the code."""
+        return cls in self._classes
 
     def prepare_class(self, cls: type) -> None:
         """Check that a class is part of the code. Its methods are rewritten then."""

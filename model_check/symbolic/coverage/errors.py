@@ -47,6 +47,8 @@ _CHANGES = {
 _CONTAINERS = ("deque", "dict", "list", "set", "sorted")
 _NEW_VALUES = (ast.Constant, ast.List, ast.Set, ast.Dict, ast.ListComp, ast.SetComp, ast.DictComp)
 _JUMPS = (ast.Return, ast.Break, ast.Continue, ast.Yield)
+_MARKS = {"abstractmethod", "classmethod", "final", "override", "property", "staticmethod"}
+"""The decorators that add no code to a call."""
 _NEVER = "assert_never"
 
 
@@ -154,11 +156,23 @@ class Errors:
                     continue
                 case ast.Attribute(_, name) if name in _CHANGES or not self._is_pure_read(node):
                     return False
+                case ast.Attribute(ast.Name("self")) if self._hands_out_an_effect(node):
+                    return False
+                case ast.FunctionDef(decorator_list=marks) if {*map(name_in, marks)} - _MARKS:
+                    return False
                 case ast.AugAssign() | ast.Global() | ast.Nonlocal() | ast.With():
                     return False
                 case ast.Call() if not self._is_pure_call(node, node in raised):
                     return False
         return True
+
+    def _hands_out_an_effect(self, attribute: ast.Attribute) -> bool:
+        """Whoever gets a bound method can call it."""
+        names = self._names
+        if names.assignments_to(attribute.attr) or names.declarers_of(attribute.attr):
+            return False  # it is a field
+        methods = filter(names.is_a_method, names.definitions_of(attribute))
+        return not all(is_a_property(each) or self.changes_nothing(each) for each in methods)
 
     def _is_pure_read(self, attribute: ast.Attribute) -> bool:
         """A property counts as pure if it only names and returns values."""
@@ -174,7 +188,7 @@ class Errors:
         name, definitions = name_in(call.func), self._names.definitions_of(call.func)
         is_an_error = is_raised and name.lstrip("_")[:1].isupper()
         is_known = name in (*_ONLY_READ, _NEVER, *self._plain_classes)
-        if not (definitions or is_known or is_an_error):
+        if not (definitions or is_known or is_an_error) or self._names.may_be_an_alias(call.func):
             return False
         return self._passes_no_effect(call) and all(map(self.changes_nothing, definitions))
 
@@ -256,9 +270,9 @@ def _acts(function: Definition, names: Names) -> bool:
         match node:
             case ast.Expr(ast.Call()) | ast.AugAssign():
                 return True
-            case ast.Call(called) if name_in(called) not in _ONLY_READ or names.definitions_of(
-                called
-            ):
+            case ast.Call(called) if name_in(called) not in _ONLY_READ:
+                return True
+            case ast.Call(called) if names.definitions_of(called) or names.may_be_an_alias(called):
                 return True
             case ast.Attribute() | ast.Subscript() if not isinstance(node.ctx, ast.Load):
                 return True

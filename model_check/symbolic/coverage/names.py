@@ -59,6 +59,22 @@ def within(*nodes: ast.AST, enters_functions: bool = True) -> Iterator[ast.AST]:
         waiting += [part for part in parts if part is not None and part not in skipped]
 
 
+def _parameters_of(function: ast.AST) -> set[str | None]:
+    """Also the names that its patterns capture."""
+    parameters = {node.arg for node in within(function) if isinstance(node, ast.arg)}
+    return parameters | {node.name for node in within(function) if isinstance(node, ast.MatchAs)}
+
+
+def _assigns_data(statement: ast.AST) -> bool:
+    """Whether the value that a statement assigns cannot be a function."""
+    match statement:
+        case ast.AugAssign() | ast.AnnAssign(_, ast.Name("int" | "bool" | "bytes" | "float")):
+            return True
+        case ast.Assign(value=value) | ast.AnnAssign(value=value):
+            return isinstance(value, ast.Constant | ast.BinOp | ast.List | ast.Set | ast.Dict)
+    return False
+
+
 class Names:
     """The names in some functions, and of the modules that define them."""
 
@@ -69,6 +85,7 @@ class Names:
         self.parents: dict[ast.AST, ast.AST] = {}
         self.calls: list[ast.Call] = []
         self._imported: set[str] = set()
+        self._renamed: set[str | None] = set()
         self._definitions: dict[str, list[Marked]] = defaultdict(list)
         self._uses: dict[str, list[ast.AST]] = defaultdict(list)
         self._modules: dict[ast.AST, str] = {}
@@ -91,6 +108,7 @@ class Names:
                 self.calls.append(node)
             if isinstance(node, ast.alias):
                 self._imported.add(node.asname or node.name.rpartition(".")[2])
+                self._renamed.add(node.asname if node.asname != node.name else None)
             if name := name_in(node) or _indirect_name_in(node):
                 self._uses[name].append(node)
             if isinstance(node, ast.Name):
@@ -143,6 +161,34 @@ class Names:
         """The functions that a name may mean. That of a class means its constructors."""
         own = self._in_its_own_module(node)
         return [each.tree for each in ([own] if own else self._definitions[name_in(node)])]
+
+    def may_be_an_alias(self, callee: ast.AST) -> bool:
+        """Whether a called name may be a variable or a field, which could hold any function."""
+        name = name_in(callee)
+        stores = self._uses[f"{name}="]
+        if isinstance(callee, ast.Name):
+            scopes = self._scopes_around(callee)
+            if name in self._renamed or any(name in _parameters_of(each) for each in scopes):
+                return True
+            variables = [each for each in stores if isinstance(each, ast.Name)]
+            seen = [x for x in variables if self.scope_of(x) in scopes or self._is_global(x)]
+        else:
+            seen = [each for each in stores if not self._is_local(each)]
+        return not all(_assigns_data(self.parents[each]) for each in seen)
+
+    def _scopes_around(self, node: ast.AST) -> list[ast.AST]:
+        found: list[ast.AST] = []
+        while node in self.parents:
+            node = self.parents[node]
+            if isinstance(node, Definition):
+                found.append(node)
+        return found
+
+    def _is_global(self, variable: ast.AST) -> bool:
+        return isinstance(self.scope_of(variable), ast.Module)
+
+    def _is_local(self, target: ast.AST) -> bool:
+        return isinstance(target, ast.Name) and isinstance(self.scope_of(target), Definition)
 
     def is_a_method(self, function: Definition) -> bool:
         """Whether a call passes its first argument implicitly."""

@@ -6,12 +6,14 @@ or excluded by name. Any other part leaves the proof open.
 
 from __future__ import annotations
 
+import builtins
 import dataclasses
 import importlib
 import inspect
 import math
 import re
 import sys
+from collections import deque
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
@@ -64,6 +66,10 @@ _NO_SHARES = OneOf(-1.0, math.nextafter(0, -1), 1.0, 2.0)
 """No other float has a model. A range that is wider than [0, 1) has one of these."""
 _OF_SEVERAL_CLASSES = re.compile(r"\||\b(object|Any|(?!list|Callable)\w+(?=\[))\b")
 _A_PLAIN_TYPE = "declare it as int, bool or float"
+_OF_READING_OPERATORS = {
+    "__bool__", "__contains__", "__eq__", "__ge__", "__getitem__", "__gt__", "__hash__",
+    "__iter__", "__le__", "__len__", "__lt__",
+}  # fmt: skip
 _NO_CALLS = {"__init__", "__post_init__", "__repr__", "__str__", "__annotate_func__"}
 
 
@@ -272,7 +278,10 @@ def _is_harmless(source: object, inner_class: str) -> bool:
     if len(found) != 1 or len(path_of(found[0])) > 2 or is_special(source.__name__):
         return False  # it may be wrapped
     (function,) = found
-    if Errors(names).changes_nothing(function.tree):
+    # An operator calls its method without naming it.
+    operators = [each for each in names.functions if path_of(each)[-1] in _OF_READING_OPERATORS]
+    errors = Errors(names)
+    if all(errors.changes_nothing(each.tree) for each in (function, *operators)):
         return True
     is_called = any(map(names.is_called, names.uses_of(source.__name__, function)))
     return is_called and not is_a_property(function.tree) and path_of(function)[0] == inner_class
@@ -380,7 +389,8 @@ def interface_of(package: str) -> Iterator[tuple[str, object]]:
     """What a caller can use: `f`, `f(keyword)`, `Class.member`, and `Class.member=` for a setter.
 
     An argument without a default needs no name, because an obligation cannot leave it out. But one
-    that takes several classes is named with them, as `f(x:int|None)`.
+    that takes several classes is named with them, as `f(x:int|None)`. So is one that the caller
+    could change later, unless it is a list: the obligations pass no other such value.
     """
     module = importlib.import_module(package)
     for name, value in vars(module).items():
@@ -417,16 +427,19 @@ def _with_keywords(name: str, function: Callable[..., object]) -> Iterator[tuple
     for each in inspect.signature(function, follow_wrapped=False).parameters.values():
         if each.default is not each.empty or each.kind in (each.VAR_POSITIONAL, each.VAR_KEYWORD):
             yield f"{name}({each.name})", function
-        if _takes_several_classes(each, getattr(function, "__globals__", {})):
+        if _needs_its_type(each, getattr(function, "__globals__", {})):
             yield f"{name}({each.name}:{each.annotation})".replace(" ", ""), function
 
 
-def _takes_several_classes(parameter: inspect.Parameter, names: Mapping[str, object]) -> bool:
+def _needs_its_type(parameter: inspect.Parameter, names: Mapping[str, object]) -> bool:
     written = str(parameter.annotation)
     if parameter.default is None:
         written = written.removesuffix(" | None")
     is_alias = get_origin(names.get(written)) not in (None, list, Callable)
-    return is_alias or _OF_SEVERAL_CLASSES.search(written) is not None
+    words = re.findall(r"\w+", written)
+    classes = [names.get(word, getattr(builtins, word, None)) for word in words]
+    is_mutable = any(each in (bytearray, memoryview, set, dict, deque) for each in classes)
+    return is_alias or is_mutable or _OF_SEVERAL_CLASSES.search(written) is not None
 
 
 def _place_of(source: Any) -> str:

@@ -55,11 +55,12 @@ class Basis:
         functions = [each for each in self.variant.functions if each.machine == machine]
         return replace(self.variant, functions=[f for f in functions if f.proposes == proposes])
 
-    @cached_property
-    def sets_of_messages(self) -> set[str]:
+    def sets_of_messages(self, machine: str) -> set[str]:
         """The sets that may grow with each message that a machine sends."""
         spec, carriers = self.variant.proved.ir, self.variant.marked(Kind.CARRIES)
         actions = {"phase_1a"}.union(*[each.actions for each in carriers])
+        if machine == "Acceptor":
+            actions |= {"phase_1b", "phase_2b"}
         written = {name for action in actions for name in ir.written(spec.action(action))}
         return {name for name in written if isinstance(spec.variable(name).type, types.SetType)}
 

@@ -45,6 +45,7 @@ from ionian.model_check.symbolic.shapes.ids import (
     any_sender,
     one_and_the_others,
 )
+from ionian.model_check.symbolic.spec.state import lost_in_an_induction
 from ionian.model_check.symbolic.values.choices import (
     cases_of,
     choice,
@@ -408,6 +409,11 @@ class PreState(Frame):
         self._is_after_a_loop = True
         self.steps.forget_iterations()
         return lambda thing, name: thing is self.box or (id(thing), name) in free
+
+    def watch(self) -> Callable[[], None]:
+        """The path after the loop keeps the spec's variables, so no iteration may change them."""
+        spec, variables = self.w.spec, lost_in_an_induction(self._basis.variant.proved.ir.variables)
+        return partial(spec.demand_unchanged, spec.copy(), variables, "a loop")
 
     def check_output(self) -> None:
         """Claim that the spec has sent each new message.

@@ -84,7 +84,7 @@ class Steps:
 
     def forget_iterations(self) -> None:
         """The path after a loop omits the steps of its messages, so it must not rule them out."""
-        self._w.spec.let_grow(self._basis.sets_of_messages)
+        self._w.spec.let_grow(self._basis.sets_of_messages(self._machine))
 
     # --- The variant's part of the invariant
 

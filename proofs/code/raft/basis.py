@@ -15,7 +15,7 @@ from functools import cache, cached_property
 from ionian.conformance.mappings.limits import added_writes, writes_of
 from ionian.conformance.mappings.variants import Variant
 from ionian.conformance.raft.refinement.variants import load_variant
-from ionian.model_check.symbolic.spec.state import Spec
+from ionian.model_check.symbolic.spec.state import Spec, lost_in_an_induction
 from ionian.proofs import shipped_proof
 from ionian.proofs.code.mapped import Clauses
 from ionian.proofs.code.raft.membership.state import BUILT_IN_LEMMAS
@@ -36,6 +36,7 @@ _BETWEEN_CALLS = (
 _ON_A_COPY = ("confirm_read", "answer_read", "read_by_lease")
 """A path drops the effects of these steps, and so never compares them with the node."""
 _IN_LOOPS = ("choose_next_index", "append_entries", "send_snapshot")
+_RENEWED_IN_LOOPS = {"next_index", "sent_round"}
 _RESERVED = (
     *("ready_term", "ready_vote", "ready_log", "ready_commit", "written", "snapshot_index"),
     *("disk_term", "disk_vote", "disk_log", "sent_round", "expired", "true_time", "old_before"),
@@ -93,17 +94,20 @@ class Basis:
     def changed_variables(self) -> frozenset[str]:
         """The variables that the variant's statements change, and that an induction could lose.
 
-        No guard reads history, and `sets_grown_by` has the sets. The frame of `ready`
-        relies on no value of `next_index`.
+        The frame of `ready` relies on no value of `next_index`.
         """
         spec = self.variant.proved.ir
         writes = [write for each in spec.actions for write in added_writes(each, DurableRaft.ir)]
         variables = [spec.variable(write.statement.variable) for write in writes]
-        return frozenset(
-            each.name
-            for each in variables
-            if each.kind != "history" and not isinstance(each.type, types.SetType)
-        ) - {"next_index"}
+        return lost_in_an_induction(variables) - {"next_index"}
+
+    @cached_property
+    def changed_in_loops(self) -> frozenset[str]:
+        """The same for an iteration, in which `@carries` may also choose a shipped step."""
+        spec = self.variant.proved.ir
+        chosen = [name for each in self.variant.own_functions for name in each.actions]
+        written = [spec.variable(name) for each in chosen for name in ir.written(spec.action(each))]
+        return self.changed_variables | (lost_in_an_induction(written) - _RENEWED_IN_LOOPS)
 
     def sets_grown_by(self, *actions: str) -> set[str]:
         """The sets to which some steps may add, if a variant's step or function may notice that.

@@ -216,8 +216,13 @@ def advance(w: World, refinement: Refinement) -> None:
 def compact(w: World, refinement: Refinement) -> None:
     """The caller replaces applied entries by a snapshot, as requirement 7 allows."""
     index = number("compacted")
-    is_new = all_of(w.storage._first <= index, w.stored_snapshot_index <= index)
-    now.run.assume(all_of(w.is_idle, is_new, index <= w.applied))
+    now.run.assume(all_of(w.is_idle, index >= 1, index <= w.applied))
+    if index < w.storage._first:  # the leader's snapshot has come first, so nothing may change
+        late = w.snapshots.any_data("late data", index)
+        call(real_of(w.storage).compact, index, late, may_raise=(StorageError,))
+        _claim_storage_is_the_disk(w)
+        return
+    now.run.assume(w.stored_snapshot_index <= index)
     data, may_refuse = refinement.snapshot_data(index), refinement.may_refuse_to_compact(index)
     made = call(real_of(w.storage).compact, index, data, may_raise=(StorageError,))
     if isinstance(made, Refused):

@@ -294,6 +294,10 @@ WITH_AN_EFFECT = [
     "found = list(t.items)\nfound.sort(key=t.items.remove)",
     "return list(filter(t.items.remove, [1]))",
     "return max(t.items, key=lambda x: t.items.pop())",
+    "count = t.vote\ncount(1)",
+    "for get in t.handlers: get()",
+    "return (lambda index: index())(t.vote)",
+    "match t.vote:\n    case count: count()",
     "return Noisy()",
     "return Heir()",
     "other(t)\nt.items.clear()",
@@ -314,6 +318,19 @@ def test_a_property_has_the_effects_of_those_that_it_reads(prove):
     reads = [("a", "self.b"), ("b", "self.c"), ("c", "self.items.pop()")]
     getters = [f"    @property\n    def {name}(self): return {value}" for name, value in reads]
     assert len(prove("pass", "\n".join(["class Box:", *getters])).gaps) == 3
+
+
+@pytest.mark.parametrize(
+    "members",
+    [
+        "count = vote\n    def query(self): self.count()",
+        "def query(self): return self.vote",
+        "def query(self): self.get()\n    def __init__(self): self.get = self.vote",
+    ],
+)
+def test_a_method_keeps_its_effect_under_another_name(members, prove):
+    box = "class Box:\n    def vote(self): self.items.clear()\n    "
+    assert len(prove("pass", box + members).gaps) > len(prove("pass", box).gaps)
 
 
 @pytest.mark.parametrize("name", ["update", "clear", "pop", "appendleft", "remove", "subtract"])

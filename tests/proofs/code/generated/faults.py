@@ -44,7 +44,7 @@ FAULTS = {
         (f"{_ENGINE}/code/identity.py", "is vars(object)[name]:", "is cls:"),
     ],
     "an error within an assert counts as a refusal": [
-        (f"{_ENGINE}/code/hooks.py", "*_OF_A_MODEL, AssertionError)", "Exception)"),
+        (f"{_ENGINE}/code/hooks.py", "_is_foreign(_NO_REFUSALS)", "True"),
     ],
     "a logger's level counts as a constant": [
         (f"{_ENGINE}/code/imports.py", '{"isEnabledFor", ', "{"),
