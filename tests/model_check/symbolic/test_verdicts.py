@@ -447,6 +447,8 @@ OPTION = "from dataclasses import dataclass, field\n@dataclass\nclass C: n: int 
     [
         ("Flag = {}\nclass Message: urgent: 'Flag'", "bool", "int"),
         (OPTION, "metadata={'least': 1}", "metadata={'least': 0}"),
+        ("LIMITS = {}", "[[1], 2]", "[[1, 2]]"),
+        ("class A: f = property()\nclass B(A):\n def {}(self): pass", "g", "f"),
         (OPTION, "metadata={}", "metadata={'is_share': True}"),
     ],
 )

@@ -1,6 +1,7 @@
 """Faults of the proof itself, as edits of its source. Each lets some unsafe code pass."""
 
 _ENGINE = "model_check/symbolic"
+_IGNORES_IDENTITY = (f"{_ENGINE}/code/identity.py", "is vars(object)[name]:", "is cls:")
 
 FAULTS = {
     "a replaced object is compared with itself": [
@@ -39,15 +40,28 @@ FAULTS = {
     ],
     "a state may hold a mutable object": [
         (f"{_ENGINE}/views/rebuild.py", " or not (is_a_container or is_at_home)", ""),
+        _IGNORES_IDENTITY,
     ],
-    "a record may be compared by identity": [
-        (f"{_ENGINE}/code/identity.py", "is vars(object)[name]:", "is cls:"),
-    ],
+    "a record may be compared by identity": [_IGNORES_IDENTITY],
     "an error within an assert counts as a refusal": [
         (f"{_ENGINE}/code/hooks.py", "_is_foreign(_NO_REFUSALS)", "True"),
     ],
     "a logger's level counts as a constant": [
         (f"{_ENGINE}/code/imports.py", '{"isEnabledFor", ', "{"),
+    ],
+    "a call is known by its spelling": [
+        (f"{_ENGINE}/coverage/errors.py", " or self._names.may_be_an_alias(call.func)", ""),
+        (f"{_ENGINE}/coverage/errors.py", "if self._hands_out_an_effect(node)", "if False"),
+    ],
+    "a search may continue": [(f"{_ENGINE}/code/rewriting.py", "has(ast.Continue, last)", "False")],
+    "the cache ignores nesting": [
+        (f"{_ENGINE}/code/loaded_code.py", 'note("the end of", name)', "None"),
+    ],
+    "the cache ignores an override": [
+        (f"{_ENGINE}/code/loaded_code.py", ", (name, _overrides_in(cls))", ""),
+    ],
+    "each TypeError is a model's": [
+        (f"{_ENGINE}/code/hooks.py", " and not program.has_class(type(error))", ""),
     ],
     "a set has one order": [
         (f"{_ENGINE}/values/containers.py", "if is_a_set and", "if False and"),

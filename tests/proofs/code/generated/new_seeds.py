@@ -8,6 +8,7 @@ import time
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
+from tests.proofs.code.generated.rewrites import drawn
 from tests.proofs.code.generated.trial import Trial
 
 MIN_PROVED = 0.8
@@ -20,7 +21,7 @@ options = parser.parse_args()
 end, proved, failures = time.monotonic() + 60 * options.minutes, [], 0
 for seed in itertools.count(options.seed):
     with TemporaryDirectory() as folder:
-        trial = Trial(seed, Path(folder))
+        trial = Trial(drawn(seed), Path(folder))
         wrong = [*trial.wrong_verdicts()]
     proved.append(trial.is_twin_proved)
     failures += len(wrong)

@@ -188,11 +188,8 @@ def persist_a_flag(code, _):
 
 
 def make_a_mutable_record(code, _):
-    """With the bug, each state has the same vote object, so a later vote is not written."""
+    """With the bug, each state has the same vote object, which a promise clears."""
     head = "from dataclasses import dataclass\n@dataclass(eq=False)\nclass Proposal:"
-    head += (
-        "\n    def __eq__(self, other): return other is not None and self.ballot == other.ballot"
-    )
     vote, reused = "Proposal(m.ballot, m.value)", "self._reuse(m)"
     if code.either("a reused record", vote, reused) == vote:
         return
@@ -205,6 +202,7 @@ def make_a_mutable_record(code, _):
         return self._vote"""
     code.edit("acceptor", "Accept), state)", f"Accept), state)\n        {method}")
     code.edit("acceptor", vote, reused)
+    code.edit("acceptor", "# Rule: report", "self._vote.value = b''\n        # Rule: report")
 
 
 def compare_by_identity(code, _):
@@ -269,6 +267,68 @@ def add_a_getter(code, draw):
     action = code.either("a getter with an effect", "get(n)", f"{name}({argument})")
     method = f"def {name}(self, n, m):\n        return self._promises.{action}"
     code.edit("proposer", "def tick(", f"{method}\n\n    def tick(")
+
+
+def call_through_an_alias(code, _):
+    """With the bug, a new public method has an effect, under the name of a harmless method."""
+    called = code.either("an alias with an effect", "(n, m).count(m)", "count(n, m)")
+    alias = "count = self._keep; " if called.startswith("count") else ""
+    methods = f"""def look(self, n, m):
+        {alias}return {called}
+
+    def _keep(self, n, m):
+        self._promises[n] = m"""
+    code.edit(
+        "proposer",
+        "self._promises[message.sender] = message",
+        "self._keep(message.sender, message)",
+    )
+    code.edit("proposer", "def tick(", f"{methods}\n\n    def tick(")
+
+
+def check_the_promises(code, _):
+    """The loop looks like a search. With the bug, it picks any vote."""
+    action = code.either("an assignment in a search", "pass", "value = p.highest_vote.value")
+    loop = f"""value = self._proposed
+        for p in self._promises.values():
+            if p.highest_vote is not None:
+                if p.ballot == self.ballot:
+                    {action}
+                    continue
+                raise AssertionError
+        self._proposed = value"""
+    code.edit("proposer", "else self._value", f"else self._value\n        {loop}")
+
+
+def nest_a_constant(code, _):
+    rest = code.either("a moved brace", "}, 'is_strict': True}", ", 'is_strict': True}}")
+    _check_the_sizes_only_if(code, "_POLICY.get('is_strict')", "_POLICY = {'a': {'b': 1" + rest)
+
+
+WRAPPER = """def _wrapped(method):
+    def wrapper(self, message: Message) -> None:
+        method(self, message)
+
+    return wrapper
+
+
+class Receiver("""
+
+
+def wrap_a_method(code, _):
+    """With the bug, an override bypasses the wrapped method, and so its check of the sender."""
+    code.edit("machine", "class Receiver(", WRAPPER)
+    code.edit("machine", "@abstractmethod", "step = _wrapped(step)\n\n    @abstractmethod")
+    code.mutate("an override", "acceptor", "def _phase_1b(", "step = _handle\n    def _phase_1b(")
+
+
+def extend_type_error(code, _):
+    """With the bug, a refused call changes the proposal."""
+    code.edit("errors", "(PaxosError)", "(PaxosError, TypeError)")
+    action = code.either("a finally", "pass", "self._proposed = b''")
+    head = "def propose(self, value: bytes) -> None:"
+    outer = f"{head}\n        try: self._propose(value)\n        finally: {action}"
+    code.edit("proposer", head, f"{outer}\n\n    def _propose(self, value):")
 
 
 def add_an_unchecked_option(code, _):
@@ -420,6 +480,11 @@ REWRITES = {
     unpack_a_constant: 0.1,
     relay_a_request: 0.1,
     add_a_getter: 0.15,
+    call_through_an_alias: 0.1,
+    check_the_promises: 0.1,
+    nest_a_constant: 0.1,
+    wrap_a_method: 0.1,
+    extend_type_error: 0.1,
     add_an_unchecked_option: 0.1,
     leave_a_shape: 0.1,
     add_a_flag: 0.3,
@@ -431,28 +496,36 @@ REWRITES = {
 """In the order in which they apply, each with its probability."""
 
 
-def _rewrites_of(seed):
+@dataclass(frozen=True)
+class Case:
+    """Some rewrites, and the seed for their choices and for the bug."""
+
+    rewrites: frozenset
+    seed: int
+
+
+def drawn(seed):
     draw = Random(seed)
-    return [rewrite for rewrite, probability in REWRITES.items() if draw.random() < probability]
+    return Case(frozenset(each for each, share in REWRITES.items() if draw.random() < share), seed)
 
 
-def _generated(seed, code):
+def _generated(case, code):
     known_mutants(code)
-    for rewrite in _rewrites_of(seed):
+    for rewrite in (each for each in REWRITES if each in case.rewrites):
         code.rewrites.append(rewrite.__name__)
-        rewrite(code, Random(f"{rewrite.__name__} {seed}"))
+        rewrite(code, Random(f"{rewrite.__name__} {case.seed}"))
     return code
 
 
-def versions_of(seed):
+def versions_of(case):
     """A correct refactor, and then each edit on the way to one bug."""
-    twin = _generated(seed, Code())
-    bug = Random(f"bug {seed}").choice(twin.places)
+    twin = _generated(case, Code())
+    bug = Random(f"bug {case.seed}").choice(twin.places)
     steps = range(1, twin.places.count(bug) + 1)
-    return [twin, *[_generated(seed, Code(bug, step)) for step in steps]]
+    return [twin, *[_generated(case, Code(bug, step)) for step in steps]]
 
 
-def first_seed(bug, *rewrites):
-    """The first seed with this bug and just these rewrites. A new rewrite changes all seeds."""
-    fitting = (seed for seed in count() if {*_rewrites_of(seed)} == {*rewrites})
-    return next(seed for seed in fitting if versions_of(seed)[-1].bug == bug)
+def first_case(bug, *rewrites):
+    """The first case with this bug and just these rewrites."""
+    cases = (Case(frozenset(rewrites), seed) for seed in count())
+    return next(case for case in cases if versions_of(case)[-1].bug == bug)

@@ -20,6 +20,7 @@ from ionian.impl.paxos import (
     MessageError,
     Promise,
     Proposer,
+    UsageError,
 )
 
 
@@ -43,7 +44,7 @@ def _sent_by(machine, disks):
 def _deliver(message, machine):
     with suppress(MessageError):
         machine.step(message)
-    for getter in ("update", "setdefault"):
+    for getter in ("update", "setdefault", "look"):
         if isinstance(message, Promise) and hasattr(machine, getter):
             getattr(machine, getter)(message.sender, message)
 
@@ -68,6 +69,8 @@ def _chosen_values(draw, sizes):
         proposer = proposers[n]
         for late in [m for m in replies if m.receiver == n and draw.random() < 0.5]:
             _deliver(late, proposer)
+        with suppress(UsageError):
+            proposer.propose(b"again")
         proposer.tick()
         for request in [m for m in _sent_by(proposer, disks) if draw.random() < 0.6]:
             if isinstance(request, Accept) and draw.random() < 0.2:

@@ -4,7 +4,7 @@ import pytest
 
 from tests.proofs.code.generated import rewrites as r
 from tests.proofs.code.generated.faults import FAULTS
-from tests.proofs.code.generated.rewrites import first_seed, versions_of
+from tests.proofs.code.generated.rewrites import drawn, first_case, versions_of
 from tests.proofs.code.generated.trial import Trial
 from tests.seeds import shifted
 
@@ -60,6 +60,15 @@ FOUND_BY = {
         r.assert_the_sizes,
     ),
     "a logger's level counts as a constant": ("prove impl", "a logger's level", r.add_a_logger),
+    "a call is known by its spelling": (
+        "prove impl",
+        "an alias with an effect",
+        r.call_through_an_alias,
+    ),
+    "a search may continue": ("prove impl", "an assignment in a search", r.check_the_promises),
+    "the cache ignores nesting": ("prove impl", "a moved brace", r.nest_a_constant),
+    "the cache ignores an override": ("prove impl", "an override", r.wrap_a_method),
+    "each TypeError is a model's": ("prove impl", "a finally", r.extend_type_error),
     "a set has one order": ("prove impl", "the order of a set", r.unpack_a_constant),
     "a clause may have an effect": ("prove impl", "a clause with an effect", r.load_a_field_lazily),
 }
@@ -68,7 +77,7 @@ FOUND_BY = {
 
 @pytest.mark.parametrize("bug", FIXED_CASES)
 def test_only_the_correct_twin_passes(bug, tmp_path):
-    trial = Trial(first_seed(bug, *FIXED_CASES[bug]), tmp_path)
+    trial = Trial(first_case(bug, *FIXED_CASES[bug]), tmp_path)
     assert [*trial.wrong_verdicts()] == [], trial
     assert trial.unsafe_sizes, trial
     assert trial.is_twin_proved, trial
@@ -76,7 +85,7 @@ def test_only_the_correct_twin_passes(bug, tmp_path):
 
 @pytest.mark.long
 def test_further_seeds(tmp_path):
-    trials = [Trial(seed, tmp_path / str(seed)) for seed in shifted(range(10))]
+    trials = [Trial(drawn(seed), tmp_path / str(seed)) for seed in shifted(range(10))]
     assert [(str(each), wrong) for each in trials for wrong in each.wrong_verdicts()] == []
     assert sum(each.is_twin_proved for each in trials) >= 8
 
@@ -85,12 +94,12 @@ def test_further_seeds(tmp_path):
 @pytest.mark.parametrize("fault", FAULTS)
 def test_the_generator_finds_a_fault_of_the_proof(fault, tmp_path):
     command, *case = FOUND_BY[fault]
-    assert command in Trial(first_seed(*case), tmp_path, FAULTS[fault]).wrong_verdicts()
+    assert command in Trial(first_case(*case), tmp_path, FAULTS[fault]).wrong_verdicts()
 
 
 def test_all_rewrites_compose():
     for seed in range(200):
-        twin, *_, mutant = versions_of(seed)
+        twin, *_, mutant = versions_of(drawn(seed))
         assert twin.files != mutant.files
         for file, text in mutant.files.items():
             compile(text, file, "exec")

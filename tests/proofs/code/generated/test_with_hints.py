@@ -14,18 +14,24 @@ from ionian.model_check.symbolic.proving.obligations import Settings
 from ionian.spec.language import IonianError
 from tests.conformance.refactor_check.repositories import ROOT, Repository
 from tests.model_check.symbolic.kinds_of_hints import verdict_with_any_hints
-from tests.proofs.code.generated.rewrites import VARIANT, cache_a_value, first_seed, versions_of
+from tests.proofs.code.generated.rewrites import (
+    VARIANT,
+    cache_a_value,
+    drawn,
+    first_case,
+    versions_of,
+)
 from tests.seeds import shifted
 
 pytestmark = [pytest.mark.inside, pytest.mark.slow]
 PASSED = "partly_proved"
 
 
-def _verdicts(seed, folder, *calls):
+def _verdicts(case, folder, *calls):
     """Those of the correct twin and of its mutant. Each needs a process that imports its code."""
-    twin, *_, mutant = versions_of(seed)
+    twin, *_, mutant = versions_of(case)
     for name, version in {"twin": twin, "mutant": mutant}.items():
-        copy = Repository(folder / f"{name}-{seed}")
+        copy = Repository(folder / f"{name}-{case.seed}")
         if any(file.startswith("proofs/") for file in version.files):
             shutil.copytree(ROOT / "proofs", copy.folder / "proofs")
         for file, text in version.files.items():
@@ -36,14 +42,15 @@ def _verdicts(seed, folder, *calls):
 
 
 def test_one_call_of_one_refactor(tmp_path):
-    seed = first_seed("the cached value", cache_a_value)
-    assert [*_verdicts(seed, tmp_path, "learner, Accepted")] == [PASSED, "refuted"]
+    case = first_case("the cached value", cache_a_value)
+    assert [*_verdicts(case, tmp_path, "learner, Accepted")] == [PASSED, "refuted"]
 
 
 @pytest.mark.long
 def test_all_calls_of_further_refactors(tmp_path):
     roles = "acceptor", "proposer", "learner"
-    verdicts = {each for seed in shifted(range(10)) for each in _verdicts(seed, tmp_path, *roles)}
+    cases = map(drawn, shifted(range(10)))
+    verdicts = {each for case in cases for each in _verdicts(case, tmp_path, *roles)}
     assert verdicts > {PASSED}
 
 

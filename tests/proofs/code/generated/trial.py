@@ -13,8 +13,8 @@ from tests.proofs.code.generated.rewrites import HASH_SEED, VARIANT, versions_of
 class Trial:
     """`fault` has edits of the proof itself, as in `faults.py`."""
 
-    def __init__(self, seed, folder, fault=()):
-        self._versions = versions_of(seed)
+    def __init__(self, case, folder, fault=()):
+        self._versions = versions_of(case)
         self._copy = copy = Repository(folder / "copy")
         copy.environment |= HASH_SEED
         self._variant = f"--variant {VARIANT}" if VARIANT in self._versions[0].files else ""

@@ -1,0 +1,84 @@
+"""Unsafe edits that the generator cannot make, since its runs have only Paxos's usual calls."""
+
+from dataclasses import dataclass
+
+import pytest
+
+from tests.conformance.refactor_check.repositories import Repository
+
+pytestmark = [pytest.mark.inside, pytest.mark.slow, pytest.mark.long]
+
+
+@dataclass
+class Case:
+    options: str
+    expected: str
+    edits: list
+    """Each has a module of `impl`, its old text and its new text."""
+    variant: str = ""
+
+
+FLIPS_WITH_EACH_VOTE = """
+from ionian import Map, action
+from ionian.spec.paxos import Accept, Acceptor, Paxos
+class Flips(Paxos, variant=True):
+    is_odd: Map[Acceptor, bool]
+    def init(self) -> None:
+        super().init()
+        self.is_odd = Map({a: False for a in Acceptor})
+    @action
+    def phase_2b(self, a: Acceptor, m: Accept) -> None:
+        super().phase_2b(a, m)
+        self.is_odd[a] = not self.is_odd[a]
+"""
+VOTE = "Accepted(m.ballot, self.config.id, n, m.value)"
+HAS_STATE = "@property\n    def has_state(self): return bool(self._terms)\n\n    def compact("
+CASES = {
+    "a property of the storage": Case(
+        "raft --call start",
+        "`.has_state` is not a method of `Storage`",
+        [
+            ("raft/storage", "def compact(", HAS_STATE),
+            (
+                "raft/state",
+                ", hard_state.voted_for",
+                ", hard_state.voted_for if storage.has_state else None",
+            ),
+        ],
+    ),
+    "a late compaction": Case(
+        "raft --call compact --nodes 2",
+        "REFUTED",
+        [
+            ("raft/storage", "not self._first <= index <=", "not index <="),
+            ("raft/storage", "self.term(index), data", "self._terms[index - self._first], data"),
+        ],
+    ),
+    "an argument that the caller may change": Case(
+        "paxos --call interface",
+        "`Proposer.propose(value:bytearray)` is public",
+        [("paxos/proposer", "value: bytes)", "value: bytearray)")],
+    ),
+    "a step that only an iteration takes": Case(
+        "paxos --call Accept --variant variant.py",
+        "a change of `is_odd` in a loop",
+        [
+            (
+                "paxos/acceptor",
+                f"self._outbox += [{VOTE} for n in receivers]",
+                f"for n in self.config.learners: self._outbox.append({VOTE})",
+            )
+        ],
+        FLIPS_WITH_EACH_VOTE,
+    ),
+}
+
+
+@pytest.mark.parametrize("name", CASES)
+def test_the_proof_objects(name, tmp_path):
+    case, copy = CASES[name], Repository(tmp_path / "copy")
+    for module, old, new in case.edits:
+        copy.edit(f"impl/{module}.py", old, new)
+    (copy.folder / "variant.py").write_text(case.variant)
+    found = copy.ionian(f"prove impl {case.options} --workers 1")
+    assert case.expected in f"{found.text} {found.errors}"
