@@ -77,6 +77,8 @@ def _parts_in(text: bytes, file: str, package: str) -> list[_Part]:
                     part.uses.append(Use(used, file, node.lineno))
                 case ast.Call(ast.Name(callee) | ast.Attribute(_, callee)):
                     part.calls.add(callee)
+                case ast.FunctionDef(decorator_list=marks) | ast.ClassDef(decorator_list=marks):
+                    part.calls.update(ast.unparse(each).rpartition(".")[2] for each in marks)
     return parts
 
 

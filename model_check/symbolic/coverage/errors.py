@@ -160,6 +160,8 @@ class Errors:
                     return False
                 case ast.FunctionDef(decorator_list=marks) if {*map(name_in, marks)} - _MARKS:
                     return False
+                case ast.MatchClass() | ast.Call() if not self._are_pure_lookups(node):
+                    return False
                 case ast.AugAssign() | ast.Global() | ast.Nonlocal() | ast.With():
                     return False
                 case ast.Call() if not self._is_pure_call(node, node in raised):
@@ -173,6 +175,16 @@ class Errors:
             return False  # it is a field
         methods = filter(names.is_a_method, names.definitions_of(attribute))
         return not all(is_a_property(each) or self.changes_nothing(each) for each in methods)
+
+    def _are_pure_lookups(self, node: ast.AST) -> bool:
+        """A pattern and `getattr` read properties, too."""
+        match node:
+            case ast.Call(ast.Name("getattr"), [_, ast.Constant(str(name)), *_]):
+                names = [name]
+            case _:
+                names = getattr(node, "kwd_attrs", [])
+        reads = [ast.Attribute(ast.Constant(None), name, ast.Load()) for name in names]
+        return all(map(self._is_pure_read, reads))
 
     def _is_pure_read(self, attribute: ast.Attribute) -> bool:
         """A property counts as pure if it only names and returns values."""

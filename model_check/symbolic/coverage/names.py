@@ -11,6 +11,13 @@ from ionian.model_check.symbolic.code.blocks import Definition, Marked, mark_of
 from ionian.model_check.symbolic.code.syntax import assigned, has
 
 CONSTRUCTORS = ("__init__", "__post_init__", "__new__")
+_DATA = {
+    "bool", "bytes", "deque", "dict", "float", "frozenset", "int", "len", "list", "set", "sorted",
+    "str", "tuple",
+}  # fmt: skip
+_COMPUTED = (
+    ast.AugAssign, ast.BinOp, ast.Dict, ast.DictComp, ast.List, ast.ListComp, ast.Set, ast.SetComp,
+)  # fmt: skip
 
 
 def name_in(node: ast.AST) -> str:
@@ -65,14 +72,21 @@ def _parameters_of(function: ast.AST) -> set[str | None]:
     return parameters | {node.name for node in within(function) if isinstance(node, ast.MatchAs)}
 
 
-def _assigns_data(statement: ast.AST) -> bool:
-    """Whether the value that a statement assigns cannot be a function."""
-    match statement:
-        case ast.AugAssign() | ast.AnnAssign(_, ast.Name("int" | "bool" | "bytes" | "float")):
-            return True
-        case ast.Assign(value=value) | ast.AnnAssign(value=value):
-            return isinstance(value, ast.Constant | ast.BinOp | ast.List | ast.Set | ast.Dict)
-    return False
+def _is_data(node: ast.AST | None, parameters: Sequence[ast.arg]) -> bool:
+    """Whether an assignment, its value or its annotation shows that it stores no function."""
+    match node:
+        case ast.Assign(value=part) | ast.AnnAssign(annotation=part):
+            return _is_data(part, parameters)
+        case ast.BinOp(left, ast.BitOr(), right):
+            return _is_data(left, parameters) and _is_data(right, parameters)
+        case ast.Call(ast.Name(name)) | ast.Subscript(ast.Name(name)):
+            return name in _DATA
+        case ast.Name(name):
+            declared = [each.annotation for each in parameters if each.arg == name]
+            return name in _DATA or any(_is_data(each, ()) for each in declared)
+        case ast.Constant(value):
+            return not isinstance(value, str) or not value  # it may be a quoted annotation
+    return isinstance(node, _COMPUTED)
 
 
 class Names:
@@ -163,7 +177,7 @@ class Names:
         return [each.tree for each in ([own] if own else self._definitions[name_in(node)])]
 
     def may_be_an_alias(self, callee: ast.AST) -> bool:
-        """Whether a called name may be a variable or a field, which could hold any function."""
+        """Whether a called name may be a variable, a field or a property, and so any function."""
         name = name_in(callee)
         stores = self._uses[f"{name}="]
         if isinstance(callee, ast.Name):
@@ -173,8 +187,15 @@ class Names:
             variables = [each for each in stores if isinstance(each, ast.Name)]
             seen = [x for x in variables if self.scope_of(x) in scopes or self._is_global(x)]
         else:
+            if any(map(is_a_property, self.definitions_of(callee))):
+                return True
             seen = [each for each in stores if not self._is_local(each)]
-        return not all(_assigns_data(self.parents[each]) for each in seen)
+        return not all(map(self._gets_data, seen))
+
+    def _gets_data(self, target: ast.AST) -> bool:
+        scope = self.scope_of(target)
+        parameters = scope.args.args if isinstance(scope, Definition) else []
+        return _is_data(self.parents[target], parameters)
 
     def _scopes_around(self, node: ast.AST) -> list[ast.AST]:
         found: list[ast.AST] = []

@@ -22,6 +22,7 @@ from ionian.model_check.shared.process.cache_folder import cache_root
 from ionian.model_check.shared.process.files import write_file
 from ionian.model_check.symbolic.code.blocks import Block, Marked
 from ionian.model_check.symbolic.code.loaded_code import Program
+from ionian.model_check.symbolic.coverage.names import name_in, within
 from ionian.model_check.symbolic.proving.obligations import Obligation, ProofTarget
 from ionian.model_check.symbolic.proving.results import Outcome
 from ionian.model_check.symbolic.proving.trusted_files import trusted_files
@@ -124,8 +125,9 @@ class Cache:
             old.rmdir()
 
 
-def _form_of(function: Marked) -> list[list[str]]:
-    return [[type(node).__name__ for node in each.nodes] for each in function.pieces.values()]
+def _form_of(function: Marked) -> list[str]:
+    """The proof runs the syntax tree. The bytecode lacks what the compiler has folded away."""
+    return [type(node).__name__ + name_in(node) for node in within(function.tree)]
 
 
 def _name_for(key: object) -> str:

@@ -13,7 +13,6 @@ import inspect
 import math
 import re
 import sys
-from collections import deque
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
@@ -65,6 +64,7 @@ _OPTIONS: dict[object, Shape] = {"int": NUMBER, "bool": FLAG, "float": SHARE}
 _NO_SHARES = OneOf(-1.0, math.nextafter(0, -1), 1.0, 2.0)
 """No other float has a model. A range that is wider than [0, 1) has one of these."""
 _OF_SEVERAL_CLASSES = re.compile(r"\||\b(object|Any|(?!list|Callable)\w+(?=\[))\b")
+_PASSED = (bool, bytes, float, int, list, Callable)
 _A_PLAIN_TYPE = "declare it as int, bool or float"
 _OF_READING_OPERATORS = {
     "__bool__", "__contains__", "__eq__", "__ge__", "__getitem__", "__gt__", "__hash__",
@@ -389,8 +389,7 @@ def interface_of(package: str) -> Iterator[tuple[str, object]]:
     """What a caller can use: `f`, `f(keyword)`, `Class.member`, and `Class.member=` for a setter.
 
     An argument without a default needs no name, because an obligation cannot leave it out. But one
-    that takes several classes is named with them, as `f(x:int|None)`. So is one that the caller
-    could change later, unless it is a list: the obligations pass no other such value.
+    that takes several classes is named with them, as `f(x:int|None)`. So is one of an unusual class.
     """
     module = importlib.import_module(package)
     for name, value in vars(module).items():
@@ -436,10 +435,17 @@ def _needs_its_type(parameter: inspect.Parameter, names: Mapping[str, object]) -
     if parameter.default is None:
         written = written.removesuffix(" | None")
     is_alias = get_origin(names.get(written)) not in (None, list, Callable)
-    words = re.findall(r"\w+", written)
+    words = re.findall(r"\w+", written) if parameter.annotation is not parameter.empty else []
     classes = [names.get(word, getattr(builtins, word, None)) for word in words]
-    is_mutable = any(each in (bytearray, memoryview, set, dict, deque) for each in classes)
-    return is_alias or is_mutable or _OF_SEVERAL_CLASSES.search(written) is not None
+    is_unusual = any(map(_is_unusual, classes))
+    return is_alias or is_unusual or _OF_SEVERAL_CLASSES.search(written) is not None
+
+
+def _is_unusual(type_: object) -> bool:
+    """Whether this is a type of Python's that no obligation passes, such as a mutable buffer."""
+    if isinstance(type_, type):
+        return is_python(type_.__module__) and type_ not in _PASSED
+    return isinstance(type_, TypeVar)
 
 
 def _place_of(source: Any) -> str:

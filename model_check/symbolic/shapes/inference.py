@@ -24,9 +24,9 @@ from ionian.model_check.symbolic.shapes.kinds import (
     BYTES,
     CONSTANT,
     FLAG,
+    FLOAT,
     GIVEN,
     NUMBER,
-    TIME,
     AtLeast,
     Deadline,
     DictOf,
@@ -55,7 +55,13 @@ from ionian.model_check.symbolic.values.writes import fields_of
 
 T = TypeVar("T")
 
-_SCALARS: dict[object, Shape] = {int: NUMBER, bool: FLAG, bytes: BYTES, float: TIME, str: AnyText()}
+_SCALARS: dict[object, Shape] = {
+    int: NUMBER,
+    bool: FLAG,
+    bytes: BYTES,
+    float: FLOAT,
+    str: AnyText(),
+}
 _CONTAINERS = (list, deque, set, dict)
 _USUAL: dict[type, object] = {
     type(None): int | None,
@@ -166,7 +172,7 @@ def guessed_shape(cls: type, name: str, first: Any, ids: Sequence[int]) -> Shape
     if is_set_once and kind not in _CONTAINERS and not is_in_a_dataclass:
         return CONSTANT
     if type(first) is float:
-        return Deadline(first)
+        return Deadline(first, FLOAT)
     if kind is int and written.only_counts and not is_in_a_dataclass:
         return AtLeast(0)
     try:

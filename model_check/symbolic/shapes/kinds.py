@@ -35,7 +35,7 @@ from ionian.model_check.symbolic.values.clusters import (
 from ionian.model_check.symbolic.values.lists import Items
 from ionian.model_check.symbolic.values.per_node_containers import PerNodeDict, PerNodeSet
 from ionian.model_check.symbolic.values.ratios import Ratio, share
-from ionian.model_check.symbolic.values.reals import Real
+from ionian.model_check.symbolic.values.reals import INEXACT, Real
 from ionian.model_check.symbolic.values.records import field_names, undeclared_in, with_parts
 from ionian.model_check.symbolic.values.rows import Rows
 from ionian.model_check.symbolic.values.run import now
@@ -124,14 +124,27 @@ TIME = _AnyTime(float)
 """Any reading of a clock."""
 
 
+class _AnyFloat(_AnyTime):
+    def any(self, name: str) -> Any:
+        return super().any(name + INEXACT)
+
+    def column(self, name: str) -> Any:
+        return now.run.function(name + INEXACT, float, name.partition("[")[0])
+
+
+FLOAT = _AnyFloat(float)
+"""Any float that no table calls a time. Each result that the code computes from it is arbitrary."""
+
+
 class Deadline(Shape):
     """Any time, or the value that means "long ago", such as None or `-inf`."""
 
-    def __init__(self, long_ago: object) -> None:
+    def __init__(self, long_ago: object, time: Shape = TIME) -> None:
+        self._time = time
         self._long_ago = long_ago
 
     def any(self, name: str) -> Any:
-        return one_of(f"has {name}", self._long_ago, TIME.any(name))
+        return one_of(f"has {name}", self._long_ago, self._time.any(name))
 
     def has(self, value: Any) -> bool:
         is_long_ago = type(value) is type(self._long_ago) and value == self._long_ago

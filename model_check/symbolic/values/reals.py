@@ -25,13 +25,15 @@ from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.terms import Bool, Int, Symbolic, Term, ite, make
 
 Operator = Callable[[Any, Any], Any]
-TICKS, DRIFT = z3.Reals("ticks drift")
+TICKS, DRIFT = z3.Real("the ticks"), z3.Real("the drift")
 """The variables of a Quantity: a duration of at least 1, and a ratio from 0 to below 1."""
 USUAL_TICKS, USUAL_DRIFT = 2, 0.5
 """A replay prefers these values, with which floats are exact."""
 
 _COMPARISONS = (operator.eq, operator.ne, operator.lt, operator.le, operator.gt, operator.ge)
 _LARGEST_CONSTANT = 2**20
+INEXACT = " (a float)"
+"""The end of the name of an input that is not known to be a time. Nothing covers its rounding."""
 _SECONDS = 10
 _ONLY_TIMES = "use integers for anything but times"
 
@@ -168,8 +170,20 @@ def _constant(value: Any) -> float:
     return float(value)
 
 
+def _is_inexact(term: z3.ExprRef) -> bool:
+    if term.decl().kind() == z3.Z3_OP_UNINTERPRETED:
+        return INEXACT in term.decl().name()
+    # Arithmetic gives a new input, so only a join can hide one.
+    return z3.is_app_of(term, z3.Z3_OP_ITE) and any(map(_is_inexact, term.children()[1:]))
+
+
 def calculate(operate: Operator, left: object, right: object) -> object:
     """An operation of which one side is a Real or a Quantity."""
+    if any(type(side) is Real and _is_inexact(side.z) for side in (left, right)):
+        if operate is operator.truediv and (isinstance(right, Symbolic) or not right):
+            raise Undecided("a float may be divided only by a constant other than 0")
+        now.run.approximate()
+        return now.run.new(f"result{INEXACT}", bool if operate in _COMPARISONS else float)
     if any(type(side) is float and math.isinf(side) for side in (left, right)):
         if operate in (operator.mul, operator.truediv):
             raise Undecided("a product with infinity is not modelled")

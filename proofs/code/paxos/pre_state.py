@@ -252,7 +252,7 @@ class PreState(Frame):
             now.run.assume(all_of(sender >= 0, sender < LIMIT))
         given = {"proposer": sender} if is_request else {}
         if not self._is_from_a_member:
-            given = {"proposer": number("m.ballot.owner", 0, LIMIT - 1)}
+            shapes, ballot, given = fields.Fields(None, self._ids[Acceptor]), None, {}
         values = {"ballot": ballot or shapes.ballot.any("m.ballot", **given)}
         others = shapes.of_message(kind).items()
         values |= {name: shape.any(f"m.{name}") for name, shape in others if name not in values}

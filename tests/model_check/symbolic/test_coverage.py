@@ -325,12 +325,23 @@ def test_a_property_has_the_effects_of_those_that_it_reads(prove):
     [
         "count = vote\n    def query(self): self.count()",
         "def query(self): return self.vote",
+        "def query(self): self.p(self)\n    @property\n    def p(self): return Box.vote",
         "def query(self): self.get()\n    def __init__(self): self.get = self.vote",
     ],
 )
 def test_a_method_keeps_its_effect_under_another_name(members, prove):
     box = "class Box:\n    def vote(self): self.items.clear()\n    "
     assert len(prove("pass", box + members).gaps) > len(prove("pass", box).gaps)
+
+
+@pytest.mark.parametrize(
+    "field",
+    ["values: list[int] | None", "def __init__(self, v: int): self.values = v", "values = []"],
+)
+def test_a_field_with_data_is_no_alias(field, prove):
+    box = f"class Box:\n    {field}\n    "
+    query = "def query(self): return self.table.values()"
+    assert len(prove("pass", box + query).gaps) == len(prove("pass", box).gaps)
 
 
 @pytest.mark.parametrize("name", ["update", "clear", "pop", "appendleft", "remove", "subtract"])

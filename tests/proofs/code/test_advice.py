@@ -259,6 +259,7 @@ IN_CLASSES = {
 NO_REWRITES = [
     "in a step of its own",  # for a variant, which the tutorial writes in that way
     "read the fields behind",  # as the examples' variants do
+    "read only this node's entries",  # as the shipped clauses do
     "make its Entries before",  # `test_holders.py` proves that form
     "remove that guard", "remove that parameter",  # of a variant: see `test_composition.py`
     # About the machine, or a command. `tests/ionian/cli/advice` follows the options.

@@ -31,6 +31,17 @@ class Flips(Paxos, variant=True):
         super().phase_2b(a, m)
         self.is_odd[a] = not self.is_odd[a]
 """
+SENDS_IN_SOME_CASES = """
+from ionian import action
+from ionian.spec.raft import Index, Node
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
+class Shy(DeployedRaft, variant=True):
+    @action
+    def append_entries(self, n: Node, peer: Node, last: Index) -> None:
+        if self.commit_index[n] <= self.match_index[n, peer]:
+            super().append_entries(n, peer, last)
+"""
+IS_A_MEMBERS = "message.ballot.proposer in self.config.proposers"
 VOTE = "Accepted(m.ballot, self.config.id, n, m.value)"
 HAS_STATE = "@property\n    def has_state(self): return bool(self._terms)\n\n    def compact("
 CASES = {
@@ -58,6 +69,17 @@ CASES = {
         "paxos --call interface",
         "`Proposer.propose(value:bytearray)` is public",
         [("paxos/proposer", "value: bytes)", "value: bytearray)")],
+    ),
+    "a message that the step does not send": Case(
+        "raft --call ready --nodes 2 --variant variant.py",
+        "This claim fails: The spec can send the same AppendEntries",
+        [],
+        SENDS_IN_SOME_CASES,
+    ),
+    "a vote in a non-member's ballot": Case(
+        "paxos --call learner",
+        "INCONCLUSIVE",
+        [("paxos/machine", "not in self._senders:", f"not in self._senders and {IS_A_MEMBERS}:")],
     ),
     "a step that only an iteration takes": Case(
         "paxos --call Accept --variant variant.py",

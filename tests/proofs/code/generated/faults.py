@@ -44,7 +44,7 @@ FAULTS = {
     ],
     "a record may be compared by identity": [_IGNORES_IDENTITY],
     "an error within an assert counts as a refusal": [
-        (f"{_ENGINE}/code/hooks.py", "_is_foreign(_NO_REFUSALS)", "True"),
+        (f"{_ENGINE}/code/hooks.py", "or _is_foreign(_NO_REFUSALS)", "or True"),
     ],
     "a logger's level counts as a constant": [
         (f"{_ENGINE}/code/imports.py", '{"isEnabledFor", ', "{"),
@@ -62,6 +62,18 @@ FAULTS = {
     ],
     "each TypeError is a model's": [
         (f"{_ENGINE}/code/hooks.py", " and not program.has_class(type(error))", ""),
+    ],
+    "a field may be the bound variable": [(f"{_ENGINE}/values/terms.py", "each index", "index")],
+    "each float is exact": [(f"{_ENGINE}/values/reals.py", "_is_inexact(side.z)", "False")],
+    "the cache sees only bytecode": [(f"{_ENGINE}/proving/cache.py", "_form_of(each)", "0")],
+    "finally may swallow an assert": [
+        (f"{_ENGINE}/code/hooks.py", "(_NO_REFUSALS))", "(_OF_A_MODEL))"),
+    ],
+    "a new learner assumes its clauses": [
+        ("proofs/code/paxos/obligations.py", "no clause\n", "\n        LEARNER.assume(w)\n"),
+    ],
+    "a clause may read anything": [
+        (f"{_ENGINE}/proving/obligations.py", "isinstance(world, Limited)", "False"),
     ],
     "a set has one order": [
         (f"{_ENGINE}/values/containers.py", "if is_a_set and", "if False and"),

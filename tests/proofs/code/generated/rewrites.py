@@ -331,6 +331,83 @@ def extend_type_error(code, _):
     code.edit("proposer", head, f"{outer}\n\n    def _propose(self, value):")
 
 
+def _reject_only_if(code, condition, field, change):
+    """If the condition is false, the acceptor breaks its promise."""
+    code.edit("acceptor", "Accept), state)", f"Accept), state); {field}")
+    code.edit("acceptor", "ballot < max_bal", f"ballot < max_bal and {condition}")
+    code.edit("acceptor", "self._outbox.append(Nack", f"{change}; self._outbox.append(Nack")
+
+
+def add_a_field_called_index(code, _):
+    """A field may have any name, also that of a variable of the engine."""
+    is_flooded = "any(i > self.index for i, _ in enumerate(self._refused))"
+    condition = code.either("a field called index", "True", f"not {is_flooded}")
+    fields = "self.index = -1; self._refused: list[int] = []"
+    _reject_only_if(code, condition, fields, "self._refused.append(1); self.index = -1")
+
+
+def add_a_float(code, _):
+    """With the bug, a test always holds for real numbers."""
+    condition = code.either("a rounded sum", "True", "self._penalty < self._penalty + 1e-20")
+    _reject_only_if(code, condition, "self._penalty = 1.0", "self._penalty *= 2.0")
+
+
+def add_a_local_switch(code, _):
+    """Both values have the same bytecode."""
+    value = code.either("a folded constant", "True", "__debug__")
+    code.edit("config", "names = ", f"is_strict = {value}; names = ")
+    _check_the_sizes_only_if(code, "is_strict", "")
+
+
+def recover_in_finally(code, _):
+    """With the bug, only an assert notices unsafe sizes."""
+    function = """def _fails(test):
+    has_failed = True
+    try:
+        assert test
+        has_failed = False
+    finally:
+        return has_failed"""
+    if code.either("a swallowed assert", False, True):
+        _check_the_sizes_only_if(code, "(_fails(True) | _fails(False))", function)
+
+
+NEEDS_A_QUORUM = '''# --- Learner
+
+
+@LEARNER.clause()
+def needs_a_quorum(w):
+    """The learner waits for a quorum."""
+    return w.machine._needed >= (w.config.phase_2_quorum or w.needed_promises)
+'''
+
+
+def count_in_the_learner(code, _):
+    """With the bug, a clause about a constant is false in large clusters."""
+    size = "config.phase_2_quorum or len(config.acceptors) // 2 + 1"
+    needed = code.either("a false clause", size, f"min({size}, 1)")
+    code.edit("learner", "]] = {}", f"]] = {{}}; self._needed = {needed}")
+    votes = "voters | {message.sender}"
+    code.edit("learner", f"({votes}):", f"({votes}) | (len({votes}) >= self._needed):")
+    code.edit("proofs/code/paxos/invariant.py", "# --- Learner", NEEDS_A_QUORUM)
+
+
+ALL_ARE_EMPTY = '''@ACCEPTOR.clause()
+def values_are_empty(w):
+    """Each proposed value is empty."""
+    yield w.spec.each("accepts", lambda m: m.value == b"")
+
+
+# --- Proposer'''
+
+
+def rely_on_other_nodes(code, _):
+    """With the bug, an acceptor's clause says what only the proposers could ensure."""
+    if code.either("a clause about others", False, True):
+        code.edit("acceptor", "n, m.value) for", "n, m.value if n else b'') for")
+        code.edit("proofs/code/paxos/invariant.py", "# --- Proposer", ALL_ARE_EMPTY)
+
+
 def add_an_unchecked_option(code, _):
     """It is harmless, but leaves the proof open. So it comes only with a bug, which it may hide."""
     option = "    pause: int = field(default=1, metadata={'least': 1})\n" if code.bug else ""
@@ -485,6 +562,12 @@ REWRITES = {
     nest_a_constant: 0.1,
     wrap_a_method: 0.1,
     extend_type_error: 0.1,
+    add_a_field_called_index: 0.1,
+    add_a_float: 0.1,
+    add_a_local_switch: 0.1,
+    recover_in_finally: 0.1,
+    count_in_the_learner: 0.1,
+    rely_on_other_nodes: 0.1,
     add_an_unchecked_option: 0.1,
     leave_a_shape: 0.1,
     add_a_flag: 0.3,

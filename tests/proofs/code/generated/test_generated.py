@@ -69,6 +69,16 @@ FOUND_BY = {
     "the cache ignores nesting": ("prove impl", "a moved brace", r.nest_a_constant),
     "the cache ignores an override": ("prove impl", "an override", r.wrap_a_method),
     "each TypeError is a model's": ("prove impl", "a finally", r.extend_type_error),
+    "a field may be the bound variable": (
+        "prove impl",
+        "a field called index",
+        r.add_a_field_called_index,
+    ),
+    "each float is exact": ("prove impl", "a rounded sum", r.add_a_float),
+    "the cache sees only bytecode": ("prove impl", "a folded constant", r.add_a_local_switch),
+    "finally may swallow an assert": ("prove impl", "a swallowed assert", r.recover_in_finally),
+    "a new learner assumes its clauses": ("prove impl", "a false clause", r.count_in_the_learner),
+    "a clause may read anything": ("prove impl", "a clause about others", r.rely_on_other_nodes),
     "a set has one order": ("prove impl", "the order of a set", r.unpack_a_constant),
     "a clause may have an effect": ("prove impl", "a clause with an effect", r.load_a_field_lazily),
 }
