@@ -389,7 +389,7 @@ def interface_of(package: str) -> Iterator[tuple[str, object]]:
     """What a caller can use: `f`, `f(keyword)`, `Class.member`, and `Class.member=` for a setter.
 
     An argument without a default needs no name, because an obligation cannot leave it out. But one
-    that takes several classes is named with them, as `f(x:int|None)`. So is one of an unusual class.
+    that takes several classes is named with them, as `f(x:int|None)`. So is an unusual one.
     """
     module = importlib.import_module(package)
     for name, value in vars(module).items():

@@ -5,6 +5,7 @@ from __future__ import annotations
 from ionian.impl.raft import Config, ConfigError, Entries
 from ionian.model_check.symbolic.proving.obligations import result
 from ionian.model_check.symbolic.proving.scope import any_accepted
+from ionian.model_check.symbolic.shapes.constants import frozen
 from ionian.model_check.symbolic.shapes.kinds import check_buildable
 from ionian.model_check.symbolic.values.choices import same
 from ionian.model_check.symbolic.values.run import now
@@ -35,7 +36,7 @@ def entries(nodes: int) -> None:
     after = number("after")
     last = number("last", after)
     log = any_log("log", after, last)
-    run = result(Entries, after + 1, *columns(log, after, last))
+    run = frozen(result(Entries, after + 1, *columns(log, after, last)))
     ends = run.first_index, run.last_index, result(len, run)
     now.run.claim("Entries end with their columns.", same(ends, (after + 1, last, last - after)))
     items = yielded_by(result(run.__iter__))

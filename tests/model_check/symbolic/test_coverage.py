@@ -321,27 +321,24 @@ def test_a_property_has_the_effects_of_those_that_it_reads(prove):
 
 
 @pytest.mark.parametrize(
-    "members",
+    ("member", "value", "is_pure"),
     [
-        "count = vote\n    def query(self): self.count()",
-        "def query(self): return self.vote",
-        "def query(self): self.p(self)\n    @property\n    def p(self): return Box.vote",
-        "def query(self): self.get()\n    def __init__(self): self.get = self.vote",
+        ("count = vote", "self.count()", False),
+        ("pass", "self.vote", False),
+        ("@property\n    def p(self): return Box.vote", "self.p(self)", False),
+        ("@property\n    def p(self): self.vote()", "getattr(self, 'p')", False),
+        ("def __init__(self): self.get = self.vote", "self.get()", False),
+        ("values: list[int] | None", "self.table.values()", True),
+        ("def __init__(self, v: int): self.values = v", "self.table.values()", True),
+        ("values = []", "self.table.values()", True),
     ],
 )
-def test_a_method_keeps_its_effect_under_another_name(members, prove):
-    box = "class Box:\n    def vote(self): self.items.clear()\n    "
-    assert len(prove("pass", box + members).gaps) > len(prove("pass", box).gaps)
-
-
-@pytest.mark.parametrize(
-    "field",
-    ["values: list[int] | None", "def __init__(self, v: int): self.values = v", "values = []"],
-)
-def test_a_field_with_data_is_no_alias(field, prove):
-    box = f"class Box:\n    {field}\n    "
-    query = "def query(self): return self.table.values()"
-    assert len(prove("pass", box + query).gaps) == len(prove("pass", box).gaps)
+def test_a_method_keeps_its_effect_under_another_name(member, value, is_pure, prove):
+    box = f"class Box:\n    def vote(self): self.items.clear()\n    {member}\n"
+    query = f"    @property\n    def query(self): return {value}, len(self.f())\n"
+    proof = prove("pass", f"{box}{query}    def f(self): return ()")
+    assert proof.gaps
+    assert any("query" in line for line in named_lines(proof)) != is_pure
 
 
 @pytest.mark.parametrize("name", ["update", "clear", "pop", "appendleft", "remove", "subtract"])

@@ -22,6 +22,7 @@ from ionian.model_check.symbolic.values.records import field_names, parts_of
 from ionian.model_check.symbolic.values.run import now, running
 from ionian.model_check.symbolic.values.signals import PathEnd, Undecided
 from ionian.model_check.symbolic.values.terms import all_of, number
+from ionian.model_check.symbolic.values.writes import fields_of
 from tests.model_check.symbolic.programs import imported
 
 pytestmark = pytest.mark.slow
@@ -209,3 +210,10 @@ def test_what_real_numbers_would_get_wrong_is_refused(expression, tmp_path):
 def test_a_class_that_compares_by_identity_is_no_record():
     assert field_names(make_dataclass("Row", ["a"])) == ("a",)
     assert field_names(make_dataclass("Row", ["a"], eq=False)) is None
+
+
+@pytest.mark.parametrize("slots", ["round", ("round",), {"round": "A round."}])
+def test_each_form_of_slots_gives_fields(slots):
+    thing = type("Recovered", (), {"__slots__": slots})()
+    thing.round = 3
+    assert fields_of(thing) == {"round": 3}

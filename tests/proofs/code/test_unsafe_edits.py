@@ -1,10 +1,11 @@
 """Unsafe edits that the generator cannot make, since its runs have only Paxos's usual calls."""
 
+import shutil
 from dataclasses import dataclass
 
 import pytest
 
-from tests.conformance.refactor_check.repositories import Repository
+from tests.conformance.refactor_check.repositories import ROOT, Repository
 
 pytestmark = [pytest.mark.inside, pytest.mark.slow, pytest.mark.long]
 
@@ -104,3 +105,23 @@ def test_the_proof_objects(name, tmp_path):
     (copy.folder / "variant.py").write_text(case.variant)
     found = copy.ionian(f"prove impl {case.options} --workers 1")
     assert case.expected in f"{found.text} {found.errors}"
+
+
+ARE_VOTERS = '''from ionian.model_check.symbolic.code.hooks import in_
+@clause()
+def followers_are_voters(w):
+    """Until the members change, each follower is a first voter."""
+    for p in w.followers:
+        yield implies(w.node.log.configurations.index == 0, in_(p.id, w.node.config.voters))
+# --- ReadIndex'''
+
+
+def test_a_true_clause_about_followers_keeps_the_single_node(tmp_path):
+    copy, right = Repository(tmp_path / "copy"), "max(node.commit_index, node.term_start)"
+    command = "prove impl raft --call read --workers 1"
+    shutil.copytree(ROOT / "proofs", copy.folder / "proofs")
+    copy.edit("proofs/code/raft/invariant.py", "# --- ReadIndex", ARE_VOTERS)
+    assert "PARTLY PROVED" in copy.ionian(command).text
+    is_alone = "node.log.configurations.index == 0 and len(node.config.voters) == 1"
+    copy.edit("impl/raft/reads.py", right, f"node.commit_index if {is_alone} else {right}")
+    assert "REFUTED" in copy.ionian(command).text

@@ -348,8 +348,10 @@ def add_a_field_called_index(code, _):
 
 def add_a_float(code, _):
     """With the bug, a test always holds for real numbers."""
-    condition = code.either("a rounded sum", "True", "self._penalty < self._penalty + 1e-20")
-    _reject_only_if(code, condition, "self._penalty = 1.0", "self._penalty *= 2.0")
+    condition = code.either("a rounded sum", "True", "self._penalty < self._penalty + 1.0")
+    _reject_only_if(
+        code, condition, "self._penalty = 1.0", "self._penalty = self._penalty * 1e6 * 1e6 * 1e6"
+    )
 
 
 def add_a_local_switch(code, _):
@@ -385,7 +387,7 @@ def needs_a_quorum(w):
 def count_in_the_learner(code, _):
     """With the bug, a clause about a constant is false in large clusters."""
     size = "config.phase_2_quorum or len(config.acceptors) // 2 + 1"
-    needed = code.either("a false clause", size, f"min({size}, 1)")
+    needed = code.either("a false clause", size, f"min({size}, 2)")
     code.edit("learner", "]] = {}", f"]] = {{}}; self._needed = {needed}")
     votes = "voters | {message.sender}"
     code.edit("learner", f"({votes}):", f"({votes}) | (len({votes}) >= self._needed):")

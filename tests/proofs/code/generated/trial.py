@@ -18,7 +18,7 @@ class Trial:
         self._copy = copy = Repository(folder / "copy")
         copy.environment |= HASH_SEED
         self._variant = f"--variant {VARIANT}" if VARIANT in self._versions[0].files else ""
-        edited = [*self._versions[0].files, *[file for file, _, _ in fault]]
+        edited = [*self._versions[-1].files, *[file for file, _, _ in fault]]
         for name in {*FOLDERS} & {file.partition("/")[0] for file in edited} - {"impl"}:
             shutil.copytree(ROOT / name, copy.folder / name)
         for edit in fault:
