@@ -61,6 +61,7 @@ from ionian.model_check.symbolic.values.tables import (
     FrozenSet,
     Set,
     Table,
+    dict_of,
     members_of,
     to_iterate,
 )
@@ -352,6 +353,8 @@ def _dict(source: Any = (), /, **named: Any) -> Dict:
 def _from_keys(keys: Any, value: object = None, /) -> object:
     if is_per_node(keys):
         return from_keys(rows_of(keys), value)
+    if type(keys) in (set, frozenset):  # a constant, so its order may differ between processes
+        return dict_of([(key, (True, value)) for key in sorted(keys, key=repr)])
     return _dict((key, value) for key in iterated(keys))
 
 

@@ -184,7 +184,7 @@ class Names:
             scopes = self._scopes_around(callee)
             if name in self._renamed or any(name in _parameters_of(each) for each in scopes):
                 return True
-            variables = [each for each in stores if isinstance(each, ast.Name)]
+            variables: list[ast.AST] = [each for each in stores if isinstance(each, ast.Name)]
             seen = [x for x in variables if self.scope_of(x) in scopes or self._is_global(x)]
         else:
             if any(map(is_a_property, self.definitions_of(callee))):

@@ -31,6 +31,7 @@ EQUAL = [
     "(x for x in Loud(xs))\nreturn xs",
     "f'{Loud(xs)}'\nstr([Point(Loud(xs))])\nreturn xs",
     "f'{none:d}'",
+    "NAMES = {'x', 'y'}---return dict.fromkeys(NAMES, a)['y']",
     "class E(TypeError): pass---try: raise E\nfinally: return a",
     "NAMES = {'x', 'y'}---return sorted(NAMES), max(NAMES), len(set(NAMES))",
     "e = {a: 0, b: 0}\ndel e[a]\ne[a] = 1\nreturn list(e)",

@@ -343,7 +343,9 @@ def test_a_method_keeps_its_effect_under_another_name(member, value, is_pure, pr
 
 @pytest.mark.parametrize("name", ["update", "clear", "pop", "appendleft", "remove", "subtract"])
 def test_a_method_may_have_the_name_of_the_one_that_it_calls(name, prove):
-    assert prove("pass", f"class Box:\n    def {name}(self): self.items.{name}()").gaps
+    box = f"class Box:\n    def {name}(self): self.items.{name}()\n"
+    proof = prove("pass", f"{box}    @property\n    def query(self): return self.{name}()")
+    assert any("query" in line for line in named_lines(proof))
 
 
 def test_a_property_has_the_effects_of_a_method_with_a_harmless_name(prove):
