@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
+from functools import cached_property
 from pathlib import Path
 
 from ionian.model_check.symbolic.code.blocks import Definition, Marked, mark_of
@@ -17,6 +18,7 @@ _DATA = {
 }  # fmt: skip
 _COMPUTED = (
     ast.AugAssign, ast.BinOp, ast.Dict, ast.DictComp, ast.List, ast.ListComp, ast.Set, ast.SetComp,
+    ast.UnaryOp,
 )  # fmt: skip
 
 
@@ -75,6 +77,8 @@ def _parameters_of(function: ast.AST) -> set[str | None]:
 def _is_data(node: ast.AST | None, parameters: Sequence[ast.arg]) -> bool:
     """Whether an assignment, its value or its annotation shows that it stores no function."""
     match node:
+        case ast.Assign(value=ast.Constant(None)):
+            return False  # a callback often begins so
         case ast.Assign(value=part) | ast.AnnAssign(annotation=part):
             return _is_data(part, parameters)
         case ast.BinOp(left, ast.BitOr(), right):
@@ -180,17 +184,45 @@ class Names:
         """Whether a called name may be a variable, a field or a property, and so any function."""
         name = name_in(callee)
         stores = self._uses[f"{name}="]
-        if isinstance(callee, ast.Name):
-            scopes = self._scopes_around(callee)
-            if name in self._renamed or any(name in _parameters_of(each) for each in scopes):
-                return True
-            variables: list[ast.AST] = [each for each in stores if isinstance(each, ast.Name)]
-            seen = [x for x in variables if self.scope_of(x) in scopes or self._is_global(x)]
-        else:
-            if any(map(is_a_property, self.definitions_of(callee))):
-                return True
-            seen = [each for each in stores if not self._is_local(each)]
+        if not isinstance(callee, ast.Name):
+            return self._may_hold_a_function(callee, [x for x in stores if not self._is_local(x)])
+        scopes = self._scopes_around(callee)
+        if name in self._renamed or any(name in _parameters_of(each) for each in scopes):
+            return True
+        variables = [each for each in stores if isinstance(each, ast.Name)]
+        seen = [x for x in variables if self.scope_of(x) in scopes or self._is_global(x)]
         return not all(map(self._gets_data, seen))
+
+    def _may_hold_a_function(self, field: ast.AST, stores: Sequence[ast.AST]) -> bool:
+        """`last_index` is a method of one class, and a number in another one.
+
+        So a field counts as data if some line shows that, and none gives it a function.
+        """
+        properties = filter(is_a_property, self.definitions_of(field))
+        if not all(self._declares_data(getattr(each, "returns", None)) for each in properties):
+            return True
+        lines = [self.parents[each] for each in stores]
+        declared = [each.annotation for each in lines if isinstance(each, ast.AnnAssign)]
+        values = [each.value for each in lines if isinstance(each, ast.Assign)]
+        if not all(map(self._declares_data, declared)) or any(map(self._is_a_function, values)):
+            return True
+        return bool(stores) and not (declared or any(map(self._gets_data, stores)))
+
+    def _declares_data(self, annotation: ast.AST | None) -> bool:
+        if isinstance(annotation, ast.BinOp):
+            return self._declares_data(annotation.left) and self._declares_data(annotation.right)
+        is_a_class = isinstance(annotation, ast.Name) and annotation.id in self._classes
+        return is_a_class or _is_data(annotation, ())
+
+    @cached_property
+    def _classes(self) -> set[str]:
+        """Those whose objects cannot be called."""
+        classes = {each.name for each in self.at_import if isinstance(each, ast.ClassDef)}
+        return classes - {path_of(each)[0] for each in self._definitions["__call__"]}
+
+    def _is_a_function(self, value: ast.AST) -> bool:
+        is_named = bool(self.definitions_of(value)) and not self._uses[f"{name_in(value)}="]
+        return is_named or isinstance(value, ast.Lambda)
 
     def _gets_data(self, target: ast.AST) -> bool:
         scope = self.scope_of(target)
