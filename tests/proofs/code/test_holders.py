@@ -104,7 +104,8 @@ def test_the_pre_states_omit_no_record(rewrite, bug, expected, tmp_path):
     rewrite(code, None)
     for file, text in code.files.items():
         (copy.folder / file).write_text(text)
-    assert expected in copy.ionian("prove impl paxos --call Accept --workers 1").text
+    found = copy.ionian("prove impl paxos --call Accept --call Prepare --workers 1")
+    assert expected in found.text
 
 
 READS_A_PROPERTY = """
