@@ -35,6 +35,7 @@ COMMITS = (
     "the followers (Raft, section 5.3)."
 )
 APPLIES = "Each node applies all entries up to its commitIndex (Raft, Figure 2, all servers)."
+_LONG_BATCH = 16
 _STABLE = 21
 """A leader must last for this many ticks, which is more than an election timeout."""
 
@@ -105,6 +106,8 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
             self._longer_but_older_log()
         elif number == 5:
             self._stale_tail()
+        elif number == 7:
+            self._stale_tail(further=_LONG_BATCH)
         elif number % 8 == 0:
             RandomEvents(self, random).events(200)
         else:
@@ -192,16 +195,22 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
         self._elect(older, [newer])  # it cannot win, but it deposes the leader
         self.recover(World(down=(voter,), brief=True))
 
-    def _stale_tail(self) -> None:
-        """A request with a high commit index ends before the entries that a follower must lose."""
+    def _stale_tail(self, further: int = 0) -> None:
+        """A request with a high commit index ends before the entries that a follower must lose.
+
+        A leader that sends longer batches needs `further` common entries for that.
+        """
         stale, *rest = self.ids
         self._commit_among(stale, rest)
+        for _ in range(further // 2):
+            self.propose_many(stale, 2)
+            self._lead(stale, rest, 1)
         self.propose_many(stale, 2)
         for leader in rest[:2]:
             self._commit_among(leader, self.others(stale, leader))
         waiting = self.links[leader, stale]
         self._lead(leader, [stale], 1)
-        for _ in range(8):  # the copies of a rejection make the leader back off too far
+        for _ in range(8 + further):  # the copies of a rejection make the leader back off too far
             self.redeliver(stale, leader, max(0, len(self.history[stale, leader]) - 1))
         earlier = len(waiting)
         self.tick(leader)

@@ -249,6 +249,13 @@ _BY_STAGE = {
                 "max(self.match_index[sender], m.match_index)": "m.match_index",
             },
         ),
+        "commits its whole log after a batch of 16": (
+            raft.CLAMP_COMMIT,
+            {
+                "self.log[prev:]": "self.log[prev : prev + 16]",
+                "min(m.leader_commit, last)": "min(m.leader_commit, len(self.log))",
+            },
+        ),
         "commits while it rejects": (
             raft.CLAMP_COMMIT,
             then("self.send(sender, AppendReply(m.term, False))", COMMITS_ITS_LOG),
