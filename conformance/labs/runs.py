@@ -22,7 +22,7 @@ SIZES = (3, 5, 4)
 POSTPONED = "runs that ended at a rule of a later stage"
 """Counted in `Outcome.covered`."""
 _EVENTS = {3: 6_000, 5: 5_000, 4: 2_000}
-_FEWEST_RUNS = 6
+_FEWEST_RUNS = 8
 """For each size. Beyond them, a solution that sends more messages gets fewer runs."""
 
 
