@@ -87,6 +87,8 @@ class Filling:
         self.may_skip |= is_other
         found = None if is_other else ast.Tuple([item], ast.Load())
         body[-1] = ast.copy_location(ast.Return(found), body[-1])
+        if is_other:  # it may read this container under another name, which must be refused
+            body.insert(-1, ast.copy_location(ast.Expr(item), body[-1]))
 
 
 def _is_an_effect(node: ast.AST) -> bool:

@@ -20,6 +20,7 @@ from ionian.model_check.symbolic.coverage.names import (
     is_a_property,
     module_of,
     name_in,
+    path_of,
     within,
 )
 
@@ -44,7 +45,7 @@ _CHANGES = {
     and not any(hasattr(frozen, name) for frozen in (tuple, frozenset, MappingProxyType, bytes))
 } - {"fromkeys"} | {"subtract"}
 """The methods that only mutable containers have. The package may use these names, too."""
-_CONTAINERS = ("deque", "dict", "list", "set", "sorted")
+_CONTAINERS = ("collections.deque", "deque", "dict", "list", "set", "sorted")
 _NEW_VALUES = (ast.Constant, ast.List, ast.Set, ast.Dict, ast.ListComp, ast.SetComp, ast.DictComp)
 _JUMPS = (ast.Return, ast.Break, ast.Continue, ast.Yield)
 _MARKS = {"abstractmethod", "classmethod", "final", "override", "property", "staticmethod"}
@@ -72,12 +73,20 @@ class Errors:
                     yield from self._raising_end(body)
 
     @cached_property
+    def _classes(self) -> set[type]:
+        modules = filter(None, map(sys.modules.get, set(map(module_of, self._names.functions))))
+        return {x for module in modules for x in vars(module).values() if isinstance(x, type)}
+
+    @cached_property
     def _plain_classes(self) -> set[str]:
         """The classes whose constructors run no code of the package but their own."""
-        modules = filter(None, map(sys.modules.get, set(map(module_of, self._names.functions))))
-        classes = [x for module in modules for x in vars(module).values() if isinstance(x, type)]
-        others = {each.__name__ for each in classes if not _is_plain(each)}
-        return {each.__name__ for each in classes} - others
+        others = {each.__name__ for each in self._classes if not _is_plain(each)}
+        return {each.__name__ for each in self._classes} - others
+
+    def _inherited_constructors(self, name: str) -> list[Definition]:
+        bases = [base for cls in self._classes if cls.__name__ == name for base in cls.__mro__[1:]]
+        named = [ast.Name(base.__name__, ast.Load()) for base in bases]
+        return [each for base in named for each in self._names.definitions_of(base)]
 
     @cached_property
     def _describers(self) -> set[Definition]:
@@ -141,9 +150,7 @@ class Errors:
         raised = [node.exc for node in nodes if isinstance(node, ast.Raise)]
         for node in nodes:
             match node:
-                case ast.Attribute(ast.Name("self")) | ast.Call(ast.Attribute(_, "__init__")) if (
-                    is_constructor
-                ):
+                case _ if is_constructor and self._builds_its_object(node):
                     continue
                 case ast.AugAssign(ast.Name(name)) | ast.Subscript(ast.Name(name)) if name in own:
                     continue
@@ -168,6 +175,17 @@ class Errors:
                     return False
         return True
 
+    def _builds_its_object(self, node: ast.AST) -> bool:
+        """The constructors of the bases are checked where the class is called."""
+        match node:
+            case ast.Attribute(ast.Name("self"), _, ast.Store()):
+                return not self._names.definitions_of(node)  # a setter may do anything
+            case ast.Call(ast.Attribute(ast.Call(ast.Name("super"), []), "__init__")):
+                return True
+            case ast.Call(ast.Attribute(_, "__init__"), [ast.Name("self"), *_]):
+                return True
+        return False
+
     def _hands_out_an_effect(self, attribute: ast.Attribute) -> bool:
         """Whoever gets a bound method can call it."""
         names = self._names
@@ -181,20 +199,16 @@ class Errors:
         match node:
             case ast.Call(ast.Name("getattr"), [_, ast.Constant(str(name)), *_]):
                 names = [name]
+            case ast.Call(ast.Name("getattr")):
+                names = [path_of(each)[-1] for each in self._names.functions]
             case _:
                 names = getattr(node, "kwd_attrs", [])
         reads = [ast.Attribute(ast.Constant(None), name, ast.Load()) for name in names]
         return all(map(self._is_pure_read, reads))
 
     def _is_pure_read(self, attribute: ast.Attribute) -> bool:
-        """A property counts as pure if it only names and returns values."""
-        getters: set[Definition] = set()
-        waiting: list[ast.AST] = [attribute]
-        while waiting:  # a property may read further ones
-            new = set(filter(is_a_property, self._names.definitions_of(waiting.pop()))) - getters
-            getters |= new
-            waiting += [node for node in within(*new) if isinstance(node, ast.Attribute)]
-        return all(self.changes_nothing(each) for each in getters if _acts(each, self._names))
+        getters = filter(is_a_property, self._names.definitions_of(attribute))
+        return all(map(self.changes_nothing, getters))
 
     def _is_pure_call(self, call: ast.Call, is_raised: bool) -> bool:
         name, definitions = name_in(call.func), self._names.definitions_of(call.func)
@@ -202,6 +216,7 @@ class Errors:
         is_known = name in (*_ONLY_READ, _NEVER, *self._plain_classes)
         if not (definitions or is_known or is_an_error) or self._names.may_be_an_alias(call.func):
             return False
+        definitions += self._inherited_constructors(name)
         return self._passes_no_effect(call) and all(map(self.changes_nothing, definitions))
 
     def _passes_no_effect(self, call: ast.Call) -> bool:
@@ -231,7 +246,7 @@ def _own_names(function: Definition) -> set[str]:
     for node in within(*body, enters_functions=False):
         match node:
             case ast.Assign([target], value) | ast.AnnAssign(target, _, value):
-                is_a_copy = isinstance(value, ast.Call) and name_in(value.func) in _CONTAINERS
+                is_a_copy = isinstance(value, ast.Call) and ast.unparse(value.func) in _CONTAINERS
                 if is_a_copy or isinstance(value, _NEW_VALUES):
                     targets.add(target)
             case ast.AugAssign(target):
@@ -275,20 +290,6 @@ def _only_for_errors(function: Definition) -> set[ast.AST]:
 def _is_plain(cls: type) -> bool:
     inherited = [vars(base).get(name) for base in cls.__mro__[1:] for name in CONSTRUCTORS]
     return not is_python(cls.__module__) and not any(map(is_own, [*inherited, *factories_of(cls)]))
-
-
-def _acts(function: Definition, names: Names) -> bool:
-    for node in within(function):
-        match node:
-            case ast.Expr(ast.Call()) | ast.AugAssign():
-                return True
-            case ast.Call(called) if name_in(called) not in _ONLY_READ:
-                return True
-            case ast.Call(called) if names.definitions_of(called) or names.may_be_an_alias(called):
-                return True
-            case ast.Attribute() | ast.Subscript() if not isinstance(node.ctx, ast.Load):
-                return True
-    return False
 
 
 def _never_returns(function: Definition) -> bool:

@@ -153,9 +153,10 @@ class Names:
         if isinstance(node, ast.Attribute):
             return self.is_called(node) or name_in(node.value) in self._imported
         scope = self.scope_of(node)
-        if isinstance(node, ast.Name) and isinstance(scope, ast.FunctionDef):
+        if isinstance(node, ast.Name) and isinstance(scope, Definition):
             variables = [each.arg for each in (*scope.args.args, *scope.args.kwonlyargs)]
-            if node.id in (*variables, *assigned(*scope.body)):
+            variables += assigned(*scope.body) if isinstance(scope.body, list) else []
+            if node.id in variables:
                 return node in within(scope.args)
         own = self._in_its_own_module(node)
         return own is None or own.tree is function

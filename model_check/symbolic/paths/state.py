@@ -109,6 +109,10 @@ class PathState(Knowledge, Setup, Run):
         count = self.uses[name]
         return name if count == 1 else f"{name}#{count}"
 
+    def has_drawn(self, name: str) -> bool:
+        """Whether some input has this name, also one that a loop has renewed."""
+        return self.uses[name] + self.uses[f"{name}'"] > 0
+
     def _label_in_replay(self, name: str, label: str) -> str:
         """A replay cannot jump into a loop. So it starts with the values of that iteration."""
         return name if self.renewing else label

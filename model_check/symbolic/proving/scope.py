@@ -68,7 +68,7 @@ _PASSED = (bool, bytes, float, int, list, Callable)
 _A_PLAIN_TYPE = "declare it as int, bool or float"
 _OF_READING_OPERATORS = {
     "__bool__", "__contains__", "__eq__", "__ge__", "__getitem__", "__gt__", "__hash__",
-    "__iter__", "__le__", "__len__", "__lt__",
+    "__iter__", "__le__", "__len__", "__lt__", "__repr__", "__str__",
 }  # fmt: skip
 _NO_CALLS = {"__init__", "__post_init__", "__repr__", "__str__", "__annotate_func__"}
 

@@ -136,7 +136,7 @@ def alike(a: Any, b: Any) -> bool:
     if isinstance(a, PerNodeContainer) or isinstance(b, PerNodeContainer):
         return False
     if kind is dict:
-        return alike(tables.entries_of(a), tables.entries_of(b))
+        return _has_order(a) == _has_order(b) and alike(tables.entries_of(a), tables.entries_of(b))
     if issubclass(kind, list | tuple):
         return not lists.is_open(a) and len(a) == len(b) and all_of(*map(alike, a, b))
     if kind is FunctionType:
@@ -146,7 +146,14 @@ def alike(a: Any, b: Any) -> bool:
     a, b = resolve(a), resolve(b)
     if isinstance(a, Term) or isinstance(b, Term):  # a summary lacks the fields of its class
         return a is b
+    if isinstance(a, BaseException):
+        return alike((a.args, fields_of(a)), (b.args, fields_of(b)))
     return alike(fields_of(a), fields_of(b))
+
+
+def _has_order(table: object) -> bool:
+    """Whether the code iterates over a dict in the order of its entries."""
+    return not isinstance(table, tables.Dict) or table.has_order() or len(table.entries) < 2
 
 
 def _alike_for_each_node(a: PerNodeContainer, b: PerNodeContainer) -> bool:

@@ -49,6 +49,7 @@ from ionian.model_check.symbolic.values.terms import (
     implies,
     number,
 )
+from ionian.model_check.symbolic.values.writes import slots_of
 
 T = TypeVar("T")
 
@@ -466,11 +467,10 @@ Table = Mapping[str, Shape]
 
 def build(cls: type[T], **fields: object) -> T:
     """An object with these fields. No code of its class runs."""
-    made: Any = cls
     if dataclasses.is_dataclass(cls):
         names = [field.name for field in dataclasses.fields(cls)]
     else:
-        names = list(getattr(cls, "_fields", None) or made.__slots__)
+        names = list(getattr(cls, "_fields", None) or slots_of(cls))
     compare_names(cls, names, fields)
     if issubclass(cls, tuple):
         found: T = tuple.__new__(cls, [fields[name] for name in names])

@@ -36,7 +36,7 @@ from ionian.model_check.symbolic.proving.obligations import (
     call,
     result,
 )
-from ionian.model_check.symbolic.shapes import Shaped, Table, build
+from ionian.model_check.symbolic.shapes import BYTES, FLAG, NUMBER, Shaped, Table, build
 from ionian.model_check.symbolic.shapes.constants import constant, frozen, in_each_case
 from ionian.model_check.symbolic.shapes.declared import claim_declared
 from ionian.model_check.symbolic.shapes.ids import (
@@ -436,8 +436,9 @@ class PreState(Frame):
         """Other ballots could have the same number in the spec, and no obligation receives them."""
         kinds = [kind for kind in get_args(Message) if isinstance(m, kind)]
         shapes = self.fields.of_message(kinds[0]).items() if kinds else ()
-        with_ballots = [(n, shape) for n, shape in shapes if shape in self.fields.ballots.values()]
-        return all_of(*[shape.fits(getattr(m, name)) for name, shape in with_ballots])
+        # The other fields may hold any value of their types, which `claim_declared` checks.
+        narrow = [(name, shape) for name, shape in shapes if shape not in (NUMBER, FLAG, BYTES)]
+        return all_of(*[shape.fits(getattr(m, name)) for name, shape in narrow])
 
     def check_chosen(self, before: Proposal | None) -> None:
         """Claim that a value which the machine considers chosen is chosen.

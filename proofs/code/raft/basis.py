@@ -43,7 +43,8 @@ _RESERVED = (
     *("lease_began", "wait_began", "noticed_index", "noticed_term", "reading"),
 )
 """The arguments for writes, reads and leases know each step that changes one of these."""
-_APPROXIMATED = ("next_index", "expired", "true_time", "old_before", "lease_began", "wait_began")
+_OF_TIME = ("expired", "true_time", "old_before", "lease_began", "wait_began")
+_APPROXIMATED = ("next_index", *_OF_TIME)
 """A path has only a part of these, or other values. A true lemma about them may be false there."""
 _RECORDS_LEADERS = "leaders_are_recorded"
 """Election safety is about the history. Only this lemma says that the history has each leader."""
@@ -184,6 +185,25 @@ def _check_variant(spec: ir.ProtocolIR) -> None:
     for action in spec.actions:
         _check_writes(action, shipped)
     _check_init(spec, shipped)
+    _check_reads_of_time(spec, shipped)
+
+
+def _check_reads_of_time(spec: ir.ProtocolIR, shipped: ir.ProtocolIR) -> None:
+    """A path's moments are the worst case for the shipped guards, but not for any other."""
+    known = [*_readers_of_time(shipped)]
+    for each in _readers_of_time(spec):
+        if each not in known:
+            place = spec.place if is_shipped(each.place.file) else each.place
+            problem = "the proof of the code cannot follow a new condition on the time of leases"
+            raise place.error(f"{problem}; use a shipped guard unchanged")
+
+
+def _readers_of_time(spec: ir.ProtocolIR) -> Iterator[ir.Statement]:
+    for each in ir.walk_once(spec.actions):
+        if isinstance(each, ir.Statement):
+            own = [x for x in ir.children(each) if not isinstance(x, ir.Statement | ir.Procedure)]
+            if ir.reads(*own) & {*_OF_TIME}:
+                yield replace(each, rule="") if isinstance(each, ir.Require) else each
 
 
 def _check_init(spec: ir.ProtocolIR, shipped: ir.ProtocolIR) -> None:

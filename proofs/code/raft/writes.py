@@ -21,7 +21,7 @@ from ionian.impl.raft import (
 )
 from ionian.model_check.symbolic.code.joins import join
 from ionian.model_check.symbolic.proving.obligations import Refused, call, result
-from ionian.model_check.symbolic.shapes import Shaped, build
+from ionian.model_check.symbolic.shapes import BYTES, Shaped, build
 from ionian.model_check.symbolic.shapes.declared import claim_declared
 from ionian.model_check.symbolic.spec.values import agree
 from ionian.model_check.symbolic.values.choices import if_present, one_of, resolve, same
@@ -159,13 +159,13 @@ def _write(w: World, refinement: Refinement, work: Ready) -> None:
         _claim_storage_is_the_disk(w)
     if entries is not None:
         refinement.lists.share(entries.terms, entries.commands)
-        _tear(w, entries)
+        _tear(w, refinement.pre_state, entries)
         call(storage.append, entries)
     w.spec.take("write_log", w.me, mine.ready_log.last, mine.snapshot_index)
     _claim_storage_is_the_disk(w)
 
 
-def _tear(w: World, entries: Entries) -> None:
+def _tear(w: World, pre_state: PreState, entries: Entries) -> None:
     """A crash leaves any prefix of the entries, or only the deletion before them."""
     real = copy.copy(real_of(w.storage))
     storage = w.viewer.of(real)
@@ -178,6 +178,7 @@ def _tear(w: World, entries: Entries) -> None:
     call(real.append, build(Entries, first_index=entries.first_index, **part), quietly=True)
     torn.spec.take("write_log", w.me, entries.first_index - 1 + count, w.mine.snapshot_index)
     _claim_storage_is_the_disk(torn)
+    w.viewer.check(Shaped(storage, pre_state.fields.storage, pre_state.templates.storage))
 
 
 def _storage_is_the_disk(w: World) -> list[tuple[Claim, bool | Fact]]:
@@ -218,6 +219,7 @@ def compact(w: World, refinement: Refinement) -> None:
     index = number("compacted")
     now.run.assume(all_of(w.is_idle, index >= 1, index <= w.applied))
     if index < w.storage._first:  # the leader's snapshot has come first, so nothing may change
+        refinement.call(w.real.snapshot_data, index, BYTES.any("late state"))
         late = w.snapshots.any_data("late data", index)
         call(real_of(w.storage).compact, index, late, may_raise=(StorageError,))
         _claim_storage_is_the_disk(w)

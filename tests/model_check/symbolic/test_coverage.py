@@ -31,6 +31,7 @@ SAFE = "item += 1"
 MODE = f"def mode(self) -> str:\n    if {NEVER}: return 'odd'  # here\n    return ''"
 ACT = f"def act(self, shared):\n    if shared: {HARM}  # here"
 BOX = "from dataclasses import dataclass\n@dataclass\nclass Box:\n    "
+SUBCLASS = "class Sub(Box):\n    def __init__(self, other): super().__init__(other)"
 ON = "def on(t): return t.shared"
 
 
@@ -328,6 +329,16 @@ def test_a_property_has_the_effects_of_those_that_it_reads(prove):
         ("@property\n    def p(self): return Box.vote", "self.p(self)", False),
         ("@property\n    def p(self): self.vote()", "getattr(self, 'p')", False),
         ("def __init__(self): self.get = self.vote", "self.get()", False),
+        ("@property\n    def p(self): self.vote()", "getattr(self, self.name)", False),
+        ("@property\n    def p(self): return [*map(Box.vote, [self])]", "self.p", False),
+        (
+            "def list(self): return self.items\n    def g(s): x = s.list(); x.sort()",
+            "self.g()",
+            False,
+        ),
+        ("def __init__(self, other): other.__init__(0)", "Box(self)", False),
+        (f"def __init__(self, other): other.vote()\n{SUBCLASS}", "Sub(self)", False),
+        (f"def __init__(self, other): self.other = other\n{SUBCLASS}", "Sub(self)", True),
         ("values: list[int] | None", "self.table.values()", True),
         ("def __init__(self, v: int): self.values = v", "self.table.values()", True),
         ("values = []", "self.table.values()", True),

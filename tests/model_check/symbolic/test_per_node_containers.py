@@ -169,6 +169,18 @@ def visit(nodes, node):
     for n in nodes: fail_at(n, node)
     return len(nodes)
 
+def split_with_an_alias(nodes):
+    low, high = [], []
+    alias = low
+    for n in nodes:
+        if n < 3: low.append(n)
+        else: high.append(len(alias))
+    return max(high, default=0)
+
+def leave_within_a_loop(nodes, count):
+    while count > 0:
+        for n in nodes: break
+
 def run(ids, a, b, s, d, g, h):
     return {}
 """
@@ -252,9 +264,15 @@ def test_a_node_may_be_absent_without_a_path_of_its_own(form, tmp_path):
         compare(_filled(form, chance, 0), chance, tmp_path)
 
 
-def test_a_list_that_a_loop_has_filled_has_no_second_name(tmp_path):
+@pytest.mark.parametrize("form", ["len(filled(ids, clears=True))", "split_with_an_alias(ids)"])
+def test_a_list_that_a_loop_has_filled_has_no_second_name(form, tmp_path):
     with pytest.raises(Undecided):
-        compare("len(filled(ids, clears=True))", random.Random(0), tmp_path)
+        compare(form, random.Random(0), tmp_path)
+
+
+def test_a_loop_over_the_nodes_may_not_end_early_within_another_loop(tmp_path):
+    with pytest.raises(Undecided, match="leaving a loop over the nodes early"):
+        compare("leave_within_a_loop(ids, a - 9)", random.Random(0), tmp_path)
 
 
 def _is_quorum(size, last, counted, in_spec):
