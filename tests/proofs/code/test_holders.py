@@ -3,12 +3,9 @@
 import pytest
 
 from tests.conformance.refactor_check.repositories import Repository
-from tests.proofs.code.generated.rewrites import (
-    Code,
-    compare_by_identity,
-    make_a_mutable_record,
-    relay_a_request,
-)
+from tests.proofs.code.generated.design_rewrites import make_a_mutable_record, relay_a_request
+from tests.proofs.code.generated.edited_code import Code
+from tests.proofs.code.generated.python_rewrites import compare_by_identity
 from tests.tiers import long_except
 
 pytestmark = [pytest.mark.inside, pytest.mark.slow]

@@ -7,7 +7,8 @@ import pytest
 from ionian.conformance.code_proofs import compare_with_runs, subject_of
 from ionian.proofs.code.real_runs import paxos
 from tests.conformance.refactor_check.repositories import ROOT, Repository
-from tests.proofs.code.generated.rewrites import Code, persist_a_flag
+from tests.proofs.code.generated.edited_code import Code
+from tests.proofs.code.generated.proof_rewrites import persist_a_flag
 
 pytestmark = [pytest.mark.inside, pytest.mark.slow]
 CONFIG, PROPOSER = "impl/paxos/config.py", "impl/paxos/proposer.py"

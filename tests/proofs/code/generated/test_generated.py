@@ -2,7 +2,9 @@
 
 import pytest
 
-from tests.proofs.code.generated import rewrites as r
+from tests.proofs.code.generated import design_rewrites as design
+from tests.proofs.code.generated import proof_rewrites as proof
+from tests.proofs.code.generated import python_rewrites as python
 from tests.proofs.code.generated.faults import FAULTS
 from tests.proofs.code.generated.rewrites import drawn, first_case, versions_of
 from tests.proofs.code.generated.trial import Trial
@@ -11,76 +13,104 @@ from tests.seeds import shifted
 pytestmark = [pytest.mark.inside, pytest.mark.slow]
 FIXED_CASES = {
     "the new object": [
-        r.extract_an_object,
-        r.cache_a_value,
-        r.add_an_option,
-        r.add_a_class_constant,
-        r.rename,
+        design.extract_an_object,
+        design.cache_a_value,
+        design.add_an_option,
+        design.add_a_class_constant,
+        design.rename,
     ],
-    "an assumed size": [r.add_a_variant],
+    "an assumed size": [proof.add_a_variant],
 }
 FOUND_BY = {
     "a replaced object is compared with itself": (
         "prove impl",
         "the new object",
-        r.extract_an_object,
+        design.extract_an_object,
     ),
-    "the cache ignores the range of an option": ("prove impl", "the range", r.add_an_option),
+    "the cache ignores the range of an option": ("prove impl", "the range", design.add_an_option),
     "a proof class may assume more about quorums": (
         "prove impl",
         "an assumed intersection",
-        r.add_a_variant,
+        proof.add_a_variant,
     ),
-    "an assumption about sizes is lost": ("prove impl", "an assumed size", r.add_a_variant),
+    "an assumption about sizes is lost": ("prove impl", "an assumed size", proof.add_a_variant),
     "a fixed size claims any roles": ("--nodes", "another role"),
-    "a failed claim is only a note": ("--against", "rare options", r.rename),
+    "a failed claim is only a note": ("--against", "rare options", design.rename),
     "a large Config has no small role": ("prove impl", "two acceptors"),
-    "a restart always has a state": ("prove impl", "a reserved round", r.notice_an_empty_disk),
+    "a restart always has a state": ("prove impl", "a reserved round", proof.notice_an_empty_disk),
     "an option outside the scope is only a note": (
         "--against",
         "another role",
-        r.add_an_unchecked_option,
+        design.add_an_unchecked_option,
     ),
     "a restart keeps the options": (
         "prove impl",
         "another option after a restart",
-        r.persist_a_flag,
+        proof.persist_a_flag,
     ),
     "a container's method is taken for the package's": (
         "prove impl",
         "a getter with an effect",
-        r.add_a_getter,
+        python.add_a_getter,
     ),
-    "a state may hold a mutable object": ("prove impl", "a reused record", r.make_a_mutable_record),
-    "a record may be compared by identity": ("prove impl", "identity", r.compare_by_identity),
-    "a non-member uses only its own ballots": ("prove impl", "a non-member", r.relay_a_request),
+    "a state may hold a mutable object": (
+        "prove impl",
+        "a reused record",
+        design.make_a_mutable_record,
+    ),
+    "a record may be compared by identity": ("prove impl", "identity", python.compare_by_identity),
+    "a non-member uses only its own ballots": (
+        "prove impl",
+        "a non-member",
+        design.relay_a_request,
+    ),
     "an error within an assert counts as a refusal": (
         "prove impl",
         "a check within an assert",
-        r.assert_the_sizes,
+        python.assert_the_sizes,
     ),
-    "a logger's level counts as a constant": ("prove impl", "a logger's level", r.add_a_logger),
+    "a logger's level counts as a constant": (
+        "prove impl",
+        "a logger's level",
+        python.add_a_logger,
+    ),
     "a call is known by its spelling": (
         "prove impl",
         "an alias with an effect",
-        r.call_through_an_alias,
+        python.call_through_an_alias,
     ),
-    "a search may continue": ("prove impl", "an assignment in a search", r.check_the_promises),
-    "the cache ignores nesting": ("prove impl", "a moved brace", r.nest_a_constant),
-    "the cache ignores an override": ("prove impl", "an override", r.wrap_a_method),
-    "each TypeError is a model's": ("prove impl", "a finally", r.extend_type_error),
+    "a search may continue": ("prove impl", "an assignment in a search", python.check_the_promises),
+    "the cache ignores nesting": ("prove impl", "a moved brace", python.nest_a_constant),
+    "the cache ignores an override": ("prove impl", "an override", python.wrap_a_method),
+    "each TypeError is a model's": ("prove impl", "a finally", python.extend_type_error),
     "a field may be the bound variable": (
         "prove impl",
         "a field called index",
-        r.add_a_field_called_index,
+        python.add_a_field_called_index,
     ),
-    "each float is exact": ("prove impl", "a rounded sum", r.add_a_float),
-    "the cache sees only bytecode": ("prove impl", "a folded constant", r.add_a_local_switch),
-    "finally may swallow an assert": ("prove impl", "a swallowed assert", r.recover_in_finally),
-    "a new learner assumes its clauses": ("prove impl", "a false clause", r.count_in_the_learner),
-    "a clause may read anything": ("prove impl", "a clause about others", r.rely_on_other_nodes),
-    "a set has one order": ("prove impl", "the order of a set", r.unpack_a_constant),
-    "a clause may have an effect": ("prove impl", "a clause with an effect", r.load_a_field_lazily),
+    "each float is exact": ("prove impl", "a rounded sum", python.add_a_float),
+    "the cache sees only bytecode": ("prove impl", "a folded constant", python.add_a_local_switch),
+    "finally may swallow an assert": (
+        "prove impl",
+        "a swallowed assert",
+        python.recover_in_finally,
+    ),
+    "a new learner assumes its clauses": (
+        "prove impl",
+        "a false clause",
+        proof.count_in_the_learner,
+    ),
+    "a clause may read anything": (
+        "prove impl",
+        "a clause about others",
+        proof.rely_on_other_nodes,
+    ),
+    "a set has one order": ("prove impl", "the order of a set", python.unpack_a_constant),
+    "a clause may have an effect": (
+        "prove impl",
+        "a clause with an effect",
+        proof.load_a_field_lazily,
+    ),
 }
 """For each fault: the command that passes unsafe code, the bug, and the rewrites."""
 

@@ -8,7 +8,7 @@ import sys
 import pytest
 
 from tests.conformance.refactor_check.repositories import Repository
-from tests.proofs.code.generated.rewrites import Code
+from tests.proofs.code.generated.edited_code import Code
 
 pytestmark = [pytest.mark.inside, pytest.mark.slow, pytest.mark.long]
 FREE = "node.voted_for in (None, m.sender)"

@@ -14,13 +14,9 @@ from ionian.model_check.symbolic.proving.obligations import Settings
 from ionian.spec.language import IonianError
 from tests.conformance.refactor_check.repositories import ROOT, Repository
 from tests.model_check.symbolic.kinds_of_hints import verdict_with_any_hints
-from tests.proofs.code.generated.rewrites import (
-    VARIANT,
-    cache_a_value,
-    drawn,
-    first_case,
-    versions_of,
-)
+from tests.proofs.code.generated.design_rewrites import cache_a_value
+from tests.proofs.code.generated.edited_code import VARIANT
+from tests.proofs.code.generated.rewrites import drawn, first_case, versions_of
 from tests.seeds import shifted
 
 pytestmark = [pytest.mark.inside, pytest.mark.slow]

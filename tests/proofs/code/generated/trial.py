@@ -7,7 +7,8 @@ import sys
 
 from ionian.folders import FOLDERS
 from tests.conformance.refactor_check.repositories import ROOT, Repository
-from tests.proofs.code.generated.rewrites import HASH_SEED, VARIANT, versions_of
+from tests.proofs.code.generated.edited_code import HASH_SEED, VARIANT
+from tests.proofs.code.generated.rewrites import versions_of
 
 
 class Trial:

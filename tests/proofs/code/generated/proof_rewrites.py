@@ -1,0 +1,174 @@
+"""Refactors that come with a new clause or a variant."""
+
+from tests.proofs.code.generated.edited_code import PHASE_1, PHASE_2, VARIANT
+
+CLAUSE = '''@PROPOSER.clause()
+def new_proposer_has_not_proposed(w):
+    """A new proposer is idle, and has proposed nothing."""
+    is_new, is_own = w.machine._is_new, lambda m: w.names.belongs_to(w.me, m.ballot)
+    yield w.spec.each("accepts", lambda m: implies(is_new, not_(is_own(m))))
+    yield implies(is_new, is_in(w, Phase.IDLE))
+
+
+# --- Learner'''
+
+
+def notice_an_empty_disk(code, _):
+    """With the bug, the first ballot needs no write, so a restarted proposer uses it again."""
+    code.mutate("a reserved round", "proposer", "or ProposerState()", "or ProposerState(1)")
+    code.edit("proposer", "self._wait = 0", "self._wait = 0; self._is_new = state is None")
+    code.edit("proposer", "(self.state.round,", "(0 if self._is_new else self.state.round,")
+    code.edit("proposer", "self.ballot = next", "self._is_new = False; self.ballot = next")
+    code.edit("proofs/code/paxos/fields.py", '"_wait":', '"_is_new": FLAG, "_wait":')
+    code.edit("proofs/code/paxos/invariant.py", "# --- Learner", CLAUSE)
+
+
+FLAG_CLAUSE = '''@ACCEPTOR.clause()
+def flag_is_right(w):
+    """With the option, an acceptor that has voted has the flag."""
+    state = w.machine.state
+    yield implies({condition}, any_of(state.has_voted, is_none(state.max_vote)))
+
+
+# --- Proposer'''
+
+
+def persist_a_flag(code, _):
+    """With the bug, the flag is wrong after a restart that turns the option on."""
+    is_set = code.either("another option after a restart", "True", "self.config.tracks")
+    code.edit("config", "    is_quorum: Quorum", "    tracks: bool = False\n    is_quorum: Quorum")
+    code.edit("acceptor", "\n\nclass Acceptor(", "    has_voted: bool = False\n\n\nclass Acceptor(")
+    code.edit("acceptor", "m.value))", f"m.value), {is_set})")
+    omit = "if self.config.tracks and not self.state.has_voted: vote = None"
+    code.edit(
+        "acceptor", "(m.ballot, vote)", f"(m.ballot, vote, self.state.has_voted)\n        {omit}"
+    )
+    clause = FLAG_CLAUSE.format(condition=is_set.replace("self", "w.machine"))
+    code.edit("proofs/code/paxos/invariant.py", "# --- Proposer", clause)
+
+
+NEEDS_A_QUORUM = '''# --- Learner
+
+
+@LEARNER.clause()
+def needs_a_quorum(w):
+    """The learner waits for a quorum."""
+    return w.machine._needed >= (w.config.phase_2_quorum or w.needed_promises)
+'''
+
+
+def count_in_the_learner(code, _):
+    """With the bug, a clause about a constant is false in large clusters."""
+    size = "config.phase_2_quorum or len(config.acceptors) // 2 + 1"
+    needed = code.either("a false clause", size, f"min({size}, 2)")
+    code.edit("learner", "]] = {}", f"]] = {{}}; self._needed = {needed}")
+    votes = "voters | {message.sender}"
+    code.edit("learner", f"({votes}):", f"({votes}) | (len({votes}) >= self._needed):")
+    code.edit("proofs/code/paxos/invariant.py", "# --- Learner", NEEDS_A_QUORUM)
+
+
+ALL_ARE_EMPTY = '''@ACCEPTOR.clause()
+def values_are_empty(w):
+    """Each proposed value is empty."""
+    yield w.spec.each("accepts", lambda m: m.value == b"")
+
+
+# --- Proposer'''
+
+
+def rely_on_other_nodes(code, _):
+    """With the bug, an acceptor's clause says what only the proposers could ensure."""
+    if code.either("a clause about others", False, True):
+        code.edit("acceptor", "n, m.value) for", "n, m.value if n else b'') for")
+        code.edit("proofs/code/paxos/invariant.py", "# --- Proposer", ALL_ARE_EMPTY)
+
+
+SPEC = """
+from ionian import Scope, action, quorums, require
+from ionian.conformance.mappings import explains
+from ionian.impl import paxos
+from ionian.impl.paxos import messages
+from ionian.proofs.paxos.flexible.proof import FlexiblePaxosProof
+from ionian.spec.paxos import Accept, Acceptor, Ballot, Promise, Value
+from ionian.spec.paxos_family.flexible_paxos import Choosing, Electing, FlexiblePaxos
+
+
+class Early(FlexiblePaxos, variant=True):
+    default_scope = Scope(acceptor=1, ballot=2, value=2)
+
+    def init(self) -> None:
+        require(len(Acceptor) {sizes})
+        super().init()
+
+    @action
+    def propose_early(self, b: Ballot, v: Value) -> None:
+        require(all(m.ballot != b for m in self.accepts))
+        require(any(all(Promise(a, b, None) in self.promises for a in q) for q in quorums({kind})))
+        self.accepts |= {{Accept(b, v)}}
+
+
+class Proof(Early, FlexiblePaxosProof, variant=True):
+    meeting_quorums = ((Electing, Choosing), {more})
+
+
+@explains("accepts")
+def early(node: paxos.Proposer, m: messages.Promise, spec):
+    if node._is_early:
+        spec.propose_early(node.ballot, node._proposed)
+"""
+
+
+def add_a_variant(code, _):
+    """The spec gets a step for promises without a vote. Either bug takes it with too few."""
+    sizes = code.either("an assumed size", ">= 1", "== 1")
+    more = code.either("an assumed intersection", "", "(Choosing, Choosing)")
+    is_hasty = more or sizes == "== 1"
+    kind = "Choosing" if is_hasty else "Electing"
+    code.files[VARIANT] = SPEC.format(sizes=sizes, more=more, kind=kind)
+    usual = f"{PHASE_1}(self._promises.keys())"
+    early = f"""blank = {{a for a, p in self._promises.items() if p.highest_vote is None}}
+            self._is_early = not {usual}
+            if not self._is_early or {PHASE_2}(blank):"""
+    never = f"self._is_early = False\n            if {usual}:"
+    code.edit("proposer", f"if {usual}:", early if is_hasty else never)
+    code.edit(
+        "proposer", "self._refusals = 0", "self._refusals = 0\n        self._is_early = False"
+    )
+
+
+LAZY = """@property
+    def _promised(self):
+        if self._floor is None:
+            self._floor = self.state.max_bal
+        return self._floor
+
+    def _handle("""
+SAME_SPEC = """
+from ionian.impl import paxos
+from ionian.spec.paxos import Paxos
+class Same(Paxos, variant=True): pass
+"""
+LOADED = '''
+from ionian.conformance.mappings import clause
+@clause
+def loaded(node: paxos.Acceptor, spec):
+    """The loaded promise is that of the state."""
+    if node.{0} is not None:
+        assert node.state.max_bal is not None
+        if node.state.max_bal is not None:
+            assert node.{0}.round == node.state.max_bal.round
+            assert node.{0}.proposer == node.state.max_bal.proposer
+'''
+
+
+def load_a_field_lazily(code, _):
+    """With the bug, an Accept does not load the promise, but reading the clause does."""
+    read, in_clause = "self._promised", "_floor"
+    if code.either("a clause with an effect", False, True):
+        read += " if isinstance(message, Prepare) else self._floor"
+        in_clause = "_promised"
+    code.edit("acceptor", "max_bal = self.state.max_bal", f"max_bal = {read}")
+    code.edit("acceptor", "self.state = Acc", "self._floor = m.ballot; self.state = Acc")
+    code.edit("acceptor", "Accept), state)", "Accept), state); self._floor: Ballot | None = None")
+    code.edit("acceptor", "def _handle(", LAZY)
+    code.files[VARIANT] = code.files.get(VARIANT, SAME_SPEC) + LOADED.format(in_clause)
