@@ -5,7 +5,7 @@
 - `chapters/`: the arguments in prose, for a reader who knows no logic.
 - `raft/`, `paxos/`: the lemmas.
 - `code/`: the invariants of `impl/raft` and `impl/paxos`, and what is claimed of each call.
-- `_records/`: generated files: proof hints, counterexamples to induction, and stored runs.
+- `_records/`: generated files: proof hints, counterexamples to induction, stored runs and digests.
 
 A proof extends a spec with lemmas. The initial states satisfy every lemma, and every step preserves
 them. The safety properties follow. `model_check/prove` explains how the solver is used.

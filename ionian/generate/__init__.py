@@ -18,4 +18,6 @@ These run a solver or a search, so each is started alone:
 - `code_hints.py`: the hints for the proofs of the code.
 - `scope_runs.py`: the runs that show which rules the listed scopes test.
 - `second_solver.py`: cvc5's answers, in proofs/trusted-base.md.
+
+`trusted_clauses.py` is started alone too, because it declares that someone has reviewed an edit.
 """

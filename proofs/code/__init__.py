@@ -23,9 +23,9 @@ After this page, read `world.py`, `invariant.py`, `obligations.py` and `refineme
 A write takes several steps, and a crash may follow any of them. The spec is safe for any size.
 
 **2. An invariant ties a node to the spec.** Its clauses read only one node, its storage, and its
-own variables in the spec (`local_state.py`). They read the abstract node, and each call must end in
-a real node that the view builds from it. `model_check/symbolic/views/` says why no view can give a
-false PROVED.
+own variables in the spec (`local_state.py`). `trusted_clauses.py` notices an edit of one. They read
+the abstract node, and each call must end in a real node that the view builds from it.
+`model_check/symbolic/views/` says why no view can give a false PROVED.
 
 **3. Each call refines steps of the spec.** An *obligation* is one kind of call at any node. The
 real constructor makes the node from symbolic ids and options. The call starts in any state that

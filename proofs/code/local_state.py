@@ -18,6 +18,11 @@ from ionian.model_check.symbolic.values.terms import implies
 W = TypeVar("W")
 _OF_ONE_NODE = ("commit_bound",)
 """The helpers that read only the entries of their argument."""
+_LASTING = (
+    *("contains", "encoding", "universe"),
+    *("last_change", "lease_began", "members_at", "watched_entry"),
+)
+"""The other members of a state that a clause may use. None depends on another node's later step."""
 
 
 class LocalState:
@@ -52,12 +57,6 @@ class LocalState:
             _refuse(helper)
         return self._state.value_of(helper, *arguments)
 
-    def holds(self, helper: str, *arguments: object) -> bool:
-        """A helper that stays true."""
-        if helper not in self._state.universe.stable:
-            _refuse(helper)
-        return self._state.holds(helper, *arguments)
-
     def each(self, variable: str, holds: Callable[[Any], bool]) -> Fact:
         """That each of this machine's own proposals has a property."""
         proposes = self._proposes
@@ -66,6 +65,8 @@ class LocalState:
         return self._state.each(variable, lambda m: implies(proposes(m), holds(m)))
 
     def __getattr__(self, name: str) -> Any:
+        if name not in _LASTING:
+            _refuse(name)
         return getattr(self._state, name)
 
     def _is_own(self, keys: tuple[int, ...]) -> bool:

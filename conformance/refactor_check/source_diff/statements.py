@@ -83,13 +83,17 @@ class Version:
         self.trees: dict[str, ast.Module] = {}
         folder = path_of(package)
         host = f"impl/host/{package.rpartition('.')[2]}_host.py"
-        due = [file for file in files if file.startswith(f"{folder}/") or file == host]
+        self._add_trees([file for file in files if file.startswith(f"{folder}/")], label)
+        self.files_of_the_core = set(self.trees)
+        self._add_trees([host] if host in files else [], label)
+        self._functions: list[Function] = []
+
+    def _add_trees(self, due: list[str], label: str) -> None:
         while due:
             file = due.pop()
             if file not in self.trees:
-                self.trees[file] = _parse(files[file], file, label)
-                due += _imported_files(self.trees[file], files)
-        self._functions: list[Function] = []
+                self.trees[file] = _parse(self.files[file], file, label)
+                due += _imported_files(file, self.trees[file], self.files)
 
     @cached_property
     def functions(self) -> list[Function]:
@@ -181,12 +185,14 @@ def _parse(content: bytes, file: str, label: str) -> ast.Module:
         raise IonianError(f"{file} of {label} is not valid Python: {error}") from None
 
 
-def _imported_files(tree: ast.Module, files: Files) -> Iterator[str]:
+def _imported_files(file: str, tree: ast.Module, files: Files) -> Iterator[str]:
     for node in ast.walk(tree):
         if isinstance(node, ast.Import):
             choices = [[alias.name] for alias in node.names]
         elif isinstance(node, ast.ImportFrom):
-            choices = [[f"{node.module}.{alias.name}", f"{node.module}"] for alias in node.names]
+            folders = ["ionian", *file.split("/")][: -node.level] if node.level else []
+            source = ".".join(filter(None, [*folders, node.module]))
+            choices = [[f"{source}.{alias.name}", source] for alias in node.names]
         else:
             continue
         for modules in choices:

@@ -119,6 +119,8 @@ def may_be_constant(thing: object) -> bool:
     """For an object of one of Python's classes that is not a number, string or usual container."""
     if isinstance(thing, logging.Logger):
         return not thing.filters
+    if isinstance(thing, enum.property):
+        return not any(map(is_own, (thing.fget, thing.fset, thing.fdel)))
     kind = type(thing)
     is_only_called = callable(thing) and not hasattr(kind, "__len__")  # the hooks refuse the call
     is_inert = kind.__name__ in WITHOUT_CONTENT or kind.__module__ in ("enum", "typing")

@@ -21,6 +21,7 @@ from ionian.model_check.symbolic.values.records import (
     are_alike_records,
     is_record,
     parts_of,
+    records_in,
     with_parts,
 )
 from ionian.model_check.symbolic.values.run import now
@@ -95,12 +96,16 @@ class ValueJoiner:
             for _, option in cases_of(thing):
                 self._keep(option)
         elif dataclasses.is_dataclass(thing):
-            if self._is_new(thing) and self._partners.setdefault(id(thing)) is not None:
-                raise Unlike
+            self._leave_unpaired(thing)
             for part in _fields(thing).values():
                 self._keep(part)
         elif not (thing is None or isinstance(thing, Term | int | float | bytes | enum.Enum)):
             raise Unlike
+
+    def _leave_unpaired(self, *things: object) -> None:
+        for thing in filter(self._is_new, things):
+            if self._partners.setdefault(id(thing)) is not None:
+                raise Unlike
 
     def _pair(self, a: Any, b: Any) -> Any:
         partners = self._partners
@@ -168,6 +173,7 @@ class ValueJoiner:
         for key, (_, value) in (a | b).items():
             if key not in a or key not in b:
                 _form(value)  # an object would have no partner
+                self._leave_unpaired(*records_in([value]))
             absent = False, value
             found[key] = self.value(a.get(key, absent), b.get(key, absent))
         return found
@@ -176,6 +182,7 @@ class ValueJoiner:
         samples = [x for c in contents for x in (c if type(c) is list else [c.read(INDEX)])]
         if len(set(map(_form, samples))) != 1:
             raise Unlike
+        self._leave_unpaired(*records_in(samples))
         is_a, (a, b) = self._is_a, [as_items(c) if type(c) is list else c for c in contents]
         size = ite(is_a, a.size, b.size)
         for content, other in zip(contents, (b, a), strict=True):

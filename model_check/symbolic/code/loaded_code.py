@@ -367,6 +367,10 @@ class Program(hooks.Program):
         """Whether a class is part of the code."""
         return cls in self._classes
 
+    def is_imported(self, thing: object) -> bool:
+        """Whether an object exists since the import, so that the code can name it."""
+        return id(thing) in self._seen or (type(thing) is FunctionType and thing in self._names)
+
     def prepare_class(self, cls: type) -> None:
         """Check that a class is part of the code. Its methods are rewritten then."""
         if cls not in self._classes:

@@ -9,11 +9,18 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from types import CodeType
-from typing import Any
+from typing import Any, NamedTuple
 
 from ionian.model_check.symbolic.values.choices import Case
 from ionian.model_check.symbolic.values.reals import Timing
 from ionian.model_check.symbolic.values.summaries import Summaries
+
+
+class Focus(NamedTuple):
+    """The places of one watched node, and of one of the two watched keys of an open dict."""
+
+    node: int
+    key: int
 
 
 @dataclass(eq=False)
@@ -34,6 +41,8 @@ class Setup:
     """The arguments that may be any kind of collection (`values/iterables.py`)."""
     watched: set[int] = field(default_factory=set)
     """The ids of the lists whose change no join may blur, for a claim (`code/joins.py`)."""
+    focus: Focus | None = None
+    """The only items that a user's clause sees at present (`proving/obligations.py`)."""
 
 
 @dataclass(slots=True)

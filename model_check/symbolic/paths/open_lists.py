@@ -16,6 +16,7 @@ from ionian.model_check.symbolic.values.records import (
     are_alike_records,
     is_record,
     parts_of,
+    records_in,
     with_parts,
 )
 from ionian.model_check.symbolic.values.signals import (
@@ -92,6 +93,8 @@ class WithOpenLists(WithForks):
         ):
             raise Undecided("a function of each item of a list of any length may raise an error")
         value = _one_item(outcomes.cases)
+        for record in records_in(each for _, each in outcomes.cases):
+            self.writes.forget(record)  # the items are copies, which would miss a later change
 
         def read(index: int) -> Any:
             is_read = isinstance(value, Term) or is_record(value)

@@ -61,7 +61,7 @@ Body = Callable[[int], None]
 """One path of an obligation, for a number of nodes."""
 _IDS = "tuple[int, ...]"
 _OPTIONS: dict[object, Shape] = {"int": NUMBER, "bool": FLAG, "float": SHARE}
-_NO_SHARES = OneOf(-1.0, math.nextafter(0, -1), 1.0, 2.0)
+_NO_SHARES = OneOf(-1.0, math.nextafter(0, -1), 1.0, 2.0, math.nan)
 """No other float has a model. A range that is wider than [0, 1) has one of these."""
 _OF_SEVERAL_CLASSES = re.compile(r"\||\b(object|Any|(?!list|Callable)\w+(?=\[))\b")
 _PASSED = (bool, bytes, float, int, list, Callable)

@@ -7,6 +7,7 @@ from collections.abc import Callable, Container, Iterable, Sequence
 from types import FunctionType, MethodType
 from typing import Any, TypeVar, cast
 
+from ionian.model_check.symbolic.code import hooks
 from ionian.model_check.symbolic.code.allowed_classes import is_python
 from ionian.model_check.symbolic.code.attributes import Trusted
 from ionian.model_check.symbolic.paths.decisions import Script
@@ -139,11 +140,13 @@ def alike(a: Any, b: Any) -> bool:
         return _has_order(a) == _has_order(b) and alike(tables.entries_of(a), tables.entries_of(b))
     if issubclass(kind, list | tuple):
         return not lists.is_open(a) and len(a) == len(b) and all_of(*map(alike, a, b))
-    if kind is FunctionType:
-        return a.__code__ is b.__code__ and alike(_closed_in(a), _closed_in(b))
-    if is_python(kind.__module__) or issubclass(kind, enum.Enum):
+    if kind is not FunctionType and (is_python(kind.__module__) or issubclass(kind, enum.Enum)):
         return same(a, b)
     a, b = resolve(a), resolve(b)
+    if hooks.program.is_imported(a) or hooks.program.is_imported(b):
+        return a is b  # `x is _FRESH` tells it from any other object with the same content
+    if kind is FunctionType:
+        return a.__code__ is b.__code__ and alike(_closed_in(a), _closed_in(b))
     if isinstance(a, Term) or isinstance(b, Term):  # a summary lacks the fields of its class
         return a is b
     if isinstance(a, BaseException):

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from contextvars import ContextVar
 from dataclasses import dataclass
-from typing import NamedTuple, TypeVar, cast
+from typing import Any, NamedTuple, TypeVar
 
 from ionian.model_check.symbolic.paths.replay import Replay
-from ionian.model_check.symbolic.shapes.constants import alike, held_by
+from ionian.model_check.symbolic.shapes.constants import alike, held_by, parts_in
 from ionian.model_check.symbolic.shapes.inference import completed, known_to_change, listed_in
 from ionian.model_check.symbolic.shapes.kinds import (
     BUILT,
@@ -26,13 +26,15 @@ from ionian.model_check.symbolic.shapes.kinds import (
     compare_names,
 )
 from ionian.model_check.symbolic.shapes.monitoring import holds_counters
+from ionian.model_check.symbolic.values.choices import Choice, cases_of, type_of
 from ionian.model_check.symbolic.values.containers import (
     Mutable,
 )
+from ionian.model_check.symbolic.values.lists import Items
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
-from ionian.model_check.symbolic.values.tables import Dict, entries_of
-from ionian.model_check.symbolic.values.terms import Opaque, Term, not_
+from ionian.model_check.symbolic.values.tables import entries_of
+from ionian.model_check.symbolic.values.terms import INDEX, Opaque, Symbolic, Term, not_
 from ionian.model_check.symbolic.values.writes import fields_of
 
 T = TypeVar("T")
@@ -152,6 +154,7 @@ class Objects:
         `built` checks the fields of a view. It gets the owner of each container, and adds its own.
         """
         owners = {id(each.thing): f"a {type(each.thing).__name__}" for each in objects}
+        holders = set(owners)
         constants = []
         for each in objects:
             thing, table = each.thing, self.table_of(each)
@@ -162,9 +165,10 @@ class Objects:
                 if shape is BUILT:
                     continue
                 if shape is not CONSTANT:
-                    for part in _owned_in(value, shape):
+                    owned = [value] if holds_counters(shape) else containers_in(value, holders)
+                    for part in owned:
                         _check_owner(part, f"{type(thing).__name__}.{name}", owners)
-                    if made is None or holds_counters(shape) or _differs(value, made.values[name]):
+                    if made is None or value is not made.values[name] or _may_have_changed(owned):
                         _demand(thing, name, shape.fits(value))
                 elif made is None:
                     constants.append((each, name))
@@ -222,20 +226,26 @@ def _renew_all(thing: object, name: str, shape: Shape, prefix: str) -> list[tupl
 def renew(thing: object, name: str, value: object) -> tuple[int, str]:
     """A container stays the same object, because a local name may hold it."""
     old = getattr(thing, name)
+    has_inner_containers = any(each is not value for each in containers_in(value))
+    if has_inner_containers or (isinstance(old, Mutable) and type(old) is not type(value)):
+        return id(None), ""  # it stays as it is, and no iteration may change it
+    _forget_records_like(value)
     if not isinstance(old, Mutable):
         setattr(thing, name, value)
         return id(thing), name
-    if type(old) is not type(value):
-        return id(None), ""  # it stays as it is, and no iteration may change it
     for part in old.parts:
         setattr(old, part, getattr(value, part))
     return id(old), ""
 
 
-def _differs(value: object, first: object) -> bool:
-    if value is not first:
-        return True
-    return value.has_changed if isinstance(value, Mutable) else type(value) in _PLAIN_CONTAINERS
+def _forget_records_like(value: object) -> None:
+    """A renewed field has new records. The real ones may be those that local names hold."""
+    items = [each.read(INDEX) for each in held_by(value) if isinstance(each, Items)]
+    now.run.writes.forget_all({type(each) for each in held_by(value, *items)})
+
+
+def _may_have_changed(owned: Sequence[object]) -> bool:
+    return any(not isinstance(each, Mutable) or each.has_changed for each in owned)
 
 
 def _demand(thing: object, name: str, fits: bool) -> None:
@@ -256,16 +266,26 @@ def _check_template(template: object, table: Table) -> None:
             raise UnknownField(type(template), name, reason)
 
 
-def _owned_in(value: object, shape: Shape | None = None) -> list[object]:
-    """What a later call may change through a field. Each shape makes these afresh."""
-    if shape is not None and holds_counters(shape):
-        return [value]
-    if type(value) is tuple:
-        return [part for item in value for part in _owned_in(item)]
-    if not isinstance(value, (Mutable, *_PLAIN_CONTAINERS)):
-        return []
-    entries = entries_of(cast("dict[object, object]", value)) if isinstance(value, Dict) else []
-    return [value, *_owned_in(tuple(item for _, (there, item) in entries if there is not False))]
+def containers_in(value: Any, holders: Collection[int] = ()) -> list[object]:
+    """What a later call may change through a field. Each shape makes these afresh.
+
+    The `holders`, given by their ids, are checked by themselves.
+    """
+    if type(value) is Choice:  # only one case is real, so two may have the same container
+        found: list[object] = []
+        for _, case in cases_of(value):
+            earlier = {*map(id, found)}
+            found += [each for each in containers_in(case, holders) if id(each) not in earlier]
+        return found
+    is_a_container = isinstance(value, (Mutable, *_PLAIN_CONTAINERS))
+    parts: Iterable[object] = ()
+    if is_a_container and type_of(value) is dict:
+        parts = [item for _, (there, item) in entries_of(value) if there is not False]
+    elif not (is_a_container or isinstance(value, Symbolic) or id(value) in holders):
+        parts = parts_in(value)
+        holders = {*holders, id(value)}  # it may lead back to itself
+    inner = [each for part in parts for each in containers_in(part, holders)]
+    return [value, *inner] if is_a_container else inner
 
 
 def _check_owner(value: object, label: str, owners: dict[int, str]) -> None:

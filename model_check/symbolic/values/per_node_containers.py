@@ -83,7 +83,7 @@ class PerNodeContainer(OfAllNodes):
 
     def watched_items(self) -> list[Case[object]]:
         """The watched nodes' items, for a claim about each item."""
-        return self.yielded().cases()
+        return self.yielded().in_focus().cases()
 
     def unseen_items(self) -> int:
         """The number of all other items."""
@@ -474,7 +474,7 @@ class PerNodeDict(PerNodeContainer):
 
     def watched_entries(self) -> list[tuple[int, Case[object]]]:
         """The watched nodes' entries, for a claim about each entry."""
-        entries = zip(self.rows.cluster, self.with_values().watched, strict=True)
+        entries = zip(self.rows.cluster, self.with_values().in_focus().watched, strict=True)
         return [(node, case) for node, case in entries if case[0] is not False]
 
     def _place(self, key: object) -> int | None:

@@ -171,10 +171,17 @@ def _constant(value: Any) -> float:
 
 
 def _is_inexact(term: z3.ExprRef) -> bool:
-    if term.decl().kind() == z3.Z3_OP_UNINTERPRETED:
-        return INEXACT in term.decl().name()
-    # Arithmetic gives a new input, so only a join can hide one.
-    return z3.is_app_of(term, z3.Z3_OP_ITE) and any(map(_is_inexact, term.children()[1:]))
+    """Whether a float is not known to be a time. A choice between constants is none."""
+    cases = _cases_of(term)
+    is_marked = any(INEXACT in each.decl().name() for each in cases)
+    return is_marked or all(map(z3.is_rational_value, cases))
+
+
+def _cases_of(term: z3.ExprRef) -> list[z3.ExprRef]:
+    """Arithmetic on an inexact float gives a new input, so only a join can hide one."""
+    if not z3.is_app_of(term, z3.Z3_OP_ITE):
+        return [term]
+    return [case for branch in term.children()[1:] for case in _cases_of(branch)]
 
 
 def calculate(operate: Operator, left: object, right: object) -> object:
@@ -207,7 +214,7 @@ def calculate(operate: Operator, left: object, right: object) -> object:
 
 def _method(operate: Operator, swap: bool, convert: Callable[[object], object]) -> Operator:
     def method(self: object, other: object) -> object:
-        if not isinstance(other, int | float | Int | Real | Quantity):
+        if not isinstance(other, int | float | Bool | Int | Real | Quantity):
             return NotImplemented
         sides = convert(self), other
         return calculate(operate, *(sides[::-1] if swap else sides))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from functools import cache
 from typing import Any, TypeVar
 
@@ -54,6 +54,13 @@ def parts_of(record: Any) -> tuple[Any, ...]:
         return tuple(record)
     cls: type = type(record)
     return tuple(getattr(record, name) for name in field_names(cls) or ())
+
+
+def records_in(values: Iterable[object]) -> Iterator[object]:
+    """The records among some values, and those that these hold at any depth."""
+    for record in filter(is_record, values):
+        yield record
+        yield from records_in(parts_of(record))
 
 
 def are_alike_records(a: object, b: object) -> bool:

@@ -110,6 +110,14 @@ class Rows:
         """The items that a path has."""
         return [case for case in (*self.watched, *self.extra) if case[0] is not False]
 
+    def in_focus(self) -> Rows:
+        """Without the items of the nodes that a clause may not see now."""
+        focus = now.path.focus
+        if focus is None or self.cluster.is_bounded:
+            return self
+        kept = [x if i == focus.node else (False, None) for i, x in enumerate(self.watched)]
+        return replace(self, watched=tuple(kept))
+
     def size(self) -> int:
         """The number of all items."""
         return sum(present for present, _ in self.cases()) + self.unseen + self.repeats

@@ -23,7 +23,12 @@ from ionian.model_check.symbolic.shapes.kinds import (
     Special,
     Table,
 )
-from ionian.model_check.symbolic.shapes.objects import Shaped, check_listed, checking_shapes
+from ionian.model_check.symbolic.shapes.objects import (
+    Shaped,
+    check_listed,
+    checking_shapes,
+    containers_in,
+)
 from ionian.model_check.symbolic.values.choices import Case, cases_of, truth, type_of
 from ionian.model_check.symbolic.values.containers import Mutable, OfAllNodes
 from ionian.model_check.symbolic.values.lists import Deque, List
@@ -241,13 +246,14 @@ class Viewer:
                 yield from [(c, part) for c, part in parts if type(part) in (List, list)]
 
     def held_lists(self, *objects: Shaped) -> Iterator[Case[object]]:
-        """At least the lists in the fields, each with its condition. Shapes allow no others."""
+        """At least the lists in the fields, each with its condition."""
         for viewed in [viewed_of(each.thing) for each in objects]:
             for path, value in viewed.placement.leaves(viewed.real).items():
                 if path in viewed.placement.builders:
                     yield from held_when(value, lambda x: type(x) not in self._view.placements)
                 else:
-                    yield from cases_of(value)
+                    for when, case in cases_of(value):
+                        yield from ((when, each) for each in containers_in(case))
 
     def _is_a_plain_object(self, part: object) -> bool:
         is_a_container = isinstance(part, Mutable | list | dict)

@@ -37,7 +37,7 @@ from ionian.model_check.symbolic.proving.obligations import (
     result,
 )
 from ionian.model_check.symbolic.shapes import BYTES, FLAG, NUMBER, Shaped, Table, build
-from ionian.model_check.symbolic.shapes.constants import constant, frozen, in_each_case
+from ionian.model_check.symbolic.shapes.constants import constant, frozen, held_by, in_each_case
 from ionian.model_check.symbolic.shapes.declared import claim_declared
 from ionian.model_check.symbolic.shapes.ids import (
     any_ids,
@@ -282,20 +282,27 @@ class PreState(Frame):
 
     def change(self, method: Callable[..., object], *given: object, may_raise: Any = ()) -> bool:
         """A call that must leave the write in flight alone. Returns whether it is accepted."""
+        check_the_write = self._watch_the_write()
+        found = self._call(method, *given, may_raise=may_raise)
+        check_the_write(found)
+        return not isinstance(found, Refused)
+
+    def _watch_the_write(self) -> Callable[[object], None]:
+        """Before such a call: the function that takes its result, and makes the claims."""
         machine = self.w.machine
-        disk = on_disk(machine)
+        disk, before = on_disk(machine), self._effects()
         handed = mapped(machine._handed_over, lambda ready: ready.messages) if self._sends else None
-        before = self._effects()
-        is_refused = isinstance(self._call(method, *given, may_raise=may_raise), Refused)
-        if is_refused:
-            now.run.claim("A refused call has no effect.", same(before, self._effects()))
-        is_left_alone = if_present(handed, lambda messages: not added_to(messages))
-        now.run.claim("A message waits for the next Ready.", is_left_alone)
-        now.run.claim(_KNOWS_ITS_DISK, same(on_disk(machine), disk))
-        now.run.claim(
-            "Only a Ready empties the outbox.", not self._sends or machine._outbox is self.box
-        )
-        return not is_refused
+
+        def check(found: object) -> None:
+            if isinstance(found, Refused):
+                now.run.claim("A refused call has no effect.", same(before, self._effects()))
+            is_left_alone = if_present(handed, lambda messages: not added_to(messages))
+            now.run.claim("A message waits for the next Ready.", is_left_alone)
+            now.run.claim(_KNOWS_ITS_DISK, same(on_disk(machine), disk))
+            is_kept = not self._sends or machine._outbox is self.box
+            now.run.claim("Only a Ready empties the outbox.", is_kept)
+
+        return check
 
     def _effects(self) -> tuple[object, ...]:
         seen = [getattr(self.w.machine, name, None) for name in ("state", "phase", "chosen")]
@@ -326,19 +333,24 @@ class PreState(Frame):
         if name != "ready":
             self.change(getattr(self.real, name), may_raise=(UsageError,))
             return
+        check_the_write = self._watch_the_write()
         ready = resolve(self._call(self.real.ready, may_raise=(UsageError,)))
         now.run.claim("There is one Ready at a time.", is_idle == (not isinstance(ready, Refused)))
-        if not isinstance(ready, Refused):
-            claim_declared(ready, Ready)
-            disk = disk if is_none(ready.state) else ready.state
-            is_written = same(disk, machine.state)  # `ready` itself may have taken a step
-            now.run.claim("A Ready brings the present state to the disk.", is_written)
-            is_new = machine._outbox is not self.box and is_empty(machine._outbox)
-            now.run.claim("A Ready takes the outbox.", all_of(ready.messages is self.box, is_new))
-            now.run.claim(
-                "After `ready`, a write is in flight.", not_(is_none(machine._handed_over))
-            )
+        if isinstance(ready, Refused):
+            check_the_write(ready)
+            return
+        claim_declared(ready, Ready)
+        disk = disk if is_none(ready.state) else ready.state
+        is_written = same(disk, machine.state)  # `ready` itself may have taken a step
+        now.run.claim("A Ready brings the present state to the disk.", is_written)
+        is_new = machine._outbox is not self.box and is_empty(machine._outbox)
+        now.run.claim("A Ready takes the outbox.", all_of(ready.messages is self.box, is_new))
+        now.run.claim("After `ready`, a write is in flight.", not_(is_none(machine._handed_over)))
         now.run.claim(_KNOWS_ITS_DISK, same(on_disk(machine), disk))
+        # Later calls watch this list only there. The check of shapes allows it no second field.
+        is_watched = if_present(machine._handed_over, lambda kept: kept.messages is self.box)
+        is_held = any(part is self.box for part in held_by(self.real))
+        now.run.claim("Only the Ready keeps its list of messages.", implies(is_held, is_watched))
 
     def restart(self) -> None:
         """A machine starts from a state that it has had. The spec has its steps up to there."""

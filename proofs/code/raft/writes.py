@@ -36,6 +36,7 @@ from ionian.proofs.code.raft.loop_invariants import Sending
 from ionian.proofs.code.raft.pre_state import PreState
 from ionian.proofs.code.raft.refinement import Refinement, describe
 from ionian.proofs.code.raft.world import World, as_log, entry
+from ionian.proofs.code.trusted_clauses import demand_trusted_clauses
 from ionian.spec import raft
 
 _HAS_HARD_STATE = Claim(
@@ -237,6 +238,7 @@ def compact(w: World, refinement: Refinement) -> None:
 
 def new_storage(pre_state: PreState) -> None:
     """A new storage is the spec's initial disk. `start` continues from there."""
+    demand_trusted_clauses("raft")
     w, made = pre_state.world, pre_state.templates
     w.spec.begin("disk_term", "disk_vote", "disk_log", "snapshot_index")
     storage = w.viewer.of(result(MemoryStorage, quietly=False))

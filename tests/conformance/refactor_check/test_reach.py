@@ -458,3 +458,13 @@ def test_a_new_way_to_pass_a_guard_needs_a_run_or_the_proof(old, new, gap):
 )
 def test_a_new_way_to_be_rejected_needs_neither(new):
     assert counted(function(REJECTING), function(new), [1]) == []
+
+
+@pytest.mark.parametrize(
+    "line",
+    [b"import ionian.impl.host.sums", b"from ..host.sums import f", b"from ..host import sums"],
+)
+def test_each_file_that_the_core_imports_belongs_to_it(line):
+    core = {"impl/paxos/__init__.py": line, "impl/host/sums.py": b"def f(): ..."}
+    version = Version(core | {"impl/host/paxos_host.py": b""}, "ionian.impl.paxos", "")
+    assert version.files_of_the_core == {*core}

@@ -75,6 +75,34 @@ FAULTS = {
     "a clause may read anything": [
         (f"{_ENGINE}/proving/obligations.py", "isinstance(world, Limited)", "False"),
     ],
+    "a record's container has no owner": [
+        (f"{_ENGINE}/shapes/objects.py", "parts = parts_in(value)", "pass")
+    ],
+    "a machine may keep a Ready's list": [
+        ("proofs/code/paxos/pre_state.py", "implies(is_held, is_watched)", "True")
+    ],
+    "markers are alike": [(f"{_ENGINE}/code/loaded_code.py", "id(thing) in self._seen or ", "")],
+    "a join parts an entry from its alias": [
+        (f"{_ENGINE}/code/joined_values.py", "*records_in([value])", "")
+    ],
+    "a list copies inner records": [
+        (f"{_ENGINE}/values/records.py", "records_in(parts_of(record))", "()")
+    ],
+    "a comprehension copies records": [
+        (f"{_ENGINE}/paths/open_lists.py", "self.writes.forget(record)", "pass")
+    ],
+    "a loop replaces records": [
+        (f"{_ENGINE}/shapes/objects.py", "    _forget_records_like(value)", "")
+    ],
+    "constant floats are exact": [
+        (f"{_ENGINE}/values/reals.py", " or all(map(z3.is_rational_value, cases))", "")
+    ],
+    "a clause may count the watched nodes": [
+        (f"{_ENGINE}/values/rows.py", "focus is None", "True")
+    ],
+    "a shipped clause may change": [
+        ("proofs/code/trusted_clauses.py", "file.startswith(core)", "False")
+    ],
     "a set has one order": [
         (f"{_ENGINE}/values/containers.py", "if is_a_set and", "if False and"),
     ],

@@ -1,4 +1,4 @@
-"""Refactors that come with a new clause or a variant."""
+"""Refactors that come with a new shape, a new clause or a variant."""
 
 from tests.proofs.code.generated.edited_code import PHASE_1, PHASE_2, VARIANT
 
@@ -172,3 +172,62 @@ def load_a_field_lazily(code, _):
     code.edit("acceptor", "Accept), state)", "Accept), state); self._floor: Ballot | None = None")
     code.edit("acceptor", "def _handle(", LAZY)
     code.files[VARIANT] = code.files.get(VARIANT, SAME_SPEC) + LOADED.format(in_clause)
+
+
+FIELDS = "proofs/code/paxos/fields.py"
+STALL = "@dataclass(frozen=True)\nclass Stall:\n    answered: set[int]\n\n\n_MAX_DOUBLINGS ="
+
+
+def keep_a_set_in_a_record(code, _):
+    """With the bug, that is the set of votes, so each reply counts as one."""
+    given = code.either("a shared set", "set()", "self._accepted")
+    code.edit("proposer", "_MAX_DOUBLINGS =", STALL)
+    code.edit("proposer", "self._wait = 0", "self._wait = 0; self._stall = None")
+    code.edit("proposer", "_refusals += 1", f"_refusals += 1; self._stall = Stall({given})")
+    note = "if self._stall is not None: self._stall.answered.add(message.sender)"
+    code.edit("proposer", "is_preparing = ", f"{note}\n        is_preparing = ")
+    shape = "Optional(Record(Stall, answered=SetOf(acceptors)))"
+    code.edit(FIELDS, '"_wait":', f'"_stall": {shape}, "_wait":')
+    code.edit(FIELDS, "ADVICE =", "from ionian.impl.paxos.proposer import Stall\nADVICE =")
+
+
+def keep_the_batch(code, _):
+    """With the bug, a vote joins the messages of the write in flight."""
+    if code.either("a kept list", False, True):
+        code.edit("machine", "state, self._outbox)", "state, []); self._batch = self._outbox")
+        ready = "Ready(changed_state, self._batch)"
+        code.edit("machine", "return self._handed_over\n", f"return {ready}\n")
+        code.edit("machine", "self._persisted = state", "self._persisted = state; self._batch = []")
+        box = "box = self._outbox if self._handed_over is None else self._batch"
+        code.edit("acceptor", "self._outbox += [", f"{box}; box += [")
+        code.edit(FIELDS, '"_outbox":', '"_batch": Outbox(), "_outbox":')
+
+
+COUNTS = '''@PROPOSER.clause()
+def count_is_right(w):
+    """`_count` is the number of promises."""
+    return w.machine._count == sum(has for _, (has, _) in entries_of(w.machine._promises))
+
+
+# --- Learner'''
+
+
+def count_the_promises(code, _):
+    """With the bug, a true clause hides what the code does with a fourth promise."""
+    if code.either("a clause that counts", False, True):
+        keep = "self._promises[message.sender] = message"
+        count = "self._count += message.sender not in self._promises"
+        code.edit("proposer", keep, f"{count}; {keep}")
+        code.edit("proposer", "self._wait = 0", "self._wait = 0; self._count = 0")
+        code.edit("proposer", "self.ballot = next", "self._count = 0; self.ballot = next")
+        code.edit("proposer", ".value if votes", ".value if self._count < 4 and votes")
+        code.edit(FIELDS, '"_wait":', '"_count": NUMBER, "_wait":')
+        code.edit("proofs/code/paxos/invariant.py", "# --- Learner", COUNTS)
+
+
+def weaken_a_clause(code, _):
+    """With the bug, a refused proposer loses its client's value, and the clause allows that."""
+    if code.either("a weaker clause", False, True):
+        code.edit("proposer", "_refusals += 1", "_refusals += 1; self._value = self._proposed")
+        weaker = "IDLE, Phase.BACKING_OFF), w.machine._value"
+        code.edit("proofs/code/paxos/invariant.py", "IDLE), w.machine._value", weaker)

@@ -166,3 +166,54 @@ def recover_in_finally(code, _):
         return has_failed"""
     if code.either("a swallowed assert", False, True):
         _check_the_sizes_only_if(code, "(_fails(True) | _fails(False))", function)
+
+
+def add_markers(code, _):
+    """With the bug, a restarted acceptor differs only in which of two empty objects it holds."""
+    markers = "class _Start: pass\n_FRESH, _LATER = _Start(), _Start()\n\n\nclass Acceptor("
+    code.edit("acceptor", "class Acceptor(", markers)
+    start = code.either("a marker", "_FRESH", "_FRESH if state.max_bal is None else _LATER")
+    _reject_only_if(code, "self._start == _FRESH", f"self._start = {start}", "pass")
+
+
+MUTES = {
+    "an alias after a join": """busy = {}
+        if self._seen > 2: stats = busy[sender] = Stats()
+        else: stats = Stats()
+        stats.count += 1
+        return sum(each.count for each in busy.values()) > 0""",
+    "an alias in a tuple": """stats = Stats()
+        self._history.append((sender, stats))
+        _, latest = self._history[-1]
+        stats.count = self._seen
+        return latest.count > 2""",
+    "an alias in a comprehension": """stats = Stats()
+        slots = [stats for _ in range(self._seen)]
+        stats.count = self._seen
+        return slots[0].count > 2""",
+    "an alias after a loop": """request = self._current = Request(sender)
+        for _ in self.config.learners: self._seen += 1
+        return self._seen > 2 and self._current is request""",
+    "a choice of floats": """share = 0.1 if self._seen > 2 else 0.5
+        return share * 10 <= 1.0""",
+}
+"""Each is true from the third message on, unless a model loses an alias or a rounding error."""
+RECORDS = """@dataclass
+class Stats: count: int = 0
+@dataclass(frozen=True)
+class Request: sender: int
+
+
+class Acceptor("""
+
+
+def count_the_requests(code, draw):
+    bug, wrong = draw.choice([*MUTES.items()])
+    body = code.either(bug, "return False", wrong)
+    method = f"def _is_muted(self, sender):\n        self._seen += 1\n        {body}"
+    code.edit("acceptor", "class Acceptor(", RECORDS)
+    code.edit("acceptor", "def _phase_2b(", f"{method}\n\n    def _phase_2b(")
+    ask = "is_muted = self._is_muted(message.sender)"
+    code.edit("acceptor", "# Rule: keep the", f"{ask}\n        # Rule: keep the")
+    fields = "self._history: list[tuple[int, Stats]] = []; self._current: Request | None = None"
+    _reject_only_if(code, "not is_muted", f"self._seen = 0; {fields}", "pass")

@@ -10,6 +10,10 @@ from tests.proofs.code.generated import python_rewrites as python
 from tests.proofs.code.generated.edited_code import Code
 
 REWRITES = {
+    proof.count_the_promises: 0.1,
+    proof.weaken_a_clause: 0.1,
+    proof.keep_a_set_in_a_record: 0.1,
+    proof.keep_the_batch: 0.1,
     design.extract_an_object: 0.5,
     design.cache_a_value: 0.4,
     design.add_an_option: 0.3,
@@ -30,6 +34,8 @@ REWRITES = {
     python.wrap_a_method: 0.1,
     python.extend_type_error: 0.1,
     python.add_a_field_called_index: 0.1,
+    python.add_markers: 0.1,
+    python.count_the_requests: 0.2,
     python.add_a_float: 0.1,
     python.add_a_local_switch: 0.1,
     python.recover_in_finally: 0.1,

@@ -1,4 +1,4 @@
-"""Prints the sizes of the roles with which the imported Paxos chooses two values, as JSON.
+"""Prints the sizes of the roles with which the imported Paxos is unsafe, as JSON.
 
 It shares nothing with the proof or the refinement tests, and reads only `chosen`.
 """
@@ -33,10 +33,12 @@ def _options(draw, acceptors):
     return found
 
 
-def _sent_by(machine, disks):
+def _sent_by(machine, disks, during_the_write=None):
     ready = machine.ready()
     if ready.state is not None:
         disks[machine.config.id] = deepcopy(ready.state)
+    if during_the_write:
+        _deliver(during_the_write, machine)
     machine.advance()
     return ready.messages
 
@@ -49,7 +51,15 @@ def _deliver(message, machine):
             getattr(machine, getter)(message.sender, message)
 
 
-def _chosen_values(draw, sizes):
+def _replies_to(request, acceptor, disks, is_busy):
+    """A busy acceptor takes the request during a write, and may crash before its next one."""
+    if is_busy:
+        return _sent_by(acceptor, disks, request) or _sent_by(acceptor, disks)
+    _deliver(request, acceptor)
+    return _sent_by(acceptor, disks)
+
+
+def _chosen_values(draw, sizes, is_busy):
     roles, options = [tuple(range(size)) for size in sizes], _options(draw, sizes[1])
     proposers = [Proposer(Config(n, *roles, **options), lambda _: 0) for n in roles[0]]
     acceptors = [Acceptor(Config(n, *roles, **options)) for n in roles[1]]
@@ -75,8 +85,7 @@ def _chosen_values(draw, sizes):
         for request in [m for m in _sent_by(proposer, disks) if draw.random() < 0.6]:
             if isinstance(request, Accept) and draw.random() < 0.2:
                 _deliver(replace(request, sender=99, value=b"z"), acceptors[request.receiver])
-            _deliver(request, acceptors[request.receiver])
-            for reply in _sent_by(acceptors[request.receiver], votes):
+            for reply in _replies_to(request, acceptors[request.receiver], votes, is_busy):
                 if reply.receiver == request.sender:
                     _deliver(reply, proposer)
                     replies.append(reply)
@@ -88,7 +97,8 @@ def _chosen_values(draw, sizes):
 def _is_unsafe(sizes):
     for seed in range(1000):
         with suppress(ConfigError):
-            if len(_chosen_values(Random(seed), sizes)) > 1:
+            chosen = _chosen_values(Random(seed), sizes, is_busy=seed % 2)
+            if len(chosen) > 1 or b"" in chosen:  # no client gives that value
                 return True
     return False
 

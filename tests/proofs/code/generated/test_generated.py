@@ -105,6 +105,32 @@ FOUND_BY = {
         "a clause about others",
         proof.rely_on_other_nodes,
     ),
+    "a record's container has no owner": (
+        "prove impl",
+        "a shared set",
+        proof.keep_a_set_in_a_record,
+    ),
+    "a machine may keep a Ready's list": ("prove impl", "a kept list", proof.keep_the_batch),
+    "markers are alike": ("prove impl", "a marker", python.add_markers),
+    "a join parts an entry from its alias": (
+        "prove impl",
+        "an alias after a join",
+        python.count_the_requests,
+    ),
+    "a list copies inner records": ("prove impl", "an alias in a tuple", python.count_the_requests),
+    "a comprehension copies records": (
+        "prove impl",
+        "an alias in a comprehension",
+        python.count_the_requests,
+    ),
+    "a loop replaces records": ("prove impl", "an alias after a loop", python.count_the_requests),
+    "constant floats are exact": ("prove impl", "a choice of floats", python.count_the_requests),
+    "a clause may count the watched nodes": (
+        "prove impl",
+        "a clause that counts",
+        proof.count_the_promises,
+    ),
+    "a shipped clause may change": ("prove impl", "a weaker clause", proof.weaken_a_clause),
     "a set has one order": ("prove impl", "the order of a set", python.unpack_a_constant),
     "a clause may have an effect": (
         "prove impl",
