@@ -28,7 +28,8 @@ def definitions() -> Iterator[str]:
         functions = {node.name: node for node in nodes if isinstance(node, ast.FunctionDef)}
         for name, node in functions.items():
             body = node.body[1:] if ast.get_docstring(node) else node.body
-            parts = [lines[x.lineno - 1 : x.end_lineno] for x in (*node.decorator_list, *body)]
+            code: list[ast.expr | ast.stmt] = [*node.decorator_list, *body]
+            parts = [lines[each.lineno - 1 : each.end_lineno] for each in code]
             digest = hashlib.sha256(repr(parts).encode()).hexdigest()[:16]
             yield f"{file.relative_to(_FOLDER).as_posix()} {name} {digest}"
 

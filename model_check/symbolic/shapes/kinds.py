@@ -467,10 +467,11 @@ Table = Mapping[str, Shape]
 
 def build(cls: type[T], **fields: object) -> T:
     """An object with these fields. No code of its class runs."""
+    kind: type = cls
     if dataclasses.is_dataclass(cls):
         names = [field.name for field in dataclasses.fields(cls)]
     else:
-        names = list(getattr(cls, "_fields", None) or slots_of(cls))
+        names = list(getattr(cls, "_fields", None) or slots_of(kind))
     compare_names(cls, names, fields)
     if issubclass(cls, tuple):
         found: T = tuple.__new__(cls, [fields[name] for name in names])
