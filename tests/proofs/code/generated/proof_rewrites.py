@@ -220,7 +220,7 @@ def count_the_promises(code, _):
         code.edit("proposer", keep, f"{count}; {keep}")
         code.edit("proposer", "self._wait = 0", "self._wait = 0; self._count = 0")
         code.edit("proposer", "self.ballot = next", "self._count = 0; self.ballot = next")
-        code.edit("proposer", ".value if votes", ".value if self._count < 4 and votes")
+        code.edit("proposer", "if votes else", "if self._count < 4 and votes else")
         code.edit(FIELDS, '"_wait":', '"_count": NUMBER, "_wait":')
         code.edit("proofs/code/paxos/invariant.py", "# --- Learner", COUNTS)
 

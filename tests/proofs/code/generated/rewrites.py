@@ -73,10 +73,13 @@ def _generated(case, code):
     return code
 
 
-def versions_of(case):
-    """A correct refactor, and then each edit on the way to one bug."""
+def versions_of(case, bug=""):
+    """A correct refactor, and then each edit on the way to one bug. By default, that is drawn."""
     twin = _generated(case, Code())
-    bug = Random(f"bug {case.seed}").choice(twin.places)
+    # Each case has the known mutants, so they would crowd out the bugs of its rewrites.
+    known = _generated(Case(frozenset(), 0), Code()).places
+    weights = [1 if each in known else 4 for each in twin.places]
+    bug = bug or Random(f"bug {case.seed}").choices(twin.places, weights)[0]
     steps = range(1, twin.places.count(bug) + 1)
     return [twin, *[_generated(case, Code(bug, step)) for step in steps]]
 

@@ -164,8 +164,11 @@ def test_the_generator_finds_a_fault_of_the_proof(fault, tmp_path):
 
 
 def test_all_rewrites_compose():
-    for seed in range(200):
-        twin, *_, mutant = versions_of(drawn(seed))
-        assert twin.files != mutant.files
-        for file, text in mutant.files.items():
-            compile(text, file, "exec")
+    texts = set()
+    for case in map(drawn, range(200)):
+        for bug in versions_of(case)[0].places:
+            twin, *_, mutant = versions_of(case, bug)
+            assert twin.files != mutant.files
+            texts |= mutant.files.items()
+    for file, text in texts:
+        compile(text, file, "exec")
