@@ -7,7 +7,7 @@ import sys
 from collections import OrderedDict, deque
 from collections.abc import Collection, Iterator, Sequence
 from functools import cached_property
-from types import MappingProxyType
+from types import FunctionType, MappingProxyType
 
 from ionian.model_check.symbolic.code.allowed_classes import factories_of, is_own, is_python
 from ionian.model_check.symbolic.code.blocks import Definition, Mark
@@ -163,7 +163,7 @@ class Errors:
                     continue
                 case ast.Attribute(_, name) if name in _CHANGES or not self._is_pure_read(node):
                     return False
-                case ast.Attribute(ast.Name("self")) if self._hands_out_an_effect(node):
+                case ast.Attribute() if self._hands_out_an_effect(node):
                     return False
                 case ast.FunctionDef(decorator_list=marks) if {*map(name_in, marks)} - _MARKS:
                     return False
@@ -199,6 +199,8 @@ class Errors:
         match node:
             case ast.Call(ast.Name("getattr"), [_, ast.Constant(str(name)), *_]):
                 names = [name]
+                if self._hands_out_an_effect(ast.Attribute(node, name, ast.Load())):
+                    return False
             case ast.Call(ast.Name("getattr")):
                 names = [path_of(each)[-1] for each in self._names.functions]
             case _:
@@ -208,7 +210,16 @@ class Errors:
 
     def _is_pure_read(self, attribute: ast.Attribute) -> bool:
         getters = filter(is_a_property, self._names.definitions_of(attribute))
-        return all(map(self.changes_nothing, getters))
+        return all(map(self.changes_nothing, [*getters, *self.run_by(attribute.attr)]))
+
+    def run_by(self, name: str) -> list[Definition]:
+        """What Python runs for a property or an operator, however its class has defined it."""
+        members = [vars(cls).get(name) for cls in self._classes]
+        called = [each.fget for each in members if isinstance(each, property)]
+        called += members if name.endswith("__") and name not in (*CONSTRUCTORS, "__call__") else []
+        full = {f"{f.__module__}:{f.__qualname__}" for f in called if type(f) is FunctionType}
+        found = [each for each in self._names.functions if full and each.name.rstrip("'") in full]
+        return [each.tree for each in found if not path_of(each)[-1].endswith("=")]
 
     def _is_pure_call(self, call: ast.Call, is_raised: bool) -> bool:
         name, definitions = name_in(call.func), self._names.definitions_of(call.func)

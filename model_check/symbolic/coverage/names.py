@@ -207,7 +207,17 @@ class Names:
         values = [each.value for each in lines if isinstance(each, ast.Assign)]
         if not all(map(self._declares_data, declared)) or any(map(self._is_a_function, values)):
             return True
+        if any(map(self._is_an_open_parameter, values)):
+            return True
         return bool(stores) and not (declared or any(map(self._gets_data, stores)))
+
+    def _is_an_open_parameter(self, value: ast.AST) -> bool:
+        """A number of the same name in another class says nothing about this value."""
+        scope = self.scope_of(value)
+        if not (isinstance(value, ast.Name) and isinstance(scope, Definition)):
+            return False
+        own = [n for n in within(scope.args) if isinstance(n, ast.arg) and n.arg == value.id]
+        return not all(self._declares_data(each.annotation) for each in own)
 
     def _declares_data(self, annotation: ast.AST | None) -> bool:
         if isinstance(annotation, ast.BinOp):

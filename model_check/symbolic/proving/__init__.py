@@ -1,7 +1,7 @@
 """Proves obligations about a Python package.
 
 - `obligations.py`: the classes and helpers with which a proof is written.
-- `scope.py`: what a proof covers, assumes and excludes.
+- `scope.py`: what a proof covers, assumes and excludes. `interface.py`: what a caller can use.
 - `runner.py`: runs all obligations. `prover.py`: explores all paths of one obligation.
 - `changing_fields.py`: repeats a proof that has taken a changing field for a constant.
 - `selection.py`: the obligations that `--call` names.

@@ -6,33 +6,28 @@ or excluded by name. Any other part leaves the proof open.
 
 from __future__ import annotations
 
-import builtins
 import dataclasses
 import importlib
-import inspect
 import math
 import re
-import sys
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from functools import partial
-from pathlib import Path
 from types import FunctionType
-from typing import Any, TypeVar, cast, get_args, get_origin
+from typing import Any, TypeVar, cast, get_args
 
-from ionian.model_check.symbolic.code import hooks
-from ionian.model_check.symbolic.code.allowed_classes import (
-    is_added_hook,
-    is_own,
-    is_python,
-    is_special,
-)
-from ionian.model_check.symbolic.code.identity import is_watcher
-from ionian.model_check.symbolic.code.loaded_code import EVERYTHING, Program
-from ionian.model_check.symbolic.coverage.errors import Errors
+from ionian.model_check.symbolic.code.loaded_code import EVERYTHING
 from ionian.model_check.symbolic.coverage.exclusions import Excluded
-from ionian.model_check.symbolic.coverage.names import Names, is_a_property, path_of
+from ionian.model_check.symbolic.proving.interface import (
+    full_name,
+    imported_elsewhere,
+    interface_of,
+    is_a_records_method,
+    is_harmless,
+    only_builds_itself,
+    place_of,
+)
 from ionian.model_check.symbolic.proving.obligations import (
     ANY_NODE,
     ANY_SIZE,
@@ -63,14 +58,7 @@ _IDS = "tuple[int, ...]"
 _OPTIONS: dict[object, Shape] = {"int": NUMBER, "bool": FLAG, "float": SHARE}
 _NO_SHARES = OneOf(-1.0, math.nextafter(0, -1), 1.0, 2.0, math.nan)
 """No other float has a model. A range that is wider than [0, 1) has one of these."""
-_OF_SEVERAL_CLASSES = re.compile(r"\||\b(object|Any|(?!list|Callable)\w+(?=\[))\b")
-_PASSED = (bool, bytes, float, int, list, Callable)
 _A_PLAIN_TYPE = "declare it as int, bool or float"
-_OF_READING_OPERATORS = {
-    "__bool__", "__contains__", "__eq__", "__ge__", "__getitem__", "__gt__", "__hash__",
-    "__iter__", "__le__", "__len__", "__lt__", "__repr__", "__str__",
-}  # fmt: skip
-_NO_CALLS = {"__init__", "__post_init__", "__repr__", "__str__", "__annotate_func__"}
 
 
 @dataclass(frozen=True)
@@ -108,8 +96,9 @@ DEFENSIVE_CHECKS = Limit(
 )
 PROPERTIES = Limit(
     "the results of getters that you add",
-    "A property, method or function without effects needs no obligation, and nothing is claimed of "
-    "its value. The same holds for the fields of a new record. A new setter counts as a field.",
+    "A property, method or function whose source shows no effect needs no obligation. The verdict "
+    "names it as an assumption, and claims nothing of its value, or of the fields of a new record. "
+    "A new setter counts as a field.",
     code=Excluded(properties=True),
 )
 
@@ -145,13 +134,13 @@ class Scope:
             bodies |= bodies_of(kind)
             methods |= dict.fromkeys(bodies_of(kind), _methods_in(parts))
         new = [each for each in self.unknown_parts().values() if isinstance(each, FunctionType)]
-        new += _imported_elsewhere(self.package)
+        new += imported_elsewhere(self.package)
         excluded = {
             limit.words: replace(
                 limit.code,
                 holders=self._as_defined(limit.code.holders),
                 functions=self._as_defined(limit.code.functions),
-                queries=frozenset(map(_full_name, new)),
+                queries=frozenset(map(full_name, new)),
             )
             for limit in (*self.assumptions, *self.exclusions)
             if limit.code
@@ -166,11 +155,18 @@ class Scope:
                 for name, body in bodies.items()
             ],
             covers=self.covers,
-            assumptions=tuple(limit.words for limit in self.assumptions),
+            assumptions=(*[limit.words for limit in self.assumptions], *self._about_new_calls()),
             leaves_out=tuple(limit.words for limit in self.exclusions),
             coverage=Coverage(frozenset(bodies), excluded, self.file) if is_large else None,
             joins=True,
         )
+
+    def _about_new_calls(self) -> list[str]:
+        """No path makes these calls. A reading of their source finds most effects, but not all."""
+        parts = self.unknown_parts().items()
+        new = [part for part, source in parts if isinstance(source, FunctionType)]
+        names = ", ".join(sorted(part for part in new if not re.search("[(=]", part)))
+        return [f"the caller changes no node through these new names: {names}"] if names else []
 
     @property
     def _exported(self) -> dict[str, Any]:
@@ -198,7 +194,9 @@ class Scope:
         return {
             part: source
             for part, source in interface_of(self.package)
-            if part not in named and not any(fnmatchcase(part, each) for each in patterns)
+            if part not in named
+            if is_a_records_method(exported.get(_head_of(part)), source)
+            or not any(fnmatchcase(part, each) for each in patterns)
             if _head_of(part) not in aliases
         }
 
@@ -210,16 +208,16 @@ class Scope:
         for part, source in unknown.items():
             is_new = re.split("[(=]", part)[0] in unknown  # not a new keyword of a proved call
             is_a_setter = part.endswith("=")  # a caller sets no field, by an assumption
-            if is_new and (is_a_setter or _is_harmless(source, self.inner_class)):
+            if is_new and (is_a_setter or is_harmless(source, self.inner_class)):
                 continue
-            if self._is_a_new_record(source):
+            if self._is_a_new_record(source) and only_builds_itself(source):
                 continue
             reason = f"`{part}` is public, but neither proved nor excluded"
             advice = f"name it in {short_path(self.file)}, with an obligation or as an exclusion"
             if is_new and isinstance(source, FunctionType):
                 reason += ", and it may have an effect"
                 advice = f"if callers do not need it, begin its name with `_`; otherwise {advice}"
-            raise Undecided(reason, advice, _place_of(source))
+            raise Undecided(reason, advice, place_of(source))
 
     def _is_a_new_record(self, source: object) -> bool:
         """A new class in a union such as `Message` is an input, which needs an obligation."""
@@ -268,42 +266,8 @@ def with_view(target: ProofTarget, view: View) -> ProofTarget:
     )
 
 
-def _is_harmless(source: object, inner_class: str) -> bool:
-    """Whether a new part has no effect, or is a helper that only the package may call."""
-    if not isinstance(source, FunctionType) or not isinstance(hooks.program, Program):
-        return False
-    names = Names(hooks.program.sources())
-    found = [each for each in names.functions if each.name.rstrip("'") == _full_name(source)]
-    found = [each for each in found if not path_of(each)[-1].endswith("=")]
-    if len(found) != 1 or len(path_of(found[0])) > 2 or is_special(source.__name__):
-        return False  # it may be wrapped
-    (function,) = found
-    # An operator calls its method without naming it.
-    operators = [each for each in names.functions if path_of(each)[-1] in _OF_READING_OPERATORS]
-    errors = Errors(names)
-    if all(errors.changes_nothing(each.tree) for each in (function, *operators)):
-        return True
-    is_called = any(map(names.is_called, names.uses_of(source.__name__, function)))
-    return is_called and not is_a_property(function.tree) and path_of(function)[0] == inner_class
-
-
-def _imported_elsewhere(package: str) -> Iterator[FunctionType]:
-    """The functions that the neighbours of a package import. It may have no use for them itself."""
-    folder = Path(importlib.import_module(package).__path__[0])
-    statement = re.compile(rf"^from ({re.escape(package)}\.[\w.]+) import (\([^)]*\)|.*)", re.M)
-    for file in (each for each in folder.parent.rglob("*.py") if folder not in each.parents):
-        for module, names in statement.findall(file.read_text("utf-8", errors="replace")):
-            owner = sys.modules.get(module)
-            found = (getattr(owner, name, None) for name in re.findall(r"\w+", names))
-            yield from (each for each in found if isinstance(each, FunctionType))
-
-
 def _head_of(part: str) -> str:
     return re.split(r"[.(]", part)[0]
-
-
-def _full_name(function: FunctionType) -> str:
-    return f"{function.__module__}:{function.__qualname__}"
 
 
 def _methods_in(parts: str) -> tuple[str, ...]:
@@ -383,73 +347,3 @@ def _any_role(name: str, nodes: int, is_large: bool, is_only_role: bool) -> tupl
         count = resolve(OneOf(*range(WATCHED, 0, -1)).any(f"size of {name}"))
     ids: tuple[int, ...] = TupleOf(*[NUMBER] * count).any(name)
     return ids
-
-
-def interface_of(package: str) -> Iterator[tuple[str, object]]:
-    """What a caller can use: `f`, `f(keyword)`, `Class.member`, and `Class.member=` for a setter.
-
-    An argument without a default needs no name, because an obligation cannot leave it out. But one
-    that takes several classes is named with them, as `f(x:int|None)`. So is an unusual one.
-    """
-    module = importlib.import_module(package)
-    for name, value in vars(module).items():
-        if name.startswith("_"):
-            continue
-        if isinstance(value, type):
-            yield from () if issubclass(value, BaseException) else _members_of(name, value)
-        elif callable(value) and not get_origin(value):
-            yield from _with_keywords(name, value)
-
-
-def _members_of(name: str, cls: type) -> Iterator[tuple[str, object]]:
-    bases = [base for base in reversed(cls.__mro__) if not is_python(base.__module__)]
-    members = {key: value for base in bases for key, value in vars(base).items()}
-    if is_own(members.get("__init__")):
-        yield from _with_keywords(name, members["__init__"])
-    for key in getattr(cls, "__dataclass_fields__", getattr(cls, "_fields", ())):
-        yield f"{name}.{key}", cls
-    for key, member in members.items():
-        value = getattr(member, "__func__", member)
-        is_public = is_own(value) if is_special(key) else not key.startswith("_")
-        if not is_public or key in _NO_CALLS or is_added_hook(member) or is_watcher(member):
-            continue
-        if isinstance(value, property):
-            yield f"{name}.{key}", value.fget
-            if value.fset or value.fdel:
-                yield f"{name}.{key}=", value.fset or value.fdel
-        elif callable(value):
-            yield from _with_keywords(f"{name}.{key}", value)
-
-
-def _with_keywords(name: str, function: Callable[..., object]) -> Iterator[tuple[str, object]]:
-    yield name, function
-    for each in inspect.signature(function, follow_wrapped=False).parameters.values():
-        if each.default is not each.empty or each.kind in (each.VAR_POSITIONAL, each.VAR_KEYWORD):
-            yield f"{name}({each.name})", function
-        if _needs_its_type(each, getattr(function, "__globals__", {})):
-            yield f"{name}({each.name}:{each.annotation})".replace(" ", ""), function
-
-
-def _needs_its_type(parameter: inspect.Parameter, names: Mapping[str, object]) -> bool:
-    written = str(parameter.annotation)
-    if parameter.default is None:
-        written = written.removesuffix(" | None")
-    is_alias = get_origin(names.get(written)) not in (None, list, Callable)
-    words = re.findall(r"\w+", written) if parameter.annotation is not parameter.empty else []
-    classes = [names.get(word, getattr(builtins, word, None)) for word in words]
-    is_unusual = any(map(_is_unusual, classes))
-    return is_alias or is_unusual or _OF_SEVERAL_CLASSES.search(written) is not None
-
-
-def _is_unusual(type_: object) -> bool:
-    """Whether this is a type of Python's that no obligation passes, such as a mutable buffer."""
-    if isinstance(type_, type):
-        return is_python(type_.__module__) and type_ not in _PASSED
-    return isinstance(type_, TypeVar)
-
-
-def _place_of(source: Any) -> str:
-    try:
-        return f"{short_path(inspect.getfile(source))}:{inspect.getsourcelines(source)[1]}"
-    except (OSError, TypeError):
-        return ""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import enum
+from collections import deque
 from collections.abc import Callable, Container, Iterable, Sequence
 from types import FunctionType, MethodType
 from typing import Any, TypeVar, cast
@@ -11,6 +12,7 @@ from ionian.model_check.symbolic.code import hooks
 from ionian.model_check.symbolic.code.allowed_classes import is_python
 from ionian.model_check.symbolic.code.attributes import Trusted
 from ionian.model_check.symbolic.paths.decisions import Script
+from ionian.model_check.symbolic.shapes.kinds import maxlen_of
 from ionian.model_check.symbolic.values import lists, tables
 from ionian.model_check.symbolic.values.choices import (
     Case,
@@ -138,7 +140,11 @@ def alike(a: Any, b: Any) -> bool:
         return False
     if kind is dict:
         return _has_order(a) == _has_order(b) and alike(tables.entries_of(a), tables.entries_of(b))
-    if issubclass(kind, list | tuple):
+    if any(isinstance(each, tuple) and fields_of(each) for each in (a, b)):
+        return False  # an object of a subclass, with more than its items
+    if kind is deque and maxlen_of(resolve(a)) != maxlen_of(resolve(b)):
+        return False
+    if issubclass(kind, list | tuple | deque):
         return not lists.is_open(a) and len(a) == len(b) and all_of(*map(alike, a, b))
     if kind is not FunctionType and (is_python(kind.__module__) or issubclass(kind, enum.Enum)):
         return same(a, b)
@@ -149,9 +155,44 @@ def alike(a: Any, b: Any) -> bool:
         return a.__code__ is b.__code__ and alike(_closed_in(a), _closed_in(b))
     if isinstance(a, Term) or isinstance(b, Term):  # a summary lacks the fields of its class
         return a is b
-    if isinstance(a, BaseException):
-        return alike((a.args, fields_of(a)), (b.args, fields_of(b)))
     return alike(fields_of(a), fields_of(b))
+
+
+class Sharing:
+    """Which parts of the constants are one object. The code can ask that with `is`."""
+
+    def __init__(self) -> None:
+        self._real: dict[int, tuple[object, object]] = {}
+        self._assumed: dict[int, object] = {}
+
+    def agrees(self, real: Any, assumed: Any) -> bool:
+        """For constants that are `alike`: whether they agree with all earlier pairs."""
+        plain = (*KINDS, Text, str, Trusted, type, enum.Enum, MethodType)
+        if all(each is None or isinstance(each, plain) for _, each in cases_of(assumed)):
+            return True
+        if type(real) is Choice or type(assumed) is Choice:
+            return real is assumed or self.agrees(resolve(real), resolve(assumed))
+        if not isinstance(assumed, tuple):  # the code may not ask that of tuples
+            if id(assumed) in self._real:
+                return self._real[id(assumed)][0] is real
+            self._real[id(assumed)] = real, assumed
+            is_split = self._assumed.setdefault(id(real), assumed) is not assumed
+            if is_split and type(real).__eq__ is object.__eq__:
+                return False
+            if hooks.program.is_imported(assumed):
+                return real is assumed
+        return all(map(self.agrees, _visible_in(real), _visible_in(assumed)))
+
+
+def _visible_in(thing: Any) -> Iterable[object]:
+    kind = getattr(type(thing), "stands_for", None)
+    if isinstance(thing, PerNodeContainer):
+        return [item for _, item in thing.rows.watched + thing.rows.extra]
+    if isinstance(thing, tables.Dict):
+        return [item for _, (_, item) in tables.entries_of(thing)]
+    if isinstance(thing, lists.List) and not lists.is_open(thing):
+        return list(thing)
+    return () if kind else parts_in(thing)
 
 
 def _has_order(table: object) -> bool:

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from typing import Any, NamedTuple, TypeVar
 
 from ionian.model_check.symbolic.paths.replay import Replay
-from ionian.model_check.symbolic.shapes.constants import alike, held_by, parts_in
+from ionian.model_check.symbolic.shapes.constants import Sharing, alike, held_by, parts_in
 from ionian.model_check.symbolic.shapes.inference import completed, known_to_change, listed_in
 from ionian.model_check.symbolic.shapes.kinds import (
     BUILT,
@@ -30,6 +30,7 @@ from ionian.model_check.symbolic.values.choices import Choice, cases_of, type_of
 from ionian.model_check.symbolic.values.containers import (
     Mutable,
 )
+from ionian.model_check.symbolic.values.counts import Counts
 from ionian.model_check.symbolic.values.lists import Items
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
@@ -186,6 +187,17 @@ class Objects:
                 if is_a_start or not self._could_have_a_shape(each, name):
                     raise
                 raise ChangingField(misfit.cls, name, misfit.reason) from None
+        if constants and now.is_symbolic:
+            self._check_sharing(objects)
+
+    def _check_sharing(self, objects: Sequence[Shaped]) -> None:
+        sharing = Sharing()
+        for each in objects:
+            like = each.thing if self._made_for(each) else each.template
+            for name in [n for n, shape in self.table_of(each).items() if shape is CONSTANT]:
+                if not sharing.agrees(getattr(each.thing, name), getattr(like, name)):
+                    reason = f"the constant `{name}` shares an object only in some nodes"
+                    raise Misfit(type(each.thing), name, reason)
 
     def _could_have_a_shape(self, shaped: Shaped, name: str) -> bool:
         """A function has none, and neither has a field that the table declares as a constant."""
@@ -279,7 +291,7 @@ def containers_in(value: Any, holders: Collection[int] = ()) -> list[object]:
         return found
     is_a_container = isinstance(value, (Mutable, *_PLAIN_CONTAINERS))
     parts: Iterable[object] = ()
-    if is_a_container and type_of(value) is dict:
+    if is_a_container and type_of(value) is dict and not isinstance(value, Counts):
         parts = [item for _, (there, item) in entries_of(value) if there is not False]
     elif not (is_a_container or isinstance(value, Symbolic) or id(value) in holders):
         parts = parts_in(value)

@@ -160,7 +160,10 @@ class Builders:
 
     def _check_records(self, viewed: Viewed, owners: dict[int, str]) -> None:
         """A shape makes a record of its own. It would miss the changes of one that it shares."""
-        for name, value in viewed.values().items():
+        stored = viewed.placement.leaves(viewed.real).items() if viewed.computed else ()
+        shadowed = viewed.computed.keys() - viewed.placement.builders.keys()
+        hidden = [(name, value) for name, value in stored if name in shadowed]
+        for name, value in [*viewed.values().items(), *hidden]:
             for part in held_by(value, stop_at=self._view.placements):
                 if id(part) not in owners or type(part) in self._view.placements:
                     continue

@@ -20,6 +20,7 @@ from ionian.generate.proof_scopes import PAGE, PAXOS, RAFT, TRUSTED_BASE, renewe
 from ionian.impl.paxos import Acceptor, AcceptorState, Nack
 from ionian.impl.raft import Config, Raft, Ready
 from ionian.model_check.symbolic.proving.scope import interface_of
+from ionian.proofs.code.paxos.obligations import proof_target
 from ionian.proofs.code.raft.scope import FIXED_MEMBERS, is_covered, is_excluded
 from tests.proofs.code.editing import Edit, edited, prove_calls
 
@@ -222,3 +223,22 @@ def test_the_nodes_that_users_run_are_covered(start, tmp_path):
     assert config.dynamic_members
     assert config.voters == tuple(sorted(config.voters))
     assert has_no_tracer
+
+
+def test_a_wildcard_covers_no_method_of_a_message(monkeypatch):
+    assert not any("new names" in each for each in proof_target(1).assumptions)
+    monkeypatch.setattr(Nack, "deliver_to", lambda self, machine: None, raising=False)
+    assert proof_target(1).assumptions[-1].endswith("these new names: Nack.deliver_to")
+
+
+@dataclasses.dataclass
+class Reset:
+    machine: object
+
+    def __post_init__(self):
+        self.machine.state = None
+
+
+def test_a_new_record_may_not_change_a_node(monkeypatch):
+    monkeypatch.setattr(ionian.impl.paxos, "Reset", Reset, raising=False)
+    assert "`Reset.machine` is public" in str(prove_calls("paxos", "interface").doubts)

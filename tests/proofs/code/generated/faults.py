@@ -103,6 +103,12 @@ FAULTS = {
     "a shipped clause may change": [
         ("proofs/code/trusted_clauses.py", "file.startswith(core)", "False")
     ],
+    "constants may be shared in any way": [
+        (f"{_ENGINE}/shapes/objects.py", "self._check_sharing(objects)", "pass")
+    ],
+    "a constant deque may have any bound": [
+        (f"{_ENGINE}/shapes/constants.py", "kind is deque and", "False and")
+    ],
     "a set has one order": [
         (f"{_ENGINE}/values/containers.py", "if is_a_set and", "if False and"),
     ],

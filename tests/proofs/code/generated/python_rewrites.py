@@ -168,12 +168,30 @@ def recover_in_finally(code, _):
         _check_the_sizes_only_if(code, "(_fails(True) | _fails(False))", function)
 
 
-def add_markers(code, _):
-    """With the bug, a restarted acceptor differs only in which of two empty objects it holds."""
-    markers = "class _Start: pass\n_FRESH, _LATER = _Start(), _Start()\n\n\nclass Acceptor("
-    code.edit("acceptor", "class Acceptor(", markers)
-    start = code.either("a marker", "_FRESH", "_FRESH if state.max_bal is None else _LATER")
-    _reject_only_if(code, "self._start == _FRESH", f"self._start = {start}", "pass")
+STARTS = {
+    "a marker": ("_FRESH if is_new else _LATER", "self._start == _FRESH"),
+    "a shared constant": ("self._first if is_new else _Start()", "self._start == self._first"),
+    "a deque's bound": ("deque([0], 1 if is_new else 2)", "_is_full(self._start)"),
+    "an error's argument": ("ConfigError(is_new)", "self._start.args[0]"),
+}
+"""A constant, and a test of it that fails only after a restart."""
+MARKERS = """from collections import deque
+class _Start: pass
+_FRESH, _LATER = _Start(), _Start()
+
+
+class Acceptor("""
+IS_FULL = "def _is_full(x): x = x.copy(); x.append(1); return len(x) == 1\nclass _Start"
+
+
+def add_markers(code, draw):
+    bug, wrong = draw.choice([*STARTS.items()])
+    start, test = code.either(bug, ("_FRESH", "self._start == _FRESH"), wrong)
+    code.edit("acceptor", "class Acceptor(", MARKERS)
+    if "_is_full" in test:
+        code.edit("acceptor", "class _Start", IS_FULL)
+    fields = f"is_new = state.max_bal is None; self._first = _Start(); self._start = {start}"
+    _reject_only_if(code, test, fields, "pass")
 
 
 MUTES = {
