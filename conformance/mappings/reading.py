@@ -458,7 +458,10 @@ class _Reader:
         root, path = _root(node), ast.unparse(node)
         if root == "spec":
             indexes: list[ast.expr] = []
-            self._variable(node, indexes)
+            parts = types.closure([self._variable(node, indexes)])
+            collections = types.SeqType | types.WindowType | types.SetType
+            if not is_whole and any(isinstance(part, collections) for part in parts):
+                self.fail(node, f"`{path}` holds a log or a set; read an entry, `.last` or a field")
             return indexes
         if any(isinstance(part, ast.Subscript) for part in ast.walk(node)) or not root:
             self.fail(node, f"a mapping cannot use `{path}`; {_ALLOWED}")

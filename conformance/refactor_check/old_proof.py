@@ -60,8 +60,11 @@ class OldProof:
         command += ["--json", str(self._result)]
         if nodes != ANY_SIZE:
             command += ["--nodes", str(nodes)]
+        self._has_its_own_spec = True
         if variant:
-            command += ["--variant", str(_old_variant(Path(variant).resolve(), revision, folder))]
+            old = _old_variant(Path(variant).resolve(), revision, folder)
+            self._has_its_own_spec = old.is_relative_to(folder)
+            command += ["--variant", str(old)]
         # A repository may have only some of the folders. The others are those of this process.
         path = os.pathsep.join([str(folder), *map(os.path.abspath, sys.path)])
         quiet = subprocess.DEVNULL
@@ -86,6 +89,8 @@ class OldProof:
             return OldStatus.UNKNOWN
         if result.verdict == "proved":
             return OldStatus.PROVED
+        if not self._has_its_own_spec:
+            return OldStatus.UNKNOWN  # the old code need not follow a later variant
         doubts = [doubt for each in result.obligations for doubt in each.open_because]
         is_certain = result.verdict == "refuted" or any(not d.is_open_claim for d in doubts)
         return OldStatus.NOT_PROVED if is_certain else OldStatus.UNKNOWN

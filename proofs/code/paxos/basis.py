@@ -14,7 +14,7 @@ from ionian.conformance.mappings.variants import Variant, last_read
 from ionian.conformance.paxos.variants import CORE, kinds_of
 from ionian.model_check.symbolic.spec.state import Spec
 from ionian.proofs.code.mapped import Clauses
-from ionian.proofs.code.same_spec import check_same_spec
+from ionian.proofs.code.same_spec import check_same_spec, states
 from ionian.proofs.code.spec_assumptions import check_quorums
 from ionian.proofs.code.variant_checks import check_lemmas, check_properties
 from ionian.proofs.paxos.flexible.proof import FlexiblePaxosProof
@@ -49,6 +49,12 @@ class Basis:
     def spec(self) -> Spec:
         """The spec, and the lemmas of its proof."""
         return Spec(self.variant.proved.ir, self.proof())
+
+    @cached_property
+    def reports_only_votes(self) -> bool:
+        """Whether a lemma says that a reported value was proposed. Validity rests on that."""
+        shipped = {each.name: each for each in FlexiblePaxosProof.ir.properties}
+        return states(self.proof(), shipped["promises_report_votes"])
 
     def functions_of(self, machine: str, *, proposes: bool = False) -> Variant:
         """The variant with only some of its functions."""

@@ -150,6 +150,7 @@ class Steps:
         reported = [
             all_of(when, same(mapped(promise.highest_vote, lambda vote: vote.value), value))
             for when, promise in w.spec.read("promises").known
+            if self._basis.reports_only_votes
         ]
         earlier = [all_of(when, old.value == value) for when, old in before.known]
         is_valid = any_of(value == w.clients_value, *reported, *earlier)

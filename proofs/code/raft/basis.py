@@ -46,7 +46,7 @@ _RESERVED = (
 _OF_TIME = ("expired", "true_time", "old_before", "lease_began", "wait_began")
 _APPROXIMATED = ("next_index", *_OF_TIME)
 """A path has only a part of these, or other values. A true lemma about them may be false there."""
-_RECORDS_LEADERS = "leaders_are_recorded"
+RECORDS_LEADERS = "leaders_are_recorded"
 """Election safety is about the history. Only this lemma says that the history has each leader."""
 
 
@@ -168,7 +168,7 @@ def _checked(variant: Variant, proof: ir.ProtocolIR) -> ir.ProtocolIR:
 
 def _check_built_in_lemmas(proof: ir.ProtocolIR) -> None:
     shipped = {each.name: each for each in proof_of_the_spec().properties}
-    for name in (*BUILT_IN_LEMMAS, _RECORDS_LEADERS):
+    for name in (*BUILT_IN_LEMMAS, RECORDS_LEADERS):
         if not states(proof, shipped[name]):
             raise proof.place.error(f"the proof of the code needs the lemma `{name}` unchanged")
 
@@ -182,8 +182,12 @@ def _check_variant(spec: ir.ProtocolIR) -> None:
             place = spec.place if is_shipped(action.place.file) else action.place
             problem = f"`{name}` happens between the calls of a node"
             raise place.error(f"{problem}, so the proof of the code needs it unchanged")
+    readers = {each.name for each in shipped.actions if "next_index" in ir.reads(each)}
     for action in spec.actions:
         _check_writes(action, shipped)
+        if action.name not in readers and "next_index" in ir.reads(action):
+            problem = "the proof of the code knows `next_index` only when a request is sent"
+            raise action.place.error(f"{problem}; do not read it in `{action.name}`")
     _check_init(spec, shipped)
     _check_reads_of_time(spec, shipped)
 
@@ -230,10 +234,11 @@ def _check_writes(action: ir.Action, shipped: ir.ProtocolIR) -> None:
         if name in history and not is_shipped(place.file):
             problem = f"the properties rely on `{name}`, so only the shipped methods may change it"
             raise place.error(f"{problem}; call one, such as `commit_next_entry`")
+    needed = {*history, *_RESERVED, "configuration"}
     kept = {write.statement.place for write in writes_of(action)}
     for old in (each for each in shipped.actions if each.name == action.name):
         for write in writes_of(old):
-            if write.statement.variable in history and write.statement.place not in kept:
+            if write.statement.variable in needed and write.statement.place not in kept:
                 problem = f"`{action.name}` no longer records `{write.statement.variable}`"
                 raise action.place.error(f"{problem}, on which the properties rely; call super()")
         # The commits are recorded only under a condition, but state machine safety demands them.

@@ -10,6 +10,7 @@ from ionian.model_check.symbolic.views.comparison import Comparison
 from tests.model_check.symbolic.programs import imported
 from tests.proofs.code.editing import Edit, edited, prove_calls
 
+pytestmark = pytest.mark.inside
 START = "state = AcceptorState() if"
 
 
@@ -49,12 +50,10 @@ def test_the_arguments_of_an_error_count(tmp_path):
     assert not all(Comparison(lambda _: True).goals(True, LateError(1), LateError(2)))
 
 
-@pytest.mark.inside
 def test_a_restart_shares_the_same_constants():
     lines = "self._a = frozenset(); self._b = self._a if state is None else frozenset()"
     assert "only in some nodes" in str(_doubts_after(lines, "acceptor, restart"))
 
 
-@pytest.mark.inside
 def test_a_dict_of_counts_is_proved():
     assert not _doubts_after("self._stats: dict[str, int] = {}", "acceptor, has_ready")

@@ -186,6 +186,7 @@ _ACTION = "@action\ndef {}(self, n: Node) -> None:\n    {}\n"
             "a change of `commit_index` in `read_by_lease`",
         ),
         (_ACTION.format("f", "self.expired[n] = Index(0)"), "", "a new change of `expired`"),
+        (_ACTION.format("f", "require(self.next_index[n, n] > 0)"), "", "do not read it in `f`"),
         (_ACTION.format("f", "require(self.expired[n] == 0)"), "", "on the time of leases"),
         (_ACTION.format("f", "require(not self.old_leases_have_ended(n))"), "", "time of leases"),
         (

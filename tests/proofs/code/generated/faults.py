@@ -109,6 +109,7 @@ FAULTS = {
     "a constant deque may have any bound": [
         (f"{_ENGINE}/shapes/constants.py", "kind is deque and", "False and")
     ],
+    "a flag may be a number": [(f"{_ENGINE}/spec/state.py", "_is_a(bool, argument)", "True")],
     "a set has one order": [
         (f"{_ENGINE}/values/containers.py", "if is_a_set and", "if False and"),
     ],

@@ -231,3 +231,34 @@ def weaken_a_clause(code, _):
         code.edit("proposer", "_refusals += 1", "_refusals += 1; self._value = self._proposed")
         weaker = "IDLE, Phase.BACKING_OFF), w.machine._value"
         code.edit("proofs/code/paxos/invariant.py", "IDLE), w.machine._value", weaker)
+
+
+AT_ONCE = """
+from ionian import action, require
+from ionian.conformance.mappings import explains
+from ionian.impl import paxos
+from ionian.spec.paxos import Accept, Ballot, Paxos, Value
+
+class AtOnce(Paxos, variant=True):
+    dropped_refinements = ("voting",)
+
+    @action
+    def propose_at_once(self, b: Ballot, v: Value, again: bool) -> None:
+        match again:
+            case True: require(Accept(b, v) in self.accepts)
+            case False: require(b == 0 and all(m.ballot != b for m in self.accepts))
+        self.accepts |= {Accept(b, v)}
+
+@explains("accepts")
+def at_once(node: paxos.Proposer, spec):
+    if node._refusals > 0:
+        spec.propose_at_once(node.ballot, node._proposed, 2)
+"""
+
+
+def skip_phase_1(code, _):
+    """With the bug, a mapping passes a number for a flag, and so meets the guard of no case."""
+    if code.either("a number as a flag", False, True):
+        ask = "self._ask()\n\n    def _phase_2a"
+        code.edit("proposer", ask, f"self._phase_2a() if self._refusals else {ask}")
+        code.files[VARIANT] = AT_ONCE

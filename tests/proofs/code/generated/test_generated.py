@@ -133,6 +133,7 @@ FOUND_BY = {
     "a shipped clause may change": ("prove impl", "a weaker clause", proof.weaken_a_clause),
     "constants may be shared in any way": ("prove impl", "a shared constant", python.add_markers),
     "a constant deque may have any bound": ("prove impl", "a deque's bound", python.add_markers),
+    "a flag may be a number": ("prove impl", "a number as a flag", proof.skip_phase_1),
     "a set has one order": ("prove impl", "the order of a set", python.unpack_a_constant),
     "a clause may have an effect": (
         "prove impl",

@@ -18,7 +18,7 @@ class Trial:
         self._versions = versions_of(case)
         self._copy = copy = Repository(folder / "copy")
         copy.environment |= HASH_SEED
-        self._variant = f"--variant {VARIANT}" if VARIANT in self._versions[0].files else ""
+        self._variant = ""
         edited = [*self._versions[-1].files, *[file for file, _, _ in fault]]
         for name in {*FOLDERS} & {file.partition("/")[0] for file in edited} - {"impl"}:
             shutil.copytree(ROOT / name, copy.folder / name)
@@ -60,6 +60,7 @@ class Trial:
         return _passes(found) and 3 in map(max, self.unsafe_sizes)
 
     def _write(self, version):
+        self._variant = f"--variant {VARIANT}" if VARIANT in version.files else ""
         shutil.rmtree(self._copy.folder / "impl/paxos/__pycache__", ignore_errors=True)
         for file, text in version.files.items():
             (self._copy.folder / file).write_text(text)

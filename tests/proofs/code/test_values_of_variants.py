@@ -1,0 +1,116 @@
+"""A variant's values mean the same in both proofs, and no open claim gets lost."""
+
+from contextlib import ExitStack
+from dataclasses import replace
+from types import SimpleNamespace
+from unittest.mock import MagicMock
+
+import pytest
+
+from ionian.conformance.code_proofs import prove_code
+from ionian.conformance.refactor_check import old_proof
+from ionian.model_check.symbolic.proving import prover
+from ionian.model_check.symbolic.proving.obligations import Settings
+from ionian.model_check.symbolic.proving.results import Doubt, Outcome
+from ionian.proofs.code.raft import basis
+from ionian.spec.language import SpecError, ir
+from tests.conformance.raft.refinement.variant_files import write_variant
+
+pytestmark = [pytest.mark.inside, pytest.mark.slow]
+VARIANT = """
+from ionian import *
+from ionian.conformance.mappings import clause, explains
+from ionian.impl import paxos
+from ionian.impl.paxos import messages
+from ionian.spec.paxos import *
+class Slot(Position): ...
+@record
+class Batch:
+    entries: Window[Slot, Ballot]
+class V(Paxos, variant=True):
+    default_scope = Scope(acceptor=2, ballot=2, value=2, slot=1)
+    h: Map[Acceptor, Seq[Slot, Ballot]]
+    g: Map[Acceptor, Seq[Slot, Ballot]]
+    x: Map[Acceptor, bool]
+    y: Map[Acceptor, bool]
+    def init(self) -> None:
+        super().init()
+        self.h = Map({a: Seq.empty(Slot) for a in Acceptor})
+        self.g = Map({a: Seq.empty(Slot) for a in Acceptor})
+        self.x = Map({a: False for a in Acceptor})
+        self.y = Map({a: False for a in Acceptor})
+    @action
+    def act(self, a: Acceptor, f: bool) -> None:
+        %s
+        self.y[a] = f
+@explains
+def e(node: paxos.Acceptor, m: messages.Prepare, spec):
+    spec.act(node.id, %s)
+"""
+A, B = (f"Batch(self.{s}[a].window(Slot(0), self.{s}[a].last))" for s in "hg")
+
+
+def passes(folder, text, call="acceptor, Prepare", nodes=1):
+    (file := folder / "v.py").write_text(text, encoding="utf-8")
+    proof = prove_code("paxos", nodes, Settings(calls=(call,)), variant=str(file))
+    return proof.verdict == "partly_proved"
+
+
+def test_a_clause_cannot_compare_logs(tmp_path):
+    clause = "@clause\ndef c(node: paxos.Acceptor, spec):\n"
+    clause += "    assert spec.h[node.id] != spec.g[node.id]\n"
+    with pytest.raises(SpecError, match="holds a log"):
+        passes(tmp_path, VARIANT % ("", "True") + clause)
+
+
+@pytest.mark.parametrize("guard", [f"{A} != {B}", f"{A} not in {{{B}}}"], ids=["ne", "in"])
+def test_records_with_entries_may_be_equal(guard, tmp_path):
+    assert not passes(tmp_path, VARIANT % (f"require({guard})", "True"))
+
+
+@pytest.mark.parametrize("flag", ["2", "None"])
+def test_a_flag_is_true_or_false(flag, tmp_path):
+    assert not passes(tmp_path, VARIANT % ("require(f != self.x[a])", flag))
+
+
+def test_a_limit_does_not_replace_an_open_claim(monkeypatch):
+    def attempt(_program, _target, which, *_):
+        return Outcome("call", 0, doubts=[Doubt("", "", is_open_claim=not which.nodes)])
+
+    monkeypatch.setattr(prover, "_attempt", attempt)
+    proof = prove_code("paxos", 0, Settings(calls=("learner, Accepted",), fresh=True))
+    assert any(doubt.is_open_claim for doubt in proof.doubts)
+
+
+def test_a_new_variant_does_not_refute_the_old_code(monkeypatch, tmp_path):
+    monkeypatch.setattr(old_proof, "copy_files", lambda *_: None)
+    monkeypatch.setattr(old_proof, "subprocess", MagicMock())
+    with ExitStack() as stack:
+        proof = old_proof.OldProof(SimpleNamespace(), "paxos", 0, str(tmp_path / "v.py"), stack)
+        proof._result.write_text('{"verdict": "refuted", "obligations": []}')
+        assert proof.wait() is old_proof.OldStatus.UNKNOWN
+
+
+def test_the_record_of_leaders_must_be_proved(tmp_path):
+    settings = Settings(calls=("new_storage",))
+    proof = prove_code("raft", 1, settings, variant=write_variant(tmp_path))
+    assert "leaders_are_recorded" in proof.lemmas
+
+
+def test_a_reported_value_needs_its_lemma(tmp_path):
+    lemma = """    @lemma("weaker")
+    def promises_report_votes(self) -> bool:
+        return all(m.highest_vote is None or m.highest_vote.ballot < m.ballot
+                   for m in self.promises)
+"""
+    text = (VARIANT % ("", "True")).replace("    @action\n", lemma + "    @action\n")
+    assert not passes(tmp_path, text, "proposer, Promise")
+
+
+def test_a_variant_keeps_the_writes_of_configurations():
+
+    shipped = basis.DurableRaft.ir
+    action = shipped.action("change_members")
+    body = tuple(each for each in action.body if "configuration" not in ir.written(each))
+    with pytest.raises(SpecError, match="no longer records"):
+        basis._check_writes(replace(action, body=body), shipped)
