@@ -8,13 +8,14 @@ from __future__ import annotations
 import bisect
 import dataclasses
 import functools
+import inspect
 import itertools
 import logging
 import operator
 import re
 from collections import Counter, defaultdict, deque
 from collections.abc import Callable, Collection, Iterable
-from types import UnionType
+from types import MethodType, UnionType
 from typing import Any, cast, get_args
 
 from ionian.model_check.symbolic.code.attributes import Trusted, attribute, looked_up
@@ -55,7 +56,7 @@ from ionian.model_check.symbolic.values.reals import Real
 from ionian.model_check.symbolic.values.records import is_record
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
-from ionian.model_check.symbolic.values.streams import Derived, Stream
+from ionian.model_check.symbolic.values.streams import Derived, Stream, read_ahead
 from ionian.model_check.symbolic.values.tables import (
     Dict,
     FrozenSet,
@@ -96,6 +97,8 @@ def _len(value: Any) -> int:
 
 def _type(value: object) -> type:
     found = type_of(value)
+    if found is MethodType:  # that of a list or a set has another class in Python
+        raise Undecided("the class of a method is not modelled")
     if issubclass(found, Trusted):
         advice = "use only the methods of its interface"
         raise Undecided("the class of an object from the caller is not modelled", advice)
@@ -129,8 +132,9 @@ def _extreme(plain: Any, pick: Callable[[int, int], int]) -> Any:
             raise TypeError("a default needs a single iterable")
         if type(values[0] if values else None) is SortedPrefix and not values[1:] and not options:
             return values[0].extreme(is_max=plain is max)
-        read = content_of if "key" in options else content_in_any_order
-        content = read(values[0]) if len(values) == 1 else list(map(resolve, values))
+        if "key" in options and len(values) == 1:  # Python asks for each key before the next item
+            return plain(iterated(resolve(values[0])), **options)
+        content = content_in_any_order(values[0]) if len(values) == 1 else [*map(resolve, values)]
         if isinstance(content, Items):
             return _extreme_of_any(content, plain is max, **options)
         if content and "key" not in options and all(type(v) in (int, Int) for v in content):
@@ -173,6 +177,8 @@ def _first_items(items: Items[int], count: int) -> int:
 
 
 def _sum(values: Any, start: int = 0) -> int:
+    if type(resolve(start)) in (bool, Bool):
+        raise Undecided("a sum that starts with a truth value is not modelled")
     values = resolve(values)
     if type(values) is Stream and (total := sum_of_generator(values, start)) is not None:
         return total
@@ -185,7 +191,9 @@ def _sum(values: Any, start: int = 0) -> int:
     if isinstance(content, list):
         return sum(cast("list[int]", content), start)  # other items raise Python's error
     items = _numbers_in(content)
-    if type(constant := items.read(INDEX)) is int:
+    # Within a search, INDEX is already the position in the outer list.
+    position = terms.variable(Int, "any position") if now.path.is_merging else INDEX
+    if type(constant := items.read(position)) is int:
         return start + constant * items.size
     is_natural = not now.run.may_be(items.read(INDEX) < 0)
     total = number("sum") if is_natural else now.run.new("sum", int)
@@ -300,19 +308,25 @@ def _reversed(given: Any) -> Stream:
     return Stream(Derived(backwards, Stream(values)))
 
 
+def _is_not_above(item: Any, wanted: Any) -> bool:
+    """Python asks only `<`, and a class may have a `<=` that disagrees."""
+    return not_(truth(wanted < item))
+
+
 def _bisect(plain: Any) -> Any:
     def model(values: Any, wanted: Any, lo: Any = 0, hi: Any = None, *, key: Any = None) -> Any:
         values = resolve(values)
+        if isinstance(values, Table):
+            raise Undecided("a bisection needs a sequence")
         if not is_open(values):
             return plain(values, wanted, lo, hi, key=key)
         if hi is not None or type(lo) is not int or lo < 0 or (lo and lo > length(values)):
             raise Undecided("a bisection within a part of a list of any length is not modelled")
         items: Any = content_of(values)
         rank = key or (lambda item: item)
-        before = operator.le if plain is bisect.bisect_right else operator.lt
+        before = _is_not_above if plain is bisect.bisect_right else operator.lt
         # The key and the comparison must not raise for any item.
-        for item in Stream(values).find(lambda item: before(rank(item), wanted) is None):
-            before(rank(item), wanted)
+        read_ahead(lambda: Stream(values).find(lambda item: before(rank(item), wanted) is None))
         if not lo and type(values) is not Range and (key or is_record(items.read(INDEX))):
             size = passing_prefix(items, lambda item: before(rank(item), wanted))
             if size is not None:
@@ -529,6 +543,8 @@ def models(callee: Callable[[Any], Any]) -> dict[int, Callable[..., Any]]:
     def replace(thing: Any, /, **changes: Any) -> Any:
         thing = resolve(thing)
         kept = {f.name: getattr(thing, f.name) for f in dataclasses.fields(thing) if f.init}
+        if inspect.signature(type(thing)).parameters.keys() - {*kept, *changes}:
+            raise Undecided("`replace` without the value of an InitVar is not modelled")
         return callee(type(thing))(**kept | changes)
 
     def map_(function: Any, first: Iterable[Any], *more: Iterable[Any]) -> Stream:

@@ -47,7 +47,10 @@ def _first_sorted(
     callee: Callee, reverse: bool, count: int, values: object, key: Any = None
 ) -> Any:
     count = as_int(count)
+    if key is not None and type(resolve(values)) is Stream and not is_per_node(resolve(values)):
+        raise Undecided("`heapq` with a key over an iterator is not modelled")
     if count <= 0:
+        callee(iter)(values)
         return List([])
     return callee(sorted)(values, key=key, reverse=reverse)[:count]
 

@@ -115,7 +115,7 @@ def with_growth_as_assignment(body: list[ast.stmt], names: Collection[str]) -> l
                 statement.orelse = with_growth_as_assignment(statement.orelse, names)
             case ast.Expr(
                 ast.Call(ast.Attribute(ast.Name(name), "extend" | "update" as method), [more], [])
-            ) if name in names and not isinstance(more, ast.Starred):
+            ) if name in names and not isinstance(more, ast.Starred) and name not in assigned(more):
                 how = Extend() if method == "extend" else Update()
                 grows = ast.AugAssign(ast.Name(name, ast.Store()), how, more)
                 found.append(ast.copy_location(grows, statement))

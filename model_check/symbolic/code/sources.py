@@ -92,7 +92,8 @@ class Source:
 
     def _compiled(self, node: Definition, code: CodeType, name: str) -> CodeType:
         """Compile the function inside a wrapper that gives it the same free variables."""
-        private = [n for n in (*code.co_names, *code.co_varnames) if _is_mangled(n, code)]
+        names = [n for each in codes_in(code) for n in (*each.co_names, *each.co_varnames)]
+        private = [n for n in names if _is_mangled(n, code)]
         node.args.defaults, node.args.kw_defaults = [], [None] * len(node.args.kwonlyargs)
         enter = ast.parse(f"{HOOKS!r}.enter({name!r})", mode="eval").body
         if private:

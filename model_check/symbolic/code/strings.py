@@ -21,7 +21,7 @@ from ionian.model_check.symbolic.values.reals import Quantity
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided, Unmergeable
 from ionian.model_check.symbolic.values.tables import Dict, Table, entries_of
-from ionian.model_check.symbolic.values.terms import INDEX, Symbolic, Term, Text, flag
+from ionian.model_check.symbolic.values.terms import INDEX, KINDS, Symbolic, Term, Text, flag
 
 _FOR_INTEGERS = re.compile(r"(.?[<>=^])?[-+ #\d,_]*[bdoxX]?")
 _WITH_PERCENT = re.compile(r"([^%]|%[-+ #\d.]*[dirsx%])*")
@@ -40,7 +40,7 @@ def is_plain(value: object) -> bool:
 def text_of(value: Any, convert: Callable[[object], str] = repr) -> str | Text:
     """`str(value)`, `repr(value)` or `ascii(value)`."""
     if type(value) is Choice:
-        if all(x is None or isinstance(x, int | Term) for _, x in cases_of(value)):
+        if all(x is None or type(x) in KINDS for _, x in cases_of(value)):
             return Text()
         value = resolve(value)
     if is_plain(value):

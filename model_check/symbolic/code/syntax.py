@@ -62,8 +62,9 @@ def assigned(*nodes: ast.AST) -> list[str]:
             and node.name
         ):
             found.add(node.name)
-        is_own_scope = isinstance(node, ast.FunctionDef | ast.Lambda)
-        children = [] if is_own_scope else list(ast.iter_child_nodes(node))
+        children = list(ast.iter_child_nodes(node))
+        if isinstance(node, ast.FunctionDef | ast.Lambda):
+            children = [node.args]  # only its defaults belong to this scope
         if isinstance(node, ast.comprehension):
             children.remove(node.target)
         found.update(assigned(*children))

@@ -46,6 +46,7 @@ from ionian.model_check.symbolic.values.tables import (
     elements_of,
     entries_of,
     members_of,
+    partly_read,
 )
 from ionian.model_check.symbolic.values.terms import (
     Int,
@@ -368,7 +369,7 @@ class PerNodeFrozenSet(PerNodeContainer):
         return found
 
     def intersection(self, other: object) -> PerNodeContainer:
-        return self & self._set_of(other)
+        return self & self._set_of(partly_read(other))
 
     def difference(self, other: object) -> PerNodeContainer:
         return self - self._set_of(other)
@@ -377,10 +378,10 @@ class PerNodeFrozenSet(PerNodeContainer):
         return not_(self.intersection(other).is_filled())
 
     def issuperset(self, other: object) -> bool:
-        return self >= self._set_of(other)
+        return self >= self._set_of(partly_read(other))
 
     def issubset(self, other: object) -> bool:
-        return self <= self._set_of(other)
+        return self <= self._set_of(partly_read(other))
 
     def __or__(self, other: object) -> OfAllNodes:
         if isinstance(other, PerNodeSet) and other.rows.cluster.role != self.rows.cluster.role:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from functools import partial
 from types import FrameType, GeneratorType
 from typing import Self, TypeVar, cast
 
@@ -55,7 +56,18 @@ class Derived(Symbolic):
 
     def items(self) -> Items[object]:
         """This uses the streams up."""
-        return self.combine([items_of(base) for base in self.bases])
+        if any(base.is_computed() and not base.is_open() for base in self.bases):
+            raise Undecided("a list changes while an iterator reads it")
+        return read_ahead(lambda: self.combine([items_of(base) for base in self.bases]))
+
+
+def read_ahead(read: Callable[[], T]) -> T:
+    """Python may never get to the item at which this raises an error."""
+    try:
+        return read()
+    except Exception as error:
+        reason = "a function of each item of a list of any length may raise an error"
+        raise Undecided(reason) from error
 
 
 class Stream(Lazy):
@@ -113,6 +125,18 @@ class Stream(Lazy):
         inner, frame = self.source.down_to_a_generator()
         return [self, *inner], frame
 
+    def closed_to(self, function: Function) -> Function:
+        """The same function, which must not take an item from this stream."""
+
+        def call(item: object) -> object:
+            iterator, self._iterator = self._iterator, _BROKEN
+            try:
+                return function(item)
+            finally:
+                self._iterator = iterator
+
+        return call
+
     def is_computed(self) -> bool:
         """Whether a function makes or chooses its items."""
         return any(stream.make or stream.keep for stream in self._streams())
@@ -167,7 +191,7 @@ class Stream(Lazy):
             return [item for item in self]  # noqa: C416  # `list` would ask for a length
         source, make = self._open_source(), self.make
         if self.keep is not None:
-            source = _filtered(source, self.keep)
+            source = read_ahead(partial(_filtered, source, self.keep))
         if make is None:
             return source
         return Items(source.size, now.path.tabulate(source.size, lambda i: make(source.read(i))))
@@ -199,6 +223,16 @@ class Stream(Lazy):
         self.changes()
         self._iterator = iter(())
         return found
+
+    def handed_over(self) -> Stream | None:
+        """A copy, if nothing can show how far it is read. This one then refuses each use."""
+        self._begin()
+        is_per_node = isinstance(self.source, PerNodeContainer)  # its rows allow no effect
+        if self._iterator is not None or not (is_per_node or self._merged() is not None):
+            return None
+        self.changes()
+        self._iterator = _BROKEN
+        return Stream(self.source, self.make, self.keep)
 
     def has_all_nodes(self) -> bool:
         """Whether it is unread and reads a per-node container, perhaps through other iterators."""

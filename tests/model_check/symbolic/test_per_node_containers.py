@@ -162,6 +162,11 @@ def boxed(nodes, old, node):
     found = {{n: known.get(n) or Box(2) for n in nodes}}
     return len(found), found[node].n if node in found else 0
 
+def lost(nodes):
+    found = ()
+    for _ in nodes: found = None
+    return found
+
 def fail_at(n, node):
     if n == node: raise KeyError
 
@@ -273,6 +278,11 @@ def test_a_list_that_a_loop_has_filled_has_no_second_name(form, tmp_path):
 def test_a_loop_over_the_nodes_may_not_end_early_within_another_loop(tmp_path):
     with pytest.raises(Undecided, match="leaving a loop over the nodes early"):
         compare("leave_within_a_loop(ids, a - 9)", random.Random(0), tmp_path)
+
+
+def test_a_value_that_a_loop_has_changed_may_be_none(tmp_path):
+    with pytest.raises(Undecided):
+        compare("None in (*ids, lost(ids))", random.Random(0), tmp_path)
 
 
 def _is_quorum(size, last, counted, in_spec):

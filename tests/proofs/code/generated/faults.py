@@ -110,6 +110,19 @@ FAULTS = {
         (f"{_ENGINE}/shapes/constants.py", "kind is deque and", "False and")
     ],
     "a flag may be a number": [(f"{_ENGINE}/spec/state.py", "_is_a(bool, argument)", "True")],
+    "a product copies records": [
+        (f"{_ENGINE}/values/lists.py", "as_items(plain).read", "lambda _: plain[0]")
+    ],
+    "a sum reuses the index of a search": [
+        (
+            f"{_ENGINE}/code/calls.py",
+            "constant := items.read(position)",
+            "constant := items.read(INDEX)",
+        )
+    ],
+    "a set uses an iterator up": [
+        (f"{_ENGINE}/values/tables.py", "values.handed_over()", "values")
+    ],
     "a set has one order": [
         (f"{_ENGINE}/values/containers.py", "if is_a_set and", "if False and"),
     ],

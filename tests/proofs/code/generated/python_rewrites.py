@@ -212,10 +212,19 @@ MUTES = {
     "an alias after a loop": """request = self._current = Request(sender)
         for _ in self.config.learners: self._seen += 1
         return self._seen > 2 and self._current is request""",
+    "an alias in a product": """stats = Stats()
+        first = ([stats] * self._seen + [Stats()])[0]
+        stats.count = self._seen
+        return first.count > 2""",
+    "a sum within a search": "return any(sum(range(n, 0, -1)) > 2 for n in range(self._seen))",
+    "the rest of an iterator": """loads = (n for n in (0, self._seen))
+        return (not {0}.isdisjoint(loads)) & (sum(loads) > 2)""",
+    "a key with a state": """loads = [self._seen, 0]
+        return min((loads.pop() for _ in range(2)), key=lambda _: len(loads)) > 2""",
     "a choice of floats": """share = 0.1 if self._seen > 2 else 0.5
         return share * 10 <= 1.0""",
 }
-"""Each is true from the third message on, unless a model loses an alias or a rounding error."""
+"""Each is true from the third message on, unless a model differs from Python."""
 RECORDS = """@dataclass
 class Stats: count: int = 0
 @dataclass(frozen=True)

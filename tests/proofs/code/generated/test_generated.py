@@ -134,6 +134,17 @@ FOUND_BY = {
     "constants may be shared in any way": ("prove impl", "a shared constant", python.add_markers),
     "a constant deque may have any bound": ("prove impl", "a deque's bound", python.add_markers),
     "a flag may be a number": ("prove impl", "a number as a flag", proof.skip_phase_1),
+    "a product copies records": ("prove impl", "an alias in a product", python.count_the_requests),
+    "a sum reuses the index of a search": (
+        "prove impl",
+        "a sum within a search",
+        python.count_the_requests,
+    ),
+    "a set uses an iterator up": (
+        "prove impl",
+        "the rest of an iterator",
+        python.count_the_requests,
+    ),
     "a set has one order": ("prove impl", "the order of a set", python.unpack_a_constant),
     "a clause may have an effect": (
         "prove impl",
