@@ -5,6 +5,7 @@ from __future__ import annotations
 import enum
 from collections import deque
 from collections.abc import Callable, Container, Iterable, Sequence
+from inspect import getattr_static
 from types import FunctionType, MethodType
 from typing import Any, TypeVar, cast
 
@@ -177,7 +178,7 @@ class Sharing:
                 return self._real[id(assumed)][0] is real
             self._real[id(assumed)] = real, assumed
             is_split = self._assumed.setdefault(id(real), assumed) is not assumed
-            if is_split and type(real).__eq__ is object.__eq__:
+            if is_split and getattr_static(real, "__eq__") is vars(object)["__eq__"]:
                 return False
             if hooks.program.is_imported(assumed):
                 return real is assumed
@@ -189,7 +190,7 @@ def _visible_in(thing: Any) -> Iterable[object]:
     if isinstance(thing, PerNodeContainer):
         return [item for _, item in thing.rows.watched + thing.rows.extra]
     if isinstance(thing, tables.Dict):
-        return [item for _, (_, item) in tables.entries_of(thing)]
+        return [item for _, item in thing.entries.values()]
     if isinstance(thing, lists.List) and not lists.is_open(thing):
         return list(thing)
     return () if kind else parts_in(thing)
