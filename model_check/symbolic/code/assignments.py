@@ -96,12 +96,19 @@ def type_of_parameter(cls: type, field: str) -> object:
     if type(method) is not FunctionType:
         return None
     for statement in _statements_in(method.__code__.co_filename).get(field, {}).values():
-        match statement:
-            case ast.Assign(value=ast.Name(id=name)) if _has_line(
-                method.__code__, statement.lineno
-            ):
-                return _evaluated(method.__annotations__.get(name), method.__module__)
+        value = _value_for(field, statement)
+        if isinstance(value, ast.Name) and _has_line(method.__code__, statement.lineno):
+            return _evaluated(method.__annotations__.get(value.id), method.__module__)
     return None
+
+
+def _value_for(field: str, statement: ast.stmt) -> ast.expr | None:
+    """`y` for the field `b`, in both `self.b = y` and `self.a, self.b = x, y`."""
+    match statement:
+        case ast.Assign([ast.Tuple(targets)], ast.Tuple(values)) if len(targets) == len(values):
+            names = [getattr(each, "attr", "") for each in targets]
+            return dict(zip(names, values, strict=True)).get(field)
+    return statement.value if isinstance(statement, ast.Assign) else None
 
 
 def place_of_field(cls: type, field: str) -> str:

@@ -208,7 +208,9 @@ class Scope:
         for part, source in unknown.items():
             is_new = re.split("[(=]", part)[0] in unknown  # not a new keyword of a proved call
             is_a_setter = part.endswith("=")  # a caller sets no field, by an assumption
-            if is_new and (is_a_setter or is_harmless(source, self.inner_class)):
+            # The package may give its messages helpers. The verdict says that callers use none.
+            owner = _head_of(part) if f"{_head_of(part)}.*" in self.names else self.inner_class
+            if is_new and (is_a_setter or is_harmless(source, owner)):
                 continue
             if self._is_a_new_record(source) and only_builds_itself(source):
                 continue

@@ -181,8 +181,12 @@ def guessed_shape(cls: type, name: str, first: Any, ids: Sequence[int]) -> Shape
         if is_set_once and first:  # a table that the constructor has filled
             return CONSTANT
         type_ = declared_in(cls, name)
-        if type_ is None and written.is_set_once and kind not in _CONTAINERS:
-            type_ = type_of_parameter(cls, name)
+        # A field of the same name in another class makes `is_set_once` false.
+        if type_ is None and (written.is_set_once or first is None) and kind not in _CONTAINERS:
+            with suppress(NoShape):
+                shape = shape_of(type_of_parameter(cls, name))
+                if shape.fits(first) is not False:
+                    return shape
         return shape_of_field(type_ or _USUAL.get(kind, kind), ids, maxlen_of(first))
     except (NoShape, NameError, RecursionError):
         return CONSTANT  # if the code changes the field, the report asks for a shape

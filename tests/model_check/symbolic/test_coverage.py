@@ -14,6 +14,7 @@ from ionian.model_check.symbolic.coverage.exclusions import Excluded
 from ionian.model_check.symbolic.coverage.names import Names
 from ionian.model_check.symbolic.proving import prover, runner
 from ionian.model_check.symbolic.proving.obligations import Coverage, Obligation, Settings, run_test
+from ionian.model_check.symbolic.shapes.inference import guessed_shape
 from ionian.report.assertions.code_proof_result import CodeProofResult
 from tests.model_check.symbolic.programs import imported
 from tests.model_check.symbolic.test_verdicts import tally, target
@@ -374,3 +375,16 @@ def test_a_property_has_the_effects_of_a_method_with_a_harmless_name(prove):
         )
         == 3
     )
+
+
+@pytest.mark.parametrize("test", ["", " if a"])
+def test_only_a_comprehension_without_a_filter_may_unpack_lists(test, prove):
+    proof = prove(f"sum(a + b for a, b in [[1, item], [2, 3]]{test})")
+    assert ("unpack only tuples" in str(proof.doubts)) if test else not proof.doubts
+
+
+@pytest.mark.parametrize("line", ["self.last = last", "self.n, self.last = 0, last"])
+def test_a_field_has_the_type_of_its_parameter(line, tmp_path):
+    text = f"class Seen:\n    def __init__(self, last: bytes | None): {line}\n"
+    with imported(f"{text}def forget(other): other.last = 0", tmp_path) as module:
+        assert guessed_shape(module.Seen, "last", None, ()).fits(b"x")
