@@ -191,11 +191,9 @@ def _sum(values: Any, start: int = 0) -> int:
     if isinstance(content, list):
         return sum(cast("list[int]", content), start)  # other items raise Python's error
     items = _numbers_in(content)
-    # Within a search, INDEX is already the position in the outer list.
-    position = terms.variable(Int, "any position") if now.path.is_merging else INDEX
-    if type(constant := items.read(position)) is int:
+    if type(constant := items.any_item()) is int:
         return start + constant * items.size
-    is_natural = not now.run.may_be(items.read(INDEX) < 0)
+    is_natural = not now.run.may_be(constant < 0)
     total = number("sum") if is_natural else now.run.new("sum", int)
     now.run.wish(lambda _: [items.size <= _FEW, total == _first_items(items, _FEW)])
     return start + total
@@ -225,7 +223,7 @@ def _count(values: Any, wanted: object) -> Any:
     content = content_of(values)
     if isinstance(content, list):
         return operator.countOf(content, wanted)
-    item = content.read(INDEX)
+    item = content.any_item()
     if not isinstance(item, type) or not isinstance(wanted, type):
         raise Undecided("counting in a list of any length is not modelled")
     return content.size if item is wanted else 0

@@ -8,19 +8,21 @@ import itertools
 import operator
 from collections import deque
 from collections.abc import Callable
+from dataclasses import fields
 from functools import partial, reduce
 from typing import Any
 
-from ionian.model_check.symbolic.code.attributes import attribute, looked_up
+from ionian.model_check.symbolic.code.attributes import Trusted, attribute, looked_up
 from ionian.model_check.symbolic.code.calls import with_keywords
-from ionian.model_check.symbolic.code.per_node_calls import is_per_node
+from ionian.model_check.symbolic.code.per_node_calls import has_a_written_order, is_per_node
 from ionian.model_check.symbolic.code.strings import is_plain
 from ionian.model_check.symbolic.values.choices import as_int, resolve, type_of
 from ionian.model_check.symbolic.values.lists import Items, List, is_open
+from ionian.model_check.symbolic.values.records import is_record
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.streams import Derived, Stream
-from ionian.model_check.symbolic.values.terms import greatest
+from ionian.model_check.symbolic.values.terms import KINDS, greatest
 
 Callee = Callable[[Any], Any]
 
@@ -52,7 +54,34 @@ def _first_sorted(
     if count <= 0:
         callee(iter)(values)
         return List([])
-    return callee(sorted)(values, key=key, reverse=reverse)[:count]
+    found = callee(sorted)(values, key=None if key is None else _Rank(callee(key)), reverse=reverse)
+    if key is None and isinstance(found, List):
+        content = found.content
+        _totally_ordered(tuple(content) if isinstance(content, list) else content.any_item())
+    return found[:count]
+
+
+class _Rank(Trusted):
+    """A key for `heapq`, whose results are checked."""
+
+    def __init__(self, key: Callable[[object], object]) -> None:
+        self._key = key
+
+    def __call__(self, item: object) -> object:
+        return _totally_ordered(self._key(item))
+
+
+def _totally_ordered(given: object) -> object:
+    """A heap agrees with `sorted` only if one of `<`, `==` and `>` holds for each pair."""
+    value: Any = resolve(given)
+    if isinstance(value, tuple):
+        for part in value:
+            _totally_ordered(part)
+    elif is_record(value) and has_a_written_order(type(value)):
+        _totally_ordered(tuple(getattr(value, f.name) for f in fields(value) if f.compare))
+    elif type(value) not in KINDS and not isinstance(value, int | str | None):
+        raise Undecided("this order is modelled for `sorted`, but not for `heapq`")
+    return value
 
 
 def _pairwise(callee: Callee, values: object) -> Stream:

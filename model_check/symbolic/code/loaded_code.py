@@ -5,14 +5,17 @@ So a proof is about what would run. It also sees a function that was replaced af
 
 from __future__ import annotations
 
+import collections.abc
 import hashlib
 import importlib
 import inspect
+import numbers
 import operator
 import pkgutil
 import re
 import sys
-from collections import defaultdict
+from abc import ABCMeta
+from collections import defaultdict, deque
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager, nullcontext
 from types import (
@@ -113,6 +116,14 @@ def _overrides_in(cls: type) -> str:
     return repr(sorted((name, bases) for name, bases in owners.items() if len(bases) > 1))
 
 
+def _virtual_bases(own: Iterable[type]) -> str:
+    """`Base.register(cls)` changes `isinstance`, but no member of either class."""
+    named = [*own, *vars(collections.abc).values(), *vars(numbers).values()]
+    bases = [b for b in named if isinstance(b, ABCMeta) and not getattr(b, "_is_protocol", False)]
+    classes = [*own, *_SCALARS, tuple, list, deque, set, frozenset, dict]
+    return repr(sorted(repr((cls, b)) for b in bases for cls in classes if issubclass(cls, b)))
+
+
 class Program(hooks.Program):
     """The modules of a package, and all that their globals hold."""
 
@@ -147,6 +158,7 @@ class Program(hooks.Program):
             reason = f"the import uses `{used.name}`, so a constant may differ in another process"
             self._refuse(reason, f"{short_path(used.file)}:{used.line}")
         self._imported_classes = list(self._classes)
+        self._outline.update(_virtual_bases(self._classes).encode())
         self.outline = self._outline.hexdigest()
         """A digest of everything but the functions."""
 

@@ -81,6 +81,7 @@ class Source:
         place = code.co_name, code.co_firstlineno
         codes = [c for c in self._codes if (c.co_name, c.co_firstlineno) == place]
         nodes = [node for node in self._definitions if _place_of(node) == place]
+        nodes = self._as_compiled(nodes) if len(nodes) > 1 else nodes
         if len(codes) == len(nodes):
             for compiled, node in zip(codes, nodes, strict=True):
                 names = {a.arg for a in ast.walk(node.args) if isinstance(a, ast.arg)}
@@ -89,6 +90,19 @@ class Source:
         where = f"{short_path(self._file)}:{code.co_firstlineno}"
         advice = "start Python again, and delete __pycache__ if that does not help"
         raise Undecided(f"{where} is not the source of the running `{code.co_name}`", advice)
+
+    def _as_compiled(self, nodes: list[Definition]) -> list[Definition]:
+        """The lambdas of one line, in the compiler's order. A line of its own identifies each."""
+        lines = [(node.lineno, node.end_lineno) for node in nodes]
+        by_line = dict(enumerate(nodes, (self._tree.body[-1].end_lineno or 0) + 1))
+        try:
+            for line, node in by_line.items():
+                node.lineno, node.end_lineno = line, line + 1
+            module = compile(self._tree, self._file, "exec", dont_inherit=True)
+        finally:
+            for node, old in zip(nodes, lines, strict=True):
+                node.lineno, node.end_lineno = old
+        return [by_line[c.co_firstlineno] for c in codes_in(module) if c.co_firstlineno in by_line]
 
     def _compiled(self, node: Definition, code: CodeType, name: str) -> CodeType:
         """Compile the function inside a wrapper that gives it the same free variables."""
@@ -137,7 +151,6 @@ def _with_hooks(code: CodeType) -> CodeType:
 
 
 def _definitions(node: ast.AST) -> Iterator[Definition]:
-    """In the order in which Python compiles them."""
     for child in ast.iter_child_nodes(node):
         if isinstance(child, Definition):
             yield child

@@ -21,7 +21,7 @@ from ionian.model_check.symbolic.values.reals import Quantity
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided, Unmergeable
 from ionian.model_check.symbolic.values.tables import Dict, Table, entries_of
-from ionian.model_check.symbolic.values.terms import INDEX, KINDS, Symbolic, Term, Text, flag
+from ionian.model_check.symbolic.values.terms import KINDS, Symbolic, Term, Text, flag
 
 _FOR_INTEGERS = re.compile(r"(.?[<>=^])?[-+ #\d,_]*[bdoxX]?")
 _WITH_PERCENT = re.compile(r"([^%]|%[-+ #\d.]*[dirsx%])*")
@@ -73,7 +73,7 @@ def _shown_in(value: Any) -> Iterable[object]:
         return []
     if isinstance(value, List):
         content = content_of(value)
-        return content if isinstance(content, list) else _only_terms([content.read(INDEX)])
+        return content if isinstance(content, list) else _only_terms([content.any_item()])
     if isinstance(value, Dict | dict):
         return _only_terms([item for _, (_, item) in entries_of(cast("Any", value))])
     if isinstance(value, PerNodeContainer):

@@ -143,6 +143,8 @@ def alike(a: Any, b: Any) -> bool:
         return _has_order(a) == _has_order(b) and alike(tables.entries_of(a), tables.entries_of(b))
     if any(isinstance(each, tuple) and fields_of(each) for each in (a, b)):
         return False  # an object of a subclass, with more than its items
+    if type(a) is type(b) and type(a) in (float, range):
+        return repr(a) == repr(b)  # `==` ignores the sign of 0.0, and where an empty range begins
     if kind is deque and maxlen_of(resolve(a)) != maxlen_of(resolve(b)):
         return False
     if issubclass(kind, list | tuple | deque):

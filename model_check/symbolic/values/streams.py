@@ -56,7 +56,7 @@ class Derived(Symbolic):
 
     def items(self) -> Items[object]:
         """This uses the streams up."""
-        if any(base.is_computed() and not base.is_open() for base in self.bases):
+        if not all(base.is_open() for base in self.bases):
             raise Undecided("a list changes while an iterator reads it")
         return read_ahead(lambda: self.combine([items_of(base) for base in self.bases]))
 

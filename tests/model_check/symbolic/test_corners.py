@@ -25,6 +25,8 @@ class Point:
 """
 # In a program, the text before `---` is placed outside the function.
 EQUAL = [
+    "F = {(lambda: 1): (lambda: 2), (lambda: 3): (lambda: 4)}---return [f() for f in F]",
+    "import heapq---return heapq.nlargest(1, [Point(a), Point(b)], key=lambda p: (p.x, 1))[0].x",
     "return [f() for f in [lambda: n for n in (a, b)]]",
     "return min((xs.pop() for _ in (1, 2)), key=lambda _: len(xs))",
     "import heapq---return heapq.nlargest(0, none)",
@@ -59,6 +61,13 @@ EQUAL = [
     "ys = [x + 1 for x in xs]\nreturn [y + x for x, y in zip(xs[1:], ys)]",
 ]
 REFUSED = [
+    "import heapq\nclass R(Point):\n def __lt__(p, q): return p.x // 9 < q.x // 9\n"
+    "---return heapq.nlargest(2, [R(a), R(b), R(-1)])[0].x",
+    "ys = [int] * b\nreturn any(int in set(ys[0:i] + [str]) for i in range(b))",
+    "it = iter(xs)\nz = zip(it, it)\nxs.clear()\nxs += [1, 2]\nreturn list(z)",
+    "class A(Loud):\n def __bool__(p): return p.xs.pop() > 0\n"
+    "---o = A([1, 2])\n(o or 1) or 2\nreturn o.xs",
+    "class P(Point):\n def f(p): pass\n---ys = [P(x) for x in xs]\nreturn ys[0].f == ys[0].f",
     "it = iter((a, b))\nreturn [next(it) for _ in range(3)]",
     "p = Point(0)\nq = ([p] * a + [Point(1)])[0]\np.x = 5\nreturn q.x",
     "p = Point(0)\nreturn ([p] * a + [Point(1)])[0] is p",
@@ -207,6 +216,12 @@ def test_a_choice_of_members_has_their_own_text(tmp_path):
     )
     with module_of(program, tmp_path) as module:
         assert on_paths(module.run, ARGUMENTS, joins=True) == [in_cpython(module.run, ARGUMENTS)]
+
+
+def test_a_choice_that_differs_from_itself_is_refused(tmp_path):
+    program = "NAN = float('nan')---x = None\nif a < b: x = NAN\nreturn x in (NAN,)"
+    with module_of(program, tmp_path) as module:
+        assert on_paths(module.run, ARGUMENTS, joins=True) is None
 
 
 @pytest.mark.parametrize("program", REFUSED)

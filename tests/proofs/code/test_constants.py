@@ -50,6 +50,15 @@ def test_the_arguments_of_an_error_count(tmp_path):
     assert not all(Comparison(lambda _: True).goals(True, LateError(1), LateError(2)))
 
 
+def test_a_virtual_base_counts(tmp_path):
+    def outline(line):
+        text = f"import abc\nclass A(abc.ABC): pass\nclass B: pass\n{line}"
+        with imported(text, tmp_path, "virtual"):
+            return Program("virtual").outline
+
+    assert outline("") == outline("") != outline("A.register(B)")
+
+
 def test_a_restart_shares_the_same_constants():
     lines = "self._a = frozenset(); self._b = self._a if state is None else frozenset()"
     assert "only in some nodes" in str(_doubts_after(lines, "acceptor, restart"))

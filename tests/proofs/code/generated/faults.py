@@ -116,7 +116,7 @@ FAULTS = {
     "a sum reuses the index of a search": [
         (
             f"{_ENGINE}/code/calls.py",
-            "constant := items.read(position)",
+            "constant := items.any_item()",
             "constant := items.read(INDEX)",
         )
     ],

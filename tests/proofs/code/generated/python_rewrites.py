@@ -221,6 +221,8 @@ MUTES = {
         return (not {0}.isdisjoint(loads)) & (sum(loads) > 2)""",
     "a key with a state": """loads = [self._seen, 0]
         return min((loads.pop() for _ in range(2)), key=lambda _: len(loads)) > 2""",
+    "a set within a search": """kinds = [int] * self._seen
+        return any(int in set(kinds[0:i] + [str]) for i in range(self._seen - 1))""",
     "a choice of floats": """share = 0.1 if self._seen > 2 else 0.5
         return share * 10 <= 1.0""",
 }
