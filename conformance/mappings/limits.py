@@ -90,11 +90,21 @@ def check_spec(
         if sort not in shipped.sorts and not sort.ordered:
             problem = f"the code has no values for the sort `{sort}`"
             raise spec.place.error(f"{problem}; derive it from Ordered, for the code's numbers")
+    _check_history(spec, shipped)
     node = types.SortType(nodes)
     _check_actions(spec, shipped, nodes, has_leaders)
     for action in spec.actions:
         for write in added_writes(action, shipped):
             _check_write(spec.variable(write.statement.variable), action, write, node)
+
+
+def _check_history(spec: ir.ProtocolIR, shipped: ir.ProtocolIR) -> None:
+    """Any step may overwrite history, but the shipped clauses rely on sets that only grow."""
+    was_history = {each.name: each.kind == "history" for each in shipped.variables}
+    for each in spec.variables:
+        if each.name in was_history and was_history[each.name] != (each.kind == "history"):
+            problem = f"the checkers rely on whether `{each.name}` is history"
+            raise each.place.error(f"{problem}; do not declare it again")
 
 
 def _check_actions(

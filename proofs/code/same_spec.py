@@ -11,6 +11,8 @@ from collections.abc import Collection, Hashable, Iterable, Sequence
 from dataclasses import dataclass, fields, is_dataclass, replace
 from typing import Any
 
+from ionian.model_check.prove.encoding.min_max import sorts_with_an_end
+from ionian.model_check.shared.running.scope_bounds import exceeding
 from ionian.spec.language import ir, types
 
 _FOR_REPORTS = ("name", "doc", "place", "lane", "further_columns")
@@ -25,6 +27,16 @@ def check_same_spec(spec: ir.ProtocolIR, proof: ir.ProtocolIR) -> None:
     if changed := difference(spec, proof):
         advice = f"a proof may add only lemmas and history, so move this change to {spec.name}"
         raise proof.place.error(f"{proof.name} changes {changed}; {advice}")
+    _refuse_ends(proof)
+
+
+def _refuse_ends(proof: ir.ProtocolIR) -> None:
+    """The spec's proof omits a step beyond the last element of a sort, but the code takes it."""
+    ends = sorts_with_an_end(proof)
+    for name, sorts in exceeding(proof, proof.init, *proof.actions).items() if ends else ():
+        for sort in sorted(sorts.intersection(ends), key=str):
+            problem = f"this needs a last {sort}, but `{name}` may grow beyond it in the code"
+            raise ends[sort].error(f"{problem}; use no ring, and `max` only of stored values")
 
 
 def difference(spec: ir.ProtocolIR, proof: ir.ProtocolIR) -> str:

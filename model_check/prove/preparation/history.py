@@ -47,8 +47,9 @@ def refuse_added_bounds(proof: type[Protocol]) -> None:
     for spec in specs:
         names = {action.name for action in spec.ir.actions}
         steps = (action for action in proof.ir.actions if action.name in names)
+        ending = {*spec.ir.sorts, *sorts_with_an_end(proof.ir)}
         for name, sorts in exceeding(proof.ir, proof.ir.init, *steps).items():
-            variable, shared = proof.ir.variable(name), sorts.intersection(spec.ir.sorts)
+            variable, shared = proof.ir.variable(name), sorts.intersection(ending)
             if shared and name not in known and variable.kind != "history":
                 raise variable.place.error(
                     f"at the last {min(map(str, shared))}, `{name}` could hide a step of "

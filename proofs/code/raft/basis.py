@@ -35,6 +35,8 @@ _BETWEEN_CALLS = (
 """The argument places these steps itself. No path would claim a new guard at the right moment."""
 _ON_A_COPY = ("confirm_read", "answer_read", "read_by_lease")
 """A path drops the effects of these steps, and so never compares them with the node."""
+_FOR_WATCHED_PEERS = ("confirm_read", "forget_follower")
+"""A path omits these steps for the other peers, so they may change only a peer's own entries."""
 _IN_LOOPS = ("choose_next_index", "append_entries", "send_snapshot")
 _RENEWED_IN_LOOPS = {"next_index", "sent_round"}
 _RESERVED = (
@@ -168,7 +170,10 @@ def _checked(variant: Variant, proof: ir.ProtocolIR) -> ir.ProtocolIR:
 
 def _check_built_in_lemmas(proof: ir.ProtocolIR) -> None:
     shipped = {each.name: each for each in proof_of_the_spec().properties}
-    for name in (*BUILT_IN_LEMMAS, RECORDS_LEADERS):
+    restated = [x for x in proof.properties if x.name in shipped]
+    reads = {x.name: ir.reads(x.body) - ir.reads(shipped[x.name].body) for x in restated}
+    inexact = [name for name, more in reads.items() if more & {*_APPROXIMATED}]
+    for name in (*BUILT_IN_LEMMAS, RECORDS_LEADERS, *inexact):
         if not states(proof, shipped[name]):
             raise proof.place.error(f"the proof of the code needs the lemma `{name}` unchanged")
 
@@ -228,7 +233,8 @@ def _check_writes(action: ir.Action, shipped: ir.ProtocolIR) -> None:
             place = action.place if is_shipped(place.file) else place
             problem = f"the proof of the code cannot follow a new change of `{name}`"
             raise place.error(f"{problem}; use a variable of the variant's own")
-        if action.name in _ON_A_COPY and name in {each.name for each in shipped.variables}:
+        is_dropped = action.name in _ON_A_COPY and name in {x.name for x in shipped.variables}
+        if is_dropped or (action.name in _FOR_WATCHED_PEERS and len(write.statement.keys) < 2):
             problem = f"the proof of the code cannot follow a change of `{name}` in `{action.name}`"
             raise action.place.error(f"{problem}; make that change in an action of its own")
         if name in history and not is_shipped(place.file):
@@ -242,7 +248,7 @@ def _check_writes(action: ir.Action, shipped: ir.ProtocolIR) -> None:
                 problem = f"`{action.name}` no longer records `{write.statement.variable}`"
                 raise action.place.error(f"{problem}, on which the properties rely; call super()")
         # The commits are recorded only under a condition, but state machine safety demands them.
-        for name in sorted(history & ir.written(old)):
+        for name in sorted(needed & ir.written(old)):
             if not keeps_the_write(action, old, name):
                 problem = f"the properties rely on how `{action.name}` records `{name}`"
                 advice = "call super() in every case, and with the same arguments"

@@ -208,6 +208,7 @@ WITHOUT_A_MUTANT = {
     "raft": {
         "Each step commits more entries": _ABOUT_THE_SPEC,
         "chooses a step": "Only a variant has this clause; `test_variants.py` tests its clauses.",
+        "only empty commands": "It needs a variant; `test_values_of_variants.py` has one.",
         "asks whether it still leads": "The claim about the same request includes its term.",
         "releases the messages that wait": _ABOUT_THE_SPEC,
         "reads only the node's own log": _ABOUT_THE_SPEC,
@@ -225,6 +226,7 @@ WITHOUT_A_MUTANT = {
         "keeps its voters in `_ids`": "It matters only to a new method that reads these fields.",
     },
     "paxos": {
+        "keeps its list": "It needs a new shape; the generator's `keep_the_batch` adds one.",
         "only in its own ballots": "The spec has sent no such message either.",
         "the highest vote": "The guard of `phase_2a` also sees the arbitrary acceptor's vote.",
     },

@@ -2,6 +2,7 @@
 
 from contextlib import ExitStack
 from dataclasses import replace
+from pathlib import Path
 from types import SimpleNamespace
 from unittest.mock import MagicMock
 
@@ -9,12 +10,15 @@ import pytest
 
 from ionian.conformance.code_proofs import prove_code
 from ionian.conformance.refactor_check import old_proof
+from ionian.model_check.prove.preparation.history import refuse_added_bounds
 from ionian.model_check.symbolic.proving import prover
 from ionian.model_check.symbolic.proving.obligations import Settings
 from ionian.model_check.symbolic.proving.results import Doubt, Outcome
 from ionian.proofs.code.raft import basis
+from ionian.proofs.code.same_spec import check_same_spec
 from ionian.spec.language import SpecError, ir
 from tests.conformance.raft.refinement.variant_files import write_variant
+from tests.proofs.code.editing import Edit, edited
 
 pytestmark = [pytest.mark.inside, pytest.mark.slow]
 VARIANT = """
@@ -114,3 +118,80 @@ def test_a_variant_keeps_the_writes_of_configurations():
     body = tuple(each for each in action.body if "configuration" not in ir.written(each))
     with pytest.raises(SpecError, match="no longer records"):
         basis._check_writes(replace(action, body=body), shipped)
+
+
+def test_a_shipped_set_cannot_become_history(tmp_path):
+    again = "    accepteds: History[Set[Accepted]]\n    def init("
+    with pytest.raises(SpecError, match="is history"):
+        passes(tmp_path, (VARIANT % ("", "True")).replace("    def init(", again))
+
+
+BEYOND_THE_END = """
+from ionian import *
+class Tick(Ordered): ...
+class Lamp(Protocol):
+    on: bool
+    def init(self) -> None: self.on = False
+    @action
+    def light(self) -> None: self.on = True
+    @invariant
+    def is_off(self) -> bool: return not self.on
+class Proof(Lamp):
+    default_scope = Scope(tick=2)
+    horizon: Tick
+    @lemma("ticks")
+    def stands(self) -> bool: return self.horizon == 0
+    def init(self) -> None:
+        super().init()
+        self.horizon = Tick(0)
+    @action
+    def light(self) -> None:
+        super().light()
+        self.horizon = max(t for t in Tick) + 1
+"""
+
+
+def test_the_end_of_a_new_sort_hides_no_step(load_spec):
+    with pytest.raises(SpecError, match="could hide a step"):
+        refuse_added_bounds(load_spec(BEYOND_THE_END).Proof)
+
+
+def test_the_numbers_of_the_code_have_no_end(load_spec):
+    module = load_spec(BEYOND_THE_END.replace("(Lamp)", "(Lamp, variant=True)"))
+    with pytest.raises(SpecError, match="needs a last Tick"):
+        check_same_spec(module.Lamp.ir, module.Proof.ir)
+
+
+def test_a_limit_does_not_hide_an_earlier_claim(tmp_path):
+    guards = f"require(self.x[a]); require({A} != {B})"
+    (file := tmp_path / "v.py").write_text(VARIANT % (guards, "True"), encoding="utf-8")
+    proof = prove_code("paxos", 1, Settings(calls=("acceptor, Prepare",)), variant=str(file))
+    assert any(doubt.is_open_claim for doubt in proof.doubts)
+
+
+MARK = """
+@action
+def mark(self, n: Node, v: Value) -> None:
+    require(self.role[n] == Role.LEADER and not self.leases)
+    self.log[n] = self.log[n].append(Entry(self.current_term[n], v))
+"""
+MARKS = """
+@explains(before=True)
+def marks(node, m: messages.ReadRequest, spec):
+    if node.role is Role.LEADER and node.config.lease_ticks == 0 and m.term == node.current_term:
+        spec.mark(node.id, %s)
+"""
+
+
+@pytest.mark.parametrize(
+    ("command", "verdict"), [("m.context", "refuted"), ("b''", "partly_proved")]
+)
+def test_a_step_of_a_variant_invents_no_command(command, verdict, tmp_path):
+    file = Path(write_variant(tmp_path, MARKS % command, MARK))
+    text = "from ionian.spec.raft import Entry, Value" + file.read_text(encoding="utf-8")
+    file.write_text(text, encoding="utf-8")
+    old = "    if m.context == removal.QUESTION:\n"
+    new = "    if node.role is LEADER and not node.read_lease and m.term == node.current_term:\n"
+    with edited(Edit("raft.reads", old, f"{new}        node.append([{command}])\n{old}")):
+        proof = prove_code("raft", 2, Settings(calls=("ReadRequest, leading",)), variant=file)
+    assert proof.verdict == verdict
