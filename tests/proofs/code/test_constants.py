@@ -18,7 +18,7 @@ class LateError(Exception):
     pass
 
 
-class Start(namedtuple("Start", "round")):  # noqa: PYI024
+class Start(namedtuple("Start", "round")):  # noqa: PYI024  # it needs a dict
     pass
 
 
