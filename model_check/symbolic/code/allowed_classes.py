@@ -27,6 +27,9 @@ _SPECIAL_METHODS = {
     "__ge__", "__bool__", "__len__", "__iter__", "__contains__", "__getitem__", "__setitem__",
     "__delitem__", "__call__", "__annotate__", "__annotate_func__",
 }  # fmt: skip
+_ORDERS = ("__lt__", "__le__", "__gt__", "__ge__")
+_EQUALITY = ("__eq__", "__ne__", "__hash__")
+_OF_SEQUENCES = ("__contains__", "__getitem__", "__iter__", "__len__")
 _WRITE_METHODS = {"collections", "dataclasses", "enum", "reprlib", "typing"}
 """The modules of Python that may add special methods to a class."""
 _FACTORIES = (dataclasses.MISSING, list, dict, set, frozenset, tuple, deque)
@@ -86,7 +89,18 @@ def fault_of_class(cls: type) -> str:
     if not all(factory in _FACTORIES or _returns_at_once(factory) for factory in factories_of(cls)):
         return "a default factory"
     refused = [name for name, value in vars(cls).items() if not _may_hold(cls, name, value)]
+    refused += [name for name in (*_ORDERS, *_EQUALITY, *_OF_SEQUENCES) if _misleads(cls, name)]
     return f"`{refused[0]}`" if refused else ""
+
+
+def _misleads(cls: type, name: str) -> bool:
+    """Whether a method, also one of a mixin, differs from what the models use in its place."""
+    method = inspect.getattr_static(cls, name, None)
+    if issubclass(cls, tuple):
+        return method is not vars(tuple)[name]
+    if is_own(method):
+        return issubclass(cls, int | str) or (issubclass(cls, enum.Enum) and name in _EQUALITY)
+    return getattr(method, "__name__", name) != name  # as after `__lt__ = Base.__gt__`
 
 
 def _may_hold(cls: type, name: str, value: typing.Any) -> bool:

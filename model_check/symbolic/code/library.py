@@ -17,9 +17,8 @@ from ionian.model_check.symbolic.code.calls import with_keywords
 from ionian.model_check.symbolic.code.per_node_calls import has_a_written_order, is_per_node
 from ionian.model_check.symbolic.code.strings import is_plain
 from ionian.model_check.symbolic.values.choices import as_int, resolve, type_of
-from ionian.model_check.symbolic.values.lists import Items, List, is_open
+from ionian.model_check.symbolic.values.lists import Items, List, first_match, is_open
 from ionian.model_check.symbolic.values.records import is_record
-from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.streams import Derived, Stream
 from ionian.model_check.symbolic.values.terms import KINDS, greatest
@@ -103,9 +102,7 @@ def _takewhile(callee: Callee, test: object, values: object) -> Stream:
 
     def prefix(columns: list[Items[object]]) -> Items[object]:
         (items,) = columns
-        size = now.run.first(0, items.size - 1, lambda i: not passes(items.read(i)))
-        if size is not None:
-            passes(items.read(size))  # a search also stops where its test raises an error
+        size = first_match(items.size, lambda i: not passes(items.read(i)))
         return items if size is None else items.part(0, size)
 
     # A `make` marks it as computed: Python tests each item only when a loop gets to it.

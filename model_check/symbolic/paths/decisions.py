@@ -22,6 +22,8 @@ class Decision(NamedTuple):
     value: bool
     is_forced: bool
     """Whether the other value is impossible."""
+    condition: object
+    """Its key. A second run that meets another condition here would lose a branch."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,7 +36,6 @@ class Joined:
 Steps: TypeAlias = list[Decision | Joined]
 ALONE = Joined(())
 """The path takes a single branch, whose steps follow."""
-_YES, _NO = Decision(True, False), Decision(False, False)
 
 
 @dataclass(slots=True)
@@ -51,16 +52,17 @@ class Script:
         """Whether the next step is a new one."""
         return self.position == len(self.steps)
 
-    def decision(self, forced: Callable[[], bool | None]) -> Decision:
+    def decision(self, condition: object, forced: Callable[[], bool | None]) -> Decision:
         """The next decision. For a new one, `forced` gives the only possible value, or None."""
         if self.has_ended:
             if sum(step is not ALONE for step in self.steps) >= MAX_DECISIONS:
                 reason = f"a path has more than {MAX_DECISIONS} decisions"
                 raise Undecided(reason, "give the loop or the recursion here a bound")
             value = forced()
-            self.fork([[_YES], [_NO]] if value is None else [[Decision(value, True)]])
+            sides = (True, False) if value is None else (value,)
+            self.fork([[Decision(side, value is not None, condition)] for side in sides])
         step = self.steps[self.position]
-        if not isinstance(step, Decision):
+        if not isinstance(step, Decision) or step.condition is not condition:
             raise _strayed()
         self.position += 1
         return step

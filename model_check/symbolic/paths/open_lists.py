@@ -66,7 +66,7 @@ class WithOpenLists(WithForks):
             if_passes = Query(self.facts | instances(passes(high), self.stops), True)
             return self._only_side(self.search.near, {True: if_stops, False: if_passes})
 
-        stopped, is_forced = self.script.decision(forced)
+        stopped, is_forced, _ = self.script.decision(terms.key_of(stops), forced)
         if is_forced and not stopped:
             return None
         for fact in passes(found - 1 if stopped else high):

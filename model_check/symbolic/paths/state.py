@@ -51,7 +51,7 @@ class Merge:
     """
 
     script: list[bool]
-    """The value that this branch gives to each condition, in their order."""
+    """Each condition that this branch meets, or its negation, in their order."""
     later: list[list[bool]]
     """The scripts of the branches that have yet to run."""
     taken: list[bool]

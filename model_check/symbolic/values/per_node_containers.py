@@ -56,6 +56,7 @@ from ionian.model_check.symbolic.values.terms import (
     greatest,
     ite,
     least,
+    lift,
     not_,
     variable,
 )
@@ -177,8 +178,8 @@ class PerNodeTuple(PerNodeContainer):
         found = sum(all_of(present, same(item, node)) for present, item in rows.cases())
         if is_zero(rows.repeats):
             return found
-        now.path.writes.clock += 1  # for a new name: a comprehension may make no input
-        further = variable(Int, f"<copies {now.path.writes.clock}>")
+        # A comprehension may make no input, and each of its branches must get the same name.
+        further = variable(Int, f"<copies {lift(node).get_id()} {lift(rows.repeats).get_id()}>")
         return found + ite(all_of(found > 1, further > 0), further, 0)
 
     def __getitem__(self, index: object) -> object:

@@ -139,6 +139,8 @@ class Holders:
         for shaped in objects:
             _check_links(viewed_of(shaped.thing))
         self.objects.check(*holders, built=built)
+        # The rebuild may have found one in a list, where a pre-state has only copies.
+        _check_ownership([each.thing for each in holders])
 
 
 def _check_class(holder: object, template: object) -> None:

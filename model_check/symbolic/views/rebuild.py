@@ -12,11 +12,12 @@ from ionian.model_check.symbolic.shapes import Shaped
 from ionian.model_check.symbolic.shapes.constants import held_by, parts_in
 from ionian.model_check.symbolic.values.choices import Case, cases_of, is_none, one_of, resolve
 from ionian.model_check.symbolic.values.containers import Mutable
-from ionian.model_check.symbolic.values.records import is_record
+from ionian.model_check.symbolic.values.lists import Items
+from ionian.model_check.symbolic.values.records import is_record, records_in
 from ionian.model_check.symbolic.values.run import Fact, now
 from ionian.model_check.symbolic.values.signals import Rebuilt, Undecided
 from ionian.model_check.symbolic.values.tables import Dict
-from ionian.model_check.symbolic.values.terms import KINDS, all_of, not_
+from ionian.model_check.symbolic.values.terms import INDEX, KINDS, all_of, not_
 from ionian.model_check.symbolic.views.comparison import Comparison, Pair
 from ionian.model_check.symbolic.views.confinement import run, shown
 from ionian.model_check.symbolic.views.file import Function, Mark
@@ -125,10 +126,17 @@ class Builders:
             holder, name = slot_at(viewed.real, path)
             if builder.mentions & names or (is_a_cache and _must_be_renewed(getattr(holder, name))):
                 value = self._any_value(builder, viewed.snapshot(shaped.table), prefix + path)
+                self._forget_records_like(value)
                 free |= self.renewal.renew(holder, name, value, not is_a_cache, builder.place)
                 viewed.rebuilt[path] = tick()
                 names.add(name)
         return free
+
+    def _forget_records_like(self, value: object) -> None:
+        """A built field gets new records. The real ones may be those that local names hold."""
+        parts, writes = self._parts(value), now.run.writes
+        parts += records_in([each.read(INDEX) for each in parts if isinstance(each, Items)])
+        writes.forget_all({type(each) for each in parts if not writes.knows(each)})
 
     def claim(self, objects: Sequence[Shaped], owners: dict[int, str]) -> None:
         """Claim that each built field is what its builder makes. Its containers join `owners`."""

@@ -12,6 +12,7 @@ from ionian.model_check.symbolic.code import hooks
 from ionian.model_check.symbolic.code.loaded_code import Program
 from ionian.model_check.symbolic.paths.search import Search
 from ionian.model_check.symbolic.shapes.ids import any_cluster, any_ids
+from ionian.model_check.symbolic.shapes.kinds import FLOAT
 from ionian.model_check.symbolic.values.choices import same
 from ionian.model_check.symbolic.values.run import now, running
 from ionian.model_check.symbolic.values.signals import PathEnd, Undecided, Violation
@@ -153,3 +154,9 @@ def test_an_extreme_of_ordered_dataclasses_is_that_of_cpython_in_some_order(
         wanted = {module.run(0, [], dict(order)) for order in orders}
         with Program(module.__name__).rewritten():
             assert _results(module.run, real, is_per_node) == wanted
+
+
+def test_an_optional_float_may_differ_from_itself():
+    with running(path := next(Search(30, "").paths())):
+        load = copy = shapes.Optional(FLOAT).any("load")
+        assert path.may_be(load != copy)

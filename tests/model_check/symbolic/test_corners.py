@@ -61,6 +61,14 @@ EQUAL = [
     "ys = [x + 1 for x in xs]\nreturn [y + x for x, y in zip(xs[1:], ys)]",
 ]
 REFUSED = [
+    "return list(itertools.takewhile(lambda x: s.isdisjoint(x + n for n in (1, 2)), xs))",
+    "class R(Point):\n def __eq__(p, q): return {p.x}.issuperset(n for n in (q.x,))\n"
+    "---return R(5) in [R(x) for x in xs]",
+    "class M:\n def __gt__(p, q): return p[0] < q[0]\n"
+    "class R(M, collections.namedtuple('R', 'x')): pass---return a",
+    "class R(typing.NamedTuple):\n x: int\n __gt__ = tuple.__lt__---return a",
+    "class R(Point): __gt__ = Point.__eq__---return a",
+    "import enum\nclass M:\n def __hash__(p): return 0\nclass E(M, enum.Enum): A = 1---return a",
     "import heapq\nclass R(Point):\n def __lt__(p, q): return p.x // 9 < q.x // 9\n"
     "---return heapq.nlargest(2, [R(a), R(b), R(-1)])[0].x",
     "ys = [int] * b\nreturn any(int in set(ys[0:i] + [str]) for i in range(b))",
@@ -228,3 +236,23 @@ def test_a_choice_that_differs_from_itself_is_refused(tmp_path):
 def test_a_program_is_refused(program, tmp_path):
     with module_of(program, tmp_path) as module, suppress(Undecided):
         assert on_paths(module.run, ARGUMENTS) is None
+
+
+@pytest.mark.parametrize(
+    "program",
+    [
+        "P = Point(2)---p = Point(a)\nreturn p is not P and (not [p] * a if b < 5 else b == 7)",
+        "P = Point(0)---if a < 1: return 0\np = Point(a)\nif b < 5: t, m = [p] * a, False\n"
+        "else: t, m = p is P, any([b > 6])\nreturn m",
+    ],
+)
+def test_a_record_that_one_branch_lists_hides_no_other_branch(program, tmp_path):
+    with module_of(program, tmp_path) as module:
+        found = on_paths(module.run, ARGUMENTS, joins=True)
+        assert found in (None, [in_cpython(module.run, ARGUMENTS)])
+
+
+def test_a_choice_of_members_is_in_their_enum(tmp_path):
+    program = "import enum\nclass E(enum.Enum): A, B = 1, 2---e = E.A\nif a > b: e = E.B\n"
+    with module_of(f"{program}return e in E", tmp_path) as module:
+        assert on_paths(module.run, ARGUMENTS, joins=True) == [in_cpython(module.run, ARGUMENTS)]

@@ -21,7 +21,7 @@ from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
 from ionian.proofs.code.paxos import abstract as of_paxos
 from ionian.proofs.code.raft import abstract as of_raft
 from ionian.report.assertions.code_proof_result import CodeProofResult
-from tests.proofs.code.editing import Edit, edited, prove_calls
+from tests.proofs.code.editing import Edit, doubts_for_any_size, edited, prove_calls
 from tests.proofs.code.restructured import (
     KEEPS_THE_BEST_VOTE,
     READS_THE_PROMISES,
@@ -468,3 +468,41 @@ def test_a_refactor_is_proved_for_any_size_with_its_view(name, tmp_path):
         command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False
     )
     assert ended.returncode == 0, ended.stderr
+
+
+@dataclass
+class Stats:
+    n: int
+
+
+# Each has a line for the constructor, one for `tick`, the reader, the builder, and the doubt.
+UNFAITHFUL = {
+    "a loop hides that a name holds a built record": (
+        "self._x = ProposerState(0)",
+        "x = self._x = ProposerState(1); self._ask(); assert self._x is not x",
+        "int: return p._x.round", "return ProposerState(p.kept)", "`is` between equal records",
+    ),
+    "a built list hides a holder": (
+        "self._stats, self._x = Stats(1), []", "self._x = [self._stats]",
+        "list[int]: return [each.n for each in p._x]",
+        "return [Stats(n) for n in p.kept[: p.config.retry_ticks]]", "that others hold too",
+    ),
+    "a builder catches the error of an empty maximum": (
+        "self._x = False", "self._x = True", "bool: return p._x",
+        "try: max(p.config.learners)\n    except: return False\n    return p.kept", "_x may differ",
+    ),
+}  # fmt: skip
+
+
+@pytest.mark.parametrize("name", UNFAITHFUL)
+def test_a_built_field_behaves_like_the_real_one(name, tmp_path, monkeypatch):
+    first, later, reads, builds, says = UNFAITHFUL[name]
+    monkeypatch.setattr("ionian.impl.paxos.proposer.Stats", Stats, raising=False)
+    monkeypatch.setattr(Stats, "__module__", "ionian.impl.paxos.proposer")
+    lines = "\nfrom ionian.impl.paxos.proposer import ProposerState, Stats"
+    lines += f'\n@reads("Proposer.kept")\ndef read(p) -> {reads}' + builder(builds, "Proposer._x")
+    edit = in_the_proposer(
+        (_BEGINS, f"{_BEGINS}; {first}"), ("self._wait -= 1", f"{later}; return")
+    )
+    with edited(edit), viewed("paxos", lines, tmp_path):
+        assert says in str(doubts_for_any_size("paxos", "proposer, tick"))
