@@ -15,7 +15,7 @@ from ionian.model_check.symbolic.values.per_node_containers import (
     PerNodeSet,
 )
 from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.signals import Unanswered, Undecided
 from ionian.model_check.symbolic.values.tables import Dict, Set
 from ionian.model_check.symbolic.views.abstract import Abstract
 from ionian.model_check.symbolic.views.file import EDIT_THE_VIEW
@@ -63,6 +63,9 @@ class Viewed:
         """The present value of an abstract field."""
         if self.placement.is_computed(name):
             return self.computed[name]
+        if not self.is_built and name in self.placement.builders:
+            reason = f"a clause reads {self.placement.name}.{name} before the view has built it"
+            raise Unanswered(reason, "read the fields from which it is built")
         return value_at(self.real, self.placement.path_of(name))
 
     def set(self, name: str, value: object) -> None:

@@ -224,9 +224,16 @@ class PreState(Frame):
             now.path.frame = self
         return machine
 
-    def build(self) -> None:
-        """After the invariant is assumed: let the view build the machine's other fields."""
+    def build(self, lemmas: Sequence[str] = ()) -> None:
+        """After the invariant is assumed: build the other fields, and assume a variant's clauses.
+
+        Such a clause may read a built field, which until then has the value of a new machine.
+        """
+        self.use(lemmas)
         self.viewer.build({"": self._shaped})
+        self.steps.assume_clauses()
+        if self._basis.variant.functions:  # they may have named further messages
+            self.use(lemmas)
         self.show("state")
 
     def _call(self, method: Callable[..., T], *given: object, may_raise: Any = ()) -> T | Refused:

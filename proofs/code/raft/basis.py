@@ -224,6 +224,11 @@ def _check_init(spec: ir.ProtocolIR, shipped: ir.ProtocolIR) -> None:
         raise spec.place.error(f"{problem}; leave it to `super().init()`")
 
 
+def _files_of(spec: ir.ProtocolIR) -> set[str]:
+    """The files with a spec's writes. A variant may be in the same folder."""
+    return {write.statement.place.file for each in spec.actions for write in writes_of(each)}
+
+
 def _check_writes(action: ir.Action, shipped: ir.ProtocolIR) -> None:
     """The properties are about the history, so a variant could satisfy them by not recording it."""
     history = {each.name for each in shipped.variables if each.kind == "history"}
@@ -237,7 +242,7 @@ def _check_writes(action: ir.Action, shipped: ir.ProtocolIR) -> None:
         if is_dropped or (action.name in _FOR_WATCHED_PEERS and len(write.statement.keys) < 2):
             problem = f"the proof of the code cannot follow a change of `{name}` in `{action.name}`"
             raise action.place.error(f"{problem}; make that change in an action of its own")
-        if name in history and not is_shipped(place.file):
+        if name in history and place.file not in _files_of(shipped):
             problem = f"the properties rely on `{name}`, so only the shipped methods may change it"
             raise place.error(f"{problem}; call one, such as `commit_next_entry`")
     needed = {*history, *_RESERVED, "configuration"}

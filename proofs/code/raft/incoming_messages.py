@@ -116,9 +116,10 @@ def _any_field(
     if type_ == "int":
         return now.run.new(f"m.{name}", int, 1 if name == "term" else 0)
     if type_ in ("Entries", Entries.__name__):
-        return _any_entries(before["prev_log_index"])
+        follows = issubclass(kind, messages.AppendEntries) and name == "entries"
+        return _any_entries(before["prev_log_index"] if follows else NUMBER.any(f"m.{name}.after"))
     if type_ in ("Snapshot", Snapshot.__name__):
-        return pre_state.any_snapshot("m.snapshot")
+        return pre_state.any_snapshot(f"m.{name}")
     shapes = {
         "bool": FLAG,
         "bytes": BYTES,

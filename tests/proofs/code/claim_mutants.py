@@ -65,6 +65,8 @@ _OF_MESSAGES = [
      "VoteReply(node.current_term,", "VoteReply(node.current_term + 1,"),
     ("follow prev_log_index", SENDS, 2, "replication", "entries,\n            commit_index,",
      "Entries(1, entries.terms, entries.commands), commit_index,"),
+    ("a term for each command", SENDS, 2, "replication", "entries,\n            commit_index,",
+     "Entries(entries.first_index, entries.terms, entries.commands + [b'']), commit_index,"),
     ("A snapshot has the state", SENDS, 2, "replication", "p.id, snapshot,",
      "p.id, type(snapshot)(snapshot.last_index, snapshot.last_term, b''),"),
     ("rounds that it has begun", SENDS, 2, "replication", "            node.read_round,\n",

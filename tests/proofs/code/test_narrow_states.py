@@ -3,6 +3,7 @@
 import pytest
 
 from tests.conformance.refactor_check.repositories import Repository
+from tests.proofs.code.editing import Edit, doubts_for_any_size, edited, refute_calls
 from tests.tiers import long_except
 
 pytestmark = [pytest.mark.inside, pytest.mark.slow]
@@ -67,3 +68,23 @@ def test_code_beyond_the_pre_states_is_not_proved(case, tmp_path):
     found = copy.ionian(f"prove impl {words} --nodes 1 --workers 1")
     assert "PROVED" not in found.text
     assert reason in found.text
+
+
+def test_a_superseded_snapshot_may_be_a_placeholder():
+    old = "        if log.snapshot is snapshot:\n"
+    new = "        if snapshot is not None and snapshot.last_index == 0:\n"
+    with edited(Edit("raft.core", old, f"{new}            self.voted_for = None\n{old}")):
+        assert refute_calls("raft", "advance, not leading", nodes=2).refuted
+
+
+def test_a_new_field_holds_only_a_real_snapshot(tmp_path):
+    copy, union = Repository(tmp_path / "copy"), "\n\nMessage = ("
+    copy.edit("impl/raft/messages.py", union, f"    base: Snapshot = Snapshot(1, 1, b'')\n{union}")
+    found = copy.ionian("prove impl raft --call transfer_leadership --nodes 2 --workers 1")
+    assert "A snapshot has the state" in found.text
+
+
+def test_the_summary_of_store_takes_only_the_entries_of_its_contract():
+    uneven = "self.store(Entries(first, [], entries.commands))"
+    with edited(Edit("raft.configurations", "self.store(entries)", uneven)):
+        assert any("a term for each" in d.reason for d in doubts_for_any_size("raft", "start"))

@@ -9,6 +9,7 @@ from unittest.mock import MagicMock
 import pytest
 
 from ionian.conformance.code_proofs import prove_code
+from ionian.conformance.cores import variant_for
 from ionian.conformance.refactor_check import old_proof
 from ionian.model_check.prove.preparation.history import refuse_added_bounds
 from ionian.model_check.symbolic.proving import prover
@@ -172,8 +173,8 @@ def test_a_limit_does_not_hide_an_earlier_claim(tmp_path):
 MARK = """
 @action
 def mark(self, n: Node, v: Value) -> None:
-    require(self.role[n] == Role.LEADER and not self.leases)
-    self.log[n] = self.log[n].append(Entry(self.current_term[n], v))
+    if self.role[n] == Role.LEADER and not self.leases:
+        self.log[n] = self.log[n].append(Entry(self.current_term[n], v))
 """
 MARKS = """
 @explains(before=True)
@@ -181,6 +182,22 @@ def marks(node, m: messages.ReadRequest, spec):
     if node.role is Role.LEADER and node.config.lease_ticks == 0 and m.term == node.current_term:
         spec.mark(node.id, %s)
 """
+
+
+@pytest.mark.parametrize(
+    ("command", "verdict"), [("m.context", "refuted"), ("b''", "partly_proved")]
+)
+def test_a_leader_that_steps_down_invents_no_command(command, verdict, tmp_path):
+    marks = MARKS.replace("node.role is Role.LEADER and ", "").replace("ReadRequest", "ReadReply")
+    file = Path(write_variant(tmp_path, marks % command, MARK))
+    text = "from ionian.spec.raft import Entry, Value" + file.read_text(encoding="utf-8")
+    file.write_text(text, encoding="utf-8")
+    old = "    if m.context in removal.CONTEXTS:\n"
+    new = "    if node.role is LEADER and not node.read_lease and m.term == node.current_term:\n"
+    new += f"        node.append([{command}])\n        node.become_follower(m.term, None)\n"
+    with edited(Edit("raft.reads", old, new + old)):
+        proof = prove_code("raft", 2, Settings(calls=("ReadReply, leading",)), variant=file)
+    assert proof.verdict == verdict
 
 
 @pytest.mark.parametrize(
@@ -195,3 +212,11 @@ def test_a_step_of_a_variant_invents_no_command(command, verdict, tmp_path):
     with edited(Edit("raft.reads", old, f"{new}        node.append([{command}])\n{old}")):
         proof = prove_code("raft", 2, Settings(calls=("ReadRequest, leading",)), variant=file)
     assert proof.verdict == verdict
+
+
+def test_a_variant_among_the_shipped_specs_cannot_change_the_history(tmp_path, monkeypatch):
+    action = "@action\ndef trust(self, n: Node) -> None:\n    self.read_is_behind[n] = False\n"
+    spec = variant_for("raft", write_variant(tmp_path, "", action)).proved.ir
+    monkeypatch.setattr(basis, "is_shipped", lambda _: True)
+    with pytest.raises(SpecError, match="only the shipped methods"):
+        basis._check_variant(spec)

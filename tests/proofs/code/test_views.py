@@ -12,13 +12,15 @@ from dataclasses import dataclass
 
 import pytest
 
-from ionian.conformance.code_proofs import subject_of
+from ionian.conformance.code_proofs import prove_code, subject_of
 from ionian.conformance.oracles import former_fields
 from ionian.impl import paxos, raft
 from ionian.model_check.symbolic.code.loaded_code import Program
 from ionian.model_check.symbolic.proving import prover
 from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
+from ionian.model_check.symbolic.values.signals import Claim
 from ionian.proofs.code.paxos import abstract as of_paxos
+from ionian.proofs.code.paxos.invariant import PROPOSER
 from ionian.proofs.code.raft import abstract as of_raft
 from ionian.report.assertions.code_proof_result import CodeProofResult
 from tests.proofs.code.editing import Edit, doubts_for_any_size, edited, prove_calls
@@ -506,3 +508,38 @@ def test_a_built_field_behaves_like_the_real_one(name, tmp_path, monkeypatch):
     )
     with edited(edit), viewed("paxos", lines, tmp_path):
         assert says in str(doubts_for_any_size("paxos", "proposer, tick"))
+
+
+# --- A true clause about a built field
+
+HURRIES = in_the_proposer(
+    (_BEGINS, f"{_BEGINS}\n        self._is_stuck = False"),
+    ("self.config.is_phase_2_quorum(self._accepted)", "self._is_stuck or \\g<0>"),
+)
+BUILDS_THE_FLAG = builder("return p._refusals > 6", "Proposer._is_stuck")
+READS_THE_FLAG = """
+from ionian.conformance.mappings import clause
+from ionian.impl import paxos
+from ionian.spec.paxos import Paxos
+class Same(Paxos, variant=True): ...
+@clause
+def stuck(node: paxos.Proposer, spec):
+    assert node._is_stuck == (node._refusals > 6)
+"""
+
+
+def test_a_clause_of_a_variant_sees_the_built_value(tmp_path):
+    (file := tmp_path / "v.py").write_text(READS_THE_FLAG, encoding="utf-8")
+    with edited(HURRIES), viewed("paxos", BUILDS_THE_FLAG, tmp_path):
+        proof = prove_code("paxos", 2, Settings(calls=("proposer, Accepted",)), variant=file)
+    assert "A quorum has voted" in report_of(proof)
+
+
+def test_the_invariant_cannot_read_a_built_field(tmp_path, monkeypatch):
+    def stuck(w):
+        return w.machine._is_stuck == (w.machine._refusals > 6)
+
+    monkeypatch.setitem(PROPOSER.clauses, stuck, Claim("The flag is right."))
+    with edited(HURRIES), viewed("paxos", BUILDS_THE_FLAG, tmp_path):
+        proof = prove_calls("paxos", "proposer, Accepted", nodes=2)
+    assert "before the view has built it" in report_of(proof)

@@ -22,7 +22,7 @@ from ionian.model_check.symbolic.shapes import build
 from ionian.model_check.symbolic.shapes.constants import alike
 from ionian.model_check.symbolic.values import terms, z3_c_api
 from ionian.model_check.symbolic.values.choices import resolve, type_of
-from ionian.model_check.symbolic.values.lists import items_of
+from ionian.model_check.symbolic.values.lists import items_of, length
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.terms import Bytes, Opaque, Text, all_of, ite, not_, number
@@ -286,6 +286,8 @@ class Methods(hooks.Trusted):
     def store(self, entries: Entries) -> None:
         """The entries must follow the last row."""
         rows, entries = checked_rows(self._table), _of(Entries, entries)
+        if length(entries.terms) != length(entries.commands):  # the contract has no such entries
+            raise Undecided("the model of Configurations needs a term for each command")
         now.run.claim(IN_ORDER, rows.last < entries.first_index)
         self._set(rows.with_commands(*commands_of(entries)))
 
