@@ -36,6 +36,7 @@ PRINTED_ELSEWHERE = {
     "proofs/chapters/terms.py": "chapter",
     "proofs/code/paxos/fields.py": "doubt.advice",
     "proofs/code/raft/fields.py": "doubt.advice",
+    "proofs/code/trusted_clauses.py": "doubt.advice",
     "spec/language/parsing/expressions/operators.py": "REFERENCE",
 }
 """Files with names in constants, and what `with_paths` gets where such a constant is printed."""
