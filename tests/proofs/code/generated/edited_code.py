@@ -37,5 +37,8 @@ class Code:
         assert old in text, f"{file} has no {old!r} any more"
         self.files[file] = text.replace(old, new)
 
+    def append(self, file, text):
+        self.files[file] = (self.files.get(file) or _shipped(file)) + text
+
     def mutate(self, bug, module, right, wrong):
         self.edit(module, right, self.either(bug, right, wrong))

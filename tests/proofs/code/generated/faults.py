@@ -123,6 +123,20 @@ FAULTS = {
     "a set uses an iterator up": [
         (f"{_ENGINE}/values/tables.py", "values.handed_over()", "values")
     ],
+    "a search stops where its test is refused": [
+        (f"{_ENGINE}/values/lists.py", "None and not test(index)", "None and False")
+    ],
+    "a merge gives a decision to another condition": [
+        (f"{_ENGINE}/paths/forks.py", "raise Unmergeable  # an earlier", "fact = opposite  #")
+    ],
+    "a clause is assumed before its field is built": [
+        (f"{_ENGINE}/views/viewed.py", "not self.is_built and name in", "False and name in"),
+        (
+            "proofs/code/paxos/pre_state.py",
+            "self.viewer.build(",
+            "self.steps.assume_clauses(); self.viewer.build(",
+        ),
+    ],
     "a set has one order": [
         (f"{_ENGINE}/values/containers.py", "if is_a_set and", "if False and"),
     ],

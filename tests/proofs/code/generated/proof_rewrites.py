@@ -145,9 +145,10 @@ LAZY = """@property
     def _handle("""
 SAME_SPEC = """
 from ionian.impl import paxos
-from ionian.spec.paxos import Paxos
-class Same(Paxos, variant=True): pass
+from ionian.spec.paxos_family.flexible_paxos import FlexiblePaxos
+class Same(FlexiblePaxos, variant=True): pass
 """
+"""The runs draw quorum sizes, which the verdict about a variant of `Paxos` would exclude."""
 LOADED = '''
 from ionian.conformance.mappings import clause
 @clause
@@ -262,3 +263,26 @@ def skip_phase_1(code, _):
         ask = "self._ask()\n\n    def _phase_2a"
         code.edit("proposer", ask, f"self._phase_2a() if self._refusals else {ask}")
         code.files[VARIANT] = AT_ONCE
+
+
+BUILDS_A_FLAG = """
+@builds("Proposer._is_stuck")
+def is_stuck(p):
+    return p._refusals > 0
+"""
+IS_STUCK = """
+from ionian.conformance.mappings import clause
+@clause
+def stuck(node: paxos.Proposer, spec):
+    assert node._is_stuck == (node._refusals > 0)
+"""
+
+
+def build_a_flag(code, _):
+    """With the bug, a true clause about a built field hides that the code drops the votes."""
+    if code.either("a clause about a built field", False, True):
+        code.edit("proposer", "self._wait = 0", "self._wait = 0; self._is_stuck = False")
+        code.edit("proposer", "_refusals += 1", "_refusals += 1; self._is_stuck = True")
+        code.edit("proposer", "if votes else", "if bool(votes) & (not self._is_stuck) else")
+        code.append("proofs/code/paxos/view.py", BUILDS_A_FLAG)
+        code.files[VARIANT] = code.files.get(VARIANT, SAME_SPEC) + IS_STUCK

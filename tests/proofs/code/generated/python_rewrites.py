@@ -225,9 +225,16 @@ MUTES = {
         return any(int in set(kinds[0:i] + [str]) for i in range(self._seen - 1))""",
     "a choice of floats": """share = 0.1 if self._seen > 2 else 0.5
         return share * 10 <= 1.0""",
+    "an iterator within a search": """self._history.append((self._seen, Stats()))
+        first = {self._history[0][0]}
+        is_free = lambda entry: first.isdisjoint(entry[0] + n for n in (1, 2))
+        return len(list(takewhile(is_free, self._history))) > 2""",
+    "a trace of another branch": """stats, n = Stats(self._seen), self._seen
+        return stats is not _FULL and (len([stats] * n) < 0 if n < 3 else n == 3)""",
 }
-"""Each is true from the third message on, unless a model differs from Python."""
-RECORDS = """@dataclass
+"""Each is true for the third message, unless a model differs from Python."""
+RECORDS = """from itertools import takewhile
+@dataclass
 class Stats: count: int = 0
 @dataclass(frozen=True)
 class Request: sender: int
@@ -241,6 +248,8 @@ def count_the_requests(code, draw):
     body = code.either(bug, "return False", wrong)
     method = f"def _is_muted(self, sender):\n        self._seen += 1\n        {body}"
     code.edit("acceptor", "class Acceptor(", RECORDS)
+    if "_FULL" in body:
+        code.edit("acceptor", "class Acceptor(", "_FULL = Stats(3)\nclass Acceptor(")
     code.edit("acceptor", "def _phase_2b(", f"{method}\n\n    def _phase_2b(")
     ask = "is_muted = self._is_muted(message.sender)"
     code.edit("acceptor", "# Rule: keep the", f"{ask}\n        # Rule: keep the")

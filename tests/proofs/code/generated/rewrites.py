@@ -47,6 +47,7 @@ REWRITES = {
     design.add_a_class_constant: 0.2,
     proof.add_a_variant: 0.25,
     proof.load_a_field_lazily: 0.1,
+    proof.build_a_flag: 0.1,
     proof.skip_phase_1: 0.1,
     design.rename: 0.5,
 }

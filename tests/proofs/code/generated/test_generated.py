@@ -2,6 +2,7 @@
 
 import pytest
 
+from tests.conformance.refactor_check.repositories import ROOT
 from tests.proofs.code.generated import design_rewrites as design
 from tests.proofs.code.generated import proof_rewrites as proof
 from tests.proofs.code.generated import python_rewrites as python
@@ -145,6 +146,21 @@ FOUND_BY = {
         "the rest of an iterator",
         python.count_the_requests,
     ),
+    "a search stops where its test is refused": (
+        "prove impl",
+        "an iterator within a search",
+        python.count_the_requests,
+    ),
+    "a merge gives a decision to another condition": (
+        "prove impl",
+        "a trace of another branch",
+        python.count_the_requests,
+    ),
+    "a clause is assumed before its field is built": (
+        "prove impl",
+        "a clause about a built field",
+        proof.build_a_flag,
+    ),
     "a set has one order": ("prove impl", "the order of a set", python.unpack_a_constant),
     "a clause may have an effect": (
         "prove impl",
@@ -175,6 +191,11 @@ def test_further_seeds(tmp_path):
 def test_the_generator_finds_a_fault_of_the_proof(fault, tmp_path):
     command, *case = FOUND_BY[fault]
     assert command in Trial(first_case(*case), tmp_path, FAULTS[fault]).wrong_verdicts()
+
+
+def test_each_fault_quotes_the_present_source():
+    edits = [edit for fault in FAULTS.values() for edit in fault]
+    assert [old for file, old, _ in edits if old not in (ROOT / file).read_text("utf-8")] == []
 
 
 def test_all_rewrites_compose():
