@@ -99,6 +99,9 @@ def _misleads(cls: type, name: str) -> bool:
     if issubclass(cls, tuple):
         return method is not vars(tuple)[name]
     if is_own(method):
+        code = typing.cast("FunctionType", method).__code__
+        if name == "__eq__" and (code.co_name, code.co_argcount) != (name, 2):
+            return True  # it would not call `hooks.before_equals`
         return issubclass(cls, int | str) or (issubclass(cls, enum.Enum) and name in _EQUALITY)
     return getattr(method, "__name__", name) != name  # as after `__lt__ = Base.__gt__`
 

@@ -187,7 +187,7 @@ def _sum(values: Any, start: int = 0) -> int:
         if all(type(item) in _NUMBERS for _, item in cases):
             return sum((ite(present, as_int(item), 0) for present, item in cases), start)
         raise Undecided("only a sum of numbers is modelled")
-    content = content_of(values)
+    content = content_in_any_order(values)
     if isinstance(content, list):
         return sum(cast("list[int]", content), start)  # other items raise Python's error
     items = _numbers_in(content)
@@ -212,6 +212,8 @@ def _accumulate(values: Any) -> Any:
 
     def running_sums(columns: list[Items[object]]) -> Items[int]:
         items = _numbers_in(columns[0])
+        if type_of(items.read(INDEX)) is bool:  # the first sum would be one, too
+            raise Undecided("running sums of truth values are not modelled")
         sums = now.run.function("running sum", int, "running sum")
         _exact_if_short(items, lambda i: sums(i) == _first_items(items, i + 1))
         return Items(items.size, sums)
@@ -436,6 +438,17 @@ def modelled(value: Any) -> Any:
     return _dict(value) if type(value) is dict else value
 
 
+def making(cls: type, make: Callable[..., Any]) -> Callable[..., Any]:
+    """A constructor. Most errors only keep their arguments, but an OSError interprets them."""
+
+    def call(*given: object, **named: object) -> Any:
+        if len(given) > 1 and not all(is_plain(x) or type(x) is terms.Text for x in given):
+            raise Undecided("an OSError with a symbolic number or file is not modelled")
+        return make(*given, **named)
+
+    return call if issubclass(cls, OSError) else make
+
+
 _READERS = {"get", "keys", "values", "items", "index", "count"}
 
 
@@ -454,7 +467,7 @@ def built_in_method(method: Any) -> Callable[..., Any] | None:
         return method  # type: ignore[no-any-return]  # they compare and hash as the code would
     if isinstance(owner, BaseException) and name == "__init__":
         now.path.writes.field(owner, "args")
-        return method  # type: ignore[no-any-return]  # it only keeps its arguments
+        return making(type(owner), method)
     if owner is dict and name == "fromkeys":
         return _from_keys
     return None

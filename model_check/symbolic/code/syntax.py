@@ -4,9 +4,12 @@ from __future__ import annotations
 
 import ast
 from collections.abc import Iterable
+from typing import Any, TypeAlias, cast
 
 HOOKS = "<the hooks of the proof>"
 """A constant in the rewritten code. The module `hooks` takes its place after compiling."""
+Form: TypeAlias = "tuple[Form, ...] | None"
+"""How a target unpacks its value: the form of each part, or None if it takes the whole."""
 
 
 def hook(name: str, *arguments: ast.expr | str | None) -> ast.expr:
@@ -93,3 +96,18 @@ def names_in(target: ast.expr) -> list[str] | None:
     parts = target.elts if isinstance(target, ast.Tuple) else [target]
     names = [part.id for part in parts if isinstance(part, ast.Name)]
     return names if len(set(names)) == len(parts) else None
+
+
+def form_of(target: ast.expr) -> Form:
+    """The form of the target of an assignment or a `for`."""
+    if isinstance(target, ast.Starred):
+        return form_of(target.value)
+    return tuple(map(form_of, target.elts)) if isinstance(target, ast.Tuple | ast.List) else None
+
+
+def unpacking_hook(name: str, value: ast.expr, *targets: ast.expr) -> ast.expr:
+    """A hook that sees each part of a value that the targets unpack."""
+    forms = [form for form in map(form_of, targets) if form is not None]
+    if any(map(any, forms)) and (len(targets) > 1 or has(ast.Starred, *targets)):
+        value = ast.BoolOp(ast.Or(), [hook("refuse", "this nested target is not modelled"), value])
+    return hook(name, value, ast.Constant(cast("Any", forms[0]))) if forms else value

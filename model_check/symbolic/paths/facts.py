@@ -6,6 +6,7 @@ inputs that break them.
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Hashable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -42,6 +43,8 @@ class Start:
     facts: list[Any]
     points: Points
     inputs: dict[str, Term]
+    uses: Counter[str]
+    """The labels so far. No later input may get one of them."""
 
 
 class WithFacts(PathState):
@@ -102,13 +105,16 @@ class WithFacts(PathState):
             inputs, defined, points = len(self.inputs), len(self.facts), self.points
             self.points = {}
             facts = state()
-            start = Start(facts, self.points, dict([*self.inputs.items()][inputs:]))
+            start = Start(
+                facts, self.points, dict([*self.inputs.items()][inputs:]), self.uses.copy()
+            )
             self.points = points
             if not self.script.position and all(type(f) in (bool, Bool, Universal) for f in facts):
                 start.facts = [*[*self.facts.values()][defined:], *facts]
                 self.search.starts[key] = start
         self.points |= start.points
         self.inputs |= start.inputs
+        self.uses = self.uses | start.uses
         for fact in start.facts:
             if is_built and type(fact) is Universal:
                 self.known[key_of(fact.formula)] = None

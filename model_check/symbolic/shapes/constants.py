@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import enum
 from collections import deque
-from collections.abc import Callable, Container, Iterable, Sequence
+from collections.abc import Callable, Container, Iterable, MappingView, Sequence
 from inspect import getattr_static
 from types import FunctionType, MethodType
 from typing import Any, TypeVar, cast
@@ -145,6 +145,8 @@ def alike(a: Any, b: Any) -> bool:
         return False  # an object of a subclass, with more than its items
     if type(a) is type(b) and type(a) in (float, range):
         return repr(a) == repr(b)  # `==` ignores the sign of 0.0, and where an empty range begins
+    if issubclass(kind, MappingView):  # `==` ignores the order
+        return alike(list(a), list(b))
     if kind is deque and maxlen_of(resolve(a)) != maxlen_of(resolve(b)):
         return False
     if issubclass(kind, list | tuple | deque):

@@ -79,10 +79,9 @@ def iterated(values: object) -> Iterator[object]:
 
 
 def in_one_order(values: object) -> object:
-    """The same values. Refuses a constant set, which has another order in another process."""
-    is_a_set = now.is_symbolic and isinstance(values, set | frozenset) and len(values) > 1
-    if is_a_set and not all(type(each) is int for each in cast("set[object]", values)):
-        raise Undecided("the order of a set may differ between processes", "make it a tuple")
+    """The same values. Refuses a constant set, because an equal one may have another order."""
+    if now.is_symbolic and isinstance(values, set | frozenset) and len(values) > 1:
+        raise Undecided("the order of a set is not modelled here", "make it a tuple")
     return values
 
 

@@ -25,6 +25,10 @@ class Point:
 """
 # In a program, the text before `---` is placed outside the function.
 EQUAL = [
+    "NS = {0, 8}---return sorted(NS), min(NS), sum(NS)",
+    "for (p, q), r in [((a, b), s)]: return p, q, r",
+    "(p, q), r = (a, b), a, b",
+    "class R(Point):\n def __eq__(p, q): return p.x == q.x\n---return R(5) in [R(x) for x in xs]",
     "F = {(lambda: 1): (lambda: 2), (lambda: 3): (lambda: 4)}---return [f() for f in F]",
     "import heapq---return heapq.nlargest(1, [Point(a), Point(b)], key=lambda p: (p.x, 1))[0].x",
     "return [f() for f in [lambda: n for n in (a, b)]]",
@@ -61,6 +65,17 @@ EQUAL = [
     "ys = [x + 1 for x in xs]\nreturn [y + x for x, y in zip(xs[1:], ys)]",
 ]
 REFUSED = [
+    "return isinstance(OSError(a, 'x'), FileNotFoundError)",
+    "class E(OSError): pass---return len(E(1, 'x', none).args)",
+    "NS = {0, 8}---p, q = NS\nreturn p",
+    "NAMES = {'x', 'y'}---for p, q in [NAMES]: return p",
+    "NAMES = {'x', 'y'}---(p, q), r = NAMES, a\nreturn p",
+    "NAMES = {'x', 'y'}---*r, (p, q) = a, b, NAMES\nreturn p",
+    "NAMES = {'x', 'y'}---return [p for p, *q in [NAMES]]",
+    "NAMES = {'x', 'y'}---return 'x' in dict([NAMES])",
+    "class R(Point):\n def __eq__(p, q): return p.x == q.x > 9\n---r = R(1)\n"
+    "return r in [([r] * a + [R(2)])[0]]",
+    "class R(Point): __eq__ = lambda p, q: False---return a",
     "return list(itertools.takewhile(lambda x: s.isdisjoint(x + n for n in (1, 2)), xs))",
     "class R(Point):\n def __eq__(p, q): return {p.x}.issuperset(n for n in (q.x,))\n"
     "---return R(5) in [R(x) for x in xs]",

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from contextlib import suppress
 from itertools import product
+from unittest.mock import Mock
 
 import pytest
 
@@ -14,11 +15,13 @@ from ionian.model_check.symbolic.paths.last_index import last_where
 from ionian.model_check.symbolic.paths.pairs import for_all_pairs
 from ionian.model_check.symbolic.paths.replay import Replay
 from ionian.model_check.symbolic.paths.search import Search
+from ionian.model_check.symbolic.spec.evaluation import Evaluation, Side
 from ionian.model_check.symbolic.values.choices import same
 from ionian.model_check.symbolic.values.lists import items_of
 from ionian.model_check.symbolic.values.run import running
-from ionian.model_check.symbolic.values.signals import PathEnd, Violation
+from ionian.model_check.symbolic.values.signals import PathEnd, Undecided, Violation
 from ionian.model_check.symbolic.values.terms import all_of, implies, not_, number
+from ionian.spec.language import ir
 from tests.model_check.symbolic.programs import imported, in_cpython
 
 LISTS = [list(items) for size in range(4) for items in product(range(3), repeat=size)]
@@ -127,3 +130,18 @@ def test_a_fact_about_pairs_holds_just_if_two_loops_say_so():
             claiming.settle()
             proved.append(real)
     assert assumable == proved == rising
+
+
+def test_a_search_in_a_spec_takes_no_refusal_for_a_match():
+    evaluation = Mock(passing=Mock(side_effect=[Undecided("only within a search"), []]))
+    evaluation.value.return_value = Mock(after=0, last=1)
+    node = Mock(binder=Mock(domain=Mock(ir.IndexDomain, sequence=None)))
+    with running(next(Search(30, "").paths())), pytest.raises(Undecided, match="`first`"):
+        Evaluation._First(evaluation, node, {}, Side.EXACT)
+
+
+def test_no_input_gets_the_label_of_one_in_a_reused_clause():
+    for path in Search(30, "", scripts=[[], []]).paths():
+        with running(path):
+            path.assume_once("a clause", lambda: [number("n") == 1], is_built=False)
+            assert path.is_possible(number("n") == 2)

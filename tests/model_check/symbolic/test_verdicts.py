@@ -569,3 +569,13 @@ def test_workers_refuse_other_code_than_their_parents(monkeypatch):
     monkeypatch.setattr(proposer, "_MAX_DOUBLINGS", 5)
     with pytest.raises(IonianError, match="ionian.impl.paxos or its proof has changed meanwhile"):
         prove_code("paxos", 1, Settings(jobs=1))
+
+
+@pytest.mark.inside
+@pytest.mark.parametrize(
+    ("total", "reason"),
+    [("sum(ones(item), 0.5)", "a float"), ("list(accumulate([True] * item))", "truth values")],
+)
+def test_a_sum_that_may_be_no_integer_is_inconclusive(prove, total, reason):
+    more = "from itertools import accumulate\ndef ones(n):\n for _ in range(n): yield 1"
+    assert reason in str(prove(add=total, more=more).doubts)

@@ -50,6 +50,20 @@ def test_the_arguments_of_an_error_count(tmp_path):
     assert not all(Comparison(lambda _: True).goals(True, LateError(1), LateError(2)))
 
 
+def test_the_built_in_fields_of_an_error_count():
+    class DiskError(OSError):
+        pass
+
+    assert alike(DiskError(1, "", "a"), DiskError(1, "", "a"))
+    assert not alike(DiskError(1, "", "a"), DiskError(1, "", "b"))
+
+
+def test_the_views_of_a_dict_have_an_order():
+    for view in (dict.keys, dict.items):
+        assert alike(view({0: 0, 1: 0}), view({0: 0, 1: 0}))
+        assert not alike(view({0: 0, 1: 0}), view({1: 0, 0: 0}))
+
+
 def test_a_virtual_base_counts(tmp_path):
     def outline(line):
         text = f"import abc\nclass A(abc.ABC): pass\nclass B: pass\n{line}"
