@@ -137,8 +137,12 @@ FAULTS = {
             "self.steps.assume_clauses(); self.viewer.build(",
         ),
     ],
+    "an OSError only keeps its arguments": [
+        (f"{_ENGINE}/code/calls.py", "issubclass(cls, OSError)", "False")
+    ],
+    "each long sum is an integer": [(f"{_ENGINE}/code/loops.py", "start + now.run", "now.run")],
     "a set has one order": [
-        (f"{_ENGINE}/values/containers.py", "if is_a_set and", "if False and"),
+        (f"{_ENGINE}/values/containers.py", "and len(values) > 1", "and False"),
     ],
     "a clause may have an effect": [
         ("proofs/code/mapped.py", "(refuse) if now.is_symbolic", "(refuse) if False"),

@@ -173,11 +173,13 @@ STARTS = {
     "a shared constant": ("self._first if is_new else _Start()", "self._start == self._first"),
     "a deque's bound": ("deque([0], 1 if is_new else 2)", "_is_full(self._start)"),
     "an error's argument": ("ConfigError(is_new)", "self._start.args[0]"),
+    "the order of keys": ("(_UP if is_new else _DOWN).keys()", "next(iter(self._start)) == 0"),
 }
 """A constant, and a test of it that fails only after a restart."""
 MARKERS = """from collections import deque
 class _Start: pass
 _FRESH, _LATER = _Start(), _Start()
+_UP, _DOWN = {0: 0, 1: 0}, {1: 0, 0: 0}
 
 
 class Acceptor("""
@@ -231,6 +233,12 @@ MUTES = {
         return len(list(takewhile(is_free, self._history))) > 2""",
     "a trace of another branch": """stats, n = Stats(self._seen), self._seen
         return stats is not _FULL and (len([stats] * n) < 0 if n < 3 else n == 3)""",
+    "an error's number": """error = OSError(min(self._seen - 1, 2), "")
+        return isinstance(error, FileNotFoundError)""",
+    "a sum from a float": """def ones():
+            for _ in range(self._seen): yield 1
+        load = sum(ones(), 0.5)
+        return (self._seen > 2) & (load > self._seen) & (load < self._seen + 1)""",
 }
 """Each is true for the third message, unless a model differs from Python."""
 RECORDS = """from itertools import takewhile

@@ -161,6 +161,12 @@ FOUND_BY = {
         "a clause about a built field",
         proof.build_a_flag,
     ),
+    "an OSError only keeps its arguments": (
+        "prove impl",
+        "an error's number",
+        python.count_the_requests,
+    ),
+    "each long sum is an integer": ("prove impl", "a sum from a float", python.count_the_requests),
     "a set has one order": ("prove impl", "the order of a set", python.unpack_a_constant),
     "a clause may have an effect": (
         "prove impl",
