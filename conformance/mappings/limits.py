@@ -17,25 +17,30 @@ class Write:
     """A statement of an action that changes a variable."""
 
     statement: ir.Store | ir.Insert | ir.Remove
-    is_local: bool
-    """Whether its first key is the action's first parameter."""
+    keys: tuple[int | None, ...]
+    """For each key: its position among the action's parameters, if it is one."""
+
+    @property
+    def is_local(self) -> bool:
+        """Whether its first key is the action's first parameter."""
+        return self.keys[:1] == (0,)
 
 
 def writes_of(action: ir.Action) -> list[Write]:
     """All writes of an action, also those in its procedures."""
-    return list(_writes(action.body, {each.name: True for each in action.parameters[:1]}))
+    return list(_writes(action.body, {each.name: i for i, each in enumerate(action.parameters)}))
 
 
-def _writes(body: Sequence[ir.Statement], is_actor: Mapping[str, bool]) -> Iterator[Write]:
-    def names_actor(value: ir.Expr) -> bool:
-        return isinstance(value, ir.Name) and is_actor.get(value.name, False)
+def _writes(body: Sequence[ir.Statement], positions: Mapping[str, int | None]) -> Iterator[Write]:
+    def position(value: ir.Expr) -> int | None:
+        return positions.get(value.name) if isinstance(value, ir.Name) else None
 
     for item in (item for each in body for item in ir.walk(each, into_helpers=False)):
         if isinstance(item, ir.Store | ir.Insert | ir.Remove):
-            yield Write(item, any(map(names_actor, item.keys[:1])))
+            yield Write(item, tuple(map(position, item.keys)))
         elif isinstance(item, ir.Perform):
             given = zip(item.procedure.parameters, item.arguments, strict=True)
-            inner = {name: names_actor(value) for (name, _), value in given}
+            inner = {name: position(value) for (name, _), value in given}
             yield from _writes(item.procedure.body, inner)
 
 

@@ -42,7 +42,7 @@ from ionian.model_check.symbolic.values.choices import (
     truth,
     type_of,
 )
-from ionian.model_check.symbolic.values.lists import length
+from ionian.model_check.symbolic.values.lists import Outbox, length
 from ionian.model_check.symbolic.values.run import Fact, now
 from ionian.model_check.symbolic.values.signals import Claim, Unanswered, Violation
 from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, not_
@@ -178,6 +178,11 @@ def _facts(
                 fact(each, True) if each.given is True else _Given(partial(fact, each), each.given)
             )
             yield _claim_of(function, each.place), stated
+
+
+def may_omit_messages(variant: Variant, *boxes: object) -> bool:
+    """Whether a variant may lack the steps for unseen receivers, as after `outbox += [...]`."""
+    return bool(variant.file) and any(type(box) is Outbox and not box.has_order for box in boxes)
 
 
 class Carried:

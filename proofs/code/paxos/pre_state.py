@@ -74,7 +74,7 @@ from ionian.model_check.symbolic.values.terms import (
 from ionian.model_check.symbolic.views.abstract import real_of
 from ionian.model_check.symbolic.views.viewed import abstract_fields
 from ionian.model_check.symbolic.views.viewer import Viewer
-from ionian.proofs.code.mapped import Carried
+from ionian.proofs.code.mapped import Carried, may_omit_messages
 from ionian.proofs.code.paxos import abstract, fields
 from ionian.proofs.code.paxos.basis import Basis, shipped_basis
 from ionian.proofs.code.paxos.scope import MAX_PROMISES, OPTIONS, SIZES
@@ -440,6 +440,8 @@ class PreState(Frame):
         The receiver's proof assumes just this, and that its ballots are real ones.
         """
         w = self.w
+        if may_omit_messages(self._basis.variant, self.box):
+            self.steps.forget_iterations()
         for m in self.sent():
             now.run.claim(
                 "A ballot has a round from 1 on, and a member.", self._has_real_ballots(m)

@@ -193,6 +193,11 @@ def _check_variant(spec: ir.ProtocolIR) -> None:
         if action.name not in readers and "next_index" in ir.reads(action):
             problem = "the proof of the code knows `next_index` only when a request is sent"
             raise action.place.error(f"{problem}; do not read it in `{action.name}`")
+    for on in ((), ("leases",), ("members",), ("leases", "members")):
+        # Only with fixed switches is a write below `if self.leases` an unconditional one.
+        own, old = (with_switches(each, ["reads", *on]) for each in (spec, shipped))
+        for action in own.actions:
+            _check_kept_writes(action, old)
     _check_init(spec, shipped)
     _check_reads_of_time(spec, shipped)
 
@@ -239,12 +244,17 @@ def _check_writes(action: ir.Action, shipped: ir.ProtocolIR) -> None:
             problem = f"the proof of the code cannot follow a new change of `{name}`"
             raise place.error(f"{problem}; use a variable of the variant's own")
         is_dropped = action.name in _ON_A_COPY and name in {x.name for x in shipped.variables}
-        if is_dropped or (action.name in _FOR_WATCHED_PEERS and len(write.statement.keys) < 2):
+        if is_dropped or (action.name in _FOR_WATCHED_PEERS and write.keys != (0, 1)):
             problem = f"the proof of the code cannot follow a change of `{name}` in `{action.name}`"
             raise action.place.error(f"{problem}; make that change in an action of its own")
         if name in history and place.file not in _files_of(shipped):
             problem = f"the properties rely on `{name}`, so only the shipped methods may change it"
             raise place.error(f"{problem}; call one, such as `commit_next_entry`")
+    _check_kept_writes(action, shipped)
+
+
+def _check_kept_writes(action: ir.Action, shipped: ir.ProtocolIR) -> None:
+    history = {each.name for each in shipped.variables if each.kind == "history"}
     needed = {*history, *_RESERVED, "configuration"}
     kept = {write.statement.place for write in writes_of(action)}
     for old in (each for each in shipped.actions if each.name == action.name):
