@@ -170,8 +170,8 @@ def recover_in_finally(code, _):
 
 STARTS = {
     "a marker": ("_FRESH if is_new else _LATER", "self._start == _FRESH"),
-    "a shared constant": ("self._first if is_new else _Start()", "self._start == self._first"),
-    "a deque's bound": ("deque([0], 1 if is_new else 2)", "_is_full(self._start)"),
+    "a shared constant": ("self._first if is_new else frozenset()", "self._start is self._first"),
+    "a deque's bound": ("deque([0], 1) if is_new else deque([0], 2)", "_is_full(self._start)"),
     "an error's argument": ("ConfigError(is_new)", "self._start.args[0]"),
     "the order of keys": ("(_UP if is_new else _DOWN).keys()", "next(iter(self._start)) == 0"),
 }
@@ -192,7 +192,7 @@ def add_markers(code, draw):
     code.edit("acceptor", "class Acceptor(", MARKERS)
     if "_is_full" in test:
         code.edit("acceptor", "class _Start", IS_FULL)
-    fields = f"is_new = state.max_bal is None; self._first = _Start(); self._start = {start}"
+    fields = f"is_new = state.max_bal is None; self._first = frozenset(); self._start = {start}"
     _reject_only_if(code, test, fields, "pass")
 
 
