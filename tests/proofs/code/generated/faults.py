@@ -124,7 +124,7 @@ FAULTS = {
         (f"{_ENGINE}/values/tables.py", "values.handed_over()", "values")
     ],
     "a search stops where its test is refused": [
-        (f"{_ENGINE}/values/lists.py", "None and not test(index)", "None and False")
+        (f"{_ENGINE}/values/lists.py", "not test(index):", "not test(index) and False:")
     ],
     "a merge gives a decision to another condition": [
         (f"{_ENGINE}/paths/forks.py", "raise Unmergeable  # an earlier", "fact = opposite  #")
