@@ -17,7 +17,7 @@ from typing import cast
 import click
 
 from ionian.cli import INCONCLUSIVE, USAGE_ERROR
-from ionian.cli.shared.error_message import error_of_an_edit, report_error
+from ionian.cli.shared.error_message import error_of_an_edit, error_of_an_exit, report_error
 from ionian.cli.shared.internal_error import report_internal_error
 from ionian.cli.shared.size_synonyms import same_size
 from ionian.model_check import __version__
@@ -225,6 +225,10 @@ def _status_of(words: Sequence[str]) -> int:
         )
         return INCONCLUSIVE
     except OutputFailed:
+        raise
+    except SystemExit as ended:
+        if message := error_of_an_exit(ended):
+            return report_error(message)
         raise
     except Exception as error:
         if isinstance(error, OSError) and error.errno == errno.ENOSPC:

@@ -53,6 +53,17 @@ def error_of_an_edit(error: Exception) -> str:
     return ""
 
 
+def error_of_an_exit(ended: SystemExit) -> str:
+    """The message for checked code that exits with status 0, which would look like a pass."""
+    frames = [each for each in traceback.walk_tb(ended.__traceback__) if not _is_of_python(each[0])]
+    frame, line = frames[-1]
+    is_of_click = frame.f_globals.get("__package__") == "click"  # after a shell's completion
+    if ended.code or is_of_click:
+        return ""
+    place = f"{short_path(frame.f_code.co_filename)}:{line}"
+    return f"{place}: this line ends the process before a verdict; remove it, or raise an error"
+
+
 def _is_of_python(frame: FrameType) -> bool:
     return frame.f_globals.get("__name__", "").partition(".")[0] in sys.stdlib_module_names
 

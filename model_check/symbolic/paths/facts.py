@@ -18,7 +18,6 @@ from ionian.model_check.symbolic.paths.universals import Points, Universal, inst
 from ionian.model_check.symbolic.values.run import Fact
 from ionian.model_check.symbolic.values.signals import (
     PathEnd,
-    Undecided,
     Unmergeable,
 )
 from ionian.model_check.symbolic.values.terms import (
@@ -54,10 +53,7 @@ class WithFacts(PathState):
     def for_all(self, low: int, high: int, body: Callable[[int], bool]) -> bool | Fact:
         """That `body` holds from low to high."""
         self._shifts = {}
-        holds = body(INDEX)
-        if issubclass(type(holds), Fact):  # as an operand, it would count as true
-            raise Undecided("a statement about all indexes within another one is not modelled")
-        return self._universal(low, high, holds, self._shifts)
+        return self._universal(low, high, body(INDEX), self._shifts)
 
     def at_any_index(self, test: Callable[[int], bool]) -> tuple[bool, Points]:
         """A formula about INDEX, and how far from there it reads."""

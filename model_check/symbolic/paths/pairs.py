@@ -52,12 +52,12 @@ class _Pairs(Fact):
         return found if isinstance(found, Universal) and not path.knows(found.formula) else None
 
     def assume(self) -> None:
-        if found := self._template():
+        if (found := self._template()) is not None:
             now.path.note("", 0)  # a body that reads nothing at its index is used there
             now.path.use(_AtEachPosition(found.formula, found.shifts, 0, self.last, self.space))
 
     def claim(self, claim: Claim) -> None:
-        if self._template():
+        if self._template() is not None:
             # No assumption mentions these variables. So all claims can share them.
             some = [terms.variable(Int, f"the {name} of a pair") for name in ("position", "index")]
             now.run.claim(claim, self._at(*some))

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import TYPE_CHECKING, TypeVar, cast
 
-from ionian.model_check.symbolic.values.signals import Claim, Guess
+from ionian.model_check.symbolic.values.signals import Claim, Guess, Undecided
 
 if TYPE_CHECKING:
     from ionian.model_check.symbolic.paths.path import Path
@@ -23,6 +23,9 @@ class Fact(ABC):
     "The tail agrees with the spec's log at each index" has no single formula. It is assumed in one
     way and claimed in another. As a plain object, it would simply count as true.
     """
+
+    def __bool__(self) -> bool:
+        raise Undecided("a statement about all indexes within another one is not modelled")
 
     @abstractmethod
     def assume(self) -> None:

@@ -11,11 +11,11 @@ from ionian.model_check.symbolic.proving.obligations import Settings
 from ionian.model_check.symbolic.proving.results import Doubt, Outcome
 from ionian.model_check.symbolic.proving.runner import prove_all
 from ionian.model_check.symbolic.spec.state import Spec, State
-from ionian.model_check.symbolic.spec.values import Quorum, Universe
+from ionian.model_check.symbolic.spec.values import Members, Quorum, Universe
 from ionian.model_check.symbolic.values.clusters import Cluster, Tally
 from ionian.model_check.symbolic.values.run import now, running
 from ionian.model_check.symbolic.values.signals import PathEnd, Undecided, Violation
-from ionian.model_check.symbolic.values.terms import flag, number
+from ionian.model_check.symbolic.values.terms import flag, implies, number
 from tests.model_check.symbolic.programs import imported
 from tests.model_check.symbolic.test_verdicts import tally, target
 
@@ -175,3 +175,14 @@ def test_a_search_within_a_lemma_excludes_no_log(tmp_path):
 
     with pytest.raises(Undecided, match="within one over indexes"):
         on_each_path(tmp_path, "", check)
+
+
+def test_a_statement_about_all_indexes_is_no_operand():
+    with running(path := next(Search(30, "").paths())), pytest.raises(Undecided):
+        implies(flag("f"), path.for_all(0, number("n"), lambda i: i < 5))
+
+
+def test_a_set_within_a_member_has_no_order():
+    rising, falling = (Members([(True, n) for n in order]) for order in ((1, 2), (2, 1)))
+    assert Members([(True, (0, rising))]).has((0, falling))
+    assert not Members([(True, (0, rising))]).has((0, Members([(True, 1)])))

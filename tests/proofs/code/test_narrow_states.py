@@ -88,3 +88,12 @@ def test_the_summary_of_store_takes_only_the_entries_of_its_contract():
     uneven = "self.store(Entries(first, [], entries.commands))"
     with edited(Edit("raft.configurations", "self.store(entries)", uneven)):
         assert any("a term for each" in d.reason for d in doubts_for_any_size("raft", "start"))
+
+
+@pytest.mark.parametrize("command", ["prove", "refine"])
+def test_code_that_exits_on_import_does_not_pass(command, tmp_path):
+    copy = Repository(tmp_path / "copy")
+    copy.edit("impl/paxos/learner.py", "class Learner(", "exit()\nclass Learner(")
+    found = copy.ionian(f"{command} impl paxos")
+    assert found.status == 2
+    assert "impl/paxos/learner.py:" in found.errors
