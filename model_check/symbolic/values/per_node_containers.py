@@ -242,7 +242,7 @@ class PerNodeList(PerNodeTuple):
 
     def sort(self, falls: bool | Ends) -> None:
         """The code's calls come through `code/per_node_calls.py`, which evaluates their keys."""
-        self.changes()
+        self._become(replace(self.rows))  # an iterator must see a new version
         self.falls = falls
 
     def __getitem__(self, index: object) -> object:
@@ -373,7 +373,7 @@ class PerNodeFrozenSet(PerNodeContainer):
         return self & self._set_of(partly_read(other))
 
     def difference(self, other: object) -> PerNodeContainer:
-        return self - self._set_of(other)
+        return type(self)(self.rows) - self._set_of(other)  # an iterator may change this set
 
     def isdisjoint(self, other: object) -> bool:
         return not_(self.intersection(other).is_filled())

@@ -15,6 +15,7 @@ import numbers
 import operator
 from collections.abc import Callable
 from fractions import Fraction
+from functools import cache
 from typing import Any, cast
 
 import z3
@@ -146,7 +147,8 @@ class Timing:
         self.demand_ticks()
         if always(formula == self._needed):
             return self.needed
-        value = cast("float", terms.variable(Real, str(formula)))
+        name = str(formula)  # Z3 shortens a long one
+        value = cast("float", terms.variable(Real, formula.sexpr() if "..." in name else name))
         usual = _at(z3.substitute(formula, (DRIFT, z3.RealVal(USUAL_DRIFT))), TICKS, USUAL_TICKS)
         if z3.is_rational_value(usual):
             now.run.wish(lambda _: [value == float(usual.as_fraction())])
@@ -174,7 +176,11 @@ def _is_inexact(term: z3.ExprRef) -> bool:
     """Whether a float is not known to be a time. A choice between constants is none."""
     cases = _cases_of(term)
     is_marked = any(INEXACT in each.decl().name() for each in cases)
-    return is_marked or all(map(z3.is_rational_value, cases))
+    constants = [
+        abs(z3.simplify(each).as_fraction()) for each in cases if z3.is_rational_value(each)
+    ]
+    is_huge = any(each > _LARGEST_CONSTANT for each in constants)
+    return is_marked or is_huge or len(constants) == len(cases)
 
 
 def _cases_of(term: z3.ExprRef) -> list[z3.ExprRef]:
@@ -209,7 +215,14 @@ def calculate(operate: Operator, left: object, right: object) -> object:
         raise Undecided("a time may be divided only by a constant other than 0")
     if operate is operator.mul and all(isinstance(side, Term) for side in (left, right)):
         raise Undecided("a time may be multiplied only by a constant")
-    return make(Bool if is_a_test else Real, operate, left, right)
+    found = make(Bool if is_a_test else Real, operate, left, right)
+    return _constant_time(found) if type(found) is int else found
+
+
+@cache
+def _constant_time(value: int) -> Real:
+    """A result such as that of `t - t`. It stays a term, because it may be a float."""
+    return Real(z3.ToReal(z3.IntVal(value)), False)
 
 
 def _method(operate: Operator, swap: bool, convert: Callable[[object], object]) -> Operator:

@@ -21,6 +21,7 @@ class OpenTuple(List):
         raise Undecided("this use of a tuple of any length is not modelled")
 
     _set = __mul__ = __rmul__ = __imul__ = __hash__ = _refuse  # type: ignore[assignment]  # unlike a list's
+    __setitem__ = __delitem__ = _refuse
 
     def _items_of(self, other: object) -> Items[object]:
         if type(resolve(other)) not in (tuple, OpenTuple):

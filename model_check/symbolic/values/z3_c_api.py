@@ -9,6 +9,7 @@ from __future__ import annotations
 import ctypes
 import operator
 from collections.abc import Callable, Sequence
+from decimal import Decimal
 from typing import TypeAlias
 
 import z3
@@ -78,5 +79,5 @@ def simplified(term: z3.ExprRef, is_formula: bool) -> z3.ExprRef | int:
         return found if value == z3.Z3_L_UNDEF else value == z3.Z3_L_TRUE
     if z3.Z3_is_numeral_ast(CONTEXT, found.ast):
         digits = z3.Z3_get_numeral_string(CONTEXT, found.ast)
-        return found if "/" in digits else int(digits)
+        return found if "/" in digits else int(Decimal(digits))  # `int` limits a string's length
     return found
