@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import enum
 from collections import deque
-from collections.abc import Callable, Container, Iterable, MappingView, Sequence
-from inspect import getattr_static
-from types import FunctionType, MethodType
-from typing import Any, TypeVar, cast
+from collections.abc import Callable, Container, Iterable, Sequence
+from dataclasses import is_dataclass
+from types import BuiltinMethodType, FunctionType, MethodType, UnionType
+from typing import Any, TypeVar, cast, get_args
 
 from ionian.model_check.symbolic.code import hooks
 from ionian.model_check.symbolic.code.allowed_classes import is_python
@@ -21,7 +21,6 @@ from ionian.model_check.symbolic.values.choices import (
     cases_of,
     resolve,
     same,
-    type_of,
 )
 from ionian.model_check.symbolic.values.containers import (
     Mutable,
@@ -29,15 +28,36 @@ from ionian.model_check.symbolic.values.containers import (
 from ionian.model_check.symbolic.values.per_node_containers import (
     PerNodeContainer,
     PerNodeDict,
+    PerNodeFrozenSet,
+    PerNodeKeys,
     PerNodeList,
+    PerNodeSet,
+    PerNodeTuple,
 )
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Signal
-from ionian.model_check.symbolic.values.terms import KINDS, Term, Text, all_of, implies, key_of
+from ionian.model_check.symbolic.values.terms import (
+    KINDS,
+    Bool,
+    Bytes,
+    Int,
+    Symbolic,
+    Text,
+    all_of,
+    implies,
+    key_of,
+)
 from ionian.model_check.symbolic.values.writes import fields_of
 
 T = TypeVar("T")
 _FORKS = object()
+_EXACT_MODELS = (
+    Int, Bool, Bytes, lists.List, lists.Deque, tables.Set, tables.FrozenSet, tables.Dict,
+    tables.Keys,
+)  # fmt: skip
+"""These compare like the plain values that they stand for."""
+_PER_NODE = (PerNodeTuple, PerNodeList, PerNodeFrozenSet, PerNodeSet, PerNodeDict, PerNodeKeys)
+_VIEWS: tuple[type, ...] = (type({}.keys()), type({}.values()), type({}.items()))
 
 
 def constant(name: str, make: Callable[[], T]) -> T:
@@ -127,40 +147,58 @@ def _closed_in(function: FunctionType) -> list[object]:
 
 
 def alike(a: Any, b: Any) -> bool:
-    """Whether two constants have the same classes and contents."""
+    """Whether two constants have the same classes and contents.
+
+    `==` ignores much that code can see. So each class needs a rule that has all of its state, and
+    an object without such a rule is like only itself.
+    """
     if a is b:
         return True
-    kind = type_of(a)
-    if kind is not type_of(b):
+    if Choice in (type(a), type(b)):
+        pairs = [(all_of(c, d), x, y) for c, x in cases_of(a) for d, y in cases_of(b)]
+        return all_of(*[implies(c, alike(x, y)) for c, x, y in pairs if c is not False])
+    kind, other = (x.stands_for if type(x) in _EXACT_MODELS else type(x) for x in (a, b))
+    if kind is not other:
         return False
-    if type(a) is Text and type(b) is Text:  # no path knows more of either
-        return a._is_filled == b._is_filled
-    if isinstance(a, PerNodeContainer) and isinstance(b, PerNodeContainer):
+    if kind in (int, bool, bytes, str, MethodType, BuiltinMethodType):
+        return same(a, b)  # methods are equal only if they have the very same owner
+    if kind in (float, range):  # zero has a sign, an empty range a start, and NaN an identity
+        return same(a, b) and repr(a) == repr(b)
+    if kind in (set, frozenset):  # a model has no two keys that are equal, like 1 and True
+        are_plain = type(a) is type(b) is kind
+        return same(a, b) if not are_plain else a == b and all(_is_among(x, b) for x in a)
+    if kind in _PER_NODE:
         return _alike_for_each_node(a, b)
-    if isinstance(a, PerNodeContainer) or isinstance(b, PerNodeContainer):
+    if kind is deque and maxlen_of(a) != maxlen_of(b):
         return False
+    mine, theirs = _state_of(a, kind), _state_of(b, kind)
+    if mine is None or theirs is None or len(mine) != len(theirs):
+        return False
+    return all_of(*map(alike, mine, theirs))
+
+
+def _is_among(item: object, items: Iterable[object]) -> bool:
+    return any(item == each and alike(item, each) for each in items)
+
+
+def _state_of(thing: Any, kind: type) -> Sequence[object] | None:
+    """All that code can see of an object, apart from its class. None if that is not known."""
+    if kind in (list, deque, *_VIEWS) or issubclass(kind, tuple):
+        has_more = fields_of(thing) if isinstance(thing, tuple) else lists.is_open(thing)
+        return None if has_more else list(thing)
     if kind is dict:
-        return _has_order(a) == _has_order(b) and alike(tables.entries_of(a), tables.entries_of(b))
-    if any(isinstance(each, tuple) and fields_of(each) for each in (a, b)):
-        return False  # an object of a subclass, with more than its items
-    if type(a) is type(b) and type(a) in (float, range):
-        return repr(a) == repr(b)  # `==` ignores the sign of 0.0, and where an empty range begins
-    if issubclass(kind, MappingView):  # `==` ignores the order
-        return alike(list(a), list(b))
-    if kind is deque and maxlen_of(resolve(a)) != maxlen_of(resolve(b)):
-        return False
-    if issubclass(kind, list | tuple | deque):
-        return not lists.is_open(a) and len(a) == len(b) and all_of(*map(alike, a, b))
-    if kind is not FunctionType and (is_python(kind.__module__) or issubclass(kind, enum.Enum)):
-        return same(a, b)
-    a, b = resolve(a), resolve(b)
-    if hooks.program.is_imported(a) or hooks.program.is_imported(b):
-        return a is b  # `x is _FRESH` tells it from any other object with the same content
+        return [_has_order(thing), *tables.entries_of(thing)]
+    if kind is Text:  # no path knows more of it
+        return [thing._is_filled]
+    if kind is UnionType:
+        return get_args(thing)
+    if hooks.program.is_imported(thing):
+        return None  # `x is _FRESH` tells it from any other object with the same content
     if kind is FunctionType:
-        return a.__code__ is b.__code__ and alike(_closed_in(a), _closed_in(b))
-    if isinstance(a, Term) or isinstance(b, Term):  # a summary lacks the fields of its class
-        return a is b
-    return alike(fields_of(a), fields_of(b))
+        return [thing.__code__, *_closed_in(thing)]
+    if is_python(kind.__module__) or issubclass(kind, Symbolic | enum.Enum):
+        return None
+    return list(fields_of(thing).items())
 
 
 class Sharing:
@@ -172,21 +210,29 @@ class Sharing:
 
     def agrees(self, real: Any, assumed: Any) -> bool:
         """For constants that are `alike`: whether they agree with all earlier pairs."""
-        plain = (*KINDS, Text, str, Trusted, type, enum.Enum, MethodType)
+        plain = (*KINDS, Text, str, Trusted, type, enum.Enum)
         if all(each is None or isinstance(each, plain) for _, each in cases_of(assumed)):
             return True
         if type(real) is Choice or type(assumed) is Choice:
-            return real is assumed or self.agrees(resolve(real), resolve(assumed))
+            if real is assumed:
+                return all(self.agrees(each, each) for _, each in cases_of(real))
+            return self.agrees(resolve(real), resolve(assumed))
         if not isinstance(assumed, tuple):  # the code may not ask that of tuples
             if id(assumed) in self._real:
                 return self._real[id(assumed)][0] is real
             self._real[id(assumed)] = real, assumed
             is_split = self._assumed.setdefault(id(real), assumed) is not assumed
-            if is_split and getattr_static(real, "__eq__") is vars(object)["__eq__"]:
+            if is_split and not _may_be_copied(real):
                 return False
             if hooks.program.is_imported(assumed):
                 return real is assumed
         return all(map(self.agrees, _visible_in(real), _visible_in(assumed)))
+
+
+def _may_be_copied(thing: object) -> bool:
+    """Whether a path refuses each question that would tell an object from its copy."""
+    values = (Symbolic, list, deque, set, frozenset, dict, range, MethodType)
+    return isinstance(thing, values) or is_dataclass(thing)
 
 
 def _visible_in(thing: Any) -> Iterable[object]:

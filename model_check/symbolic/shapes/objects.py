@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections import deque
+from collections import Counter, deque
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from contextvars import ContextVar
@@ -26,7 +26,7 @@ from ionian.model_check.symbolic.shapes.kinds import (
     compare_names,
 )
 from ionian.model_check.symbolic.shapes.monitoring import holds_counters
-from ionian.model_check.symbolic.values.choices import Choice, cases_of, type_of
+from ionian.model_check.symbolic.values.choices import Choice, cases_of, resolve, type_of
 from ionian.model_check.symbolic.values.containers import (
     Mutable,
 )
@@ -237,7 +237,7 @@ def _renew_all(thing: object, name: str, shape: Shape, prefix: str) -> list[tupl
 
 def renew(thing: object, name: str, value: object) -> tuple[int, str]:
     """A container stays the same object, because a local name may hold it."""
-    old = getattr(thing, name)
+    old = resolve(getattr(thing, name)) if isinstance(value, Mutable) else getattr(thing, name)
     has_inner_containers = any(each is not value for each in containers_in(value))
     if has_inner_containers or (isinstance(old, Mutable) and type(old) is not type(value)):
         return id(None), ""  # it stays as it is, and no iteration may change it
@@ -286,8 +286,11 @@ def containers_in(value: Any, holders: Collection[int] = ()) -> list[object]:
     if type(value) is Choice:  # only one case is real, so two may have the same container
         found: list[object] = []
         for _, case in cases_of(value):
-            earlier = {*map(id, found)}
-            found += [each for each in containers_in(case, holders) if id(each) not in earlier]
+            earlier = Counter(map(id, found))
+            for each in containers_in(case, holders):
+                earlier[id(each)] -= 1
+                if earlier[id(each)] < 0:  # a case that has it twice must still show that
+                    found.append(each)
         return found
     is_a_container = isinstance(value, (Mutable, *_PLAIN_CONTAINERS))
     parts: Iterable[object] = ()

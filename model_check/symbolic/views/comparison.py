@@ -14,6 +14,7 @@ from typing import Any, NamedTuple
 
 from ionian.model_check.symbolic.code.allowed_classes import is_python
 from ionian.model_check.symbolic.code.attributes import Trusted
+from ionian.model_check.symbolic.shapes.constants import alike
 from ionian.model_check.symbolic.values import lists, tables
 from ionian.model_check.symbolic.values.choices import Case, cases_of, same, type_of
 from ionian.model_check.symbolic.values.clusters import is_zero
@@ -195,7 +196,7 @@ def _is_empty(values: object) -> bool:
 
 def _are_equal_scalars(a: object, b: object) -> bool:
     if type(a) in _SCALARS and type(b) in _SCALARS:
-        return type_of(a) is type_of(b) and same(a, b)
+        return type_of(a) is type_of(b) and alike(a, b)
     return a is b
 
 

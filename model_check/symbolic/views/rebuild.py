@@ -5,6 +5,7 @@ from __future__ import annotations
 import itertools
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager
+from dataclasses import is_dataclass
 
 from ionian.model_check.symbolic.code.allowed_classes import is_python
 from ionian.model_check.symbolic.paths.replay import Replay
@@ -73,7 +74,9 @@ class Builders:
     def _is_a_value(self, thing: object) -> bool:
         """Whether nobody changes an object. It does not matter who else holds such a one."""
         cls = type(thing)
-        is_frozen = cls.__setattr__ is not object.__setattr__ or isinstance(thing, tuple)
+        # An error has its own `__setattr__` too, but `==` tells it from a copy.
+        refuses_changes = is_dataclass(cls) and cls.__setattr__ is not object.__setattr__
+        is_frozen = refuses_changes or isinstance(thing, tuple)
         is_a_container = isinstance(thing, Mutable) or is_python(cls.__module__)
         return not is_a_container and (is_frozen or cls in self._view.values)
 
@@ -168,10 +171,9 @@ class Builders:
 
     def _check_records(self, viewed: Viewed, owners: dict[int, str]) -> None:
         """A shape makes a record of its own. It would miss the changes of one that it shares."""
-        stored = viewed.placement.leaves(viewed.real).items() if viewed.computed else ()
-        shadowed = viewed.computed.keys() - viewed.placement.builders.keys()
-        hidden = [(name, value) for name, value in stored if name in shadowed]
-        for name, value in [*viewed.values().items(), *hidden]:
+        leaves = viewed.placement.leaves(viewed.real).items()
+        stored = [(path, value) for path, value in leaves if path not in viewed.placement.builders]
+        for name, value in [*stored, *viewed.computed.items()]:
             for part in held_by(value, stop_at=self._view.placements):
                 if id(part) not in owners or type(part) in self._view.placements:
                     continue
