@@ -114,7 +114,7 @@ def _may_hold(cls: type, name: str, value: typing.Any) -> bool:
         if hasattr(value, "fget"):
             return False
     if isinstance(value, property):
-        return all(
+        return not is_special(name) and all(
             part is None or _returns_at_once(part) for part in (value.fget, value.fset, value.fdel)
         )
     is_method = is_special(name) and callable(value)

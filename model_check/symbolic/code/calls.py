@@ -18,6 +18,7 @@ from collections.abc import Callable, Collection, Iterable
 from types import MethodType, UnionType
 from typing import Any, cast, get_args
 
+from ionian.model_check.symbolic.code.allowed_classes import is_special
 from ionian.model_check.symbolic.code.attributes import Trusted, attribute, looked_up
 from ionian.model_check.symbolic.code.loops import sum_of_generator
 from ionian.model_check.symbolic.code.per_node_calls import (
@@ -28,6 +29,7 @@ from ionian.model_check.symbolic.code.per_node_calls import (
 )
 from ionian.model_check.symbolic.code.strings import (
     LOGGING,
+    UnknownLogger,
     get_logger,
     is_plain,
     text_of,
@@ -102,7 +104,7 @@ def _type(value: object) -> type:
     if issubclass(found, Trusted):
         advice = "use only the methods of its interface"
         raise Undecided("the class of an object from the caller is not modelled", advice)
-    return found
+    return logging.Logger if found is UnknownLogger else found
 
 
 def is_instance(value: object, kinds: Any) -> bool:
@@ -128,9 +130,9 @@ def _range(*ends: Any) -> Any:
 
 def _extreme(plain: Any, pick: Callable[[int, int], int]) -> Any:
     def model(*values: Any, **options: Any) -> Any:
-        if len(values) != 1 and "default" in options:
-            raise TypeError("a default needs a single iterable")
-        if type(values[0] if values else None) is SortedPrefix and not values[1:] and not options:
+        if not values or (values[1:] and "default" in options):
+            raise TypeError("expected an iterable, or several values without a default")
+        if type(values[0]) is SortedPrefix and not values[1:] and not options:
             return values[0].extreme(is_max=plain is max)
         if "key" in options and len(values) == 1:  # Python asks for each key before the next item
             return plain(iterated(resolve(values[0])), **options)
@@ -238,14 +240,14 @@ def _as_stream(values: Any) -> Stream:
 
 def _any(values: Any) -> bool:
     stream = _as_stream(values)
-    return bool(stream.find(truth)) if stream.is_open() else any(map(truth, stream))
+    return bool(stream.find(truth)) if stream.is_open() else any(Stream(stream, truth))
 
 
 def _all(values: Any) -> bool:
     stream = _as_stream(values)
     if stream.is_open():
         return not stream.find(lambda item: not_(truth(item)))
-    return all(map(truth, stream))
+    return all(Stream(stream, truth))
 
 
 def _next(stream: Any, default: Any = _MISSING) -> Any:
@@ -335,11 +337,15 @@ def _bisect(plain: Any) -> Any:
         place = number("place of a bisection", lo, items.size)
         if key is not None and type(values) is not Range:
             items, key = _keys_of(items, cast("Items[int]", Stream(values, rank).take())), None
+
+        def is_before(position: int) -> Any:
+            return read_ahead(lambda: before(items.read(position), wanted))  # it may be outside
+
         if key is None:
             # A bisection ends between such neighbours, even if the list is not sorted.
-            now.run.define(any_of(place == lo, before(items.read(place - 1), wanted)))
-            now.run.define(any_of(place == items.size, not_(before(items.read(place), wanted))))
-            _exact_if_short(items, lambda i: i < lo or before(items.read(i), wanted) == (i < place))
+            now.run.define(any_of(place == lo, is_before(place - 1)))
+            now.run.define(any_of(place == items.size, not_(is_before(place))))
+            _exact_if_short(items, lambda i: i < lo or is_before(i) == (i < place))
         else:
             now.run.approximate("this bisection may end anywhere: search with `for` and `break`")
         return place
@@ -404,6 +410,8 @@ def changing(thing: object, name: str) -> Any:
     """The object whose attribute is about to change."""
     if not now.is_symbolic:
         return thing
+    if is_special(name):  # with `__dict__`, each field would be an item of another object
+        raise Undecided(f"setting `.{name}` is not modelled")
     thing = resolve(thing)
     if not isinstance(getattr(type(thing), name, None), property):  # its setter asks again
         now.path.writes.field(thing, name)
@@ -411,8 +419,7 @@ def changing(thing: object, name: str) -> Any:
 
 
 def _set_frozen(thing: object, name: str, value: object) -> None:
-    now.path.writes.field(thing, name)
-    object.__setattr__(thing, name, value)
+    object.__setattr__(changing(thing, name), name, value)
 
 
 def _natively(function: Callable[..., Any]) -> Callable[..., Any]:
@@ -458,10 +465,10 @@ def built_in_method(method: Any) -> Callable[..., Any] | None:
     if isinstance(owner, re.Pattern) and name in ("match", "fullmatch"):
         return _natively(method)
     if type(owner) is frozenset:
-        return cast("Callable[..., Any]", attribute(FrozenSet(members_of(owner)), name))
+        return with_keywords(attribute(FrozenSet(members_of(owner)), name))
     if type(owner) is str and name == "format":
         return functools.partial(with_braces, owner)
-    if type(owner) in (str, bytes, int):
+    if type(owner) in (str, bytes, int) and not is_special(name):  # `__hash__` varies
         return _natively(method)
     if (type(owner) in (dict, list) or isinstance(owner, tuple)) and name in _READERS:
         return method  # type: ignore[no-any-return]  # they compare and hash as the code would

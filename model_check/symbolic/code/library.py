@@ -5,6 +5,7 @@ from __future__ import annotations
 import copy
 import heapq
 import itertools
+import math
 import operator
 from collections import deque
 from collections.abc import Callable
@@ -19,6 +20,7 @@ from ionian.model_check.symbolic.code.strings import is_plain
 from ionian.model_check.symbolic.values.choices import as_int, resolve, type_of
 from ionian.model_check.symbolic.values.lists import Items, List, first_match, is_open
 from ionian.model_check.symbolic.values.records import is_record
+from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.streams import Derived, Stream
 from ionian.model_check.symbolic.values.terms import KINDS, greatest
@@ -67,7 +69,11 @@ class _Rank(Trusted):
         self._key = key
 
     def __call__(self, item: object) -> object:
-        return _totally_ordered(self._key(item))
+        def refuse_change(thing: object, name: str) -> None:
+            raise Undecided("a key for `heapq` has an effect")  # unlike `sorted`, it copies no list
+
+        with now.path.writes.fenced(refuse_change):
+            return _totally_ordered(self._key(item))
 
 
 def _totally_ordered(given: object) -> object:
@@ -78,6 +84,8 @@ def _totally_ordered(given: object) -> object:
             _totally_ordered(part)
     elif is_record(value) and has_a_written_order(type(value)):
         _totally_ordered(tuple(getattr(value, f.name) for f in fields(value) if f.compare))
+    elif type(value) is float and math.isnan(value):
+        raise Undecided("NaN is not modelled for `heapq`")
     elif type(value) not in KINDS and not isinstance(value, int | str | None):
         raise Undecided("this order is modelled for `sorted`, but not for `heapq`")
     return value

@@ -9,6 +9,7 @@ import collections.abc
 import hashlib
 import importlib
 import inspect
+import logging
 import numbers
 import operator
 import pkgutil
@@ -225,7 +226,7 @@ class Program(hooks.Program):
         if not allowed_classes.may_be_constant(thing):
             self._refuse(f"`{name}` holds a {kind.__name__}, which is not modelled")
         self.is_transparent &= kind.__name__ in allowed_classes.WITHOUT_CONTENT
-        return [(name, getattr(thing, "func", None))]
+        return [(name, getattr(thing, "name" if kind is logging.Logger else "func", None))]
 
     def _class(self, cls: type, name: str) -> list[tuple[str, object]]:
         self._classes.add(cls)

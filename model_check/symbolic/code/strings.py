@@ -8,7 +8,7 @@ import logging
 import re
 from collections.abc import Callable, Iterable
 from contextlib import suppress
-from typing import Any, cast
+from typing import Any, NoReturn, cast
 
 from ionian.model_check.symbolic.code.allowed_classes import is_own
 from ionian.model_check.symbolic.values.choices import Choice, as_int, cases_of, resolve, type_of
@@ -32,7 +32,7 @@ _IN_A_RECORD = {"message", "asctime", *vars(logging.makeLogRecord({}))}
 
 def is_plain(value: object) -> bool:
     """Whether a value is a number, a string or a tuple of such, with no model in it."""
-    if type(value) is tuple or type(value) is frozenset:
+    if type(value) is tuple:  # not a set, whose order would show in its string
         return all(map(is_plain, value))
     return value is None or type(value) in (int, bool, str, bytes, float, range, type)
 
@@ -56,7 +56,8 @@ def text_of(value: Any, convert: Callable[[object], str] = repr) -> str | Text:
             raise TypeError(f"{method.__name__} returned non-string")
         return Text.of(found)
     if isinstance(value, enum.Enum):
-        return convert(value)
+        shown = convert(value)
+        return shown if has_str or is_plain(value._value_) else Text()
     if has_str and isinstance(value, BaseException):
         if not all(is_plain(part) or isinstance(part, Term | Text) for part in value.args):
             raise Undecided("formatting an error that holds an object is not modelled")
@@ -80,6 +81,8 @@ def _shown_in(value: Any) -> Iterable[object]:
         return _only_terms([item for _, item in value.rows.cases()])
     if isinstance(value, Table):
         return _only_terms([item for _, item in value.cases()])
+    if isinstance(value, set | frozenset):
+        return _only_terms(list(value))
     if isinstance(value, tuple | list):
         return value
     if isinstance(value, BaseException):
@@ -218,9 +221,24 @@ def _is_enabled(level: int, /) -> bool:
     return found
 
 
+class UnknownLogger(logging.Logger):
+    """A logger with an unknown name, which may be any other logger."""
+
+    def __init__(self) -> None:
+        """It has no fields, so any two are alike as constants."""
+
+    def _refuse(self, *_: object) -> NoReturn:
+        raise Undecided("comparing loggers is not modelled")
+
+    __eq__ = __hash__ = _refuse
+
+    def __repr__(self) -> str:
+        return "<Logger>"
+
+
 def get_logger(name: Any = None) -> logging.Logger:
-    """All loggers have the same model. So one serves for each name with a symbolic id in it."""
-    return logging.getLogger(__name__ if type(name) is Text else name)
+    """Each unknown name gets a new object, because a container skips `==` for the same one."""
+    return UnknownLogger() if type(name) is Text else logging.getLogger(name)
 
 
 LOGGING: dict[str, Callable[..., object]] = {

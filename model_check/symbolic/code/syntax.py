@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import ast
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from typing import Any, TypeAlias, cast
 
 HOOKS = "<the hooks of the proof>"
@@ -72,6 +72,27 @@ def assigned(*nodes: ast.AST) -> list[str]:
             children.remove(node.target)
         found.update(assigned(*children))
     return sorted(found)
+
+
+def declarations_in(nodes: Iterable[ast.AST]) -> Iterator[ast.AST]:
+    """What acts in a scope without a hook: `global`, `nonlocal`, and annotations that run code."""
+    for node in nodes:
+        if isinstance(node, ast.Global | ast.Nonlocal):  # it holds even if no path reaches it
+            yield node
+        elif isinstance(node, ast.FunctionDef):
+            types = [node.returns, *[getattr(n, "annotation", None) for n in ast.walk(node.args)]]
+            yield from (each for each in types if each and has((ast.Call, ast.NamedExpr), each))
+        elif not isinstance(node, ast.expr):
+            yield from declarations_in(ast.iter_child_nodes(node))
+
+
+def yields(nodes: Iterable[ast.AST]) -> bool:
+    """Whether these nodes make their function a generator."""
+    return any(
+        isinstance(node, ast.Yield | ast.YieldFrom) or yields(ast.iter_child_nodes(node))
+        for node in nodes
+        if not isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef | ast.Lambda)
+    )
 
 
 def read_later(*nodes: ast.AST) -> set[str]:
