@@ -6,7 +6,6 @@ inputs that break them.
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Callable, Hashable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -43,8 +42,6 @@ class Start:
     facts: list[Any]
     points: Points
     inputs: dict[str, Term]
-    uses: Counter[str]
-    """The labels so far. No later input may get one of them."""
 
 
 class WithFacts(PathState):
@@ -99,22 +96,21 @@ class WithFacts(PathState):
         """Assume facts about the first state. If they are only formulas, later paths reuse them.
 
         Facts about all indexes for which the state `is_built` count as true, but are not used.
+        `state` may draw only the spec's variables, which are drawn when they are first read. A
+        later path draws them under the same labels, so these facts are about them, too.
         """
         start = self.search.starts.get(key)
         if start is None:
             inputs, defined, points = len(self.inputs), len(self.facts), self.points
             self.points = {}
             facts = state()
-            start = Start(
-                facts, self.points, dict([*self.inputs.items()][inputs:]), self.uses.copy()
-            )
+            start = Start(facts, self.points, dict([*self.inputs.items()][inputs:]))
             self.points = points
             if not self.script.position and all(type(f) in (bool, Bool, Universal) for f in facts):
                 start.facts = [*[*self.facts.values()][defined:], *facts]
                 self.search.starts[key] = start
         self.points |= start.points
         self.inputs |= start.inputs
-        self.uses = self.uses | start.uses
         for fact in start.facts:
             if is_built and type(fact) is Universal:
                 self.known[key_of(fact.formula)] = None

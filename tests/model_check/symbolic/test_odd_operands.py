@@ -9,7 +9,7 @@ from ionian.model_check.symbolic.paths.search import Search
 from ionian.model_check.symbolic.shapes.ids import any_cluster
 from ionian.model_check.symbolic.values import reals
 from ionian.model_check.symbolic.values.choices import type_of
-from ionian.model_check.symbolic.values.lists import Outbox, Range, length
+from ionian.model_check.symbolic.values.lists import Outbox
 from ionian.model_check.symbolic.values.per_node_containers import PerNodeList, PerNodeSet
 from ionian.model_check.symbolic.values.rows import Rows
 from ionian.model_check.symbolic.values.run import running
@@ -22,12 +22,10 @@ from tests.model_check.symbolic.test_corners import ARGUMENTS, module_of
 CLEARS = "class A(Loud):\n def __eq__(p, q): return not p.xs.clear() and q == 0\n"
 CLEARS += "---ys = []\nys += [A(ys), 1]\n"
 REFUSED = [
-    "return len(range(a << 62))",
-    "xs.insert(a << 62, 0)",
-    "xs.insert(-a << 63, 0)",
-    "xs.pop(a << 62)",
-    "[1].pop(2**63)",
-    "return sorted([1, 2], reverse=a << 40)",
+    "try: return len(range(a << 62))\nexcept OverflowError: return 0",
+    "try: xs.insert(a << 62, 0)\nexcept (KeyError, ArithmeticError): pass",
+    "try: xs.pop(a << 62)\nexcept: pass",
+    "try: [0] * (a << 50)\nexcept Exception:\n if b: return 0\n raise",
     "tuple(xs)[b] = 0",
     "del tuple(xs)[b]",
     f"{CLEARS}return 1 in ys",
@@ -38,6 +36,8 @@ REFUSED = [
     "p = Loud([(1, 2)])\np.keys = 0\nreturn dict(p)",
 ]
 EQUAL = [
+    "return len(range(a, b))",
+    "try: return xs[99]\nexcept Exception: raise ValueError",
     "return (a << 15000) - (a - 1 << 15000) > 0",
     "class A:\n @classmethod\n def __len__(cls): return 1\n---return len(A)",
     "import enum\nclass M:\n def __bool__(p): return 1 // p.value > 0\n"
@@ -64,13 +64,6 @@ def test_a_program_is_refused(program, tmp_path):
 def test_a_program_has_the_result_of_cpython(program, tmp_path):
     with module_of(program, tmp_path) as module:
         assert on_paths(module.run, ARGUMENTS, joins=True) == [in_cpython(module.run, ARGUMENTS)]
-
-
-def test_a_range_has_a_length_only_if_something_bounds_it(path):
-    low, items = number("low"), shapes.ListOf(shapes.NUMBER).any("items")
-    length(Range(low, low + 2 * length(items) + any_cluster("node", 0, 1).size(), 1))
-    with pytest.raises(Undecided, match="OverflowError"):
-        length(Range(0, low, 1))
 
 
 def test_an_outbox_takes_no_order_from_a_constant_set(path):

@@ -138,10 +138,3 @@ def test_a_search_in_a_spec_takes_no_refusal_for_a_match():
     node = Mock(binder=Mock(domain=Mock(ir.IndexDomain, sequence=None)))
     with running(next(Search(30, "").paths())), pytest.raises(Undecided, match="`first`"):
         Evaluation._First(evaluation, node, {}, Side.EXACT)
-
-
-def test_no_input_gets_the_label_of_one_in_a_reused_clause():
-    for path in Search(30, "", scripts=[[], []]).paths():
-        with running(path):
-            path.assume_once("a clause", lambda: [number("n") == 1], is_built=False)
-            assert path.is_possible(number("n") == 2)

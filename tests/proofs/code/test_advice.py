@@ -259,6 +259,9 @@ IN_CLASSES = {
 NO_REWRITES = [
     "in a step of its own",  # for a variant, which the tutorial writes in that way
     "read the fields behind",  # as the examples' variants do
+    "read the fields from which",  # as the shipped clauses do
+    "leave it to `client_request`",  # as the shipped mapping does
+    "raise one of the package's errors",  # as the shipped cores do
     "read only this node's entries",  # as the shipped clauses do
     "make its Entries before",  # `test_holders.py` proves that form
     "remove that guard", "remove that parameter",  # of a variant: see `test_composition.py`
