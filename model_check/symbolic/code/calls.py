@@ -429,6 +429,9 @@ def _natively(function: Callable[..., Any]) -> Callable[..., Any]:
         given = list(map(resolve, arguments))
         if function.__name__ in ("join", "bytes"):  # a tuple is the same to these
             given = [tuple(a) if type(a) in (List, Stream) else a for a in given]
+        is_of_a_set = function.__name__ == "join" and [*map(type, given)] == [frozenset]
+        if is_of_a_set and type(function(*given)) is str:
+            return terms.Text(is_filled=False)  # its order is unknown
         if not all(map(is_plain, given)):
             raise Undecided(f"`{function.__name__}` of a symbolic value is not modelled")
         return modelled(function(*given))

@@ -6,6 +6,7 @@ No path runs the import of a module. A proof sees only the values that it has le
 from __future__ import annotations
 
 import ast
+import sys
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from functools import lru_cache
@@ -13,6 +14,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ionian.folders import path_of
+from ionian.model_check.symbolic.code.allowed_classes import is_python, varies
 
 _ALWAYS_ALIKE = {
     "abc", "bisect", "collections", "dataclasses", "enum", "functools", "heapq", "itertools",
@@ -65,6 +67,8 @@ def _parts_in(text: bytes, file: str, package: str) -> list[_Part]:
             parts.append(_Part(name, {alias.name}, []))
             if path_of(source).partition("/")[0] not in (package, *_ALWAYS_ALIKE):
                 foreign.add(name)
+                if isinstance(node, ast.ImportFrom) and _is_a_setting(source, alias.name):
+                    parts.append(_Part("", set(), [Use(name, file, node.lineno)]))
     for name, nodes in bodies:
         parts.append(part := _Part(name, set(), []))
         for node in nodes:
@@ -80,6 +84,13 @@ def _parts_in(text: bytes, file: str, package: str) -> list[_Part]:
                 case ast.FunctionDef(decorator_list=marks) | ast.ClassDef(decorator_list=marks):
                     part.calls.update(ast.unparse(each).rpartition(".")[2] for each in marks)
     return parts
+
+
+def _is_a_setting(source: str, name: str) -> bool:
+    """`from sys import platform` makes a constant, although no line of the import reads it."""
+    module = sys.modules.get(source) if is_python(source) else None
+    is_data = isinstance(getattr(module, name, None), int | str | list)
+    return module is not None and is_data and varies(module, name)
 
 
 def _evaluated_with(node: ast.AST) -> Iterator[ast.AST]:

@@ -145,7 +145,7 @@ class Program(hooks.Program):
         self._modules: list[str] = []
         self._sources: dict[str, Source] = {}
         self._rewritten: dict[FunctionType, Rewritten] = {}
-        self._merges: dict[int, bool] = {}
+        self._rewritten_codes: set[int] = set()
         self._classes: set[type] = set()
         self._plain: dict[FunctionType, CodeType] = {}
         root = importlib.import_module(package)
@@ -348,8 +348,7 @@ class Program(hooks.Program):
             # A function without a name here was made after the import. Its maker has a name.
             name = self._names.get(function, f"{function.__module__}:{function.__qualname__}")
             found = self._rewritten[function] = self._rewrite(code, name)
-            self._merges |= {id(inner): False for inner in codes_in(found.code)}
-            self._merges[id(found.code)] = found.merges
+            self._rewritten_codes.update(map(id, codes_in(found.code)))
         self._plain[function] = code
         function.__code__ = self._rewritten[function].code
 
@@ -362,19 +361,16 @@ class Program(hooks.Program):
             _REWRITTEN[code, file, name] = self._sources[file].rewritten(code, name)
         return _REWRITTEN[code, file, name]
 
-    def prepare(self, function: FunctionType) -> bool:
-        """Rewrite a function, unless that is done. Returns whether to merge its paths."""
+    def prepare(self, function: FunctionType) -> None:
+        """Rewrite a function, unless that is done."""
         if function in self._names:  # a generator may be called, and never entered
             self.executed.add(self._names[function])
-        merges = self._merges.get(id(function.__code__))
-        if merges is not None:
-            return merges
+        if id(function.__code__) in self._rewritten_codes:
+            return
         if is_python(function.__globals__.get("__name__")):
             raise Undecided(f"`{function.__module__}.{function.__qualname__}` is not modelled")
-        if not is_own(function):
-            return False
-        self._swap(function)
-        return self._merges[id(function.__code__)]
+        if is_own(function):
+            self._swap(function)
 
     def has_class(self, cls: type) -> bool:
         """Whether a class is part of the code."""

@@ -18,8 +18,6 @@ from ionian.model_check.symbolic.code.syntax import HOOKS
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.spec.language.errors import short_path
 
-_SCALARS = {"bool", "int", "int | None"}
-
 
 @dataclass(frozen=True)
 class Rewritten:
@@ -27,8 +25,6 @@ class Rewritten:
 
     code: CodeType
     source: Marked
-    merges: bool
-    """Whether it seems to compute a number or a flag without an effect. This is only a hint."""
 
 
 def codes_in(code: CodeType) -> Iterator[CodeType]:
@@ -75,7 +71,7 @@ class Source:
         node, kept = pickle.loads(pickled), pickle.loads(pickled)
         mark_blocks(node, name)
         source = Marked(name, self._file, kept, mark_blocks(kept, name))
-        return Rewritten(self._compiled(node, code, name), source, _merges(node))
+        return Rewritten(self._compiled(node, code, name), source)
 
     def _definition(self, code: CodeType) -> Definition:
         place = code.co_name, code.co_firstlineno
@@ -161,14 +157,3 @@ def _place_of(node: Definition) -> tuple[str, int]:
     if isinstance(node, ast.Lambda):
         return "<lambda>", node.lineno
     return node.name, min([node.lineno, *[d.lineno for d in node.decorator_list]])
-
-
-def _merges(node: Definition) -> bool:
-    if isinstance(node, ast.Lambda) or node.returns is None:
-        return False
-    changes = any(
-        isinstance(inner, ast.Attribute | ast.Subscript) and not isinstance(inner.ctx, ast.Load)
-        for inner in ast.walk(node)
-    )
-    loops = any(isinstance(inner, ast.For | ast.While) for inner in ast.walk(node))
-    return ast.unparse(node.returns) in _SCALARS and not changes and not loops

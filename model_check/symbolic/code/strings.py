@@ -227,10 +227,13 @@ class UnknownLogger(logging.Logger):
     def __init__(self) -> None:
         """It has no fields, so any two are alike as constants."""
 
-    def _refuse(self, *_: object) -> NoReturn:
-        raise Undecided("comparing loggers is not modelled")
+    def __eq__(self, other: object) -> bool:
+        if other is not None:
+            raise Undecided("comparing loggers is not modelled")
+        return False
 
-    __eq__ = __hash__ = _refuse
+    def __hash__(self) -> NoReturn:
+        raise Undecided("comparing loggers is not modelled")
 
     def __repr__(self) -> str:
         return "<Logger>"

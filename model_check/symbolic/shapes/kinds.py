@@ -35,7 +35,7 @@ from ionian.model_check.symbolic.values.clusters import (
 from ionian.model_check.symbolic.values.lists import Items
 from ionian.model_check.symbolic.values.per_node_containers import PerNodeDict, PerNodeSet
 from ionian.model_check.symbolic.values.ratios import Ratio, share
-from ionian.model_check.symbolic.values.reals import INEXACT, Real
+from ionian.model_check.symbolic.values.reals import INEXACT, Real, is_marked_inexact
 from ionian.model_check.symbolic.values.records import field_names, undeclared_in, with_parts
 from ionian.model_check.symbolic.values.rows import Rows
 from ionian.model_check.symbolic.values.run import now
@@ -118,7 +118,9 @@ BYTES = Scalar(bytes)
 
 class _AnyTime(Scalar):
     def has(self, value: Any) -> bool:
-        return type(value) is Real or (type(value) in (int, float) and math.isfinite(value))
+        if type(value) is Real:
+            return not is_marked_inexact(value.z)
+        return type(value) in (int, float) and math.isfinite(value)
 
 
 TIME = _AnyTime(float)
@@ -126,6 +128,9 @@ TIME = _AnyTime(float)
 
 
 class _AnyFloat(_AnyTime):
+    def has(self, value: Any) -> bool:
+        return type(value) is Real or super().has(value)
+
     def any(self, name: str) -> Any:
         return super().any(name + INEXACT)
 
@@ -149,7 +154,7 @@ class Deadline(Shape):
 
     def has(self, value: Any) -> bool:
         is_long_ago = type(value) is type(self._long_ago) and value == self._long_ago
-        return TIME.has(value) or is_long_ago
+        return self._time.has(value) or is_long_ago
 
 
 class _AnyShare(Shape):

@@ -172,15 +172,19 @@ def _constant(value: Any) -> float:
     return float(value)
 
 
+def is_marked_inexact(term: z3.ExprRef) -> bool:
+    """Whether a float may come from an input that is no time. It may then be infinite, or NaN."""
+    return any(INEXACT in each.decl().name() for each in _cases_of(term))
+
+
 def _is_inexact(term: z3.ExprRef) -> bool:
     """Whether a float is not known to be a time. A choice between constants is none."""
     cases = _cases_of(term)
-    is_marked = any(INEXACT in each.decl().name() for each in cases)
     constants = [
         abs(z3.simplify(each).as_fraction()) for each in cases if z3.is_rational_value(each)
     ]
     is_huge = any(each > _LARGEST_CONSTANT for each in constants)
-    return is_marked or is_huge or len(constants) == len(cases)
+    return is_marked_inexact(term) or is_huge or len(constants) == len(cases)
 
 
 def _cases_of(term: z3.ExprRef) -> list[z3.ExprRef]:

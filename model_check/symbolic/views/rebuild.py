@@ -54,6 +54,8 @@ class Builders:
         self.readings: list[range] = []
         """The times at which readers ran. The records that they make have no identity to keep."""
         self._began = 0
+        self._unmet: set[int] = set()
+        """What the stored fields own, until `_check_records` meets it."""
         self._stored: Collection[int] = ()
         """As of the last check: the holders, and the containers of the stored fields."""
         self.renewal = Renewal(self._own_parts)
@@ -166,6 +168,7 @@ class Builders:
         for field, _, pair in paired:
             if not self._is_a_value(pair.real):
                 owners[id(pair.real)] = field.label
+        self._unmet = set(self._stored)
         for shaped in objects:
             self._check_records(viewed_of(shaped.thing), owners)
 
@@ -180,9 +183,16 @@ class Builders:
                 is_a_container = isinstance(part, Mutable) or is_python(type(part).__module__)
                 owning_field = owners[id(part)].rpartition(".")[2]
                 is_at_home = part is value and owning_field == name.rpartition(".")[2]
-                if is_record(part) or not (is_a_container or is_at_home):
+                is_copied = is_record(part) and not (is_at_home and self._is_first_owner(part))
+                if is_copied or not (is_a_container or is_at_home):
                     reason = f"{owners[id(part)]} and {viewed.placement.name}.{name} are the same"
                     raise Undecided(f"{reason} object", "copy it")
+
+    def _is_first_owner(self, counters: object) -> bool:
+        """A dataclass of counters may be in one stored field. A list of any length forgets it."""
+        is_first = id(counters) in self._unmet
+        self._unmet.discard(id(counters))
+        return is_first and (not now.is_symbolic or now.run.writes.knows(counters))
 
     def _may_be_held(self, real: object, since: int) -> bool:
         """Whether only this field can change an object. After a loop, no older local name may."""

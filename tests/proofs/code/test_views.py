@@ -491,7 +491,8 @@ UNFAITHFUL = {
     ),
     "a builder catches the error of an empty maximum": (
         "self._x = False", "self._x = True", "bool: return p._x",
-        "try: max(p.config.learners)\n    except: return False\n    return p.kept", "_x may differ",
+        "x = False\n    try: max(p.config.learners); x = p.kept\n    finally: return x",
+        "_x may differ",
     ),
 }  # fmt: skip
 

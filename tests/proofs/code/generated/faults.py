@@ -95,7 +95,7 @@ FAULTS = {
         (f"{_ENGINE}/shapes/objects.py", "    _forget_records_like(value)", "")
     ],
     "constant floats are exact": [
-        (f"{_ENGINE}/values/reals.py", " or all(map(z3.is_rational_value, cases))", "")
+        (f"{_ENGINE}/values/reals.py", " or len(constants) == len(cases)", "")
     ],
     "a clause may count the watched nodes": [
         (f"{_ENGINE}/values/rows.py", "focus is None", "True")
