@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import ast
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from functools import cached_property
 from pathlib import Path
 from types import ModuleType
@@ -25,7 +25,7 @@ from ionian.conformance.refactor_check.source_diff.revision import (
 from ionian.conformance.refactor_check.source_diff.statements import Version, module_of
 from ionian.conformance.scenarios.global_state import GlobalState
 from ionian.conformance.scenarios.runs import Runs
-from ionian.folders import FOLDERS, folder_of, path_of
+from ionian.folders import folder_of
 from ionian.model_check.shared.loading.spec_modules import files_of
 from ionian.model_check.symbolic.proving.trusted_files import trusted_files
 from ionian.spec.language import IonianError
@@ -43,6 +43,11 @@ def _have_one_tree(old: bytes | None, new: bytes | None) -> bool:
         return old == new or ast.dump(plain_tree(old)) == ast.dump(plain_tree(new))
     except (SyntaxError, ValueError):
         return False
+
+
+def _types_in(tree: ast.Module) -> list[str]:
+    parts = [getattr(n, "annotation", None) or getattr(n, "returns", None) for n in ast.walk(tree)]
+    return [ast.dump(part) for part in parts if part]
 
 
 class Versions:
@@ -149,16 +154,24 @@ class Versions:
         old = read_files(top, self.revision, new)
         return not all(_have_one_tree(old.get(f), with_lf(p.read_bytes())) for f, p in new.items())
 
-    def imports_other_code(self) -> bool:
-        """Whether the new version imports a module whose changes git does not show."""
-        modules = []
-        for node in (node for tree in self.new.trees.values() for node in ast.walk(tree)):
+    @cached_property
+    def changes_types(self) -> bool:
+        """Whether an annotation of the core differs. No run reads it, but the proof may."""
+        old, new = self.old, self.new
+        files = old.files_of_the_core & new.files_of_the_core & {*self.edited_files}
+        return any(_types_in(old.trees[f]) != _types_in(new.trees[f]) for f in files)
+
+    def imports_other_code(self, files: Collection[str] = ()) -> bool:
+        """Whether these new files, or any, import a module that is not compared with its past."""
+        modules, trees = [], self.new.trees
+        for node in (node for file in files or trees for node in ast.walk(trees[file])):
             if isinstance(node, ast.Import):
                 modules += [alias.name for alias in node.names]
             elif isinstance(node, ast.ImportFrom) and not node.level:
                 modules.append(node.module or "")
-        folders = {path_of(module).partition("/")[0] for module in modules}
-        return not folders <= {*FOLDERS, *sys.stdlib_module_names}
+        compared = {module_of(file) for file in self.new.files}
+        others = {module.partition(".")[0] for module in {*modules} - compared}
+        return not others <= sys.stdlib_module_names
 
     def is_own(self, file: str) -> bool:
         """Whether a file belongs to this implementation."""

@@ -89,6 +89,7 @@ _SHOWN = (
     "state", "phase", "chosen", "_proposed", "_promises", "_accepted", "_highest_seen", "_votes",
 )  # fmt: skip
 _ROLES: dict[type, str] = {Proposer: "Proposer", Acceptor: "Acceptor", Learner: "Learner"}
+_ONLY_THE_READY = Claim("Only the Ready keeps its list of messages.")
 _KNOWS_ITS_DISK = Claim("The machine knows which state its disk has, or will have.")
 
 
@@ -308,6 +309,7 @@ class PreState(Frame):
             now.run.claim(_KNOWS_ITS_DISK, same(on_disk(machine), disk))
             is_kept = not self._sends or machine._outbox is self.box
             now.run.claim("Only a Ready empties the outbox.", is_kept)
+            now.run.claim(_ONLY_THE_READY, if_present(handed, self._stays_watched))
 
         return check
 
@@ -354,10 +356,13 @@ class PreState(Frame):
         now.run.claim("A Ready takes the outbox.", all_of(ready.messages is self.box, is_new))
         now.run.claim("After `ready`, a write is in flight.", not_(is_none(machine._handed_over)))
         now.run.claim(_KNOWS_ITS_DISK, same(on_disk(machine), disk))
-        # Later calls watch this list only there. The check of shapes allows it no second field.
-        is_watched = if_present(machine._handed_over, lambda kept: kept.messages is self.box)
-        is_held = any(part is self.box for part in held_by(self.real))
-        now.run.claim("Only the Ready keeps its list of messages.", implies(is_held, is_watched))
+        now.run.claim(_ONLY_THE_READY, self._stays_watched(self.box))
+
+    def _stays_watched(self, messages: object) -> bool:
+        """Later calls watch this list only in the Ready. The shapes allow it no second field."""
+        is_watched = mapped(self.w.machine._handed_over, lambda kept: kept.messages is messages)
+        is_held = any(part is messages for part in held_by(self.real))
+        return implies(is_held, same(is_watched, True))
 
     def restart(self) -> None:
         """A machine starts from a state that it has had. The spec has its steps up to there."""

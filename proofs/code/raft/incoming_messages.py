@@ -23,10 +23,12 @@ from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, implies, not_, number
 from ionian.model_check.symbolic.values.writes import fields_of
 from ionian.proofs.code.mapped import Carried
+from ionian.proofs.code.raft.fields import SNAPSHOT
 from ionian.proofs.code.raft.inner import INDEX
 from ionian.proofs.code.raft.pre_state import PreState, any_log, columns
 from ionian.proofs.code.raft.world import SymbolicNames
 
+_SNAPSHOT = ("Snapshot", Snapshot.__name__)
 RELEASED = {
     "vote_requests": "released_requests",
     "vote_replies": "released_votes",
@@ -81,7 +83,10 @@ def from_outside(pre_state: PreState, kind: type[Message]) -> Arrival:
 
     Nothing is known of such a message, so the node must not act on it, except by adopting its term.
     """
-    w, m = pre_state.world, _any_message(pre_state, kind, {})
+    # Only a peer has claimed that its snapshots have this cluster's state.
+    names = [name for name, field in kind.__dataclass_fields__.items() if field.type in _SNAPSHOT]
+    snapshots = {name: SNAPSHOT.any(f"m.{name}") for name in names}
+    w, m = pre_state.world, _any_message(pre_state, kind, snapshots)
     now.run.assume(not_(is_unseen(pre_state.voters, m.sender)))  # a member that sends is watched
     is_from_peer = holds_item(w.peers, m.sender)
     now.run.assume(not_(all_of(is_from_peer, m.receiver == w.me, _has_usual_numbers(m))))
@@ -90,9 +95,10 @@ def from_outside(pre_state: PreState, kind: type[Message]) -> Arrival:
     may_change = any_of(w.node.config.dynamic_members, has_changed)
     is_known = any_of(is_from_peer, m.sender == w.me, m.sender <= 0, m.sender >= LIMIT)
     now.run.assume(implies(may_change, is_known))
-    if isinstance(m, messages.AppendEntries):
-        m.entries.first_index = NUMBER.any("any first index")
-        m.entries.commands = ListOf(BYTES).any("any commands")
+    for part in fields_of(m).values():
+        if type(part) is Entries:
+            part.first_index = NUMBER.any("any first index")
+            part.commands = ListOf(BYTES).any("any commands")
     return Arrival(m, is_from_a_peer=False)
 
 
@@ -118,7 +124,7 @@ def _any_field(
     if type_ in ("Entries", Entries.__name__):
         follows = issubclass(kind, messages.AppendEntries) and name == "entries"
         return _any_entries(before["prev_log_index"] if follows else NUMBER.any(f"m.{name}.after"))
-    if type_ in ("Snapshot", Snapshot.__name__):
+    if type_ in _SNAPSHOT:
         return pre_state.any_snapshot(f"m.{name}")
     shapes = {
         "bool": FLAG,

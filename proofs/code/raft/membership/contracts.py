@@ -196,7 +196,7 @@ def _test_true_as_an_id() -> None:
             found = _after_a_change(first, voters, learners)
         except Exception:  # a refusal, or a fault that the obligation of its call reports
             continue
-        if result(members_in, result(found.encode)) != found:
+        if _parts_of(result(members_in, result(found.encode))) != _parts_of(found):
             now.run.show("members", found.__repr__)
             now.run.claim("A node refuses an id that it cannot encode.", False)
 
@@ -227,12 +227,18 @@ def _test_encoding() -> None:
         given, rest = Members(*groups), rests[number % len(rests)]
         rest = rest if number else bytes(_LONG)
         data = result(given.encode) + rest
-        if not data.startswith(MARK) or result(_read, data) != (given, rest, True):
+        if not data.startswith(MARK) or result(_read, data) != (_parts_of(given), rest, True):
             now.run.show("members", given.__repr__)
             now.run.claim("Encoded members are read as they were written.", False)
 
 
-def _read(data: bytes) -> tuple[Members | None, bytes, bool]:
-    parts, snapshot = (members_in(data), without_members(data)), Snapshot(1, 1, data)
-    now.run.claim("A snapshot reads its own data.", (snapshot.members, snapshot.state) == parts)
+def _parts_of(found: Members | None) -> object:
+    """The code's own `==` may skip a group."""
+    return None if found is None else (type(found), fields_of(found))
+
+
+def _read(data: bytes) -> tuple[object, bytes, bool]:
+    parts, snapshot = (_parts_of(members_in(data)), without_members(data)), Snapshot(1, 1, data)
+    own = _parts_of(snapshot.members), snapshot.state
+    now.run.claim("A snapshot reads its own data.", own == parts)
     return *parts, bool(ENCODED.match(data))
