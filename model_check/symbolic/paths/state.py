@@ -73,6 +73,9 @@ class PathState(Knowledge, Setup, Run):
         self._merge: Merge | None = None
         """The branch that is running, while `forks.py` merges those of an expression."""
 
+        self.catches_overflow = False
+        """Whether the code would go on after an OverflowError."""
+
         self.uses: Counter[str] = Counter()
         """How many inputs have got each name."""
         self.renewing = False

@@ -2,7 +2,7 @@
 
 Only one line assigns `Attempt.number`, so it first counts as a constant. If a call then stores
 `Attempt(number + 1)`, that obligation stays open, and names the field. The next proof gives the
-field any value of its type. It is a whole proof of its own, and takes no outcome from the first.
+field any value of its type. It is a whole proof of its own, and takes no success from the first.
 """
 
 from __future__ import annotations
@@ -26,9 +26,19 @@ def prove_until_shapes_fit(load: Load, prove: Callable[[Load], CodeProof]) -> Co
         found = {doubt.changing_field for doubt in proof.doubts if doubt.changing_field}
         if found <= known:
             break
+        earlier = proof
         proof = prove(partial(_with_changing_fields, load, known | found))
         proof.began = began
+        _keep_failed_claims(earlier, proof)
     return proof
+
+
+def _keep_failed_claims(earlier: CodeProof, later: CodeProof) -> None:
+    """The later proof may end at a limit before it gets to them, and so seem not to apply."""
+    failed = {(each.name, each.node): each.failed_claim for each in earlier.outcomes}
+    for each in later.outcomes:
+        if not each.is_proved:
+            each.failed_claim = each.failed_claim or failed.get((each.name, each.node))
 
 
 def _with_changing_fields(load: Load, fields: Iterable[str]) -> ProofTarget:

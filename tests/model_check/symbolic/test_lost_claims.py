@@ -7,6 +7,7 @@ import pytest
 
 from ionian.model_check.symbolic.paths.search import Search
 from ionian.model_check.symbolic.proving import prover
+from ionian.model_check.symbolic.proving.changing_fields import prove_until_shapes_fit
 from ionian.model_check.symbolic.proving.obligations import Settings
 from ionian.model_check.symbolic.proving.results import Doubt, Outcome
 from ionian.model_check.symbolic.proving.runner import prove_all
@@ -14,7 +15,7 @@ from ionian.model_check.symbolic.spec.state import Spec, State
 from ionian.model_check.symbolic.spec.values import Members, Quorum, Universe
 from ionian.model_check.symbolic.values.clusters import Cluster, Tally
 from ionian.model_check.symbolic.values.run import now, running
-from ionian.model_check.symbolic.values.signals import PathEnd, Undecided, Violation
+from ionian.model_check.symbolic.values.signals import Claim, PathEnd, Undecided, Violation
 from ionian.model_check.symbolic.values.terms import flag, implies, number
 from tests.model_check.symbolic.programs import imported
 from tests.model_check.symbolic.test_verdicts import tally, target
@@ -186,3 +187,15 @@ def test_a_set_within_a_member_has_no_order():
     rising, falling = (Members([(True, n) for n in order]) for order in ((1, 2), (2, 1)))
     assert Members([(True, (0, rising))]).has((0, falling))
     assert not Members([(True, (0, rising))]).has((0, Members([(True, 1)])))
+
+
+def test_a_proof_with_wider_shapes_keeps_a_failed_claim():
+    def proof(doubt, failed):
+        outcomes = [Outcome("a call", 0, doubts=[doubt], failed_claim=failed)]
+        return MagicMock(refuted=None, stopped="", doubts=[doubt], outcomes=outcomes)
+
+    failed = Claim("false")
+    proofs = [proof(Doubt("", "", changing_field="A.n"), failed), proof(Doubt("a limit", ""), None)]
+    assert (
+        prove_until_shapes_fit(target, lambda _: proofs.pop(0)).outcomes[0].failed_claim is failed
+    )

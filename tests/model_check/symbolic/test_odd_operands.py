@@ -26,6 +26,9 @@ REFUSED = [
     "try: xs.insert(a << 62, 0)\nexcept (KeyError, ArithmeticError): pass",
     "try: xs.pop(a << 62)\nexcept: pass",
     "try: [0] * (a << 50)\nexcept Exception:\n if b: return 0\n raise",
+    "try: len(range(a << 62))\nfinally: return 0",
+    "try: len(range(a << 62))\nexcept Exception: raise ValueError",
+    "try: list(range(a))\nexcept MemoryError: pass",
     "tuple(xs)[b] = 0",
     "del tuple(xs)[b]",
     f"{CLEARS}return 1 in ys",
@@ -37,7 +40,7 @@ REFUSED = [
 ]
 EQUAL = [
     "return len(range(a, b))",
-    "try: return xs[99]\nexcept Exception: raise ValueError",
+    "try: return xs[99]\nexcept Exception: return len(range(a))",
     "return (a << 15000) - (a - 1 << 15000) > 0",
     "class A:\n @classmethod\n def __len__(cls): return 1\n---return len(A)",
     "import enum\nclass M:\n def __bool__(p): return 1 // p.value > 0\n"

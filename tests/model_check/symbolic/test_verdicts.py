@@ -209,7 +209,7 @@ LEFT_OPEN = {
     "identity of numbers": (WRONG_LATER.format("item is self.count"), "`is` between numbers"),
     "a set of any size": (WRONG_LATER.format("len(set(self.items)) == 9"), "a set of any size"),
     "a caught TypeError": ("try: len(None)\nexcept TypeError: pass", "catches a TypeError"),
-    "a caught signal": ("try: item / 2\nexcept BaseException: raise KeyError", "`/` of a symbolic"),
+    "a caught signal": ("try: item / 2\nexcept BaseException: pass", "`/` of a symbolic"),
     "finally": ("try: item / 2\nfinally: return", "`/` of a symbolic"),
     "with": ("with open('x'): pass", "`with open('x')` is not modelled"),
     "an import": ("import os", "`import os` is not modelled"),

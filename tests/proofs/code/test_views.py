@@ -491,8 +491,7 @@ UNFAITHFUL = {
     ),
     "a builder catches the error of an empty maximum": (
         "self._x = False", "self._x = True", "bool: return p._x",
-        "x = False\n    try: max(p.config.learners); x = p.kept\n    finally: return x",
-        "_x may differ",
+        "try: max(p.config.learners)\n    except: return False\n    return p.kept", "_x may differ",
     ),
 }  # fmt: skip
 
