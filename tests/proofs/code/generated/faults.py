@@ -79,7 +79,7 @@ FAULTS = {
         (f"{_ENGINE}/shapes/objects.py", "parts = parts_in(value)", "pass")
     ],
     "a machine may keep a Ready's list": [
-        ("proofs/code/paxos/pre_state.py", "implies(is_held, is_watched)", "True")
+        ("proofs/code/paxos/pre_state.py", "implies(is_held, same(is_watched, True))", "True")
     ],
     "markers are alike": [(f"{_ENGINE}/code/loaded_code.py", "id(thing) in self._seen or ", "")],
     "a join parts an entry from its alias": [
