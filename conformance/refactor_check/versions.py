@@ -161,17 +161,25 @@ class Versions:
         files = old.files_of_the_core & new.files_of_the_core & {*self.edited_files}
         return any(_types_in(old.trees[f]) != _types_in(new.trees[f]) for f in files)
 
-    def imports_other_code(self, files: Collection[str] = ()) -> bool:
-        """Whether these new files, or any, import a module that is not compared with its past."""
-        modules, trees = [], self.new.trees
+    def imports_other_code(self, files: Collection[str] = (), *, old: bool = False) -> bool:
+        """Whether these files, or any, import a module that is not compared with its past."""
+        version = self.old if old else self.new
+        modules, trees = [], version.trees
         for node in (node for file in files or trees for node in ast.walk(trees[file])):
             if isinstance(node, ast.Import):
                 modules += [alias.name for alias in node.names]
             elif isinstance(node, ast.ImportFrom) and not node.level:
                 modules.append(node.module or "")
-        compared = {module_of(file) for file in self.new.files}
+        compared = {module_of(file) for file in version.files}
         others = {module.partition(".")[0] for module in {*modules} - compared}
         return not others <= sys.stdlib_module_names
+
+    def old_proof_reads_new_files(self) -> bool:
+        """Only Ionian's folders and that of the variant are copied from the revision."""
+        variant = Path(self.runs.variant).resolve()
+        imported = files_of(variant) if self.runs.variant else []
+        are_copied = all(file.is_relative_to(variant.parent) for file in imported)
+        return not are_copied or self.imports_other_code(self.old.files_of_the_core, old=True)
 
     def is_own(self, file: str) -> bool:
         """Whether a file belongs to this implementation."""

@@ -28,12 +28,12 @@ from ionian.model_check.symbolic.values.choices import if_present, one_of, resol
 from ionian.model_check.symbolic.values.lists import is_empty, length
 from ionian.model_check.symbolic.values.run import Fact, now
 from ionian.model_check.symbolic.values.signals import Claim
-from ionian.model_check.symbolic.values.terms import all_of, not_, number
+from ionian.model_check.symbolic.values.terms import all_of, flag, not_, number
 from ionian.model_check.symbolic.views.abstract import real_of
 from ionian.proofs.code.raft.incoming_messages import RELEASED
 from ionian.proofs.code.raft.invariant import storage_has, write_has_ended
 from ionian.proofs.code.raft.loop_invariants import Sending
-from ionian.proofs.code.raft.pre_state import PreState
+from ionian.proofs.code.raft.pre_state import PreState, demand_distinct_names
 from ionian.proofs.code.raft.refinement import Refinement, describe
 from ionian.proofs.code.raft.world import World, as_log, entry
 from ionian.proofs.code.trusted_clauses import demand_trusted_clauses
@@ -226,7 +226,8 @@ def compact(w: World, refinement: Refinement) -> None:
         _claim_storage_is_the_disk(w)
         return
     now.run.assume(w.stored_snapshot_index <= index)
-    data, may_refuse = refinement.snapshot_data(index), refinement.may_refuse_to_compact(index)
+    make = refinement.bare_state if flag("has a bare state") else refinement.snapshot_data
+    data, may_refuse = make(index), refinement.may_refuse_to_compact(index)
     made = call(real_of(w.storage).compact, index, data, may_raise=(StorageError,))
     if isinstance(made, Refused):
         now.run.claim("The storage accepts the data that the node has made.", may_refuse)
@@ -239,6 +240,7 @@ def compact(w: World, refinement: Refinement) -> None:
 def new_storage(pre_state: PreState) -> None:
     """A new storage is the spec's initial disk. `start` continues from there."""
     demand_trusted_clauses("raft")
+    demand_distinct_names(MemoryStorage, [*dir(pre_state.reader), "write"])
     w, made = pre_state.world, pre_state.templates
     w.spec.begin("disk_term", "disk_vote", "disk_log", "snapshot_index")
     storage = w.viewer.of(result(MemoryStorage, quietly=False))
@@ -292,3 +294,4 @@ def start(pre_state: PreState) -> None:
     now.run.claim("A node starts with empty outboxes.", all_of(*map(is_empty, boxes)))
     now.run.claim("A node starts without a notice of its removal.", w.node.removed_index == 0)
     pre_state.claim_invariant()
+    now.run.claim("A node starts where its state machine does.", w.node.commit_index == w.applied)

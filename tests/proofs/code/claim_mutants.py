@@ -211,6 +211,7 @@ WITHOUT_A_MUTANT = {
         "Each step commits more entries": _ABOUT_THE_SPEC,
         "chooses a step": "Only a variant has this clause; `test_variants.py` tests its clauses.",
         "only empty commands": "It needs a variant; `test_values_of_variants.py` has one.",
+        "where its state machine": "It needs a variant; `test_stand_ins.py` has one.",
         "asks whether it still leads": "The claim about the same request includes its term.",
         "releases the messages that wait": _ABOUT_THE_SPEC,
         "reads only the node's own log": _ABOUT_THE_SPEC,

@@ -31,6 +31,7 @@ from ionian.proofs.code.raft.inner import ENCODED, OF_VOTERS, Voters, has_member
 from ionian.proofs.code.raft.membership import quorums as formulas
 from ionian.proofs.code.raft.membership import summaries
 from ionian.proofs.code.raft.membership.encoding import ROLE, Flags, Groups, is_marked
+from ionian.proofs.code.raft.pre_state import demand_distinct_names
 
 _BOTH = "a joint configuration needs both majorities"
 _QUORUM = Claim("A quorum is a majority of the voters, and one of the old voters.", _BOTH)
@@ -68,6 +69,7 @@ def _show(thing: object) -> None:
 
 def members(nodes: int) -> None:
     """`Members` keeps its groups, and `nodes` has all their ids."""
+    demand_distinct_names(Members, {*dir(summaries.AnyMembers)} - {"encode"})
     ids, groups = _any_groups(nodes)
     given = [ids_in(ids, group) for group in groups]
     count = resolve(one_of("groups", 4, 3, 2, 1))
@@ -88,6 +90,7 @@ def members(nodes: int) -> None:
 
 def quorums(nodes: int) -> None:
     """`Voters` counts both majorities, and changes neither itself nor its arguments."""
+    demand_distinct_names(Voters, dir(summaries.AnyVoters))
     ids, groups = _any_groups(nodes)
     given = [ids_in(ids, group) for group in groups[:2]]
     if not given[1] and flag("has one argument"):

@@ -17,6 +17,7 @@ from ionian.model_check.symbolic.values.lists import holds_item, length
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.terms import all_of, any_of, not_
 from ionian.proofs.code.raft import reads
+from ionian.proofs.code.raft.inner import INDEX
 from ionian.proofs.code.raft.leases import steps as leases
 from ionian.proofs.code.raft.membership.encoding import Goal, is_marked, rest_of
 from ionian.proofs.code.raft.membership.pre_state import MembershipPreState
@@ -128,6 +129,13 @@ class MembershipRefinement(Refinement):
         sentence = "A snapshot has the members and the state after its last entry."
         now.run.claim(sentence, self.w.snapshots.fit(data, index))
         return data
+
+    def bare_state(self, index: int) -> bytes:
+        """Only if neither the state nor the node has other members than the first."""
+        define_snapshot(self.w, index)
+        state, changed = super().bare_state(index), getattr(self.w.node.log.configurations, INDEX)
+        now.run.assume(all_of(changed == 0, not_(is_marked(state))))
+        return state
 
     def may_refuse_to_compact(self, index: int) -> bool:
         """Only if the stored snapshot has members although they have never changed."""
