@@ -322,7 +322,8 @@ def _bisect(plain: Any) -> Any:
             raise Undecided("a bisection needs a sequence")
         if not is_open(values):
             return plain(values, wanted, lo, hi, key=key)
-        if hi is not None or type(lo) is not int or lo < 0 or (lo and lo > length(values)):
+        count = length(values)  # Python always asks, and that may overflow
+        if hi is not None or type(lo) is not int or lo < 0 or (lo and lo > count):
             raise Undecided("a bisection within a part of a list of any length is not modelled")
         items: Any = content_of(values)
         rank = key or (lambda item: item)
@@ -399,6 +400,8 @@ def _int(value: Any = 0) -> Any:
 
 def _float(value: Any = 0.0) -> Any:
     value = resolve(value)
+    if type(value) is Real:  # it may be an integer, which Python rounds
+        return cast("float", value) * 1.0
     return now.path.timing.as_time(value) if is_symbolic(value) else _natively(float)(value)
 
 

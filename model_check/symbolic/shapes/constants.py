@@ -210,7 +210,7 @@ class Sharing:
 
     def agrees(self, real: Any, assumed: Any) -> bool:
         """For constants that are `alike`: whether they agree with all earlier pairs."""
-        plain = (*KINDS, Text, str, Trusted, type, enum.Enum)
+        plain = (*KINDS, str, Trusted, type, enum.Enum)
         if all(each is None or isinstance(each, plain) for _, each in cases_of(assumed)):
             return True
         if type(real) is Choice or type(assumed) is Choice:

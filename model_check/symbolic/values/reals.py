@@ -22,7 +22,7 @@ import z3
 
 from ionian.model_check.symbolic.values import terms
 from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.signals import HIDES_OVERFLOW, Undecided
 from ionian.model_check.symbolic.values.terms import Bool, Int, Symbolic, Term, ite, make
 
 Operator = Callable[[Any, Any], Any]
@@ -199,6 +199,8 @@ def calculate(operate: Operator, left: object, right: object) -> object:
     if any(type(side) is Real and _is_inexact(side.z) for side in (left, right)):
         if operate is operator.truediv and (isinstance(right, Symbolic) or not right):
             raise Undecided("a float may be divided only by a constant other than 0")
+        if now.path.catches_overflow and operate not in _COMPARISONS:  # it may be a huge integer
+            raise Undecided(HIDES_OVERFLOW)
         now.run.approximate()
         return now.run.new(f"result{INEXACT}", bool if operate in _COMPARISONS else float)
     if any(type(side) is float and math.isinf(side) for side in (left, right)):

@@ -56,13 +56,20 @@ from ionian.model_check.symbolic.values.choices import (
     resolve,
     same,
 )
-from ionian.model_check.symbolic.values.clusters import LIMIT, Cluster, any_member, size_of_cluster
+from ionian.model_check.symbolic.values.clusters import (
+    LIMIT,
+    Cluster,
+    any_member,
+    is_member,
+    size_of_cluster,
+)
 from ionian.model_check.symbolic.values.lists import added_to, is_empty, length
 from ionian.model_check.symbolic.values.per_node_containers import all_members
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Claim, PathEnd
 from ionian.model_check.symbolic.values.terms import (
     all_of,
+    any_of,
     flag,
     ids_are_below,
     implies,
@@ -119,8 +126,8 @@ class _Template:
         return cls(machine, config, others)
 
 
-def _any_nodes(role: type, count: int, is_own: bool) -> tuple[int, ...]:
-    at_least = 0 if role is Learner and not is_own else 1
+def _any_nodes(role: type, count: int) -> tuple[int, ...]:
+    at_least = 0 if role is Learner else 1
     found = any_ids(_ROLES[role].lower(), count, lowest=0, at_least=at_least)
     if isinstance(found, Cluster):
         found.has_a_spare = role is not Proposer  # a machine takes no message from its own role
@@ -133,8 +140,16 @@ def _any_nodes(role: type, count: int, is_own: bool) -> tuple[int, ...]:
 def _watch_the_lowest(ids: Cluster) -> None:
     """The call names only the first proposer. So let the second be the lowest of the others."""
     first, second, third = ids
-    now.run.define(second < third)
+    now.run.define(implies(ids.present[2], second < third))
     ids.lowest = ite(ids.present[1], least(first, second), first)
+
+
+def _any_learner(listed: int, ids: Mapping[type, Sequence[int]]) -> int:
+    """A learner may run on any node. `PaxosHost` has one even if the Config does not list it."""
+    me = ite(flag("is an unlisted learner"), number("id of the learner"), listed)
+    now.run.define(any_of(*[is_member(each, me) for each in ids.values()]))
+    now.run.define(implies(is_member(ids[Learner], me), me == listed))
+    return me
 
 
 def _any_options(config: str) -> dict[str, object]:
@@ -166,9 +181,10 @@ class PreState(Frame):
     def __init__(self, role: type, count: int, basis: Basis | None = None) -> None:
         self._basis = basis = basis or shipped_basis()
         self._count = count
-        self._ids = ids = {each: _any_nodes(each, count, is_own=each is role) for each in _ROLES}
+        self._ids = ids = {each: _any_nodes(each, count) for each in _ROLES}
         mine = one_and_the_others(ids[role])
-        self._make = partial(_Template.of, role, mine[0], *map(all_members, ids.values()))
+        me = _any_learner(mine[0], ids) if role is Learner else mine[0]
+        self._make = partial(_Template.of, role, me, *map(all_members, ids.values()))
         make = partial(self._make, **_any_options("config"))
         self._template, sizes = self._any_quorums(role, make, size_of_cluster(ids[Acceptor]))
         self.config = self._template.config

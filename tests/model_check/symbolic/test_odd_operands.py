@@ -29,6 +29,11 @@ REFUSED = [
     "try: len(range(a << 62))\nfinally: return 0",
     "try: len(range(a << 62))\nexcept Exception: raise ValueError",
     "try: list(range(a))\nexcept MemoryError: pass",
+    "try: xs[99]\nexcept IndexError: len(range(a << 62))\nfinally: return 0",
+    "try: pass\nexcept KeyError: pass\nelse: len(range(a << 62))\nfinally: return 0",
+    "import bisect---try: bisect.bisect(range(a << 62), 3)\nexcept OverflowError: pass",
+    "class A(Point):\n def __len__(p): return p.x\n"
+    "---try: return not A(a << 62)\nexcept OverflowError: pass",
     "tuple(xs)[b] = 0",
     "del tuple(xs)[b]",
     f"{CLEARS}return 1 in ys",
