@@ -262,6 +262,7 @@ NO_REWRITES = [
     "read the fields from which",  # as the shipped clauses do
     "leave it to `client_request`",  # as the shipped mapping does
     "raise one of the package's errors",  # as the shipped cores do
+    "rename it",  # `test_renames.py` proves renamed members
     "read only this node's entries",  # as the shipped clauses do
     "make its Entries before",  # `test_holders.py` proves that form
     "remove that guard", "remove that parameter",  # of a variant: see `test_composition.py`

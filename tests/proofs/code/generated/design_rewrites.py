@@ -167,3 +167,10 @@ def rename(code, draw):
     names = [("._promises", "._replies"), ("._value", "._wish"), ("_ask(", "_request(")]
     for old, new in draw.sample(names, 2):
         code.edit("proposer", old, new)
+
+
+def notice_a_guest(code, _):
+    """With the bug, a learner that the Config does not list trusts a single vote."""
+    is_guest = code.either("an unlisted learner", "False", "config.id not in config.learners")
+    code.edit("learner", "]] = {}", f"]] = {{}}; self._is_guest = {is_guest}")
+    code.edit("learner", "if self.config.is_", "if self._is_guest | self.config.is_")

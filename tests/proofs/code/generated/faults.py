@@ -141,6 +141,10 @@ FAULTS = {
         (f"{_ENGINE}/code/calls.py", "issubclass(cls, OSError)", "False")
     ],
     "each long sum is an integer": [(f"{_ENGINE}/code/loops.py", "start + now.run", "now.run")],
+    "each learner is listed": [
+        ("proofs/code/paxos/pre_state.py", 'flag("is an unlisted learner")', "False")
+    ],
+    "nothing overflows": [(f"{_ENGINE}/values/choices.py", "now.path.catches_overflow", "False")],
     "a set has one order": [
         (f"{_ENGINE}/values/containers.py", "and len(values) > 1", "and False"),
     ],

@@ -173,6 +173,10 @@ STARTS = {
     "a shared constant": ("self._first if is_new else frozenset()", "self._start is self._first"),
     "a deque's bound": ("deque([0], 1) if is_new else deque([0], 2)", "_is_full(self._start)"),
     "an error's argument": ("ConfigError(is_new)", "self._start.args[0]"),
+    "a shared string": (
+        "(name := f'{config.id}', name if is_new else name + '!')",
+        "self._start[0] in self._start[1:]",
+    ),
     "the order of keys": ("(_UP if is_new else _DOWN).keys()", "next(iter(self._start)) == 0"),
 }
 """A constant, and a test of it that fails only after a restart."""
@@ -239,6 +243,10 @@ MUTES = {
             for _ in range(self._seen): yield 1
         load = sum(ones(), 0.5)
         return (self._seen > 2) & (load > self._seen) & (load < self._seen + 1)""",
+    "an overflow in a handler": """has_failed = True
+        try: ()[0]
+        except IndexError: len(range(self._seen * 3 << 60)); has_failed = False
+        finally: return has_failed""",
 }
 """Each is true for the third message, unless a model differs from Python."""
 RECORDS = """from itertools import takewhile

@@ -63,7 +63,8 @@ def _chosen_values(draw, sizes, is_busy):
     roles, options = [tuple(range(size)) for size in sizes], _options(draw, sizes[1])
     proposers = [Proposer(Config(n, *roles, **options), lambda _: 0) for n in roles[0]]
     acceptors = [Acceptor(Config(n, *roles, **options)) for n in roles[1]]
-    learner = Learner(Config(0, *roles, **options))
+    # Node 1 is not always listed as a learner, but a host runs one there, too.
+    learners = [Learner(Config(n, *roles, **options)) for n in (0, 1)]
     for n, proposer in enumerate(proposers):
         proposer.propose(bytes([n]))
     disks, votes, crashed, replies = {}, {}, [], []
@@ -89,9 +90,9 @@ def _chosen_values(draw, sizes, is_busy):
                 if reply.receiver == request.sender:
                     _deliver(reply, proposer)
                     replies.append(reply)
-                if reply.receiver == 0 and isinstance(reply, Accepted):
-                    _deliver(reply, learner)
-    return {each.chosen.value for each in (*proposers, *crashed, learner) if each.chosen}
+                if reply.receiver in (0, 1) and isinstance(reply, Accepted):
+                    _deliver(reply, learners[reply.receiver])
+    return {each.chosen.value for each in (*proposers, *crashed, *learners) if each.chosen}
 
 
 def _is_unsafe(sizes):
