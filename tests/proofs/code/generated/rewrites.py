@@ -10,6 +10,7 @@ from tests.proofs.code.generated import python_rewrites as python
 from tests.proofs.code.generated.edited_code import Code
 
 REWRITES = {
+    design.notice_a_guest: 0.1,
     proof.count_the_promises: 0.1,
     proof.weaken_a_clause: 0.1,
     proof.keep_a_set_in_a_record: 0.1,
@@ -49,7 +50,6 @@ REWRITES = {
     proof.load_a_field_lazily: 0.1,
     proof.build_a_flag: 0.1,
     proof.skip_phase_1: 0.1,
-    design.notice_a_guest: 0.1,
     design.rename: 0.5,
 }
 """In the order in which they apply, each with its probability."""
