@@ -14,6 +14,7 @@ from typing import Any, TypeVar, get_args
 from ionian.impl.paxos import (
     Accept,
     Acceptor,
+    AcceptorState,
     Ballot,
     Config,
     ConfigError,
@@ -25,6 +26,7 @@ from ionian.impl.paxos import (
     Prepare,
     Proposal,
     Proposer,
+    ProposerState,
     Ready,
     UsageError,
 )
@@ -85,7 +87,7 @@ from ionian.proofs.code.mapped import Carried, may_omit_messages
 from ionian.proofs.code.paxos import abstract, fields
 from ionian.proofs.code.paxos.basis import Basis, shipped_basis
 from ionian.proofs.code.paxos.scope import MAX_PROMISES, OPTIONS, SIZES
-from ionian.proofs.code.paxos.steps import OWN_BALLOTS, Steps
+from ionian.proofs.code.paxos.steps import OWN_BALLOTS, NoSteps, Steps
 from ionian.proofs.code.paxos.world import IDS, SymbolicTranslation, World, new_state
 
 T = TypeVar("T")
@@ -97,6 +99,7 @@ _SHOWN = (
 )  # fmt: skip
 _ROLES: dict[type, str] = {Proposer: "Proposer", Acceptor: "Acceptor", Learner: "Learner"}
 _ONLY_THE_READY = Claim("Only the Ready keeps its list of messages.")
+_KEEPS_ITS_ROLE = Claim("An unlisted machine sends only the messages of its role.")
 _KNOWS_ITS_DISK = Claim("The machine knows which state its disk has, or will have.")
 
 
@@ -114,16 +117,25 @@ class _Template:
     others: tuple[Random, ...]
 
     @classmethod
-    def of(cls, role: type, *nodes: object, **options: object) -> _Template:
+    def of(cls, role: type, is_listed: bool, *nodes: object, **options: object) -> _Template:
         try:
             config = hooks.callee(Config)(*nodes, **options)
         except ConfigError:
             raise PathEnd from None
         random = Random()
         others = (random,) if role is Proposer else ()
+        if not is_listed and _never_starts(role, config, *others):
+            raise PathEnd
         machine = result(role, config, *others)
         random.is_fixed = False
         return cls(machine, config, others)
+
+
+def _never_starts(role: type, *given: object) -> bool:
+    """A constructor may refuse a node that lacks its role. `PaxosHost` always passes a state."""
+    start = partial(call, role, *given, may_raise=(Exception,), quietly=True)
+    state = ProposerState if role is Proposer else AcceptorState
+    return isinstance(start(), Refused) and isinstance(start(result(state)), Refused)
 
 
 def _any_nodes(role: type, count: int) -> tuple[int, ...]:
@@ -150,6 +162,17 @@ def _any_learner(listed: int, ids: Mapping[type, Sequence[int]]) -> int:
     now.run.define(any_of(*[is_member(each, me) for each in ids.values()]))
     now.run.define(implies(is_member(ids[Learner], me), me == listed))
     return me
+
+
+def _any_unlisted(role: type, ids: Mapping[type, Sequence[int]]) -> tuple[bool, int]:
+    """Whether a proposer or an acceptor runs on a node that has only other roles, and its id."""
+    if role is Learner:  # the spec has none, so it needs no case of its own
+        return False, 0
+    name = f"unlisted {_ROLES[role].lower()}"
+    is_unlisted, me = flag(f"is an {name}"), number(f"id of the {name}")
+    is_a_node = any_of(*[is_member(each, me) for each in ids.values()])
+    now.run.define(implies(is_unlisted, is_a_node, not_(is_member(ids[role], me))))
+    return is_unlisted, me
 
 
 def _any_options(config: str) -> dict[str, object]:
@@ -184,13 +207,21 @@ class PreState(Frame):
         self._ids = ids = {each: _any_nodes(each, count) for each in _ROLES}
         mine = one_and_the_others(ids[role])
         me = _any_learner(mine[0], ids) if role is Learner else mine[0]
-        self._make = partial(_Template.of, role, me, *map(all_members, ids.values()))
-        make = partial(self._make, **_any_options("config"))
-        self._template, sizes = self._any_quorums(role, make, size_of_cluster(ids[Acceptor]))
+        is_unlisted, other = _any_unlisted(role, ids)
+        members = [*map(all_members, ids.values())]
+        listed = partial(_Template.of, role, True, me, *members)
+        unlisted = partial(_Template.of, role, False, other, *members)
+        makers = [(not_(is_unlisted), listed), (is_unlisted, unlisted)]
+        self._template, sizes = self._any_template(role, makers)
+        is_listed = not is_unlisted
+        self._make = listed if is_listed else unlisted
         self.config = self._template.config
         self.fields = fields.Fields(ids[Proposer], ids[Acceptor], basis.fields)
-        self.table: Table = getattr(self.fields, _ROLES[role].lower())
-        self.table = {**self.fields.of_new_ballots(self._template.machine), **self.table}
+        own = self.fields
+        if not is_listed and role is Proposer:
+            own = fields.Fields(ids[Proposer], ids[Acceptor], basis.fields, unlisted=other)
+        self.table: Table = getattr(own, _ROLES[role].lower())
+        self.table = {**own.of_new_ballots(self._template.machine), **self.table}
         self._sends = role is not Learner
         self._senders = ids[Proposer if role is Acceptor else Acceptor]
         self.viewer = Viewer(self._senders, kept=basis.fields)
@@ -198,7 +229,8 @@ class PreState(Frame):
         spec = new_state(ids[Acceptor], own_first, basis, sizes)
         names = SymbolicTranslation(ids[Proposer], is_of_any_size=not count)
         self.w: World[Any] = World(None, spec, self.config, names, needed_promises=sizes[0])
-        self.steps = Steps(self.w, basis, _ROLES[role])
+        self.w.is_listed = is_listed
+        self.steps = (Steps if is_listed else NoSteps)(self.w, basis, _ROLES[role])
         self._message: Message | None = None
         self._is_after_a_loop = False
         self.take_steps: Callable[[], None] = lambda: None
@@ -206,13 +238,18 @@ class PreState(Frame):
         self.claim_between_rounds: Callable[[], None] = lambda: None
         """The path after a loop omits its iterations' steps, so they must change no variable."""
 
-    def _any_quorums(
-        self, role: type, make: Callable[..., _Template], acceptors: int
+    def _any_template(
+        self, role: type, makers: Sequence[tuple[bool, Callable[..., _Template]]]
     ) -> tuple[_Template, Sequence[int]]:
         """A machine with majorities or with any safe sizes, and the size for each phase."""
+        options, acceptors = _any_options("config"), size_of_cluster(self._ids[Acceptor])
         has_sizes = self._basis.kinds is not None and flag("has quorum sizes")
         sizes = _any_sizes(acceptors, self._count, has_sizes)
-        cases = [(not_(has_sizes), partial(make)), (has_sizes, partial(make, **sizes))]
+        cases = [
+            (all_of(when, has_them), partial(make, **given))
+            for when, make in makers
+            for has_them, given in [(not_(has_sizes), options), (has_sizes, options | sizes)]
+        ]
         templates = constant(_ROLES[role], lambda: in_each_case(cases))
         template = next(each for when, each in templates if when)
         return template, [*sizes.values()] if has_sizes else [acceptors // 2 + 1] * 2
@@ -464,10 +501,14 @@ class PreState(Frame):
         if may_omit_messages(self._basis.variant, self.box):
             self.steps.forget_iterations()
         for m in self.sent():
+            now.run.claim("A message names its sender.", m.sender == w.me)
+            if not w.is_listed:  # the receiver's proof assumes nothing of a non-member's message
+                now.run.claim(_KEEPS_ITS_ROLE, w.is_of_its_role(m))
+                claim_declared(m, Message)
+                continue
             now.run.claim(
                 "A ballot has a round from 1 on, and a member.", self._has_real_ballots(m)
             )
-            now.run.claim("A message names its sender.", m.sender == w.me)
             if isinstance(m, Prepare | Accept):
                 now.run.claim(OWN_BALLOTS, m.ballot.proposer == w.me)
             self.steps.send(m)

@@ -82,8 +82,8 @@ SCOPE = Scope(
         ),
         Limit(
             "all nodes have the same quorum sizes, and the same distinct ids for a role",
-            "The list includes all nodes that have the role. A node may have any of the roles. "
-            "With `--nodes N`, each role has N nodes.",
+            "There is a proposer. A node may have any of the roles, and run the other machines "
+            "too. With `--nodes N`, each role has N nodes.",
         ),
         Limit(
             "a message reaches only its receiver, and its numbers are below 2^63",

@@ -7,6 +7,7 @@ but passes no wrong code.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
+from dataclasses import replace
 from typing import Any
 
 from ionian.conformance.mappings.decorators import Kind
@@ -28,7 +29,7 @@ from ionian.model_check.symbolic.values.terms import (
     implies,
     ite,
 )
-from ionian.proofs.code.mapped import Carried, chosen_steps
+from ionian.proofs.code.mapped import Carried, Clauses, chosen_steps
 from ionian.proofs.code.paxos.basis import Basis
 from ionian.proofs.code.paxos.invariant import is_in, own_ballot
 from ionian.proofs.code.paxos.world import World
@@ -41,7 +42,7 @@ class Steps:
 
     def __init__(self, w: World[Any], basis: Basis, machine: str) -> None:
         self._w, self._basis, self._machine = w, basis, machine
-        self._variant = basis.variant
+        self._variant, self._clauses = basis.variant, basis.clauses[machine]
         self._has_noted_arrival = self._has_begun = False
 
     def _take(self, step: Step, when: bool) -> None:
@@ -92,7 +93,7 @@ class Steps:
         """Assume it before a call, with the lemmas that it names."""
         for _, fact in self._held_promises():
             now.run.assume(fact)
-        self._basis.clauses[self._machine].assume_with_lemmas(self._w)
+        self._clauses.assume_with_lemmas(self._w)
         for function in self._variant.marked(Kind.CARRIES) if self._machine == "Proposer" else ():
             if Promise in function.messages and function.uses:
                 self._w.spec.use(*function.uses)
@@ -101,7 +102,7 @@ class Steps:
         """Claim it after a call."""
         for claim, fact in self._held_promises():
             now.run.claim(claim, fact)
-        self._basis.clauses[self._machine].claim(self._w)
+        self._clauses.claim(self._w)
 
     def _held_promises(self) -> Iterator[tuple[Claim, bool | Fact]]:
         """A proposer reads a promise long after its arrival, so it still carries its records."""
@@ -171,6 +172,25 @@ class Steps:
         if isinstance(ids, Cluster):
             _bound_the_unseen_votes(w, ids, quorum)
         return quorum
+
+
+class NoSteps(Steps):
+    """For an unlisted machine. It keeps those clauses of a variant that do not read the spec."""
+
+    def __init__(self, w: World[Any], basis: Basis, machine: str) -> None:
+        super().__init__(w, basis, machine)
+        functions = basis.functions_of(machine).marked(Kind.CLAUSE)
+        local = [each for each in functions if not each.variables]
+        self._clauses = Clauses(replace(basis.variant, functions=local))
+
+    def explain(self, m: Message | None) -> None:
+        """The spec has no variables for it."""
+
+    def answer(self, m: Message, sent: list[Message]) -> None:
+        """Its replies do not count."""
+
+    def propose(self, m: Message | None) -> None:
+        """Its requests do not count."""
 
 
 def _bound_the_unseen_votes(w: World[Any], ids: Cluster, quorum: Quorum) -> None:

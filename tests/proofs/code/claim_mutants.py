@@ -186,6 +186,9 @@ _OF_PAXOS = [
      "message.sender, Ballot(0, message.sender))"),
     ("names its sender", "acceptor, Prepare", 1, "acceptor", "Nack(message.ballot, self.config.id",
      "Nack(message.ballot, message.sender"),
+    ("messages of its role", "acceptor, Accept", 1, "acceptor", "self._outbox += [",
+     "if self.config.id not in self.config.acceptors: "
+     "self._outbox.append(Accept(m.ballot, self.config.id, 1, b''))\n        $"),
     ("waits for the next Ready", "acceptor, Accept", 1, "acceptor", "self._outbox += [",
      "box = self._handed_over.messages if self._handed_over else self._outbox; box += ["),
     ("can send the same", "acceptor, Accept", 1, "acceptor", "n, m.value)", "n, b'')"),
@@ -194,7 +197,7 @@ _OF_PAXOS = [
     ("its client's value", "proposer, Promise", 1, "proposer", "else self._value", "else b''"),
     ("refused call", "proposer, propose", 1, "proposer", "is not Phase.IDLE:\n",
      "$            self._ask()\n"),
-    ("more than half", "config", 2, "quorums", "> len(members)", ">= len(members)"),
+    ("more than half", "config", 2, "quorums", "> len(members)", ">= len(members) > 0"),
     ("has voted for", "learner, Accepted", 2, "learner", "if self.config.is_phase_2_quorum(",
      "if ("),
     ("have a common member", "config", 2, "config", "if q1 + q2 <= n", "if q1 + q2 < n"),

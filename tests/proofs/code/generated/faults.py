@@ -142,7 +142,11 @@ FAULTS = {
     ],
     "each long sum is an integer": [(f"{_ENGINE}/code/loops.py", "start + now.run", "now.run")],
     "each learner is listed": [
-        ("proofs/code/paxos/pre_state.py", 'flag("is an unlisted learner")', "False")
+        (
+            "proofs/code/paxos/pre_state.py",
+            "implies(is_member(ids[Learner]",
+            "all_of(is_member(ids[Learner]",
+        )
     ],
     "nothing overflows": [(f"{_ENGINE}/values/choices.py", "now.path.catches_overflow", "False")],
     "a set has one order": [

@@ -1,0 +1,44 @@
+"""`PaxosHost` runs each machine on each node, whichever roles the Config gives to that node."""
+
+import pytest
+
+from tests.proofs.code.editing import Edit, doubts_for_any_size, edited, prove_calls, refute_calls
+
+pytestmark = [pytest.mark.inside, pytest.mark.slow]
+UNLISTED = "self.config.id not in self.config.proposers"
+HANDLES, STARTS = "if message.ballot != self.ballot:", "self._wait = 0"
+WRONG = {
+    "proposer, Accepted": (
+        HANDLES,
+        f"if {UNLISTED}: self.chosen = Proposal(message.ballot, message.value)\n        {HANDLES}",
+    ),
+    "proposer, propose": (
+        "self._value = value",
+        f"self._value = value\n        if {UNLISTED}: self._outbox.append("
+        "Accepted(Ballot(1, 1), self.config.id, 1, value))",
+    ),
+    "acceptor, Accept": (
+        "Accepted(m.ballot, self.config.id",
+        "Accepted(m.ballot, self.config.id + (self.config.id not in self.config.acceptors)",
+    ),
+}
+
+
+@pytest.mark.parametrize("call", WRONG)
+def test_an_unlisted_machine_neither_decides_nor_votes(call):
+    with edited(Edit(f"paxos.{call.partition(',')[0]}", *WRONG[call])):
+        assert doubts_for_any_size("paxos", call)
+        assert refute_calls("paxos", call, nodes=2).refuted
+
+
+@pytest.mark.parametrize("when", ["True", "state is None"])
+def test_a_constructor_may_refuse_an_unlisted_node_only_if_it_always_does(when):
+    refuses = f"{STARTS}\n        if {UNLISTED} and {when}: raise UsageError('no proposer')"
+    with edited(Edit("paxos.proposer", STARTS, refuses)):
+        assert bool(doubts_for_any_size("paxos", "proposer, has_ready")) == (when != "True")
+
+
+def test_a_config_needs_an_acceptor():
+    with edited(Edit("paxos.config", "if not system(", "if self.acceptors and not system(")):
+        (doubt,) = prove_calls("paxos", "config", nodes=1).doubts
+    assert "neither proved nor excluded" in doubt.reason
