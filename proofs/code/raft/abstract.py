@@ -143,5 +143,6 @@ def raft_view() -> View:
         Abstraction(inner.Lease, Lease, lambda: inner.Lease(_new_node().config, float)),
         Abstraction(real.MemoryStorage, MemoryStorage, real.MemoryStorage),
     ]
-    values = (real.Entries, real.Ready, *get_args(Message), real.Members, Voters, Configurations)
+    of_a_ready = (real.Ready, SoftState, HardState, Snapshot, real.Entries, ReadState, real.Members)
+    values = (*of_a_ready, *get_args(Message), Voters, Configurations)
     return load_view(VIEW, inner.NAMES, classes, values)

@@ -13,9 +13,13 @@ from typing import Any
 from ionian.impl.raft import (
     ConfigError,
     Entries,
+    HardState,
+    Members,
     MemoryStorage,
     Raft,
     Ready,
+    Snapshot,
+    SoftState,
     StorageError,
     TermsExhausted,
 )
@@ -23,11 +27,19 @@ from ionian.model_check.symbolic.code.joins import join
 from ionian.model_check.symbolic.proving.obligations import Refused, call, result
 from ionian.model_check.symbolic.shapes import BYTES, Shaped, build
 from ionian.model_check.symbolic.shapes.declared import claim_declared
+from ionian.model_check.symbolic.shapes.kinds import check_buildable
 from ionian.model_check.symbolic.spec.values import agree
-from ionian.model_check.symbolic.values.choices import if_present, one_of, resolve, same
+from ionian.model_check.symbolic.values.choices import (
+    cases_of,
+    if_present,
+    one_of,
+    resolve,
+    same,
+    type_of,
+)
 from ionian.model_check.symbolic.values.lists import is_empty, length
 from ionian.model_check.symbolic.values.run import Fact, now
-from ionian.model_check.symbolic.values.signals import Claim
+from ionian.model_check.symbolic.values.signals import Claim, Unanswered
 from ionian.model_check.symbolic.values.terms import all_of, flag, not_, number
 from ionian.model_check.symbolic.views.abstract import real_of
 from ionian.proofs.code.raft.incoming_messages import RELEASED
@@ -45,6 +57,11 @@ _HAS_HARD_STATE = Claim(
 )
 _HAS_LOG = Claim("A Ready brings the log to the storage.", "a write ends with the log on disk")
 _APPLIES = Claim("A Ready hands out the committed entries that follow the last ones.")
+_PARTS = {
+    "soft_state": SoftState, "hard_state": HardState, "snapshot": Snapshot, "entries": Entries,
+    "messages": list, "messages_after_write": list, "committed": Entries, "read_states": list,
+    "members": Members,
+}  # fmt: skip
 
 
 def ready(w: World, refinement: Refinement, frame: type[Sending] = Sending) -> None:
@@ -61,6 +78,7 @@ def ready(w: World, refinement: Refinement, frame: type[Sending] = Sending) -> N
     refinement.pre_state.read()
     now.run.observe(work)
     claim_declared(work, Ready)
+    _demand_plain_parts(work)
     refinement.pre_state.check_shapes()
     refinement.approach()
     refinement.check_output()
@@ -81,6 +99,21 @@ def ready(w: World, refinement: Refinement, frame: type[Sending] = Sending) -> N
     for variable, message in waiting.items():
         is_released = disk.spec.contains(RELEASED[variable], message)
         now.run.claim("The end of a write releases the messages that wait.", is_released)
+
+
+def _demand_plain_parts(work: Ready) -> None:
+    """The claims read a Ready at once. A caller may read it later, again, or through its methods.
+
+    These classes never change (`abstract.py`), and their methods have obligations.
+    """
+    for name, cls in _PARTS.items():
+        is_computed = isinstance(getattr(Ready, name, None), property)
+        parts = [part for _, part in cases_of(getattr(work, name)) if part is not None]
+        if is_computed or any(type_of(part) is not cls for part in parts):
+            reason = f"Ready.{name} is not a field of the class {cls.__name__}"
+            raise Unanswered(reason, "store exactly that class in the Ready")
+        for part in parts if cls is Entries else ():
+            check_buildable(part)
 
 
 def _any_waiting_messages(w: World) -> dict[str, object]:

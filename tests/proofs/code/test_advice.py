@@ -262,6 +262,7 @@ NO_REWRITES = [
     "read the fields from which",  # as the shipped clauses do
     "leave it to `client_request`",  # as the shipped mapping does
     "raise one of the package's errors",  # as the shipped cores do
+    "store exactly that class",  # as the shipped core does
     "rename it",  # `test_renames.py` proves renamed members
     "read only this node's entries",  # as the shipped clauses do
     "make its Entries before",  # `test_holders.py` proves that form
