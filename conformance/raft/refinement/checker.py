@@ -5,6 +5,7 @@ A variant replaces that spec, and adds to the mapping (`variants.py`).
 
 from __future__ import annotations
 
+import inspect
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -78,7 +79,7 @@ OF_OTHER_EVENTS = (
     "expire_lease",
 )
 """The steps that only explain a start, a crash, a restart, a compaction, a read or a clock."""
-_PARTS_OF_READY = attrgetter(*Ready.__slots__)
+_PARTS_OF_READY = attrgetter(*inspect.signature(Ready).parameters)
 
 
 @dataclass(slots=True)

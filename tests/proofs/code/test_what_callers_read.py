@@ -88,3 +88,8 @@ def test_the_edit_is_not_proved(name, tmp_path):
     call, nodes, complaint, *edits = CASES[name]
     report = report_after(tmp_path, edits, "raft", call, nodes=nodes)
     assert complaint in report, report
+
+
+def test_a_ready_needs_no_slots(tmp_path):
+    plain = edit("ready", "(slots=True)\nclass Ready", "\nclass Ready")
+    assert "PARTLY PROVED" in report_after(tmp_path, [plain], "raft", READY, nodes=1)
