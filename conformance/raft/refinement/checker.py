@@ -5,7 +5,6 @@ A variant replaces that spec, and adds to the mapping (`variants.py`).
 
 from __future__ import annotations
 
-import inspect
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -79,7 +78,7 @@ OF_OTHER_EVENTS = (
     "expire_lease",
 )
 """The steps that only explain a start, a crash, a restart, a compaction, a read or a clock."""
-_PARTS_OF_READY = attrgetter(*inspect.signature(Ready).parameters)
+_PARTS_OF_READY = attrgetter(*getattr(Ready, "__slots__", ()) or Ready.__dataclass_fields__)
 
 
 @dataclass(slots=True)

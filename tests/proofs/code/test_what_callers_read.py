@@ -92,4 +92,4 @@ def test_the_edit_is_not_proved(name, tmp_path):
 
 def test_a_ready_needs_no_slots(tmp_path):
     plain = edit("ready", "(slots=True)\nclass Ready", "\nclass Ready")
-    assert "PARTLY PROVED" in report_after(tmp_path, [plain], "raft", READY, nodes=1)
+    assert report_after(tmp_path, [plain], "raft", READY, nodes=1).startswith("proved")
