@@ -50,6 +50,8 @@ class Run(ABC):
     """A rule of the spec that a replay removes, to see whether it is the broken one."""
     writes: Writes
     """Which objects may change. Only a path has it."""
+    skips_asserts = False
+    """If this holds, an `assert` may fail. A path then goes on, as `python -O` does."""
 
     @abstractmethod
     def new(self, name: str, kind: type[T], default: T | None = None) -> T:

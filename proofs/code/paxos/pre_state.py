@@ -126,6 +126,8 @@ class _Template:
         others = (random,) if role is Proposer else ()
         if not is_listed and _never_starts(role, config, *others):
             raise PathEnd
+        if role is Learner and _refuses_an_unlisted_learner(config, nodes):
+            raise PathEnd
         machine = result(role, config, *others)
         random.is_fixed = False
         return cls(machine, config, others)
@@ -136,6 +138,13 @@ def _never_starts(role: type, *given: object) -> bool:
     start = partial(call, role, *given, may_raise=(Exception,), quietly=True)
     state = ProposerState if role is Proposer else AcceptorState
     return isinstance(start(), Refused) and isinstance(start(result(state)), Refused)
+
+
+def _refuses_an_unlisted_learner(config: Config, nodes: Sequence[object]) -> bool:
+    """The constructor runs first, so that the path forks only if it may refuse."""
+    me, *_, learners = nodes
+    found = call(Learner, config, may_raise=(Exception,), quietly=True)
+    return isinstance(found, Refused) and not hooks.in_(me, learners)
 
 
 def _any_nodes(role: type, count: int) -> tuple[int, ...]:
@@ -161,6 +170,7 @@ def _any_learner(listed: int, ids: Mapping[type, Sequence[int]]) -> int:
     me = ite(flag("is an unlisted learner"), number("id of the learner"), listed)
     now.run.define(any_of(*[is_member(each, me) for each in ids.values()]))
     now.run.define(implies(is_member(ids[Learner], me), me == listed))
+    now.run.wish(lambda _: [is_member(ids[Learner], me)])  # its constructor may refuse any other
     return me
 
 
@@ -208,6 +218,8 @@ class PreState(Frame):
         mine = one_and_the_others(ids[role])
         me = _any_learner(mine[0], ids) if role is Learner else mine[0]
         is_unlisted, other = _any_unlisted(role, ids)
+        self._lacks_the_role = not_(is_member(ids[role], me)) if role is Learner else is_unlisted
+        now.run.skips_asserts = self._lacks_the_role  # the code may assert that it has the role
         members = [*map(all_members, ids.values())]
         listed = partial(_Template.of, role, True, me, *members)
         unlisted = partial(_Template.of, role, False, other, *members)
@@ -438,6 +450,7 @@ class PreState(Frame):
 
     def first_start(self) -> None:
         """A machine without a state is in the spec's initial state."""
+        now.run.skips_asserts = self._lacks_the_role  # this path has two machines
         self.w.spec.begin(*self.w.spec.spec.variables)
         self.new_machine()
         is_written = same(on_disk(self.w.machine), self.w.machine.state)

@@ -83,7 +83,7 @@ SCOPE = Scope(
         Limit(
             "all nodes have the same quorum sizes, and the same distinct ids for a role",
             "There is a proposer. A node may have any of the roles, and run the other machines "
-            "too. With `--nodes N`, each role has N nodes.",
+            "too, though their asserts may fail. With `--nodes N`, each role has N nodes.",
         ),
         Limit(
             "a message reaches only its receiver, and its numbers are below 2^63",

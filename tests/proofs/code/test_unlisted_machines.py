@@ -38,7 +38,25 @@ def test_a_constructor_may_refuse_an_unlisted_node_only_if_it_always_does(when):
         assert bool(doubts_for_any_size("paxos", "proposer, has_ready")) == (when != "True")
 
 
+@pytest.mark.parametrize("role", ["learners", "acceptors"])
+def test_a_learner_may_refuse_only_an_unlisted_node(role):
+    starts = "self.chosen: Proposal | None = None"
+    refuses = f"assert config.id in config.{role}\n        {starts}"
+    with edited(Edit("paxos.learner", starts, refuses)):
+        assert bool(doubts_for_any_size("paxos", "learner, restart")) == (role != "learners")
+
+
 def test_a_config_needs_an_acceptor():
     with edited(Edit("paxos.config", "if not system(", "if self.acceptors and not system(")):
         (doubt,) = prove_calls("paxos", "config", nodes=1).doubts
     assert "neither proved nor excluded" in doubt.reason
+
+
+@pytest.mark.parametrize("place", [STARTS, HANDLES])
+@pytest.mark.parametrize("is_wrong", [False, True])
+def test_a_machine_may_assert_its_role_but_not_rely_on_that(place, is_wrong):
+    edits = [Edit("paxos.proposer", place, f"assert not {UNLISTED}\n        {place}")]
+    if is_wrong:
+        edits.append(Edit("paxos.proposer", *WRONG["proposer, Accepted"]))
+    with edited(*edits):
+        assert bool(doubts_for_any_size("paxos", "proposer, Accepted")) == is_wrong
