@@ -95,4 +95,5 @@ def paxos_view() -> View:
         Abstraction(real.Learner, Learner, lambda: real.Learner(_config())),
     ]
     inner = InnerNames(VIEW, "ionian.impl.paxos")
-    return load_view(VIEW, inner, classes, (Ready, *get_args(Message)))
+    values = (Ready, AcceptorState, ProposerState, Ballot, Proposal, *get_args(Message))
+    return load_view(VIEW, inner, classes, values)

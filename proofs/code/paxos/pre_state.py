@@ -86,7 +86,7 @@ from ionian.model_check.symbolic.views.viewer import Viewer
 from ionian.proofs.code.mapped import Carried, may_omit_messages
 from ionian.proofs.code.paxos import abstract, fields
 from ionian.proofs.code.paxos.basis import Basis, shipped_basis
-from ionian.proofs.code.paxos.scope import MAX_PROMISES, OPTIONS, SIZES
+from ionian.proofs.code.paxos.scope import MAX_PROMISES, NEEDS_A_ROLE, OPTIONS, SIZES
 from ionian.proofs.code.paxos.steps import OWN_BALLOTS, NoSteps, Steps
 from ionian.proofs.code.paxos.world import IDS, SymbolicTranslation, World, new_state
 
@@ -98,6 +98,7 @@ _SHOWN = (
     "state", "phase", "chosen", "_proposed", "_promises", "_accepted", "_highest_seen", "_votes",
 )  # fmt: skip
 _ROLES: dict[type, str] = {Proposer: "Proposer", Acceptor: "Acceptor", Learner: "Learner"}
+_STATES: dict[type, type] = {Proposer: ProposerState, Acceptor: AcceptorState}
 _ONLY_THE_READY = Claim("Only the Ready keeps its list of messages.")
 _KEEPS_ITS_ROLE = Claim("An unlisted machine sends only the messages of its role.")
 _KNOWS_ITS_DISK = Claim("The machine knows which state its disk has, or will have.")
@@ -125,7 +126,10 @@ class _Template:
         random = Random()
         others = (random,) if role is Proposer else ()
         if not is_listed and _never_starts(role, config, *others):
-            raise PathEnd
+            random.is_fixed = False  # it must refuse for each random number
+            if _never_starts(role, config, *others):
+                raise PathEnd
+            random.is_fixed = True
         if role is Learner and _refuses_an_unlisted_learner(config, nodes):
             raise PathEnd
         machine = result(role, config, *others)
@@ -136,8 +140,7 @@ class _Template:
 def _never_starts(role: type, *given: object) -> bool:
     """A constructor may refuse a node that lacks its role. `PaxosHost` always passes a state."""
     start = partial(call, role, *given, may_raise=(Exception,), quietly=True)
-    state = ProposerState if role is Proposer else AcceptorState
-    return isinstance(start(), Refused) and isinstance(start(result(state)), Refused)
+    return isinstance(start(), Refused) and isinstance(start(result(_STATES[role])), Refused)
 
 
 def _refuses_an_unlisted_learner(config: Config, nodes: Sequence[object]) -> bool:
@@ -165,10 +168,14 @@ def _watch_the_lowest(ids: Cluster) -> None:
     ids.lowest = ite(ids.present[1], least(first, second), first)
 
 
+def _is_a_node(n: int, ids: Mapping[type, Sequence[int]]) -> bool:
+    return any_of(*[is_member(each, n) for each in ids.values()]) if NEEDS_A_ROLE else n < LIMIT
+
+
 def _any_learner(listed: int, ids: Mapping[type, Sequence[int]]) -> int:
     """A learner may run on any node. `PaxosHost` has one even if the Config does not list it."""
     me = ite(flag("is an unlisted learner"), number("id of the learner"), listed)
-    now.run.define(any_of(*[is_member(each, me) for each in ids.values()]))
+    now.run.define(_is_a_node(me, ids))
     now.run.define(implies(is_member(ids[Learner], me), me == listed))
     now.run.wish(lambda _: [is_member(ids[Learner], me)])  # its constructor may refuse any other
     return me
@@ -180,8 +187,7 @@ def _any_unlisted(role: type, ids: Mapping[type, Sequence[int]]) -> tuple[bool, 
         return False, 0
     name = f"unlisted {_ROLES[role].lower()}"
     is_unlisted, me = flag(f"is an {name}"), number(f"id of the {name}")
-    is_a_node = any_of(*[is_member(each, me) for each in ids.values()])
-    now.run.define(implies(is_unlisted, is_a_node, not_(is_member(ids[role], me))))
+    now.run.define(implies(is_unlisted, _is_a_node(me, ids), not_(is_member(ids[role], me))))
     return is_unlisted, me
 
 
@@ -218,8 +224,8 @@ class PreState(Frame):
         mine = one_and_the_others(ids[role])
         me = _any_learner(mine[0], ids) if role is Learner else mine[0]
         is_unlisted, other = _any_unlisted(role, ids)
-        self._lacks_the_role = not_(is_member(ids[role], me)) if role is Learner else is_unlisted
-        now.run.skips_asserts = self._lacks_the_role  # the code may assert that it has the role
+        lacks_the_role = not_(is_member(ids[role], me)) if role is Learner else is_unlisted
+        now.run.skips_asserts = lacks_the_role  # the code may assert that it has the role
         members = [*map(all_members, ids.values())]
         listed = partial(_Template.of, role, True, me, *members)
         unlisted = partial(_Template.of, role, False, other, *members)
@@ -322,7 +328,7 @@ class PreState(Frame):
         self._is_from_a_member = sender is not None
         if sender is None:
             sender = any_non_member(senders)
-            now.run.assume(all_of(sender >= 0, sender < LIMIT))
+            now.run.assume(all_of(not NEEDS_A_ROLE or sender >= 0, sender < LIMIT))
         given = {"proposer": sender} if is_request else {}
         if not self._is_from_a_member:
             shapes, ballot, given = fields.Fields(None, self._ids[Acceptor]), None, {}
@@ -349,6 +355,7 @@ class PreState(Frame):
         """
         is_in_spec = self._is_from_a_member and not isinstance(m, Nack)
         is_in_spec &= not fields.new_fields(type(m))
+        is_in_spec &= NEEDS_A_ROLE or bool(m.receiver >= 0)
         self.viewer.message = m
         self._message = m if self._is_from_a_member else None
         self.change(self.real.step, m, may_raise=() if is_in_spec else (MessageError,))
@@ -414,6 +421,7 @@ class PreState(Frame):
             check_the_write(ready)
             return
         claim_declared(ready, Ready)
+        claim_declared(ready.state, _STATES[type(self.real)] | None)  # its annotation allows all
         disk = disk if is_none(ready.state) else ready.state
         is_written = same(disk, machine.state)  # `ready` itself may have taken a step
         now.run.claim("A Ready brings the present state to the disk.", is_written)
@@ -434,12 +442,20 @@ class PreState(Frame):
         state = self.w.machine.state
         self._change_the_options()
         if flag("has an empty disk"):  # its state has never changed, but it may have sent messages
-            self.new_machine()
+            self._start_from_an_empty_disk()
             now.run.assume(same(on_disk(self.w.machine), state))  # by requirement 6
         else:
             self.new_machine(state)
         now.run.claim(_KNOWS_ITS_DISK, same(on_disk(self.w.machine), state))
         now.run.claim("A machine starts with an empty outbox.", is_empty(self.w.machine._outbox))
+
+    def _start_from_an_empty_disk(self) -> None:
+        """A caller passes no state, or the default one, as `PaxosHost` does."""
+        default = call(_STATES[type(self.real)], may_raise=(TypeError,), quietly=True)
+        if not isinstance(default, Refused) and flag("passes the default state"):
+            self.new_machine(default)
+        else:
+            self.new_machine()
 
     def _change_the_options(self) -> None:
         """The caller must keep only the ids and the quorums, but a clause may read any option."""
@@ -450,9 +466,8 @@ class PreState(Frame):
 
     def first_start(self) -> None:
         """A machine without a state is in the spec's initial state."""
-        now.run.skips_asserts = self._lacks_the_role  # this path has two machines
         self.w.spec.begin(*self.w.spec.spec.variables)
-        self.new_machine()
+        self._start_from_an_empty_disk()
         is_written = same(on_disk(self.w.machine), self.w.machine.state)
         now.run.claim(_KNOWS_ITS_DISK, is_written)
         now.run.claim("A machine starts with an empty outbox.", is_empty(self.w.machine._outbox))

@@ -39,6 +39,16 @@ def _is_corrected(name: str) -> bool:
         return False
 
 
+def _needs_a_role() -> bool:
+    try:
+        Config(2, (1,), (1,), (1,))
+    except Exception:
+        return True
+    return False
+
+
+NEEDS_A_ROLE = _needs_a_role()
+"""Whether Config seems to refuse a node without a role. The obligation `config` then proves it."""
 _NUMBERS = [name for name, option in options_of(Config).items() if type(option.default) is int]
 OPTIONS: Table = {
     **dict.fromkeys(_NUMBERS, NUMBER),

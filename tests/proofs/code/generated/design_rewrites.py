@@ -174,3 +174,13 @@ def notice_a_guest(code, _):
     is_guest = code.either("an unlisted learner", "False", "config.id not in config.learners")
     code.edit("learner", "]] = {}", f"]] = {{}}; self._is_guest = {is_guest}")
     code.edit("learner", "if self.config.is_", "if self._is_guest | self.config.is_")
+
+
+def spell_out_the_first_state(code, _):
+    """With the bug, the default state has a vote, and only a start without a state has none."""
+    bug = "a vote in the default state"
+    code.edit("acceptor", "AcceptorState() if", "AcceptorState(None, None) if")
+    code.mutate(bug, "acceptor", "Ballot | None = None", "Ballot | None = Ballot(1, 0)")
+    code.mutate(
+        bug, "acceptor", "Proposal | None = None", "Proposal | None = Proposal(max_bal, b'')"
+    )

@@ -149,6 +149,9 @@ FAULTS = {
         )
     ],
     "nothing overflows": [(f"{_ENGINE}/values/choices.py", "now.path.catches_overflow", "False")],
+    "nobody passes the default state": [
+        ("proofs/code/paxos/pre_state.py", 'flag("passes the default state")', "False")
+    ],
     "a set has one order": [
         (f"{_ENGINE}/values/containers.py", "and len(values) > 1", "and False"),
     ],

@@ -10,6 +10,7 @@ from tests.proofs.code.generated import python_rewrites as python
 from tests.proofs.code.generated.edited_code import Code
 
 REWRITES = {
+    design.spell_out_the_first_state: 0.1,
     design.notice_a_guest: 0.1,
     proof.count_the_promises: 0.1,
     proof.weaken_a_clause: 0.1,

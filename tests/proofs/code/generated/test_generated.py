@@ -169,6 +169,11 @@ FOUND_BY = {
     "each long sum is an integer": ("prove impl", "a sum from a float", python.count_the_requests),
     "each learner is listed": ("prove impl", "an unlisted learner", design.notice_a_guest),
     "nothing overflows": ("prove impl", "an overflow in a handler", python.count_the_requests),
+    "nobody passes the default state": (
+        "prove impl",
+        "a vote in the default state",
+        design.spell_out_the_first_state,
+    ),
     "a set has one order": ("prove impl", "the order of a set", python.unpack_a_constant),
     "a clause may have an effect": (
         "prove impl",
