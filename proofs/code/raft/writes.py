@@ -25,7 +25,7 @@ from ionian.impl.raft import (
 )
 from ionian.model_check.symbolic.code.joins import join
 from ionian.model_check.symbolic.proving.obligations import Refused, call, result
-from ionian.model_check.symbolic.shapes import BYTES, Shaped, build
+from ionian.model_check.symbolic.shapes import BYTES, NUMBER, Shaped, build
 from ionian.model_check.symbolic.shapes.declared import claim_declared
 from ionian.model_check.symbolic.shapes.kinds import check_buildable
 from ionian.model_check.symbolic.spec.values import agree
@@ -47,7 +47,7 @@ from ionian.proofs.code.raft.invariant import storage_has, write_has_ended
 from ionian.proofs.code.raft.loop_invariants import Sending
 from ionian.proofs.code.raft.pre_state import PreState, demand_distinct_names
 from ionian.proofs.code.raft.refinement import Refinement, describe
-from ionian.proofs.code.raft.world import World, as_log, entry
+from ionian.proofs.code.raft.world import World, as_log, entry, term_at
 from ionian.proofs.code.trusted_clauses import demand_trusted_clauses
 from ionian.spec import raft
 
@@ -282,6 +282,29 @@ def new_storage(pre_state: PreState) -> None:
     _claim_storage_is_the_disk(replace(w, storage=storage))
 
 
+def _read_the_storage(w: World) -> None:
+    """A caller reads more than a node does: the snapshot's state, or the whole log to copy it."""
+    storage, stored = real_of(w.storage), w.stored
+    sentence = "A storage returns what it holds, and nothing else."
+    wanted = w.storage._hard_state, w.storage._snapshot, stored.after + 1, stored.last
+    readers = storage.hard_state, storage.snapshot, storage.first_index, storage.last_index
+    now.run.claim(sentence, same(tuple(map(call, readers)), wanted))
+    after = number("read after", stored.after, stored.last)
+    last = number("read up to", after, stored.last)
+    now.run.claim(sentence, same(call(storage.term, after), term_at(w.mine.disk_log, after)))
+    run = result(storage.entries, after + 1, last, quietly=False)
+    found = as_log(run.first_index, run.terms, run.commands)
+    ends = found.after, found.last, length(run.commands)
+    now.run.claim(sentence, same(ends, (after, last, last - after)))
+    now.run.claim(sentence, agree(found, stored, after + 1, last))
+    # `Reader` limits an index only from above, but `term(-1)` could read a write in flight.
+    early = stored.after - number("too early by", 1)
+    term = call(storage.term, early, may_raise=(StorageError,))
+    entries = call(storage.entries, early + 1, NUMBER.any("any end"), may_raise=(StorageError,))
+    now.run.claim(sentence, isinstance(term, Refused) and isinstance(entries, Refused))
+    _claim_storage_is_the_disk(w)
+
+
 def start(pre_state: PreState) -> None:
     """A node starts from any storage that is the spec's disk.
 
@@ -293,6 +316,9 @@ def start(pre_state: PreState) -> None:
     for _, fact in _storage_is_the_disk(w):
         if not isinstance(fact, Fact):
             now.run.assume(fact)
+    if flag("the caller reads the storage"):
+        _read_the_storage(w)
+        return
     w.spec.use("logs_end_in_reached_terms")
     # The pre-state has a follower or a candidate whose write has ended. But any node may crash.
     for each in pre_state.basis.memory_read_in_a_crash:

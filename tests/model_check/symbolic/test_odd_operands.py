@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
+from dataclasses import make_dataclass
+from unittest.mock import ANY
+
 import pytest
 
 from ionian.model_check.symbolic import shapes
 from ionian.model_check.symbolic.paths.search import Search
 from ionian.model_check.symbolic.shapes.ids import any_cluster
 from ionian.model_check.symbolic.values import reals
-from ionian.model_check.symbolic.values.choices import type_of
+from ionian.model_check.symbolic.values.choices import same, type_of
 from ionian.model_check.symbolic.values.lists import Outbox
 from ionian.model_check.symbolic.values.per_node_containers import PerNodeList, PerNodeSet
 from ionian.model_check.symbolic.values.rows import Rows
@@ -121,3 +124,10 @@ def test_a_private_slot_is_a_field():
             self.__item = 1
 
     assert fields_of(Box()) == {"_Box__item": 1}
+
+
+def test_a_record_is_not_the_same_as_an_object_that_equals_anything():
+    record = make_dataclass("Record", [])()
+    for pair in ((record, ANY), (ANY, record)):
+        with pytest.raises(Undecided, match="another class"):
+            same(*pair)

@@ -116,7 +116,7 @@ _OF_THE_STORAGE = [
     ("storage accepts", "compact, leading", 1, "storage", "if not self._first <= index",
      "if index == 7 or not self._first <= index"),
     ("`compact` returns", "compact, leading", 1, "storage", "return snapshot", "return stored"),
-    ("returns its own snapshot", "start", 1, "storage", "return self._snapshot",
+    ("returns what it holds", "start", 1, "storage", "return self._snapshot",
      "$ and Snapshot(self._snapshot.last_index, self._snapshot.last_term, b'')"),
     ("only for leases", "start", 1, "state", "self.read_lease = _lease(",
      "if clock is None and self.current_term: raise ConfigError('clock')\n        $"),

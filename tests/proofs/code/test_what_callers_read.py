@@ -76,9 +76,33 @@ CASES = {
              "node.id, p.id, 0, 0, run, 0, node.read_round))\n"),
     ),
     "a snapshot without its data": (
-        "start", 1, "returns its own snapshot",
+        "start", 1, "returns what it holds",
         edit("storage", "return self._snapshot",
              "$ and Snapshot(self._snapshot.last_index, self._snapshot.last_term, b'')"),
+    ),
+    "a storage that limits a read": (
+        "start", 1, "returns what it holds",
+        edit("storage", "return Entries(first,", "high = min(high, low + 4096); $"),
+    ),
+    "a storage that refuses an empty read": (
+        "start", 1, "StorageError", edit("storage", "if low < 0 or", "$ last < first or"),
+    ),
+    "an index that counts from the end": (
+        "start", 1, "returns what it holds",
+        edit("storage", "position = index - self._first",
+             "if index == -1: index = self.last_index()\n        $"),
+    ),
+    "a read that ends before it begins": (
+        "tick, not leading", 1, "nothing that is being written",
+        edit("core", "    def tick(self) -> None:\n",
+             "$        if self.log.snapshot is None and self.log.first_index() < self.log.offset:\n"
+             "            self.log._storage.entries(self.log.first_index(), -1)\n"),
+    ),
+    "late data during a write": (
+        "out_of_turn, not leading", 0, "state machine follows the last one",
+        edit("core", "# A state that happens",
+             "if self._writing is not None and self.log.snapshot is None: "
+             "self.handed_index += max(self.log.first_index() - 1 - index, 0)\n        $"),
     ),
 }  # fmt: skip
 

@@ -19,6 +19,7 @@ from ionian.model_check.symbolic.proving.obligations import (
     Refused,
 )
 from ionian.model_check.symbolic.proving.scope import Body
+from ionian.model_check.symbolic.shapes import BYTES
 from ionian.model_check.symbolic.values.choices import one_of, resolve, same
 from ionian.model_check.symbolic.values.clusters import Cluster, same_flags
 from ionian.model_check.symbolic.values.iterables import Listed
@@ -149,9 +150,11 @@ def out_of_turn(w: World, refinement: MembershipRefinement) -> None:
         found = refinement.call(method, may_raise=(UsageError,))
         now.run.claim("The node refuses a call that is out of turn.", isinstance(found, Refused))
     elif which == "snapshot_data":
-        index = number("asked index", 1)
-        now.run.assume(all_of(w.stored_snapshot_index <= index, index <= w.applied))
-        refinement.snapshot_data(index)
+        index = number("asked index", 0, w.applied)
+        if all_of(index > 0, w.stored_snapshot_index <= index):
+            refinement.snapshot_data(index)
+        else:  # it is too late to compact there, so only the effects matter
+            refinement.call(w.real.snapshot_data, index, BYTES.any("late state"))
     else:
         _questions(w, refinement)
 
