@@ -7,17 +7,13 @@ constants, copies the result, and puts a variable into each other field (`fields
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping, Sequence
-from dataclasses import dataclass
 from functools import partial
 from typing import Any, TypeVar, get_args
 
 from ionian.impl.paxos import (
     Accept,
     Acceptor,
-    AcceptorState,
     Ballot,
-    Config,
-    ConfigError,
     Learner,
     Message,
     MessageError,
@@ -26,14 +22,11 @@ from ionian.impl.paxos import (
     Prepare,
     Proposal,
     Proposer,
-    ProposerState,
     Ready,
     UsageError,
 )
-from ionian.model_check.symbolic.code import hooks
 from ionian.model_check.symbolic.code.loops import Frame
 from ionian.model_check.symbolic.proving.obligations import (
-    Random,
     Refused,
     call,
     result,
@@ -42,7 +35,6 @@ from ionian.model_check.symbolic.shapes import BYTES, FLAG, NUMBER, Shaped, Tabl
 from ionian.model_check.symbolic.shapes.constants import constant, frozen, held_by, in_each_case
 from ionian.model_check.symbolic.shapes.declared import claim_declared
 from ionian.model_check.symbolic.shapes.ids import (
-    any_ids,
     any_non_member,
     any_sender,
     one_and_the_others,
@@ -60,7 +52,6 @@ from ionian.model_check.symbolic.values.choices import (
 )
 from ionian.model_check.symbolic.values.clusters import (
     LIMIT,
-    Cluster,
     any_member,
     is_member,
     size_of_cluster,
@@ -68,17 +59,12 @@ from ionian.model_check.symbolic.values.clusters import (
 from ionian.model_check.symbolic.values.lists import added_to, is_empty, length
 from ionian.model_check.symbolic.values.per_node_containers import all_members
 from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.signals import Claim, PathEnd
+from ionian.model_check.symbolic.values.signals import Claim
 from ionian.model_check.symbolic.values.terms import (
     all_of,
-    any_of,
     flag,
-    ids_are_below,
     implies,
-    ite,
-    least,
     not_,
-    number,
 )
 from ionian.model_check.symbolic.views.abstract import real_of
 from ionian.model_check.symbolic.views.viewed import abstract_fields
@@ -86,9 +72,19 @@ from ionian.model_check.symbolic.views.viewer import Viewer
 from ionian.proofs.code.mapped import Carried, may_omit_messages
 from ionian.proofs.code.paxos import abstract, fields
 from ionian.proofs.code.paxos.basis import Basis, shipped_basis
-from ionian.proofs.code.paxos.scope import MAX_PROMISES, NEEDS_A_ROLE, OPTIONS, SIZES
+from ionian.proofs.code.paxos.scope import NEEDS_A_ROLE, SIZES
 from ionian.proofs.code.paxos.steps import OWN_BALLOTS, NoSteps, Steps
-from ionian.proofs.code.paxos.world import IDS, SymbolicTranslation, World, new_state
+from ionian.proofs.code.paxos.templates import (
+    ROLES,
+    STATES,
+    Template,
+    any_learner,
+    any_nodes,
+    any_options,
+    any_sizes,
+    any_unlisted,
+)
+from ionian.proofs.code.paxos.world import SymbolicTranslation, World, new_state
 
 T = TypeVar("T")
 OF_REPLIES = ("validity", "promises_report_votes")
@@ -97,112 +93,9 @@ OF_KNOWN_MESSAGES = ("one_proposal_per_ballot", "one_promise_per_ballot")
 _SHOWN = (
     "state", "phase", "chosen", "_proposed", "_promises", "_accepted", "_highest_seen", "_votes",
 )  # fmt: skip
-_ROLES: dict[type, str] = {Proposer: "Proposer", Acceptor: "Acceptor", Learner: "Learner"}
-_STATES: dict[type, type] = {Proposer: ProposerState, Acceptor: AcceptorState}
 _ONLY_THE_READY = Claim("Only the Ready keeps its list of messages.")
 _KEEPS_ITS_ROLE = Claim("An unlisted machine sends only the messages of its role.")
 _KNOWS_ITS_DISK = Claim("The machine knows which state its disk has, or will have.")
-
-
-@dataclass(frozen=True)
-class _Template:
-    """A new machine, and the arguments that have made it. An arbitrary one copies its constants.
-
-    `Receiver.__init__` computes `_senders`, and `Config` computes `is_quorum`. Taking them from the
-    real constructors puts those lines under the proof. With values of the proof's own, a majority
-    of the wrong role would be proved.
-    """
-
-    machine: object
-    config: Config
-    others: tuple[Random, ...]
-
-    @classmethod
-    def of(cls, role: type, is_listed: bool, *nodes: object, **options: object) -> _Template:
-        try:
-            config = hooks.callee(Config)(*nodes, **options)
-        except ConfigError:
-            raise PathEnd from None
-        random = Random()
-        others = (random,) if role is Proposer else ()
-        if not is_listed and _never_starts(role, config, *others):
-            random.is_fixed = False  # it must refuse for each random number
-            if _never_starts(role, config, *others):
-                raise PathEnd
-            random.is_fixed = True
-        if role is Learner and _refuses_an_unlisted_learner(config, nodes):
-            raise PathEnd
-        machine = result(role, config, *others)
-        random.is_fixed = False
-        return cls(machine, config, others)
-
-
-def _never_starts(role: type, *given: object) -> bool:
-    """A constructor may refuse a node that lacks its role. `PaxosHost` always passes a state."""
-    start = partial(call, role, *given, may_raise=(Exception,), quietly=True)
-    return isinstance(start(), Refused) and isinstance(start(result(_STATES[role])), Refused)
-
-
-def _refuses_an_unlisted_learner(config: Config, nodes: Sequence[object]) -> bool:
-    """The constructor runs first, so that the path forks only if it may refuse."""
-    me, *_, learners = nodes
-    found = call(Learner, config, may_raise=(Exception,), quietly=True)
-    return isinstance(found, Refused) and not hooks.in_(me, learners)
-
-
-def _any_nodes(role: type, count: int) -> tuple[int, ...]:
-    at_least = 0 if role is Learner else 1
-    found = any_ids(_ROLES[role].lower(), count, lowest=0, at_least=at_least)
-    if isinstance(found, Cluster):
-        found.has_a_spare = role is not Proposer  # a machine takes no message from its own role
-        now.run.define(ids_are_below(IDS))
-        if role is Proposer:
-            _watch_the_lowest(found)
-    return found
-
-
-def _watch_the_lowest(ids: Cluster) -> None:
-    """The call names only the first proposer. So let the second be the lowest of the others."""
-    first, second, third = ids
-    now.run.define(implies(ids.present[2], second < third))
-    ids.lowest = ite(ids.present[1], least(first, second), first)
-
-
-def _is_a_node(n: int, ids: Mapping[type, Sequence[int]]) -> bool:
-    return any_of(*[is_member(each, n) for each in ids.values()]) if NEEDS_A_ROLE else n < LIMIT
-
-
-def _any_learner(listed: int, ids: Mapping[type, Sequence[int]]) -> int:
-    """A learner may run on any node. `PaxosHost` has one even if the Config does not list it."""
-    me = ite(flag("is an unlisted learner"), number("id of the learner"), listed)
-    now.run.define(_is_a_node(me, ids))
-    now.run.define(implies(is_member(ids[Learner], me), me == listed))
-    now.run.wish(lambda _: [is_member(ids[Learner], me)])  # its constructor may refuse any other
-    return me
-
-
-def _any_unlisted(role: type, ids: Mapping[type, Sequence[int]]) -> tuple[bool, int]:
-    """Whether a proposer or an acceptor runs on a node that has only other roles, and its id."""
-    if role is Learner:  # the spec has none, so it needs no case of its own
-        return False, 0
-    name = f"unlisted {_ROLES[role].lower()}"
-    is_unlisted, me = flag(f"is an {name}"), number(f"id of the {name}")
-    now.run.define(implies(is_unlisted, _is_a_node(me, ids), not_(is_member(ids[role], me))))
-    return is_unlisted, me
-
-
-def _any_options(config: str) -> dict[str, object]:
-    return {name: shape.any(f"{config}.{name}") for name, shape in OPTIONS.items()}
-
-
-def _any_sizes(acceptors: int, count: int, has_sizes: bool) -> dict[str, int]:
-    """Any quorum sizes that the obligation `config` lets pass, within `FEW_PROMISES`."""
-    sizes = {name: number(f"config.{name}", 1) for name in SIZES}
-    are_safe = [size <= acceptors for size in sizes.values()]
-    if count > MAX_PROMISES:
-        are_safe.append(sizes["phase_1_quorum"] <= max(MAX_PROMISES, count // 2 + 1))
-    now.run.define(implies(has_sizes, *are_safe, sum(sizes.values()) > acceptors))
-    return sizes
 
 
 class PreState(Frame):
@@ -220,15 +113,15 @@ class PreState(Frame):
     def __init__(self, role: type, count: int, basis: Basis | None = None) -> None:
         self._basis = basis = basis or shipped_basis()
         self._count = count
-        self._ids = ids = {each: _any_nodes(each, count) for each in _ROLES}
+        self._ids = ids = {each: any_nodes(each, count) for each in ROLES}
         mine = one_and_the_others(ids[role])
-        me = _any_learner(mine[0], ids) if role is Learner else mine[0]
-        is_unlisted, other = _any_unlisted(role, ids)
+        me = any_learner(mine[0], ids) if role is Learner else mine[0]
+        is_unlisted, other = any_unlisted(role, ids)
         lacks_the_role = not_(is_member(ids[role], me)) if role is Learner else is_unlisted
         now.run.skips_asserts = lacks_the_role  # the code may assert that it has the role
         members = [*map(all_members, ids.values())]
-        listed = partial(_Template.of, role, True, me, *members)
-        unlisted = partial(_Template.of, role, False, other, *members)
+        listed = partial(Template.of, role, True, me, *members)
+        unlisted = partial(Template.of, role, False, other, *members)
         makers = [(not_(is_unlisted), listed), (is_unlisted, unlisted)]
         self._template, sizes = self._any_template(role, makers)
         is_listed = not is_unlisted
@@ -238,7 +131,7 @@ class PreState(Frame):
         own = self.fields
         if not is_listed and role is Proposer:
             own = fields.Fields(ids[Proposer], ids[Acceptor], basis.fields, unlisted=other)
-        self.table: Table = getattr(own, _ROLES[role].lower())
+        self.table: Table = getattr(own, ROLES[role].lower())
         self.table = {**own.of_new_ballots(self._template.machine), **self.table}
         self._sends = role is not Learner
         self._senders = ids[Proposer if role is Acceptor else Acceptor]
@@ -248,7 +141,7 @@ class PreState(Frame):
         names = SymbolicTranslation(ids[Proposer], is_of_any_size=not count)
         self.w: World[Any] = World(None, spec, self.config, names, needed_promises=sizes[0])
         self.w.is_listed = is_listed
-        self.steps = (Steps if is_listed else NoSteps)(self.w, basis, _ROLES[role])
+        self.steps = (Steps if is_listed else NoSteps)(self.w, basis, ROLES[role])
         self._message: Message | None = None
         self._is_after_a_loop = False
         self.take_steps: Callable[[], None] = lambda: None
@@ -257,18 +150,18 @@ class PreState(Frame):
         """The path after a loop omits its iterations' steps, so they must change no variable."""
 
     def _any_template(
-        self, role: type, makers: Sequence[tuple[bool, Callable[..., _Template]]]
-    ) -> tuple[_Template, Sequence[int]]:
+        self, role: type, makers: Sequence[tuple[bool, Callable[..., Template]]]
+    ) -> tuple[Template, Sequence[int]]:
         """A machine with majorities or with any safe sizes, and the size for each phase."""
-        options, acceptors = _any_options("config"), size_of_cluster(self._ids[Acceptor])
+        options, acceptors = any_options("config"), size_of_cluster(self._ids[Acceptor])
         has_sizes = self._basis.kinds is not None and flag("has quorum sizes")
-        sizes = _any_sizes(acceptors, self._count, has_sizes)
+        sizes = any_sizes(acceptors, self._count, has_sizes)
         cases = [
             (all_of(when, has_them), partial(make, **given))
             for when, make in makers
             for has_them, given in [(not_(has_sizes), options), (has_sizes, options | sizes)]
         ]
-        templates = constant(_ROLES[role], lambda: in_each_case(cases))
+        templates = constant(ROLES[role], lambda: in_each_case(cases))
         template = next(each for when, each in templates if when)
         return template, [*sizes.values()] if has_sizes else [acceptors // 2 + 1] * 2
 
@@ -421,7 +314,7 @@ class PreState(Frame):
             check_the_write(ready)
             return
         claim_declared(ready, Ready)
-        claim_declared(ready.state, _STATES[type(self.real)] | None)  # its annotation allows all
+        claim_declared(ready.state, STATES[type(self.real)] | None)  # its annotation allows all
         disk = disk if is_none(ready.state) else ready.state
         is_written = same(disk, machine.state)  # `ready` itself may have taken a step
         now.run.claim("A Ready brings the present state to the disk.", is_written)
@@ -451,7 +344,7 @@ class PreState(Frame):
 
     def _start_from_an_empty_disk(self) -> None:
         """A caller passes no state, or the default one, as `PaxosHost` does."""
-        default = call(_STATES[type(self.real)], may_raise=(TypeError,), quietly=True)
+        default = call(STATES[type(self.real)], may_raise=(TypeError,), quietly=True)
         if not isinstance(default, Refused) and flag("passes the default state"):
             self.new_machine(default)
         else:
@@ -460,7 +353,7 @@ class PreState(Frame):
     def _change_the_options(self) -> None:
         """The caller must keep only the ids and the quorums, but a clause may read any option."""
         sizes = {name: getattr(self.config, name) for name in SIZES}
-        self._template = frozen(self._make(**sizes, **_any_options("next config")))
+        self._template = frozen(self._make(**sizes, **any_options("next config")))
         self.config = self.w.config = self._template.config
         self._constants = self._template.machine
 

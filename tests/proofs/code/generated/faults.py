@@ -143,7 +143,7 @@ FAULTS = {
     "each long sum is an integer": [(f"{_ENGINE}/code/loops.py", "start + now.run", "now.run")],
     "each learner is listed": [
         (
-            "proofs/code/paxos/pre_state.py",
+            "proofs/code/paxos/templates.py",
             "implies(is_member(ids[Learner]",
             "all_of(is_member(ids[Learner]",
         )

@@ -1,0 +1,153 @@
+"""Any ids, options and quorum sizes for a pre-state, and the new machine that they give."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from functools import partial
+
+from ionian.impl.paxos import (
+    Acceptor,
+    AcceptorState,
+    Config,
+    ConfigError,
+    Learner,
+    PaxosError,
+    Proposer,
+    ProposerState,
+)
+from ionian.model_check.symbolic.code import hooks
+from ionian.model_check.symbolic.proving.obligations import (
+    Random,
+    Refused,
+    call,
+    result,
+)
+from ionian.model_check.symbolic.shapes.ids import (
+    any_ids,
+)
+from ionian.model_check.symbolic.values.clusters import (
+    LIMIT,
+    Cluster,
+    is_member,
+)
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import PathEnd
+from ionian.model_check.symbolic.values.terms import (
+    any_of,
+    flag,
+    ids_are_below,
+    implies,
+    ite,
+    least,
+    not_,
+    number,
+)
+from ionian.proofs.code.paxos.scope import MAX_PROMISES, NEEDS_A_ROLE, OPTIONS, SIZES
+from ionian.proofs.code.paxos.world import IDS
+
+ROLES: dict[type, str] = {Proposer: "Proposer", Acceptor: "Acceptor", Learner: "Learner"}
+STATES: dict[type, type] = {Proposer: ProposerState, Acceptor: AcceptorState}
+_REFUSALS = (PaxosError, ValueError, LookupError, AssertionError)
+"""How a constructor may refuse a node. Any other error may come from a gap in a model."""
+
+
+@dataclass(frozen=True)
+class Template:
+    """A new machine, and the arguments that have made it. An arbitrary one copies its constants.
+
+    `Receiver.__init__` computes `_senders`, and `Config` computes `is_quorum`. Taking them from the
+    real constructors puts those lines under the proof. With values of the proof's own, a majority
+    of the wrong role would be proved.
+    """
+
+    machine: object
+    config: Config
+    others: tuple[Random, ...]
+
+    @classmethod
+    def of(cls, role: type, is_listed: bool, *nodes: object, **options: object) -> Template:
+        try:
+            config = hooks.callee(Config)(*nodes, **options)
+        except ConfigError:
+            raise PathEnd from None
+        random = Random()
+        others = (random,) if role is Proposer else ()
+        if not is_listed and _never_starts(role, config, *others):
+            random.is_fixed = False  # it must refuse for each random number
+            if _never_starts(role, config, *others):
+                raise PathEnd
+            random.is_fixed = True
+        if role is Learner and _refuses_an_unlisted_learner(config, nodes):
+            raise PathEnd
+        machine = result(role, config, *others)
+        random.is_fixed = False
+        return cls(machine, config, others)
+
+
+def _never_starts(role: type, *given: object) -> bool:
+    """A constructor may refuse a node that lacks its role. `PaxosHost` always passes a state."""
+    start = partial(call, role, *given, may_raise=_REFUSALS, quietly=True)
+    return isinstance(start(), Refused) and isinstance(start(result(STATES[role])), Refused)
+
+
+def _refuses_an_unlisted_learner(config: Config, nodes: Sequence[object]) -> bool:
+    """The constructor runs first, so that the path forks only if it may refuse."""
+    me, *_, learners = nodes
+    found = call(Learner, config, may_raise=_REFUSALS, quietly=True)
+    return isinstance(found, Refused) and not hooks.in_(me, learners)
+
+
+def any_nodes(role: type, count: int) -> tuple[int, ...]:
+    at_least = 0 if role is Learner else 1
+    found = any_ids(ROLES[role].lower(), count, lowest=0, at_least=at_least)
+    if isinstance(found, Cluster):
+        found.has_a_spare = role is not Proposer  # a machine takes no message from its own role
+        now.run.define(ids_are_below(IDS))
+        if role is Proposer:
+            _watch_the_lowest(found)
+    return found
+
+
+def _watch_the_lowest(ids: Cluster) -> None:
+    """The call names only the first proposer. So let the second be the lowest of the others."""
+    first, second, third = ids
+    now.run.define(implies(ids.present[2], second < third))
+    ids.lowest = ite(ids.present[1], least(first, second), first)
+
+
+def _is_a_node(n: int, ids: Mapping[type, Sequence[int]]) -> bool:
+    return any_of(*[is_member(each, n) for each in ids.values()]) if NEEDS_A_ROLE else n < LIMIT
+
+
+def any_learner(listed: int, ids: Mapping[type, Sequence[int]]) -> int:
+    """A learner may run on any node. `PaxosHost` has one even if the Config does not list it."""
+    me = ite(flag("is an unlisted learner"), number("id of the learner"), listed)
+    now.run.define(_is_a_node(me, ids))
+    now.run.define(implies(is_member(ids[Learner], me), me == listed))
+    now.run.wish(lambda _: [is_member(ids[Learner], me)])  # its constructor may refuse any other
+    return me
+
+
+def any_unlisted(role: type, ids: Mapping[type, Sequence[int]]) -> tuple[bool, int]:
+    """Whether a proposer or an acceptor runs on a node that has only other roles, and its id."""
+    if role is Learner:  # the spec has none, so it needs no case of its own
+        return False, 0
+    name = f"unlisted {ROLES[role].lower()}"
+    is_unlisted, me = flag(f"is an {name}"), number(f"id of the {name}")
+    now.run.define(implies(is_unlisted, _is_a_node(me, ids), not_(is_member(ids[role], me))))
+    return is_unlisted, me
+
+
+def any_options(config: str) -> dict[str, object]:
+    return {name: shape.any(f"{config}.{name}") for name, shape in OPTIONS.items()}
+
+
+def any_sizes(acceptors: int, count: int, has_sizes: bool) -> dict[str, int]:
+    """Any quorum sizes that the obligation `config` lets pass, within `FEW_PROMISES`."""
+    sizes = {name: number(f"config.{name}", 1) for name in SIZES}
+    are_safe = [size <= acceptors for size in sizes.values()]
+    if count > MAX_PROMISES:
+        are_safe.append(sizes["phase_1_quorum"] <= max(MAX_PROMISES, count // 2 + 1))
+    now.run.define(implies(has_sizes, *are_safe, sum(sizes.values()) > acceptors))
+    return sizes
