@@ -9,7 +9,9 @@ from __future__ import annotations
 
 import os
 import threading
+import warnings
 import weakref
+from functools import cache
 
 _harmless = weakref.WeakSet[threading.Thread]()
 
@@ -24,5 +26,26 @@ def may_fork() -> bool:
     """Whether a fork is possible and safe now. The variable `IONIAN_NO_FORK` forbids it."""
     if not hasattr(os, "fork") or os.environ.get("IONIAN_NO_FORK"):
         return False
-    this = threading.current_thread()
-    return all(thread is this or thread in _harmless for thread in threading.enumerate())
+    others = [each for each in threading.enumerate() if each is not threading.current_thread()]
+    if not all(each in _harmless for each in others):
+        return False
+    return not others or _fork_survives_a_thread()
+
+
+@cache
+def _fork_survives_a_thread() -> bool:
+    """Try it once. Under qemu 7.2, the fork of a process with threads aborts when it starts one."""
+    try:
+        with warnings.catch_warnings():
+            warnings.simplefilter("ignore", DeprecationWarning)  # about the harmless threads
+            child = os.fork()
+        if child:
+            return os.waitpid(child, 0)[1] == 0
+    except OSError:
+        return True  # if the system refuses a worker too, that error has the advice
+    try:
+        for stream in (1, 2):
+            os.dup2(os.open(os.devnull, os.O_WRONLY), stream)
+        threading.Thread().start()
+    finally:
+        os._exit(0)
