@@ -67,6 +67,7 @@ class Template:
 
     @classmethod
     def of(cls, role: type, is_listed: bool, *nodes: object, **options: object) -> Template:
+        """Raises PathEnd if the code refuses these nodes or options."""
         try:
             config = hooks.callee(Config)(*nodes, **options)
         except ConfigError:
@@ -99,6 +100,7 @@ def _refuses_an_unlisted_learner(config: Config, nodes: Sequence[object]) -> boo
 
 
 def any_nodes(role: type, count: int) -> tuple[int, ...]:
+    """The ids of the nodes that have a role."""
     at_least = 0 if role is Learner else 1
     found = any_ids(ROLES[role].lower(), count, lowest=0, at_least=at_least)
     if isinstance(found, Cluster):
@@ -140,6 +142,7 @@ def any_unlisted(role: type, ids: Mapping[type, Sequence[int]]) -> tuple[bool, i
 
 
 def any_options(config: str) -> dict[str, object]:
+    """Any values for the options, as inputs whose names begin with `config`."""
     return {name: shape.any(f"{config}.{name}") for name, shape in OPTIONS.items()}
 
 
