@@ -91,7 +91,7 @@ def test_a_new_list_in_a_message_never_changes(call, old, new, tmp_path):
 @pytest.mark.parametrize(
     ("rewrite", "bug", "expected"),
     [
-        (make_a_mutable_record, "a reused record", "are the same object"),
+        (make_a_mutable_record, "a reused record", "Proposal.ballot changes"),
         (compare_by_identity, "identity", "compares by identity"),
         (relay_a_request, "a non-member", "REFUTED"),
     ],

@@ -299,7 +299,7 @@ def test_a_view_does_not_fork_on_the_order_of_a_dict_or_on_the_parts_of_a_record
         for nodes in (ANY_SIZE, 3):
             (outcome,) = prove_calls("paxos", "proposer, has_ready", nodes=nodes).outcomes
             assert outcome.is_proved
-            assert outcome.paths < 10
+            assert outcome.paths <= 2 * 8  # for a listed proposer, and for an unlisted one
 
 
 def test_the_printed_lines_are_complete_if_fields_become_a_record(tmp_path):

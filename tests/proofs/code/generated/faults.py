@@ -40,6 +40,7 @@ FAULTS = {
     ],
     "a state may hold a mutable object": [
         (f"{_ENGINE}/views/rebuild.py", " or not (is_a_container or is_at_home)", ""),
+        ("proofs/code/paxos/abstract.py", "Ballot, Proposal, *get_args", "Ballot, *get_args"),
         _IGNORES_IDENTITY,
     ],
     "a record may be compared by identity": [_IGNORES_IDENTITY],
