@@ -48,7 +48,6 @@ def test_a_new_field_is_shown_with_its_earlier_value_also_if_a_helper_reads_it(m
         proof = prove_calls("paxos", "proposer, tick", nodes=1)
     assert proof.refuted.counterexample.claim.sentence == "The allowance is never negative."
     assert fields_in(proof) == (
-        "is_listed=True, "
         "machine.allowance=-1 (was 0), machine.state=ProposerState(round=1), config.retry_ticks=1"
     )
     assert "fields   machine.allowance=-1 (was 0)" in str(CodeProofResult(proof))
