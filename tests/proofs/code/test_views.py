@@ -294,12 +294,16 @@ def test_a_reader_that_fails_in_some_state_is_shown_with_that_state(ballot, says
 
 
 @pytest.mark.slow
-def test_a_view_does_not_fork_on_the_order_of_a_dict_or_on_the_parts_of_a_record(tmp_path):
+def test_a_view_does_not_fork_on_the_order_of_a_dict_or_on_the_parts_of_a_record(
+    tmp_path, monkeypatch
+):
+    # An unlisted proposer has paths of its own, which are not those of the view.
+    monkeypatch.setattr("ionian.proofs.code.paxos.pre_state.any_unlisted", lambda *_: (False, 0))
     with edited(in_the_proposer(*_SPLIT)), viewed("paxos", READS_THE_PROMISES, tmp_path):
         for nodes in (ANY_SIZE, 3):
             (outcome,) = prove_calls("paxos", "proposer, has_ready", nodes=nodes).outcomes
             assert outcome.is_proved
-            assert outcome.paths <= 2 * 8  # for a listed proposer, and for an unlisted one
+            assert outcome.paths < 10
 
 
 def test_the_printed_lines_are_complete_if_fields_become_a_record(tmp_path):
