@@ -143,6 +143,8 @@ class Versions:
     @cached_property
     def changes_the_proof(self) -> bool:
         """Whether the proof reads a file besides the core that may differ from the revision's."""
+        if any(not file.startswith("impl/") for file in {*self.old.files} - {*self.new.files}):
+            return True  # the search below follows only the imports of files that still exist
         runs, top = self.runs, root().resolve()
         trusted = trusted_files(sources_of(runs.name, runs.variant), runs.cluster.package())
         trusted |= files_of_real_runs(runs.name)

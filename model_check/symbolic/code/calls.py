@@ -455,7 +455,8 @@ def making(cls: type, make: Callable[..., Any]) -> Callable[..., Any]:
     """A constructor. Most errors only keep their arguments, but an OSError interprets them."""
 
     def call(*given: object, **named: object) -> Any:
-        if len(given) > 1 and not all(is_plain(x) or type(x) is terms.Text for x in given):
+        interpreted = (given[0], *given[2:]) if len(given) > 1 else ()
+        if not all(is_plain(x) or type(x) is terms.Text for x in interpreted):
             raise Undecided("an OSError with a symbolic number or file is not modelled")
         return make(*given, **named)
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import itertools
 from collections.abc import Iterable, Iterator
 from typing import Any, TypeAlias, cast
 
@@ -126,9 +127,16 @@ def form_of(target: ast.expr) -> Form:
     return tuple(map(form_of, target.elts)) if isinstance(target, ast.Tuple | ast.List) else None
 
 
+def _nests_after_a_star(target: ast.expr) -> bool:
+    """Whether a nested target has no fixed position, as in `*rest, (a, b)`."""
+    parts = target.elts if isinstance(target, ast.Tuple | ast.List) else []
+    shifted = itertools.dropwhile(lambda part: not isinstance(part, ast.Starred), parts)
+    return any(map(form_of, shifted)) or any(map(_nests_after_a_star, parts))
+
+
 def unpacking_hook(name: str, value: ast.expr, *targets: ast.expr) -> ast.expr:
     """A hook that sees each part of a value that the targets unpack."""
     forms = [form for form in map(form_of, targets) if form is not None]
-    if any(map(any, forms)) and (len(targets) > 1 or has(ast.Starred, *targets)):
+    if any(map(any, forms)) and (len(targets) > 1 or _nests_after_a_star(targets[0])):
         value = ast.BoolOp(ast.Or(), [hook("refuse", "this nested target is not modelled"), value])
     return hook(name, value, ast.Constant(cast("Any", forms[0]))) if forms else value

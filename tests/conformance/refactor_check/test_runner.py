@@ -55,6 +55,16 @@ def test_the_files_of_the_real_runs_are_part_of_the_proof(file, is_read, monkeyp
     assert Versions.changes_the_proof.func(versions_of("paxos")) == is_read
 
 
+def test_a_deleted_file_may_be_part_of_the_proof(monkeypatch):
+    def old_files(top, _, names):
+        return {name: (top / name).read_bytes() for name in names}
+
+    monkeypatch.setattr("ionian.conformance.refactor_check.versions.read_files", old_files)
+    versions = versions_of("paxos")
+    monkeypatch.setattr(versions.old, "files", {**versions.old.files, "proofs/code/gone.py": b""})
+    assert Versions.changes_the_proof.func(versions)
+
+
 def test_the_interface_of_0_4_0_still_makes_a_run():
     from ionian.conformance.against.bench import Bench, RunName, Way
     from ionian.conformance.against.crew import Crew

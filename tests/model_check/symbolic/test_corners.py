@@ -28,6 +28,9 @@ EQUAL = [
     "NS = {0, 8}---return sorted(NS), min(NS), sum(NS)",
     "for (p, q), r in [((a, b), s)]: return p, q, r",
     "(p, q), r = (a, b), a, b",
+    "(p, *q), *r = (a, b), a, b\nreturn p, q, r",
+    "try: raise TimeoutError('late', a)\nexcept OSError: return b",
+    "try: raise OSError(2, none)\nexcept FileNotFoundError: return b",
     "class R(Point):\n def __eq__(p, q): return p.x == q.x\n---return R(5) in [R(x) for x in xs]",
     "F = {(lambda: 1): (lambda: 2), (lambda: 3): (lambda: 4)}---return [f() for f in F]",
     "import heapq---return heapq.nlargest(1, [Point(a), Point(b)], key=lambda p: (p.x, 1))[0].x",
@@ -71,6 +74,8 @@ REFUSED = [
     "NAMES = {'x', 'y'}---for p, q in [NAMES]: return p",
     "NAMES = {'x', 'y'}---(p, q), r = NAMES, a\nreturn p",
     "NAMES = {'x', 'y'}---*r, (p, q) = a, b, NAMES\nreturn p",
+    "NAMES = {'x', 'y'}---(p, q), *r = NAMES, a\nreturn p",
+    "NAMES = {'x', 'y'}---o, (*r, (p, q)) = a, (a, b, NAMES)\nreturn p",
     "NAMES = {'x', 'y'}---return [p for p, *q in [NAMES]]",
     "NAMES = {'x', 'y'}---return 'x' in dict([NAMES])",
     "class R(Point):\n def __eq__(p, q): return p.x == q.x > 9\n---r = R(1)\n"
