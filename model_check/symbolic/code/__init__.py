@@ -10,7 +10,8 @@ function has a rewritten body that calls `hooks.py` for these. Classes and modul
 - `loops.py` has the rules for unbounded loops. `node_loops.py` recognizes simple loops over nodes.
 - `merging.py`, `joins.py`, `joined_values.py` and `cut_points.py` reduce the number of paths.
 - `allowed_classes.py` lists the classes and constants that the code may have.
-- `attributes.py` hides the internals of the models. `identity.py` sees each `==` that means `is`.
+- `attributes.py` hides the internals of the models.
+- `comparisons.py` has the hooks that compare. `identity.py` sees each `==` that means `is`.
 - `strings.py` models f-strings and logging, and `patterns.py` models `match`.
 - `assignments.py` finds what the code assigns to a field, and `imports.py` what an import reads.
 """

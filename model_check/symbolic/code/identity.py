@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, contextmanager
 from typing import NoReturn
 
-from ionian.model_check.symbolic.code.hooks import may_be_shared
+from ionian.model_check.symbolic.code.comparisons import may_be_shared
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Unanswered
 
