@@ -321,6 +321,11 @@ def sources_of(cls: type) -> list[Source]:
     return [text.source for text in texts if text is not None]
 
 
+def text_as_owner(node: ast.expr) -> str:
+    """An expression as it is written before `[` or `.`: with parentheses, if it needs them."""
+    return ast.unparse(ast.Attribute(node, "_", ast.Load())).removesuffix("._")
+
+
 def count(number: int, noun: str) -> str:
     """A number of things: `1 key`, `2 keys`."""
     return f"{number} {noun}" if number == 1 else f"{number} {noun}s"

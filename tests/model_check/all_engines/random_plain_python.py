@@ -97,16 +97,19 @@ LEAVES = {
     "P": "self.pair; self.stamp(); START",
     "S": "self.nodes; {n}; set(Node)",
     "Q": "self.log",
+    "D": "self.log",
     "B": "self.flag; n in self.nodes",
 }
 FORMS = {
-    "T": "$Q[-1]; $Q[-2]; $Q[$I + 1]; $P[0]; max($T, $T, $T); min($T, $T); $T if $B else $T; "
+    "T": "$Q[-1]; $Q[-2]; $D[$I + 1]; $P[0]; max($T, $T, $T); min($T, $T); $T if $B else $T; "
     "max((self.terms[j] for j in $S), default=0); max(self.terms.values()); $T + 1",
     "I": "len($Q); $P[1]; min($I, $I); 1 + $I; $I if $B else $I",
     "P": "($T, $I); ($T, $I); max($P, $P); $P if $B else $P; min((u, $I) for u in $Q)",
     "S": "$S ^ $S; $S - {n}; {j for j in $S if $B}; self.ahead(of=$T); $S.union($S); "
     "set(j for j, u in self.sent if u == $T); $S if $B else set()",
     "Q": "$Q + [$T]; $Q[:-1]; $Q[:]; $Q if $B else []",
+    # Only a declared sequence has positions. A `$Q` may be a Python list, which counts from 0.
+    "D": "$D + [$T]; $D[:-1]; $D[:]; $D if $B else self.log",
     "B": "$P < $P; $P >= $P; $P == $P; $P in [$P, $P]; self.is_newer($P, $P); $S < $S; $T in $Q; "
     "(n, $T) in self.sent; self.all_reached($S, $T); $I <= $I; $S.isdisjoint($S); "
     "self.held == $P; any([u > $T for u in $Q]); bool(self.held); "
@@ -115,6 +118,7 @@ FORMS = {
 COUNTING = {
     "T": "len($S); sum(u > $T for u in $Q); len([u for u in $Q if $B]); max(0, len($S) - 1)",
     "Q": "$Q[-1:]; [$T] + $Q",
+    "D": "$D[-1:]; self.log + [$T] + $Q",
 }
 """The forms that `prove` refuses."""
 STATEMENTS = (

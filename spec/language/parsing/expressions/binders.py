@@ -22,6 +22,7 @@ from ionian.spec.language.parsing.tuples import tuple_of
 from ionian.spec.language.rewriting.conversions import Site
 from ionian.spec.language.rewriting.origins import origin_of
 from ionian.spec.language.scope_bounds.conditions import TRUE, compare, defined_if, exists, where
+from ionian.spec.language.source import text_as_owner
 from ionian.spec.language.types import (
     INT,
     MapType,
@@ -257,7 +258,9 @@ class Binders(Part):
         if members.type == SetType(NoneType()):
             self.source.refuse(node, "is always empty", "remove the `for`")
         if isinstance(members.type, MapType):
-            instead = f"write {members.type.keys[0]} for its keys, or {ast.unparse(node)}.values()"
+            instead = (
+                f"write {members.type.keys[0]} for its keys, or {text_as_owner(node)}.values()"
+            )
             self.source.error(node, "`for` cannot iterate over a map", instead)
         if isinstance(members.type, SetType):
             return ir.SetDomain(members), members.type.of

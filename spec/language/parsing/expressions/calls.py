@@ -40,7 +40,7 @@ from ionian.spec.language.rewriting.desugaring import Parsed
 from ionian.spec.language.rewriting.origins import ORIGINS, copy_node, origin_of
 from ionian.spec.language.rewriting.templates import names_in
 from ionian.spec.language.scope_bounds.conditions import choice, compare, where
-from ionian.spec.language.source import Source, class_text, count
+from ionian.spec.language.source import Source, class_text, count, text_as_owner
 from ionian.spec.language.types import (
     BOOL,
     INT,
@@ -382,7 +382,7 @@ class Calls(Part):
             instead = "combine sets with |, &, - and ^"
         if isinstance(receiver.type, MapType):
             key = ast.unparse(node.args[0]) if node.args else "key"
-            instead = f"a map has an entry for every key: write {ast.unparse(owner)}[{key}]"
+            instead = f"a map has an entry for every key: write {text_as_owner(owner)}[{key}]"
             if func.attr in ("keys", "values", "items"):
                 instead = f"iterate over the keys: for k in {receiver.type.keys[0]}"
         problem = f"a value of type {receiver.type} has no `.{func.attr}(...)`"

@@ -18,6 +18,7 @@ from ionian.spec.language.parsing.idioms.lists import Kind, listed_as, refuse_as
 from ionian.spec.language.parsing.tuples import parts
 from ionian.spec.language.rewriting.desugaring import Parsed
 from ionian.spec.language.scope_bounds.conditions import all_of, choice, compare, exists, negated
+from ionian.spec.language.source import text_as_owner
 from ionian.spec.language.types import (
     BOOL,
     INT,
@@ -201,7 +202,7 @@ class Comparisons(Part):
         if not isinstance(members.type, SetType):
             instead = "write a set, or the values: x in (a, b)"
             if isinstance(members.type, MapType):
-                entry = f"{ast.unparse(right)}[{ast.unparse(left)}]"
+                entry = f"{text_as_owner(right)}[{ast.unparse(left)}]"
                 instead = f"a map has every key: let it hold Options, and write {entry} is not None"
             problem = f"`in` needs a set, got `{ast.unparse(right)}` of type {members.type}"
             self.source.error(right, problem, instead)

@@ -16,7 +16,7 @@ from ionian.spec.language.parsing.expressions.helper_calls import property_value
 from ionian.spec.language.parsing.expressions.sequences import Sequences, end_of
 from ionian.spec.language.parsing.tuples import parts, tuple_of, written_parts
 from ionian.spec.language.rewriting.conversions import Site
-from ionian.spec.language.source import Source, count
+from ionian.spec.language.source import Source, count, text_as_owner
 from ionian.spec.language.types import (
     BOOL,
     INT,
@@ -108,7 +108,7 @@ class Names(Part):
                 return ir.Const(type=type_, value=type_.members.index(node.attr))
         whole = self.parser.value(node.value)
         if isinstance(whole.type, TupleType):
-            instead = f"write {ast.unparse(node.value)}[0] for its first value"
+            instead = f"write {text_as_owner(node.value)}[0] for its first value"
             self.source.error(node, f"a tuple has no field `{node.attr}`", instead)
         if isinstance(whole.type, RecordType):
             if field_type := whole.type.field_type(node.attr):

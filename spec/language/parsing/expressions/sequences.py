@@ -17,6 +17,7 @@ from ionian.spec.language.parsing.expressions.coercions import moved
 from ionian.spec.language.parsing.expressions.operators import in_sum, size_of
 from ionian.spec.language.parsing.idioms import lists
 from ionian.spec.language.scope_bounds.conditions import choice, compare
+from ionian.spec.language.source import text_as_owner
 from ionian.spec.language.types import INT, SeqType, SortType, Type, WindowType, content_of
 
 _FURTHEST_FROM_END = 16
@@ -48,7 +49,7 @@ class Sequences(Part):
 
     def subscript(self, node: ast.Subscript, sequence: ir.Expr) -> ir.Expr:
         """An entry or a slice."""
-        type_, text = sequence.type, ast.unparse(node.value)
+        type_, text = sequence.type, text_as_owner(node.value)
         assert isinstance(type_, SeqType | WindowType)
         last = ir.Bound(type=type_.index, sequence=sequence, which="last", place=sequence.place)
         if isinstance(node.slice, ast.Slice):
@@ -56,7 +57,7 @@ class Sequences(Part):
         if back := self._from_end(node.slice):
             return ir.At(type=type_.of, sequence=sequence, position=moved(last, 1 - back))
         lists.refuse_position(self.parser, node, sequence)
-        if ast.unparse(node.slice) == f"len({text}) - 1":
+        if ast.unparse(node.slice) == f"len({ast.unparse(node.value)}) - 1":
             problem = f"positions count from 1, so `{ast.unparse(node)}` is not the last entry"
             instead = f"write {text}[-1] for the last entry, or {text}[-2] for the one before it"
             self.source.error(node, problem, instead)
@@ -101,7 +102,7 @@ class Sequences(Part):
         return choice(is_short, if_short, part)
 
     def _refuse_slice(self, node: ast.Subscript, bounds: ast.Slice, sequence: ir.Expr) -> NoReturn:
-        text = ast.unparse(node.value)
+        text = text_as_owner(node.value)
         if bounds.step or not isinstance(sequence.type, SeqType):
             instead = f"iterate over its positions: for i in {text}.indices()"
             self.source.refuse(node, "is not allowed in a spec", instead)

@@ -17,6 +17,7 @@ from ionian.spec.language import ir
 from ionian.spec.language.parsing.context import Parser
 from ionian.spec.language.parsing.sharing.notes import noted_value
 from ionian.spec.language.rewriting.origins import origin_of
+from ionian.spec.language.source import text_as_owner
 from ionian.spec.language.types import RecordType, SeqType, SetType, Type, closure, content_of
 
 _GIVE_SEQUENCES = ("tail", "part", "append", "extend", "splice")
@@ -125,7 +126,7 @@ def _sources(parser: Parser, value: ir.Expr, type_: Type) -> list[ir.Expr]:
 def refuse_position(parser: Parser, node: ast.Subscript, sequence: ir.Expr) -> None:
     """Refuse an index that counts from the start of a list."""
     if may_be_listed(parser, sequence):
-        text = ast.unparse(node.value)
+        text = text_as_owner(node.value)
         name = text if isinstance(node.value, ast.Name) else "entries"
         problem = "is a Python list or tuple, which counts from 0, but positions count from 1"
         instead = (

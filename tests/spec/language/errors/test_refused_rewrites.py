@@ -50,6 +50,20 @@ def test_a_list_has_only_indices_from_its_end(lines, load_spec):
     check_case(load_spec, in_action, text, COUNTS_FROM_0, {"xs[1]": "xs[-1]"})
 
 
+@pytest.mark.parametrize(
+    ("value", "advice"),
+    [
+        ("([Message(n, 0)] + self.log)[1]", "([Message(n, 0)] + self.log)[-1]"),
+        ("(self.log + self.log)[len(self.log + self.log) - 1]", "(self.log + self.log)[-1]"),
+        ("(self.log + self.log)[1:][1]", "(self.log + self.log).tail"),
+    ],
+)
+def test_advice_keeps_the_parentheses_of_a_sum(value, advice, load_spec):
+    with pytest.raises(SpecError) as refusal:
+        load_spec(in_action(f"self.term[n] = {value}.term"))
+    assert f"write {advice} for" in str(refusal.value)
+
+
 @pytest.mark.parametrize("lines", SEQUENCES)
 def test_a_sequence_keeps_its_positions(lines, load_spec):
     spec = load_spec(in_action(f"{lines}\nself.term[n] = xs[1].term")).Example
