@@ -143,15 +143,14 @@ class Versions:
     @cached_property
     def changes_the_proof(self) -> bool:
         """Whether the proof reads a file besides the core that may differ from the revision's."""
+        if self.runs.variant:
+            return True  # its import may read any file, and only the proof's cache would notice
         if any(not file.startswith("impl/") for file in {*self.old.files} - {*self.new.files}):
             return True  # the search below follows only the imports of files that still exist
         runs, top = self.runs, root().resolve()
-        trusted = trusted_files(sources_of(runs.name, runs.variant), runs.cluster.package())
+        trusted = trusted_files(sources_of(runs.name), runs.cluster.package())
         trusted |= files_of_real_runs(runs.name)
-        of_the_user = files_of(Path(runs.variant)) if runs.variant else []
-        if not all(file.is_relative_to(top) for file in of_the_user):
-            return True  # nothing is known of its past
-        paths = [file.resolve() for file in (*trusted.values(), *of_the_user)]
+        paths = [file.resolve() for file in trusted.values()]
         new = {p.relative_to(top).as_posix(): p for p in paths if p.is_relative_to(top)}
         old = read_files(top, self.revision, new)
         return not all(_have_one_tree(old.get(f), with_lf(p.read_bytes())) for f, p in new.items())

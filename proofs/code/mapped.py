@@ -8,6 +8,7 @@ passes no wrong code.
 
 from __future__ import annotations
 
+import ast
 import itertools
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, nullcontext
@@ -30,6 +31,7 @@ from ionian.conformance.mappings.evaluation import (
 from ionian.conformance.mappings.reading import MappingFunction
 from ionian.conformance.mappings.variants import Variant
 from ionian.conformance.proof_sources import sources_of
+from ionian.model_check.explore.common.spec_digest import spec_digest
 from ionian.model_check.symbolic.proving.obligations import Invariant, ProofTarget
 from ionian.model_check.symbolic.spec.state import State
 from ionian.model_check.symbolic.spec.values import either, equal
@@ -343,7 +345,16 @@ class Clauses(Invariant[World]):
                 yield claim, implies(step.when, is_equal)
 
 
-def with_variant(target: ProofTarget, variant: Variant) -> ProofTarget:
+def _digest_of(variant: Variant, proof: ir.ProtocolIR) -> str:
+    """One text may have several meanings, as when it reads a file of settings."""
+    marks = [(f.kind, f.variable, f.proposes, f.is_early, f.uses) for f in variant.functions]
+    bodies = [(*map(ast.dump, f.body), *f.constants.values()) for f in variant.functions]
+    return spec_digest(variant.digest, variant.proved.ir, proof, *marks, *bodies)
+
+
+def with_variant(
+    target: ProofTarget, variant: Variant, proof: Callable[[], ir.ProtocolIR]
+) -> ProofTarget:
     """A proof that names its spec. For a variant, its advice points to that file."""
     advice = f"say what is known of it in {variant.file}, with `@clause` or `@carries`"
     return replace(
@@ -353,7 +364,7 @@ def with_variant(target: ProofTarget, variant: Variant) -> ProofTarget:
         advice=advice if variant.file else target.advice,
         invariant=variant.file or target.invariant,
         variant=variant.file,
-        digest=target.digest + variant.digest,
+        digest=target.digest + (_digest_of(variant, proof()) if variant.file else ""),
         new_actions=advice_on_unmapped_actions(variant),
         sources=sources_of(variant.core.name, variant.file),
     )

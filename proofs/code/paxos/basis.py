@@ -42,6 +42,7 @@ class Basis:
             check_properties(spec, Paxos.ir, self._is_same)
             check_lemmas(variant, self.proof())
             self._check_steps(spec)
+            self._check_votes(spec)
         check_quorums(variant)
         check_same_spec(spec, self.proof())
 
@@ -76,6 +77,14 @@ class Basis:
         return own == shipped or repr(own).replace(kind, "") == repr(shipped).replace(
             ", kind=None", ""
         )
+
+    def _check_votes(self, spec: ir.ProtocolIR) -> None:
+        """A crash undoes a machine's unwritten steps, but the caller may have read `chosen`."""
+        others = [each.actions for each in self.variant.functions if each.machine != "Acceptor"]
+        for action in map(spec.action, sorted({"phase_1a", "phase_2a"}.union(*others))):
+            if "accepteds" in ir.written(action):
+                problem = f"`{action.name}` votes, but only an acceptor may do that"
+                raise action.place.error(f"{problem}; vote in `phase_2b`, or in its `@explains`")
 
     def _check_steps(self, spec: ir.ProtocolIR) -> None:
         for action in map(spec.action, ("phase_1a", "phase_1b", "phase_2b")):

@@ -156,6 +156,9 @@ FAULTS = {
     "a set has one order": [
         (f"{_ENGINE}/values/containers.py", "and len(values) > 1", "and False"),
     ],
+    "the cache knows a variant by its text": [
+        ("proofs/code/mapped.py", "_digest_of(variant, proof())", "variant.digest"),
+    ],
     "a clause may have an effect": [
         ("proofs/code/mapped.py", "(refuse) if now.is_symbolic", "(refuse) if False"),
     ],

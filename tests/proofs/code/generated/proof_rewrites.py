@@ -257,12 +257,42 @@ def at_once(node: paxos.Proposer, spec):
 """
 
 
+def _skip_after_a_refusal(code):
+    ask = "self._ask()\n\n    def _phase_2a"
+    code.edit("proposer", ask, f"self._phase_2a() if self._refusals else {ask}")
+
+
 def skip_phase_1(code, _):
     """With the bug, a mapping passes a number for a flag, and so meets the guard of no case."""
     if code.either("a number as a flag", False, True):
-        ask = "self._ask()\n\n    def _phase_2a"
-        code.edit("proposer", ask, f"self._phase_2a() if self._refusals else {ask}")
+        _skip_after_a_refusal(code)
         code.files[VARIANT] = AT_ONCE
+
+
+READS_A_SETTING = """
+from pathlib import Path
+from ionian import Quorum, action, require
+from ionian.spec.paxos import Accept, Acceptor, Ballot, Paxos, Value
+MAY_SKIP = Path(__file__).with_name("setting.txt").read_text() == "on"
+class WithSetting(Paxos, variant=True):
+    dropped_refinements = ("voting",)
+    @action
+    def phase_2a(self, b: Ballot, v: Value, q: Quorum[Acceptor]) -> None:
+        if MAY_SKIP:
+            require(all(m.ballot != b for m in self.accepts))
+            self.accepts |= {Accept(b, v)}
+        else:
+            super().phase_2a(b, v, q)
+"""
+
+
+def read_a_setting(code, _):
+    """With the bug, the code follows an unsafe spec. Then a setting makes only the spec safe."""
+    skips = code.either("a variant's setting", False, True)
+    setting = code.either("a variant's setting", "on", "off")
+    if skips:
+        _skip_after_a_refusal(code)
+        code.files |= {VARIANT: READS_A_SETTING, "setting.txt": setting}
 
 
 BUILDS_A_FLAG = """

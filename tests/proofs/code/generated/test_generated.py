@@ -175,6 +175,11 @@ FOUND_BY = {
         design.spell_out_the_first_state,
     ),
     "a set has one order": ("prove impl", "the order of a set", python.unpack_a_constant),
+    "the cache knows a variant by its text": (
+        "prove impl",
+        "a variant's setting",
+        proof.read_a_setting,
+    ),
     "a clause may have an effect": (
         "prove impl",
         "a clause with an effect",
