@@ -74,22 +74,23 @@ def test_the_range_of_an_option_is_in_the_key(copy):
 
 @pytest.mark.long
 @pytest.mark.parametrize(
-    ("file", "status"),
+    ("file", "variant", "status"),
     [
-        ("impl/options.py", "proved"),
-        ("proofs/paxos/proof.py", "proved"),
-        ("proofs/code/real_runs/paxos.py", "proved"),
-        ("own.py", "proved"),
-        ("impl/raft/log.py", "not needed"),
+        ("impl/options.py", "", "proved"),
+        ("proofs/paxos/proof.py", "", "proved"),
+        ("proofs/code/real_runs/paxos.py", "", "proved"),
+        ("own.py", "--variant own.py", "proved"),
+        ("settings.toml", "--variant own.py", "proved"),
+        ("impl/raft/log.py", "", "not needed"),
     ],
 )
-def test_against_repeats_the_proof_for_each_file_that_it_reads(copy, file, status):
+def test_against_repeats_the_proof_for_each_file_that_it_reads(copy, file, variant, status):
     shutil.copytree(ROOT / "proofs", copy.folder / "proofs")
     shutil.copy(ROOT / "examples/first_ballot/variant.py", copy.folder / "own.py")
     copy.commit()
     with Path(copy.folder, file).open("a") as opened:
         opened.write("\nUNUSED = 1\n")
-    found = json_of(copy, f"{AGAINST} --variant own.py --nodes 1")
+    found = json_of(copy, f"{AGAINST} {variant} --nodes 1")
     assert found["against"]["proof"]["status"] == status
 
 
