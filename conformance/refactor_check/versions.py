@@ -27,6 +27,7 @@ from ionian.conformance.scenarios.global_state import GlobalState
 from ionian.conformance.scenarios.runs import Runs
 from ionian.folders import folder_of
 from ionian.model_check.shared.loading.spec_modules import files_of
+from ionian.model_check.symbolic.code.imports import read_from_outside
 from ionian.model_check.symbolic.proving.trusted_files import trusted_files
 from ionian.spec.language import IonianError
 
@@ -46,8 +47,9 @@ def _have_one_tree(old: bytes | None, new: bytes | None) -> bool:
 
 
 def _types_in(tree: ast.Module) -> list[str]:
-    parts = [getattr(n, "annotation", None) or getattr(n, "returns", None) for n in ast.walk(tree)]
-    return [ast.dump(part) for part in parts if part]
+    names = ("annotation", "returns")
+    parts = [getattr(n, name) for n in ast.walk(tree) for name in names if hasattr(n, name)]
+    return [ast.dump(part) if part else "" for part in parts]
 
 
 class Versions:
@@ -87,9 +89,16 @@ class Versions:
         """Whether the files are alike, and alone decide what the code in this process does."""
         if not self.are_alike or self.imports_other_code() or GlobalState(self.modules).changed():
             return False
+        if self.changes_types(self.new.trees) or self._import_reads_other_data():
+            return False
         probes = Probes(self.new, [])
         probes.prepare_all(self._loaded_modules())
         return probes.is_complete()
+
+    def _import_reads_other_data(self) -> bool:
+        """Such as a file of settings, whose past is unknown."""
+        files = [str(root() / file) for file in self.new.trees]
+        return read_from_outside(files, "impl") is not None
 
     def _probe_new_code(self) -> Probes:
         probes, loaded = Probes(self.new, self.changes.added), self._loaded_modules()
@@ -155,12 +164,11 @@ class Versions:
         old = read_files(top, self.revision, new)
         return not all(_have_one_tree(old.get(f), with_lf(p.read_bytes())) for f, p in new.items())
 
-    @cached_property
-    def changes_types(self) -> bool:
-        """Whether an annotation of the core differs. No run reads it, but the proof may."""
-        old, new = self.old, self.new
-        files = old.files_of_the_core & new.files_of_the_core & {*self.edited_files}
-        return any(_types_in(old.trees[f]) != _types_in(new.trees[f]) for f in files)
+    def changes_types(self, files: Collection[str]) -> bool:
+        """Whether an annotation in these files differs. The proof or an import may read it."""
+        old, new = self.old.trees, self.new.trees
+        edited = {*files} & {*old} & {*new} & {*self.edited_files}
+        return any(_types_in(old[file]) != _types_in(new[file]) for file in edited)
 
     def imports_other_code(self, files: Collection[str] = (), *, old: bool = False) -> bool:
         """Whether these files, or any, import a module that is not compared with its past."""

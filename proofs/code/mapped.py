@@ -347,9 +347,19 @@ class Clauses(Invariant[World]):
 
 def _digest_of(variant: Variant, proof: ir.ProtocolIR) -> str:
     """One text may have several meanings, as when it reads a file of settings."""
-    marks = [(f.kind, f.variable, f.proposes, f.is_early, f.uses) for f in variant.functions]
-    bodies = [(*map(ast.dump, f.body), *f.constants.values()) for f in variant.functions]
-    return spec_digest(variant.digest, variant.proved.ir, proof, *marks, *bodies)
+    functions = [_meaning_of(each) for each in variant.functions]
+    return spec_digest(variant.digest, variant.proved.ir, proof, *functions)
+
+
+def _meaning_of(function: MappingFunction) -> tuple[object, ...]:
+    """All its fields, so that a new one cannot be left out, in a form that each process shares."""
+    parts = vars(function) | {
+        "body": tuple(map(ast.dump, function.body)),
+        "constants": tuple(function.constants.values()),
+        "place": None,
+        "set_syntax": None,  # it follows from the others
+    }
+    return tuple(sorted(part) if isinstance(part, frozenset) else part for part in parts.values())
 
 
 def with_variant(

@@ -23,6 +23,8 @@ _ALWAYS_ALIKE = {
 _OF_LOGGERS = {"isEnabledFor", "getEffectiveLevel", "level", "disabled", "handlers", "hasHandlers"}
 """The application configures its loggers."""
 _BUILT_IN = {"open", "input", "hash", "id", "eval", "exec", "__import__", "__debug__"}
+_DOCSTRING = "__doc__"
+"""`python -OO` drops it."""
 
 
 class Use(NamedTuple):
@@ -56,7 +58,7 @@ def read_from_outside(files: Iterable[str], package: str) -> Use | None:
 @lru_cache(maxsize=256)
 def _parts_in(text: bytes, file: str, package: str) -> list[_Part]:
     tree = ast.parse(text)
-    foreign, parts = set(_BUILT_IN), []
+    foreign, parts = {*_BUILT_IN, _DOCSTRING}, []
     bodies = [("", _evaluated_with(tree))]
     for node in ast.walk(tree):
         if isinstance(node, ast.FunctionDef | ast.ClassDef):
@@ -75,7 +77,7 @@ def _parts_in(text: bytes, file: str, package: str) -> list[_Part]:
             match node:
                 case ast.Name(used, ast.Load()) if used in foreign:
                     part.uses.append(Use(used, file, node.lineno))
-                case ast.Attribute(_, used, ast.Load()) if (
+                case ast.Attribute(_, used, ast.Load()) if used == _DOCSTRING or (
                     used in _OF_LOGGERS and b"logging" in text
                 ):
                     part.uses.append(Use(used, file, node.lineno))

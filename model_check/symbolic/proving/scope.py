@@ -240,8 +240,11 @@ class Scope:
 
 def with_view(target: ProofTarget, view: View) -> ProofTarget:
     """A proof that reads the code through a view. If that does not fit, nothing is solved."""
+    names = {f".{word}" for word in re.findall(r"\w+", view.text)}
 
     def run(body: Callable[[], None]) -> None:
+        if now.is_symbolic:  # the code decides which function a name in the view means
+            now.path.search.dependencies.update(names)
         for guess in view.guesses:
             now.run.note_guess(guess)
         with view.in_use():

@@ -38,6 +38,25 @@ def test_code_with_a_library_or_a_replaced_function_is_not_the_old_code(monkeypa
     assert not versions.runs_the_old_code()
 
 
+def test_code_with_another_annotation_is_not_the_old_code():
+    assert versions_of("multi_paxos").runs_the_old_code()
+    new, file = read_working_tree(root()), "impl/multi_paxos/config.py"
+    old = Revision("HEAD", "0", {**new, file: new[file].replace(b"-> None", b"-> int")})
+    versions = Versions(IMPLEMENTATIONS["multi_paxos"], old, new)
+    assert versions.are_alike
+    assert not versions.runs_the_old_code()
+
+
+@pytest.mark.parametrize("source", ["open('size.txt').read()", "__doc__", "Config.__doc__"])
+def test_code_whose_import_reads_other_data_is_not_the_old_code(source, tmp_path, monkeypatch):
+    versions = versions_of("paxos")
+    monkeypatch.setattr("ionian.conformance.refactor_check.versions.root", lambda: tmp_path)
+    assert versions.runs_the_old_code()
+    (tmp_path / "impl/paxos").mkdir(parents=True)
+    (tmp_path / "impl/paxos/config.py").write_text(f"SIZE = int({source})")
+    assert not versions.runs_the_old_code()
+
+
 @pytest.mark.parametrize(
     ("file", "is_read"),
     [

@@ -72,6 +72,35 @@ def test_the_range_of_an_option_is_in_the_key(copy):
     assert not is_reused()
 
 
+BUILDS_WITH_AN_ALIAS = """
+from ionian.impl.paxos.quorums import stricter as pick
+@builds("Acceptor._limit")
+def limit(a):
+    return pick(1, 1)
+"""
+
+
+def test_an_obligation_depends_on_the_names_that_its_view_uses(copy):
+    def is_reused():
+        found = json_of(copy, "prove impl paxos --call Prepare --nodes 1 --workers 1")
+        assert found["verdict"] == "partly_proved"
+        return found["obligations"][0]["reused"]
+
+    shutil.copytree(ROOT / "proofs", copy.folder / "proofs")
+    (copy.folder / "proofs/code/paxos/view.py").write_text(BUILDS_WITH_AN_ALIAS)
+    copy.edit("impl/paxos/acceptor.py", "super().__init__", "self._limit = 1; super().__init__")
+    copy.edit("impl/paxos/quorums.py", "def majority", "stricter = max\ndef majority")
+    assert (is_reused(), is_reused()) == (False, True)
+    copy.edit("impl/paxos/quorums.py", "stricter = max", "stricter = min")
+    assert not is_reused()
+
+
+@pytest.mark.parametrize("new", ["self, m: Nack | Accepted", "self: Nack, m"])
+def test_against_repeats_the_proof_for_a_type_which_the_import_may_read(copy, new):
+    copy.edit("impl/paxos/proposer.py", "self, m: Nack", new)
+    assert json_of(copy, f"{AGAINST} --nodes 1")["against"]["proof"]["status"] == "proved"
+
+
 @pytest.mark.long
 @pytest.mark.parametrize(
     ("file", "variant", "status"),

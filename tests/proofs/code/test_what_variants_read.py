@@ -35,6 +35,15 @@ class Proof(V, PaxosProof):
 def c(node: paxos.Proposer, spec):
     assert IS_ON or node.state.round == 0
 """,
+    "message": """
+@carries
+def a(m: paxos.Promise, spec):
+    assert m.ballot.round < 1000
+@carries
+def b(m: paxos.Nack, spec):
+    assert m.ballot.round < 1000
+a, b = (a, None) if IS_ON else (None, b)
+""",
 }
 VOTES = """
     @action

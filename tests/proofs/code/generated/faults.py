@@ -159,6 +159,9 @@ FAULTS = {
     "the cache knows a variant by its text": [
         ("proofs/code/mapped.py", "_digest_of(variant, proof())", "variant.digest"),
     ],
+    "the cache ignores the names in a view": [
+        (f"{_ENGINE}/proving/scope.py", "dependencies.update(names)", "dependencies.update(())"),
+    ],
     "a clause may have an effect": [
         ("proofs/code/mapped.py", "(refuse) if now.is_symbolic", "(refuse) if False"),
     ],

@@ -295,6 +295,30 @@ def read_a_setting(code, _):
         code.files |= {VARIANT: READS_A_SETTING, "setting.txt": setting}
 
 
+BUILDS_WITH_AN_ALIAS = """
+from ionian.impl.paxos import Phase
+from ionian.impl.paxos.quorums import stricter
+@builds("Proposer._is_hasty")
+def is_hasty(p):
+    return p.phase is not Phase.IDLE and stricter(0, 1) == 0
+"""
+
+
+def share_an_alias(code, _):
+    """With the bug, an alias changes that the unsafe call uses only through the view."""
+    has_it = code.either("an alias in the view", False, True)
+    alias = code.either("an alias in the view", "max", "min")
+    if has_it:
+        imported = "from ionian.impl.paxos.quorums import stricter\nRandomSource ="
+        noted = "self._value = value; self._is_hasty = stricter(0, 1) == 0"
+        code.append("impl/paxos/quorums.py", f"stricter = {alias}\n")
+        code.edit("proposer", "RandomSource =", imported)
+        code.edit("proposer", "self._wait = 0", "self._wait = 0; self._is_hasty = False")
+        code.edit("proposer", "self._value = value", noted)
+        code.edit("proposer", "if votes else", "if bool(votes) & (not self._is_hasty) else")
+        code.append("proofs/code/paxos/view.py", BUILDS_WITH_AN_ALIAS)
+
+
 BUILDS_A_FLAG = """
 @builds("Proposer._is_stuck")
 def is_stuck(p):

@@ -180,6 +180,11 @@ FOUND_BY = {
         "a variant's setting",
         proof.read_a_setting,
     ),
+    "the cache ignores the names in a view": (
+        "prove impl",
+        "an alias in the view",
+        proof.share_an_alias,
+    ),
     "a clause may have an effect": (
         "prove impl",
         "a clause with an effect",
