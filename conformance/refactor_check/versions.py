@@ -27,7 +27,7 @@ from ionian.conformance.scenarios.global_state import GlobalState
 from ionian.conformance.scenarios.runs import Runs
 from ionian.folders import folder_of
 from ionian.model_check.shared.loading.spec_modules import files_of
-from ionian.model_check.symbolic.code.imports import read_from_outside
+from ionian.model_check.symbolic.code.imports import may_read_from_outside
 from ionian.model_check.symbolic.proving.trusted_files import trusted_files
 from ionian.spec.language import IonianError
 
@@ -89,16 +89,11 @@ class Versions:
         """Whether the files are alike, and alone decide what the code in this process does."""
         if not self.are_alike or self.imports_other_code() or GlobalState(self.modules).changed():
             return False
-        if self.changes_types(self.new.trees) or self._import_reads_other_data():
+        if self.changes_types(self.new.trees):
             return False
         probes = Probes(self.new, [])
         probes.prepare_all(self._loaded_modules())
         return probes.is_complete()
-
-    def _import_reads_other_data(self) -> bool:
-        """Such as a file of settings, whose past is unknown."""
-        files = [str(root() / file) for file in self.new.trees]
-        return read_from_outside(files, "impl") is not None
 
     def _probe_new_code(self) -> Probes:
         probes, loaded = Probes(self.new, self.changes.added), self._loaded_modules()
@@ -171,9 +166,12 @@ class Versions:
         return any(_types_in(old[file]) != _types_in(new[file]) for file in edited)
 
     def imports_other_code(self, files: Collection[str] = (), *, old: bool = False) -> bool:
-        """Whether these files, or any, import a module that is not compared with its past."""
+        """Whether these files, or any, may read code or data that is not compared with its past."""
         version = self.old if old else self.new
         modules, trees = [], version.trees
+        texts = [version.files[file] for file in files or trees]
+        if any(b"__doc__" in text or may_read_from_outside(text, "impl") for text in texts):
+            return True
         for node in (node for file in files or trees for node in ast.walk(trees[file])):
             if isinstance(node, ast.Import):
                 modules += [alias.name for alias in node.names]

@@ -4,6 +4,7 @@ An object cannot return a symbolic result for `is`, `len`, `type` or a loop. So 
 function has a rewritten body that calls `hooks.py` for these. Classes and modules are not replaced.
 
 - `loaded_code.py` finds the imported functions, and swaps their bodies. `sources.py` reads them.
+  `top_level.py` notices each edit outside them.
 - `rewriting.py`, `syntax.py` and `blocks.py` rewrite a body.
 - `calls.py` models the built-in functions. `per_node_calls.py` does so for any number of nodes.
   `library.py` has `copy`, `heapq`, `itertools` and `operator`.

@@ -23,8 +23,6 @@ _ALWAYS_ALIKE = {
 _OF_LOGGERS = {"isEnabledFor", "getEffectiveLevel", "level", "disabled", "handlers", "hasHandlers"}
 """The application configures its loggers."""
 _BUILT_IN = {"open", "input", "hash", "id", "eval", "exec", "__import__", "__debug__"}
-_DOCSTRING = "__doc__"
-"""`python -OO` drops it."""
 
 
 class Use(NamedTuple):
@@ -55,10 +53,15 @@ def read_from_outside(files: Iterable[str], package: str) -> Use | None:
     return next((use for part in parts if part.name in called for use in part.uses), None)
 
 
+def may_read_from_outside(text: bytes, package: str) -> bool:
+    """Whether any line of a module has such a use. An import may call a function in many ways."""
+    return any(part.uses for part in _parts_in(text, "", package))
+
+
 @lru_cache(maxsize=256)
 def _parts_in(text: bytes, file: str, package: str) -> list[_Part]:
     tree = ast.parse(text)
-    foreign, parts = {*_BUILT_IN, _DOCSTRING}, []
+    foreign, parts = set(_BUILT_IN), []
     bodies = [("", _evaluated_with(tree))]
     for node in ast.walk(tree):
         if isinstance(node, ast.FunctionDef | ast.ClassDef):
@@ -77,7 +80,7 @@ def _parts_in(text: bytes, file: str, package: str) -> list[_Part]:
             match node:
                 case ast.Name(used, ast.Load()) if used in foreign:
                     part.uses.append(Use(used, file, node.lineno))
-                case ast.Attribute(_, used, ast.Load()) if used == _DOCSTRING or (
+                case ast.Attribute(_, used, ast.Load()) if (
                     used in _OF_LOGGERS and b"logging" in text
                 ):
                     part.uses.append(Use(used, file, node.lineno))

@@ -17,8 +17,8 @@ import re
 import sys
 from abc import ABCMeta
 from collections import defaultdict, deque
-from collections.abc import Iterable, Iterator, Mapping
-from contextlib import contextmanager, nullcontext
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager, nullcontext, suppress
 from types import (
     BuiltinFunctionType,
     CodeType,
@@ -27,7 +27,7 @@ from types import (
     ModuleType,
     SimpleNamespace,
 )
-from typing import Any, TypeGuard, get_args, get_origin
+from typing import Any, TypeGuard, get_args, get_origin, get_type_hints
 
 from ionian.folders import path_of
 from ionian.model_check.symbolic.code import allowed_classes, hooks
@@ -41,6 +41,7 @@ from ionian.model_check.symbolic.code.blocks import Marked
 from ionian.model_check.symbolic.code.identity import watching_identities
 from ionian.model_check.symbolic.code.imports import read_from_outside
 from ionian.model_check.symbolic.code.sources import Rewritten, Source, codes_in, digest_of
+from ionian.model_check.symbolic.code.top_level import digest_of_top_level
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.writes import fields_of
 from ionian.spec.language.errors import short_path
@@ -103,6 +104,8 @@ def _declarations_of(cls: type) -> str:
     """The types and the dataclass options of a class. Shapes, claims and models read them."""
     written = inspect.get_annotations(cls)
     meant = [declared_type(cls, name) for name in written]  # an alias may change
+    with suppress(Exception):  # then no shape can read them either
+        meant.append(get_type_hints(cls))  # the aliases in a named tuple, or within quotes
     options = [vars(cls).get(name) for name in ("__dataclass_fields__", "__dataclass_params__")]
     return _ADDRESS.sub("", repr((written, meant, options)))
 
@@ -235,19 +238,20 @@ class Program(hooks.Program):
             self._refuse(f"{fault} of {cls.__name__} is not modelled", short_path(file))
         others = [(name, part) for part in (*cls.__bases__, *allowed_classes.factories_of(cls))]
         others += [(name, _declarations_of(cls)), (name, _overrides_in(cls))]
-        return [*self._members(name, vars(cls)), *others]
+        return [*self._members(name, cls), *others]
 
-    def _members(self, owner: str, members: Mapping[str, object]) -> list[tuple[str, object]]:
+    def _members(self, owner: str, holder: type | ModuleType) -> list[tuple[str, object]]:
         """Functions and imports stay out of the outline. A new one repeats only what uses it."""
         found: list[tuple[str, object]] = []
-        for name, value in sorted(members.items()):
+        place = self._seen[id(holder)][1]  # a class and its bases may have the same `owner`
+        for name, value in sorted(vars(holder).items()):
             if self._is_simple(value) and not is_special(name):
                 function = self._name_of(value)
                 self._mentions[function].add(name)
-                self.digests[f".{name}"] = f"{self.digest(f'.{name}')}{owner}={function} "
+                self.digests[f".{name}"] = f"{self.digest(f'.{name}')}{place}={function} "
             elif _is_of_python(value) and not is_special(name):
                 imported = getattr(value, "__module__", ""), getattr(value, "__name__", "")
-                self.digests[f".{name}"] = f"{self.digest(f'.{name}')}{owner}={imported} "
+                self.digests[f".{name}"] = f"{self.digest(f'.{name}')}{place}={imported} "
             elif name not in _NOT_BEHAVIOUR and not allowed_classes.is_added_hook(value):
                 found.append((f"{owner}.{name}", value))
         return found
@@ -285,7 +289,8 @@ class Program(hooks.Program):
             advice = "prove the source that it was compiled from"
             self.obstacle = Undecided(f"{short_path(file)} is compiled", advice)
         self._modules.append(file)
-        return self._members(module.__name__, vars(module))
+        self._outline.update(digest_of_top_level(file).encode())
+        return self._members(module.__name__, module)
 
     def _function(self, function: FunctionType) -> list[tuple[str, object]]:
         name = f"{function.__module__}:{function.__qualname__}"

@@ -47,13 +47,19 @@ def test_code_with_another_annotation_is_not_the_old_code():
     assert not versions.runs_the_old_code()
 
 
-@pytest.mark.parametrize("source", ["open('size.txt').read()", "__doc__", "Config.__doc__"])
-def test_code_whose_import_reads_other_data_is_not_the_old_code(source, tmp_path, monkeypatch):
-    versions = versions_of("paxos")
-    monkeypatch.setattr("ionian.conformance.refactor_check.versions.root", lambda: tmp_path)
+@pytest.mark.parametrize(
+    "source",
+    [
+        b"SIZE = int(open('size.txt').read())",
+        b"SIZE = int(__doc__)",
+        b"SIZE = int(Config.__doc__)",
+        b"def read(name): return int(open(name).read())\n[SIZE] = map(read, ['size.txt'])",
+    ],
+)
+def test_code_whose_import_reads_other_data_is_not_the_old_code(source, monkeypatch):
+    versions, file = versions_of("paxos"), "impl/paxos/config.py"
     assert versions.runs_the_old_code()
-    (tmp_path / "impl/paxos").mkdir(parents=True)
-    (tmp_path / "impl/paxos/config.py").write_text(f"SIZE = int({source})")
+    monkeypatch.setitem(versions.new.files, file, versions.new.files[file] + source)
     assert not versions.runs_the_old_code()
 
 

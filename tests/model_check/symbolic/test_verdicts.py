@@ -432,6 +432,32 @@ def test_a_second_proof_repeats_only_what_a_change_reaches(prove):
     assert _reused(prove(settings=Settings(fresh=True))) == []
 
 
+@pytest.fixture
+def only_objects(monkeypatch):
+    """A function may compute each constant, so the cache must not need their source."""
+    monkeypatch.setattr(
+        "ionian.model_check.symbolic.code.loaded_code.digest_of_top_level", lambda _: ""
+    )
+
+
+@pytest.mark.inside
+@pytest.mark.parametrize(
+    ("text", "reused"),
+    [
+        ("Flag = {}", []),
+        ("class A: Flag = {}", []),
+        ("from builtins import {} as Flag", []),
+        ("class A:\n @property\n def f(self) -> {}: pass", []),
+        ("class A:\n @property\n def f(self): return {}", ["add", "clear"]),
+        ("from builtins import {}", ["add", "clear"]),
+        ("class A: '{}'", ["add", "clear"]),
+    ],
+)
+def test_an_edit_outside_the_functions_repeats_the_proof(prove, text, reused):
+    prove(more=text.format("bytearray"))
+    assert _reused(prove(more=text.format("complex"))) == reused
+
+
 @pytest.mark.inside
 def test_another_type_of_a_field_repeats_the_proof(prove):
     prove(more="class Message: urgent: bool")
@@ -452,6 +478,7 @@ OPTION = "from dataclasses import dataclass, field\n@dataclass\nclass C: n: int 
         (OPTION, "metadata={}", "metadata={'is_share': True}"),
     ],
 )
+@pytest.mark.usefixtures("only_objects")
 def test_another_declaration_repeats_the_proof(prove, text, old, new):
     prove(more=text.format(old))
     assert _reused(prove(more=text.format(old))) == ["add", "clear"]
@@ -530,6 +557,7 @@ def test_a_record_of_counters_has_one_owner_and_only_numbers(prove, add):
         ),
     ],
 )
+@pytest.mark.usefixtures("only_objects")
 def test_no_earlier_proof_covers_a_change(prove, before, after):
     assert prove(**before)
     assert not prove(**after)

@@ -72,6 +72,64 @@ def test_the_range_of_an_option_is_in_the_key(copy):
     assert not is_reused()
 
 
+MIXINS = """
+class A: pass
+class B: pick = max
+class C(A, B): pass
+_ROLE = C
+del A, B, C
+"""
+RECORDS = """
+from dataclasses import dataclass
+from typing import NamedTuple
+First = bool
+Second = bool
+class _Pair(NamedTuple):
+    first: First
+@dataclass
+class _Box:
+    second: tuple["Second", int]
+"""
+
+
+@pytest.mark.parametrize(
+    ("code", "old", "new"),
+    [
+        (RECORDS, "First = bool", "First = int"),
+        (RECORDS, "Second = bool", "Second = int"),
+        (MIXINS, "pass\nclass B: pick = max", "pick = max\nclass B: pass"),
+    ],
+    ids=["a named tuple", "quotes", "a mixin"],
+)
+def test_the_cache_knows_the_meaning_and_the_owner_of_an_alias(copy, code, old, new):
+    def digests():
+        script = (
+            "from ionian.model_check.symbolic.code import loaded_code\n"
+            "loaded_code.digest_of_top_level = str\n"
+            "found = loaded_code.Program('ionian.impl.paxos')\n"
+            "print(found.outline, found.digest('.pick'))"
+        )
+        command = [sys.executable, "-B", "-c", script]
+        return subprocess.check_output(command, cwd=copy.folder, env=copy.environment)
+
+    copy.edit("impl/paxos/quorums.py", "def majority", f"{code}def majority")
+    before = digests()
+    assert digests() == before
+    copy.edit("impl/paxos/quorums.py", old, new)
+    assert digests() != before
+
+
+def test_against_repeats_the_proof_if_the_core_imports_a_setting(copy):
+    (copy.folder / "impl/settings.py").write_text("MOST = int(open('most.txt').read())")
+    (copy.folder / "most.txt").write_text("6")
+    imported = "from ionian.impl.settings import MOST as _MAX_DOUBLINGS"
+    copy.edit("impl/paxos/proposer.py", "_MAX_DOUBLINGS = 6", imported)
+    copy.commit()
+    (copy.folder / "most.txt").write_text("5")
+    assert json_of(copy, f"{AGAINST} --nodes 1")["against"]["proof"]["status"] == "proved"
+
+
+ALIAS = "def _which(): return max\nstricter = _which()\n"
 BUILDS_WITH_AN_ALIAS = """
 from ionian.impl.paxos.quorums import stricter as pick
 @builds("Acceptor._limit")
@@ -89,9 +147,9 @@ def test_an_obligation_depends_on_the_names_that_its_view_uses(copy):
     shutil.copytree(ROOT / "proofs", copy.folder / "proofs")
     (copy.folder / "proofs/code/paxos/view.py").write_text(BUILDS_WITH_AN_ALIAS)
     copy.edit("impl/paxos/acceptor.py", "super().__init__", "self._limit = 1; super().__init__")
-    copy.edit("impl/paxos/quorums.py", "def majority", "stricter = max\ndef majority")
+    copy.edit("impl/paxos/quorums.py", "def majority", f"{ALIAS}def majority")
     assert (is_reused(), is_reused()) == (False, True)
-    copy.edit("impl/paxos/quorums.py", "stricter = max", "stricter = min")
+    copy.edit("impl/paxos/quorums.py", "return max", "return min")
     assert not is_reused()
 
 

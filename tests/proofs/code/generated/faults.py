@@ -2,6 +2,7 @@
 
 _ENGINE = "model_check/symbolic"
 _IGNORES_IDENTITY = (f"{_ENGINE}/code/identity.py", "is vars(object)[name]:", "is cls:")
+_IGNORES_THE_TEXT = (f"{_ENGINE}/code/loaded_code.py", "digest_of_top_level(file)", '""')
 
 FAULTS = {
     "a replaced object is compared with itself": [
@@ -12,6 +13,7 @@ FAULTS = {
     ],
     "the cache ignores the range of an option": [
         (f"{_ENGINE}/code/loaded_code.py", "(written, meant, options)", "(written, meant)"),
+        _IGNORES_THE_TEXT,
         ("proofs/code/options.py", "(type(shape), vars(shape))", "None"),
     ],
     "a proof class may assume more about quorums": [
@@ -57,9 +59,11 @@ FAULTS = {
     "a search may continue": [(f"{_ENGINE}/code/rewriting.py", "has(ast.Continue, last)", "False")],
     "the cache ignores nesting": [
         (f"{_ENGINE}/code/loaded_code.py", 'note("the end of", name)', "None"),
+        _IGNORES_THE_TEXT,
     ],
     "the cache ignores an override": [
         (f"{_ENGINE}/code/loaded_code.py", ", (name, _overrides_in(cls))", ""),
+        _IGNORES_THE_TEXT,
     ],
     "each TypeError is a model's": [
         (f"{_ENGINE}/code/hooks.py", " and not program.has_class(type(error))", ""),
@@ -161,6 +165,11 @@ FAULTS = {
     ],
     "the cache ignores the names in a view": [
         (f"{_ENGINE}/proving/scope.py", "dependencies.update(names)", "dependencies.update(())"),
+        _IGNORES_THE_TEXT,
+    ],
+    "the cache ignores an alias in a type": [
+        (f"{_ENGINE}/code/loaded_code.py", "meant.append(get_type_hints(cls))", "pass"),
+        _IGNORES_THE_TEXT,
     ],
     "a clause may have an effect": [
         ("proofs/code/mapped.py", "(refuse) if now.is_symbolic", "(refuse) if False"),

@@ -271,3 +271,17 @@ def count_the_requests(code, draw):
     code.edit("acceptor", "# Rule: keep the", f"{ask}\n        # Rule: keep the")
     fields = "self._history: list[tuple[int, Stats]] = []; self._current: Request | None = None"
     _reject_only_if(code, "not is_muted", f"self._seen = 0; {fields}", "pass")
+
+
+def name_a_type(code, _):
+    """With the bug, an alias makes a field's shape wider, but its reader does not change."""
+    is_read = code.either("a wider type", False, True)
+    type_, value = code.either("a wider type", ("bool", "not value"), ("int", "len(value) + 1"))
+    record = f"Urgency = {type_}\nclass _Order(typing.NamedTuple):\n    urgency: Urgency"
+    stored = "self._value = value"
+    code.edit("proposer", "RandomSource =", f"import typing\n{record}\nRandomSource =")
+    code.edit("proposer", "self._wait = 0", "self._wait = 0; self._order: _Order | None = None")
+    code.edit("proposer", stored, f"{stored}; self._order = _Order({value})")
+    if is_read:
+        is_calm = "self._order is None or self._order.urgency < 2"
+        code.edit("proposer", "if votes else", f"if bool(votes) & ({is_calm}) else")

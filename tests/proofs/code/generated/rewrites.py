@@ -53,6 +53,7 @@ REWRITES = {
     proof.skip_phase_1: 0.1,
     proof.read_a_setting: 0.1,
     proof.share_an_alias: 0.1,
+    python.name_a_type: 0.1,
     design.rename: 0.5,
 }
 """In the order in which they apply, each with its probability."""

@@ -185,6 +185,7 @@ FOUND_BY = {
         "an alias in the view",
         proof.share_an_alias,
     ),
+    "the cache ignores an alias in a type": ("prove impl", "a wider type", python.name_a_type),
     "a clause may have an effect": (
         "prove impl",
         "a clause with an effect",
