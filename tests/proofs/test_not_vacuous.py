@@ -236,10 +236,12 @@ def test_the_proof_of_the_code_uses_the_remaining_lemma() -> None:
     assert FOR_THE_CODE in OF_KNOWN_MESSAGES
 
 
-SPARE = {"leaders_within_terms"}
-"""Lemmas that follow from others (this one from `leaders_were_elected` and `votes_within_terms`)
-and make the proofs that use them short.
-"""
+SPARE = {
+    "leaders_within_terms",  # `leaders_were_elected` and `votes_within_terms`
+    "append_entries_come_from_leaders",  # `no_leader_no_log`
+    "acked_in_reached_terms",  # `log_terms_reached`
+}
+"""These lemmas only shorten the proofs that use them. The comments name their replacements."""
 
 
 @pytest.mark.long
@@ -262,7 +264,7 @@ def test_without_a_lemma_an_obligation_is_open(
         "ir",
         replace(protocol.ir, properties=tuple(p for p in protocol.ir.properties if p.name != name)),
     )
-    prover = Prover(protocol, frozenset(), Limits(timeout=4.0))
+    prover = Prover(protocol, frozenset(), Limits(timeout=30.0 if name in SPARE else 4.0))
     assert any(not prover.discharge(o, hints[o]).discharged for o in users_of(name, hints)) == (
         name not in SPARE
     )

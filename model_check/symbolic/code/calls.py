@@ -568,7 +568,8 @@ def models(callee: Callable[[Any], Any]) -> dict[int, Callable[..., Any]]:
     def replace(thing: Any, /, **changes: Any) -> Any:
         thing = resolve(thing)
         kept = {f.name: getattr(thing, f.name) for f in dataclasses.fields(thing) if f.init}
-        if inspect.signature(type(thing)).parameters.keys() - {*kept, *changes}:
+        taken = inspect.signature(type(thing)).parameters.keys()
+        if (taken & thing.__dataclass_fields__.keys()) - {*kept, *changes}:
             raise Undecided("`replace` without the value of an InitVar is not modelled")
         return callee(type(thing))(**kept | changes)
 

@@ -314,6 +314,7 @@ def any_accepted(
         elif field.init:
             if field.type not in _OPTIONS and not (name in kept and field.default is None):
                 raise Undecided(f"the type of the option `{name}` has no shape", _A_PLAIN_TYPE)
+            _check_the_default(field)
             given[name] = _OPTIONS.get(field.type, OneOf(None)).any(name)
             if field.type == "float" and flag(f"{name} is no share"):
                 given[name] = resolve(_NO_SHARES.any(name))
@@ -335,6 +336,16 @@ def any_accepted(
             object.__setattr__(found, name, ids)
         now.run.claim("A Config keeps the nodes that it was given.", is_kept)
     return found, given
+
+
+def _check_the_default(option: dataclasses.Field[object]) -> None:
+    """Each path passes a value of the declared type. So that type must include the default."""
+    if option.type not in _OPTIONS or option.default is dataclasses.MISSING:
+        return
+    kind = type(option.default).__name__
+    if kind != option.type and (kind, option.type) != ("int", "float"):
+        reason = f"the option `{option.name}` is declared as {option.type}, but its default is not"
+        raise Undecided(reason, "give it a default of that type")
 
 
 def _any_role(name: str, nodes: int, is_large: bool, is_only_role: bool) -> tuple[int, ...]:

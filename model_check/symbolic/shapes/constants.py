@@ -67,7 +67,22 @@ def constant(name: str, make: Callable[[], T]) -> T:
     path, made = now.path, now.path.search.constants
     if name not in made:
         made[name] = _FORKS if path.script.position else _without_fork(make)
-    return frozen(make()) if made[name] is _FORKS else cast("T", made[name])
+    return frozen(unjoined(make)) if made[name] is _FORKS else cast("T", made[name])
+
+
+def unjoined(make: Callable[[], T]) -> T:
+    """Make a template. Its values decide the shapes, on which all obligations must agree.
+
+    Only some obligations are proved with joins, so no value may depend on them.
+    """
+    if not now.is_symbolic:
+        return make()
+    search = now.path.search
+    joins, search.joins = search.joins, False
+    try:
+        return make()
+    finally:
+        search.joins = joins
 
 
 def in_each_case(cases: Sequence[Case[Callable[[], T]]]) -> list[Case[T]]:

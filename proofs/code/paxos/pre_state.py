@@ -32,7 +32,13 @@ from ionian.model_check.symbolic.proving.obligations import (
     result,
 )
 from ionian.model_check.symbolic.shapes import BYTES, FLAG, NUMBER, Shaped, Table, build
-from ionian.model_check.symbolic.shapes.constants import constant, frozen, held_by, in_each_case
+from ionian.model_check.symbolic.shapes.constants import (
+    constant,
+    frozen,
+    held_by,
+    in_each_case,
+    unjoined,
+)
 from ionian.model_check.symbolic.shapes.declared import claim_declared
 from ionian.model_check.symbolic.shapes.ids import (
     any_non_member,
@@ -156,10 +162,11 @@ class PreState(Frame):
         options, acceptors = any_options("config"), size_of_cluster(self._ids[Acceptor])
         has_sizes = self._basis.kinds is not None and flag("has quorum sizes")
         sizes = any_sizes(acceptors, self._count, has_sizes)
+        no_sizes = dict.fromkeys(SIZES)  # the defaults may be numbers
         cases = [
-            (all_of(when, has_them), partial(make, **given))
+            (all_of(when, has_them), partial(make, **options, **given))
             for when, make in makers
-            for has_them, given in [(not_(has_sizes), options), (has_sizes, options | sizes)]
+            for has_them, given in [(not_(has_sizes), no_sizes), (has_sizes, sizes)]
         ]
         templates = constant(ROLES[role], lambda: in_each_case(cases))
         template = next(each for when, each in templates if when)
@@ -353,7 +360,8 @@ class PreState(Frame):
     def _change_the_options(self) -> None:
         """The caller must keep only the ids and the quorums, but a clause may read any option."""
         sizes = {name: getattr(self.config, name) for name in SIZES}
-        self._template = frozen(self._make(**sizes, **any_options("next config")))
+        make = partial(self._make, **sizes, **any_options("next config"))
+        self._template = frozen(unjoined(make))
         self.config = self.w.config = self._template.config
         self._constants = self._template.machine
 

@@ -223,6 +223,11 @@ IN_CORES = [
     ),
 ]  # fmt: skip
 IN_CLASSES = {
+    "give it a default of that type": (
+        "paxos", "config",
+        *[[("impl/paxos/config.py", "default=10", f"default={value}")]
+          for value in (10.5, 11)],
+    ),
     "declare it as int, bool or float": (
         "paxos", "config",
         *[[("impl/paxos/config.py", "    retry_ticks: int", f"    retry_ticks: {type_}")]

@@ -59,6 +59,35 @@ def test_raft_may_have_few_voters(voters, tmp_path):
     assert "neither proved nor excluded" in found.text
 
 
+SOME_KEYS = """self._stats = {"asks": 0}
+        if config.retry_ticks < 1000:
+            self._stats["ticks"] = 0"""
+SOME_ZEROS = """if config.retry_ticks < 1000:
+            stats = _Stats(0)
+        else:
+            stats = _Stats(-1)
+        self._stats = stats"""
+
+
+@pytest.mark.parametrize(
+    ("made", "fact", "holds"),
+    [
+        (SOME_KEYS, "'asks' in self._stats", True),
+        (SOME_KEYS, "'ticks' in self._stats", False),
+        (SOME_ZEROS, "self._stats.asks < 1000", False),
+    ],
+    ids=["a key of all nodes", "a key of some nodes", "a counter of some nodes"],
+)
+def test_joins_in_a_constructor_do_not_narrow_a_shape(made, fact, holds, tmp_path):
+    copy = Repository(tmp_path / "copy")
+    copy.edit(PROPOSER, "class Phase", "@dataclass\nclass _Stats:\n    asks: int\nclass Phase")
+    copy.edit(PROPOSER, "self._wait = 0", f"self._wait = 0\n        {made}")
+    copy.edit(PROPOSER, "self._wait -= 1", f"self._wait -= 1; assert {fact}")
+    found = copy.ionian("prove impl paxos --call tick --nodes 1 --workers 1")
+    assert ("PARTLY PROVED" in found.text) == holds
+    assert holds or "assert" in found.text
+
+
 NEW_PROPOSER = '''@PROPOSER.clause()
 def new_proposer_has_not_proposed(w):
     """A new proposer has proposed nothing."""

@@ -14,7 +14,7 @@ from ionian.model_check.symbolic.code.loops import Frame
 from ionian.model_check.symbolic.paths.pairs import for_all_pairs
 from ionian.model_check.symbolic.proving.obligations import Refused, call, result
 from ionian.model_check.symbolic.shapes import BYTES, NUMBER, Objects, Shaped, Table, build
-from ionian.model_check.symbolic.shapes.constants import frozen
+from ionian.model_check.symbolic.shapes.constants import frozen, unjoined
 from ionian.model_check.symbolic.shapes.kinds import Scalar
 from ionian.model_check.symbolic.shapes.objects import checking_shapes, renew
 from ionian.model_check.symbolic.values.choices import one_of, resolve, type_of
@@ -73,7 +73,8 @@ class _Table:
         self.encoding, self.layout = encoding, Layout.of_the_code()
         self._fields = {**self.layout.shapes(), **_FIELDS}
         self.objects = Objects(encoding.ids)
-        self.real = self._new = result(Configurations, decoded(encoding.first).voters)
+        voters = decoded(encoding.first).voters
+        self.real = self._new = unjoined(lambda: result(Configurations, voters))
 
     @property
     def shaped(self) -> Shaped:

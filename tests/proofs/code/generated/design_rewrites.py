@@ -169,6 +169,24 @@ def rename(code, draw):
         code.edit("proposer", old, new)
 
 
+def start_a_counter_by_an_option(code, _):
+    """With the bug, a joined constructor makes one obligation take the counter for a constant."""
+    if code.either("a counter of some nodes", False, True):
+        made = """self._wait = 0
+        if config.retry_ticks > 1000:
+            stats = _Stats(-1)
+        else:
+            stats = _Stats(0)
+        self._stats = stats"""
+        counted = "if self.config.retry_ticks <= 1000: self._stats.asks += 1"
+        code.edit(
+            "proposer", "class Phase", "@dataclass\nclass _Stats:\n    asks: int\nclass Phase"
+        )
+        code.edit("proposer", "self._wait = 0", made)
+        code.edit("proposer", "self._value = value", f"{counted}\n        self._value = value")
+        code.edit("proposer", "if votes else", "if bool(votes) & (self._stats.asks < 1) else")
+
+
 def notice_a_guest(code, _):
     """With the bug, a learner that the Config does not list trusts a single vote."""
     is_guest = code.either("an unlisted learner", "False", "config.id not in config.learners")

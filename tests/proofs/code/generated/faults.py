@@ -171,6 +171,10 @@ FAULTS = {
         (f"{_ENGINE}/code/loaded_code.py", "meant.append(get_type_hints(cls))", "pass"),
         _IGNORES_THE_TEXT,
     ],
+    "a template may be joined": [
+        (f"{_ENGINE}/shapes/constants.py", "frozen(unjoined(make))", "frozen(make())"),
+        ("proofs/code/paxos/pre_state.py", "frozen(unjoined(make))", "frozen(make())"),
+    ],
     "a clause may have an effect": [
         ("proofs/code/mapped.py", "(refuse) if now.is_symbolic", "(refuse) if False"),
     ],

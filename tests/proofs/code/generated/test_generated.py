@@ -186,6 +186,11 @@ FOUND_BY = {
         proof.share_an_alias,
     ),
     "the cache ignores an alias in a type": ("prove impl", "a wider type", python.name_a_type),
+    "a template may be joined": (
+        "prove impl",
+        "a counter of some nodes",
+        design.start_a_counter_by_an_option,
+    ),
     "a clause may have an effect": (
         "prove impl",
         "a clause with an effect",
