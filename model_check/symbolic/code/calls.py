@@ -568,8 +568,7 @@ def models(callee: Callable[[Any], Any]) -> dict[int, Callable[..., Any]]:
     def replace(thing: Any, /, **changes: Any) -> Any:
         thing = resolve(thing)
         kept = {f.name: getattr(thing, f.name) for f in dataclasses.fields(thing) if f.init}
-        taken = inspect.signature(type(thing)).parameters.keys()
-        if (taken & thing.__dataclass_fields__.keys()) - {*kept, *changes}:
+        if inspect.signature(type_of(thing)).parameters.keys() - {*kept, *changes}:
             raise Undecided("`replace` without the value of an InitVar is not modelled")
         return callee(type(thing))(**kept | changes)
 
