@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
-import builtins
+import ast
 import dataclasses
 import importlib
 import inspect
 import re
 import sys
 from collections.abc import Callable, Iterator, Mapping
+from contextlib import suppress
 from pathlib import Path
-from types import FunctionType
-from typing import Any, TypeVar, get_origin
+from types import FunctionType, NoneType
+from typing import Any, NewType, get_args, get_origin
 
 from ionian.model_check.symbolic.code import hooks
 from ionian.model_check.symbolic.code.allowed_classes import (
@@ -27,7 +28,7 @@ from ionian.model_check.symbolic.coverage.names import Names, is_a_property, pat
 from ionian.spec.language.errors import short_path
 
 _OF_SEVERAL_CLASSES = re.compile(r"\||\b(object|Any|(?!list|Callable)\w+(?=\[))\b")
-_PASSED = (bool, bytes, float, int, list, Callable)
+_PASSED = (bool, bytes, float, int, list, Callable, NoneType)
 _OF_READING_OPERATORS = {
     "__bool__", "__contains__", "__eq__", "__ge__", "__getitem__", "__gt__", "__hash__",
     "__iter__", "__le__", "__len__", "__lt__", "__repr__", "__str__",
@@ -84,18 +85,42 @@ def _needs_its_type(parameter: inspect.Parameter, names: Mapping[str, object]) -
     written = str(parameter.annotation)
     if parameter.default is None:
         written = written.removesuffix(" | None")
-    is_alias = get_origin(names.get(written)) not in (None, list, Callable)
-    words = re.findall(r"\w+", written) if parameter.annotation is not parameter.empty else []
-    classes = [names.get(word, getattr(builtins, word, None)) for word in words]
-    is_unusual = any(map(_is_unusual, classes))
-    return is_alias or is_unusual or _OF_SEVERAL_CLASSES.search(written) is not None
+    if parameter.annotation is parameter.empty:
+        return False
+    if _OF_SEVERAL_CLASSES.search(written):
+        return True
+    type_ = written if isinstance(parameter.annotation, str) else parameter.annotation
+    try:
+        return not _is_passed(type_, _with_names_for_checkers(names))
+    except Exception:  # only a type checker can read it, so it may mean anything
+        return True
 
 
-def _is_unusual(type_: object) -> bool:
-    """Whether this is a type of Python's that no obligation passes, such as a mutable buffer."""
+def _with_names_for_checkers(names: Mapping[str, object]) -> dict[str, object]:
+    """A copy of a module's names, with those that it defines under `if TYPE_CHECKING`."""
+    found = dict(names)
+    if "TYPE_CHECKING" in names or "typing" in names:
+        for each in ast.parse(Path(str(names["__file__"])).read_bytes()).body:
+            if isinstance(each, ast.If) and ast.unparse(each.test).endswith("TYPE_CHECKING"):
+                for statement in each.body:
+                    with suppress(Exception):  # a type that needs this name is then unknown
+                        exec(ast.unparse(statement), found)
+    return found
+
+
+def _is_passed(type_: Any, names: dict[str, object]) -> bool:
+    """Whether the obligations pass such values. They pass no union, and no mutable buffer."""
+    if isinstance(type_, str):
+        return _is_passed(eval(type_, names), names)
+    if isinstance(type_, NewType):
+        return _is_passed(type_.__supertype__, names)
+    if type(type_).__name__ == "TypeAliasType":  # since Python 3.12
+        return _is_passed(type_.__value__, names)
+    if get_origin(type_) in (list, Callable):  # the caller supplies the items, or the results
+        return all(_is_passed(each, names) for each in get_args(type_)[-1:])
     if isinstance(type_, type):
-        return is_python(type_.__module__) and type_ not in _PASSED
-    return isinstance(type_, TypeVar)
+        return type_ in _PASSED or not is_python(type_.__module__)
+    return type_ is None
 
 
 def place_of(source: Any) -> str:

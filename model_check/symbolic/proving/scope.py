@@ -17,6 +17,7 @@ from functools import partial
 from types import FunctionType
 from typing import Any, TypeVar, cast, get_args
 
+from ionian.model_check.symbolic.code.assignments import declared_type
 from ionian.model_check.symbolic.code.loaded_code import EVERYTHING
 from ionian.model_check.symbolic.coverage.exclusions import Excluded
 from ionian.model_check.symbolic.proving.interface import (
@@ -45,7 +46,7 @@ from ionian.model_check.symbolic.values.choices import resolve, same
 from ionian.model_check.symbolic.values.clusters import is_unseen
 from ionian.model_check.symbolic.values.lists import holds_item
 from ionian.model_check.symbolic.values.per_node_containers import all_members
-from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.run import now, running
 from ionian.model_check.symbolic.values.signals import PathEnd, Unanswered, Undecided
 from ionian.model_check.symbolic.values.terms import all_of, flag, not_
 from ionian.model_check.symbolic.views.placement import View
@@ -56,7 +57,7 @@ Body = Callable[[int], None]
 """One path of an obligation, for a number of nodes."""
 _IDS = "tuple[int, ...]"
 _OPTIONS: dict[object, Shape] = {"int": NUMBER, "bool": FLAG, "float": SHARE}
-_NO_SHARES = OneOf(-1.0, math.nextafter(0, -1), 1.0, 2.0, math.nan)
+_NO_SHARES = OneOf(-1.0, math.nextafter(0, -1), 1.0, 2.0, math.inf, math.nan)
 """No other float has a model. A range that is wider than [0, 1) has one of these."""
 _A_PLAIN_TYPE = "declare it as int, bool or float"
 
@@ -79,7 +80,8 @@ OF_THE_ENGINE = (
     Limit(
         "arguments and message fields have exactly their declared types",
         "A subclass counts as another type (Raft's requirement 13, and 6 of Paxos). A test shows "
-        "that Raft refuses `True` as a member.",
+        "that Raft refuses `True` as a member. An argument has the type that the shipped core "
+        "declares; the proof refuses most other declarations.",
     ),
     Limit(
         "no handler of a logger uses a node or raises an error",
@@ -297,7 +299,7 @@ def any_accepted(
 
     It must keep its nodes, and the `kept` options, which say who the node is or what is excluded.
     Of a cluster of any size, the result has only the watched nodes. `shapes` has the values of
-    options whose types have no shape.
+    the options of the type `int | None`.
     """
     is_large = nodes == ANY_SIZE and flag("has many nodes")
     given: dict[str, object] = {}
@@ -310,6 +312,9 @@ def any_accepted(
             clusters[name] = _any_role(name, nodes, is_large, is_only_role=len(roles) == 1)
             given[name] = all_members(clusters[name])
         elif shapes and name in shapes:
+            if declared_type(cls, name) != int | None or field.default is not None:
+                reason = f"the option `{name}` has another type or default than the proof passes"
+                raise Unanswered(reason, "declare it as `int | None = None`")
             given[name] = shapes[name].any(name)
         elif field.init:
             if field.type not in _OPTIONS and not (name in kept and field.default is None):
@@ -340,12 +345,18 @@ def any_accepted(
 
 def _check_the_default(option: dataclasses.Field[object]) -> None:
     """Each path passes a value of the declared type. So that type must include the default."""
-    if option.type not in _OPTIONS or option.default is dataclasses.MISSING:
+    factory = option.default_factory
+    with running(None):  # it has no inputs, so it needs no model
+        default = option.default if factory is dataclasses.MISSING else factory()
+    if option.type not in _OPTIONS or default is dataclasses.MISSING:
         return
-    kind = type(option.default).__name__
+    kind = type(default).__name__
     if kind != option.type and (kind, option.type) != ("int", "float"):
         reason = f"the option `{option.name}` is declared as {option.type}, but its default is not"
         raise Undecided(reason, "give it a default of that type")
+    if option.type == "float" and not SHARE.fits(default):  # Config might refuse each path's value
+        reason = f"the float `{option.name}` is modelled only from 0 to below 1"
+        raise Unanswered(reason, "declare it as int")
 
 
 def _any_role(name: str, nodes: int, is_large: bool, is_only_role: bool) -> tuple[int, ...]:

@@ -223,6 +223,16 @@ IN_CORES = [
     ),
 ]  # fmt: skip
 IN_CLASSES = {
+    "declare it as `int | None = None`": (
+        "paxos", "config",
+        *[[("impl/paxos/config.py", "1_quorum: int | None", f"1_quorum: {type_}")]
+          for type_ in ("float | None", "None | int")],
+    ),
+    "declare it as int": (
+        "paxos", "config",
+        *[[("impl/paxos/config.py", "    retry_ticks: int", f"    retry_ticks: {type_}")]
+          for type_ in ("float", "int ")],
+    ),
     "give it a default of that type": (
         "paxos", "config",
         *[[("impl/paxos/config.py", "default=10", f"default={value}")]

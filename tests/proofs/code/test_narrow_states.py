@@ -32,13 +32,14 @@ CASES = {
         [with_hidden_attribute("paxos/acceptor", "AcceptorState")],
         "outside its shape",
     ),
-    "an option that the constructor replaces": (
+    "an option that the constructor replaces only far below its range": (
         "paxos --call config",
         [
             (
                 "paxos/config",
                 POST_INIT,
-                f"{POST_INIT}        object.__setattr__(self, 'retry_ticks', 1)\n",
+                f"{POST_INIT}        if self.retry_ticks < -5:\n"
+                "            object.__setattr__(self, 'retry_ticks', 1)\n",
             )
         ],
         "neither proved nor excluded",

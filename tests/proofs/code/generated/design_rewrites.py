@@ -132,6 +132,17 @@ def add_an_unchecked_option(code, _):
     code.edit("config", "    is_quorum: QuorumSystem", f"{option}    is_quorum: QuorumSystem")
 
 
+def add_a_duration(code, _):
+    """With the bug, Config accepts unsafe sizes, but no float that the proof would give it."""
+    if code.either("sizes behind a float", False, True):
+        option = "    pause: float = field(default=30, metadata={'least': 3})\n"
+        check = "if not 3 <= self.pause <= 99: raise ConfigError('pause')"
+        last = 'object.__setattr__(self, "is_phase_2_quorum", second)'
+        code.edit("config", "    is_quorum: QuorumSystem", f"{option}    is_quorum: QuorumSystem")
+        code.edit("config", last, f"{last}\n        {check}")
+        code.edit("config", "q1 + q2 <= n", "q1 + q2 < n")
+
+
 def leave_a_shape(code, _):
     """This is harmless in the same way."""
     if code.bug:

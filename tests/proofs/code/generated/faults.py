@@ -175,6 +175,9 @@ FAULTS = {
         (f"{_ENGINE}/shapes/constants.py", "frozen(unjoined(make))", "frozen(make())"),
         ("proofs/code/paxos/pre_state.py", "frozen(unjoined(make))", "frozen(make())"),
     ],
+    "a Config may refuse each modelled float": [
+        (f"{_ENGINE}/proving/scope.py", "not SHARE.fits(default)", "False"),
+    ],
     "a clause may have an effect": [
         ("proofs/code/mapped.py", "(refuse) if now.is_symbolic", "(refuse) if False"),
     ],

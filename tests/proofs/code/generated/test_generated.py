@@ -191,6 +191,11 @@ FOUND_BY = {
         "a counter of some nodes",
         design.start_a_counter_by_an_option,
     ),
+    "a Config may refuse each modelled float": (
+        "prove impl",
+        "sizes behind a float",
+        design.add_a_duration,
+    ),
     "a clause may have an effect": (
         "prove impl",
         "a clause with an effect",
