@@ -10,7 +10,7 @@ import dataclasses
 import importlib
 import math
 import re
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from functools import partial
@@ -271,6 +271,17 @@ def with_view(target: ProofTarget, view: View) -> ProofTarget:
         view_lines=tuple(view.edited),
         view_drafts={} if target.variant else view.drafts,
     )
+
+
+def by_name(events: Iterable[T]) -> dict[str, T]:
+    """A distinct name for each call or class of messages, so that none loses its obligation."""
+    found: dict[str, T] = {}
+    for event in events:
+        name = str(getattr(event, "__name__", event))
+        while name in found:
+            name += "'"
+        found[name] = event
+    return found
 
 
 def _head_of(part: str) -> str:

@@ -14,12 +14,21 @@ from typing import TypeVar, Union, get_args, get_origin, get_type_hints
 from ionian.model_check.symbolic.shapes.kinds import check_buildable
 from ionian.model_check.symbolic.values.choices import cases_of, type_of
 from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Unanswered
 from ionian.model_check.symbolic.values.terms import all_of, implies, is_symbolic
 
 
 def claim_declared(value: object, type_: object) -> None:
     """Claim that a message or a Ready, and the records in it, have their declared classes."""
     now.run.claim("Messages and Readys have their declared classes.", _is_a(value, type_))
+
+
+def demand_types(cls: type, **passed: object) -> None:
+    """A non-member may send any value of a declared type. So that must be what the paths pass."""
+    for name, declared in _fields_of(cls).items():
+        if passed.get(name, declared) != declared:
+            reason = f"{cls.__name__}.{name} has another type than the proof passes"
+            raise Unanswered(reason, "keep its type, and add a new field")
 
 
 def _is_a(value: object, type_: object) -> bool:

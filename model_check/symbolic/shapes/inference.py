@@ -143,7 +143,7 @@ def _lists_of_records(table: Table, template: object, ids: Sequence[int]) -> Tab
 
 def declared_in(cls: type, name: str) -> object:
     """The annotation of a field, or None. A change of it repeats the obligation."""
-    return _read_once(f"type in {cls.__qualname__}", name, lambda: declared_type(cls, name))
+    return _read_once(f"type in {id(cls)}", name, lambda: declared_type(cls, name))
 
 
 def _read_once(what: str, field: str, read: Callable[[], T]) -> T:

@@ -162,11 +162,10 @@ class PreState(Frame):
         options, acceptors = any_options("config"), size_of_cluster(self._ids[Acceptor])
         has_sizes = self._basis.kinds is not None and flag("has quorum sizes")
         sizes = any_sizes(acceptors, self._count, has_sizes)
-        no_sizes = dict.fromkeys(SIZES)  # the defaults may be numbers
         cases = [
-            (all_of(when, has_them), partial(make, **options, **given))
+            (all_of(when, has_them), partial(make, **given))
             for when, make in makers
-            for has_them, given in [(not_(has_sizes), no_sizes), (has_sizes, sizes)]
+            for has_them, given in [(not_(has_sizes), options), (has_sizes, options | sizes)]
         ]
         templates = constant(ROLES[role], lambda: in_each_case(cases))
         template = next(each for when, each in templates if when)
@@ -219,7 +218,8 @@ class PreState(Frame):
         A member's message is one that the spec has sent, to any receiver. Nothing is known of a
         non-member's.
         """
-        shapes, w, is_request = self.fields, self.w, kind in (Prepare, Accept)
+        fields.demand_usual_types(kind)
+        shapes, w, is_request = self.fields, self.w, issubclass(kind, Prepare | Accept)
         senders = self._ids[Proposer if is_request else Acceptor]
         if senders is self._senders:
             sender = any_sender(senders, senders, "m.sender")
@@ -446,8 +446,7 @@ class PreState(Frame):
 
     def _has_real_ballots(self, m: Message) -> bool:
         """Other ballots could have the same number in the spec, and no obligation receives them."""
-        kinds = [kind for kind in get_args(Message) if isinstance(m, kind)]
-        shapes = self.fields.of_message(kinds[0]).items() if kinds else ()
+        shapes = self.fields.of_message(type(m)).items() if type(m) in get_args(Message) else ()
         # The other fields may hold any value of their types, which `claim_declared` checks.
         narrow = [(name, shape) for name, shape in shapes if shape not in (NUMBER, FLAG, BYTES)]
         return all_of(*[shape.fits(getattr(m, name)) for name, shape in narrow])

@@ -16,6 +16,7 @@ from ionian.conformance.raft.refinement.translation import spec_message
 from ionian.impl.raft import Entries, Snapshot, messages
 from ionian.impl.raft.messages import Message
 from ionian.model_check.symbolic.shapes import BYTES, FLAG, NUMBER, ListOf, UnknownField, build
+from ionian.model_check.symbolic.shapes.declared import demand_types
 from ionian.model_check.symbolic.values.choices import type_of
 from ionian.model_check.symbolic.values.clusters import LIMIT, is_unseen
 from ionian.model_check.symbolic.values.lists import holds_item
@@ -83,6 +84,7 @@ def from_outside(pre_state: PreState, kind: type[Message]) -> Arrival:
 
     Nothing is known of such a message, so the node must not act on it, except by adopting its term.
     """
+    demand_types(Snapshot, last_index=int, last_term=int, data=bytes)
     # Only a peer has claimed that its snapshots have this cluster's state.
     names = [name for name, field in kind.__dataclass_fields__.items() if field.type in _SNAPSHOT]
     snapshots = {name: SNAPSHOT.any(f"m.{name}") for name in names}

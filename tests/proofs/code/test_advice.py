@@ -228,6 +228,13 @@ IN_CLASSES = {
         *[[("impl/paxos/config.py", "1_quorum: int | None", f"1_quorum: {type_}")]
           for type_ in ("float | None", "None | int")],
     ),
+    "keep its type, and add a new field": (
+        "paxos", "acceptor, Prepare",
+        *[[("impl/paxos/messages.py", 'in its ballot."""\n\n    ballot: Ballot\n' + rest,
+            'in its ballot."""\n\n    ballot: Ballot' + type_ + rest + more)]
+          for rest in ["    sender: int\n    receiver: int\n"]
+          for type_, more in [(" | None\n", ""), ("\n", "    is_fast: bool = False\n")]],
+    ),
     "declare it as int": (
         "paxos", "config",
         *[[("impl/paxos/config.py", "    retry_ticks: int", f"    retry_ticks: {type_}")]
