@@ -48,7 +48,6 @@ def test_a_wider_header_is_refused(file, field, tmp_path):
 
 def test_a_wider_snapshot_is_refused(tmp_path):
     copy = Repository(tmp_path / "copy")
-    (file,) = [f for f in copy.folder.glob("impl/raft/*.py") if "class Snapshot" in f.read_text()]
-    copy.edit(file, "    data: bytes", "    data: bytes | None")
-    found = copy.ionian("prove impl raft --call other_message --nodes 1 --workers 1")
+    copy.edit("impl/raft/storage.py", "    data: bytes", "    data: bytes | None")
+    found = copy.ionian("prove impl raft --call TimeoutNow --nodes 1 --workers 1")
     assert "Snapshot.data has another type" in found.text
