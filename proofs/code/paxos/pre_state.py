@@ -228,7 +228,7 @@ class PreState(Frame):
         self._is_from_a_member = sender is not None
         if sender is None:
             sender = any_non_member(senders)
-            now.run.assume(all_of(not NEEDS_A_ROLE or sender >= 0, sender < LIMIT))
+            now.run.assume(sender < LIMIT)
         given = {"proposer": sender} if is_request else {}
         if not self._is_from_a_member:
             shapes, ballot, given = fields.Fields(None, self._ids[Acceptor]), None, {}

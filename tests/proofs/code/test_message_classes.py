@@ -51,3 +51,22 @@ def test_a_wider_snapshot_is_refused(tmp_path):
     copy.edit("impl/raft/storage.py", "    data: bytes", "    data: bytes | None")
     found = copy.ionian("prove impl raft --call TimeoutNow --nodes 1 --workers 1")
     assert "Snapshot.data has another type" in found.text
+
+
+@pytest.mark.parametrize(
+    ("test", "expected"),
+    [("isinstance(message, ReadRequest)", "REFUTED"), ("kind is ReadRequest", "PARTLY PROVED")],
+)
+def test_a_reply_that_extends_its_request_begins_no_read(test, expected, tmp_path):
+    copy = Repository(tmp_path / "copy")
+    copy.edit("impl/raft/messages.py", "class ReadReply:", "class ReadReply(ReadRequest):")
+    shortcut = f"        if {test}:\n            handle = reads.handle_read_request\n"
+    copy.edit("impl/raft/core.py", "        check(message)", f"{shortcut}        check(message)")
+    assert expected in copy.ionian("prove impl raft --call ReadReply --nodes 2 --workers 1").text
+
+
+def test_a_non_member_may_have_a_negative_id(tmp_path):
+    copy = Repository(tmp_path / "copy")
+    copy.edit("impl/paxos/checks.py", "0 <= value < LIMIT", "-1 <= value < LIMIT")
+    copy.edit("impl/paxos/machine.py", "if message.sender not", "if 0 <= message.sender not")
+    assert "REFUTED" in copy.ionian("prove impl paxos --call Accept --nodes 2 --workers 1").text

@@ -10,7 +10,6 @@ from typing import TypeVar
 
 from ionian.conformance.raft.refinement.rules.removal_contexts import REMOVAL_ANSWER
 from ionian.impl.raft import Ready, Role, messages
-from ionian.impl.raft.messages import Message
 from ionian.model_check.symbolic.values.choices import mapped, resolve, scalar
 from ionian.model_check.symbolic.values.clusters import same_flags
 from ionian.model_check.symbolic.values.lists import holds_item, length
@@ -82,12 +81,10 @@ class MembershipRefinement(Refinement):
             now.run.claim(sentence, all_of(*map(same_flags, groups.goal, self.goal)))
         super()._append()
 
-    def _message(self, m: Message, waits: bool) -> None:
+    def _read_reply(self, m: messages.ReadReply) -> None:
         if type(m) is not messages.ReadReply:
-            super()._message(m, waits)
-            return
-        now.run.claim("A message names its sender.", m.sender == self.w.me)
-        if m.context == REMOVAL_ANSWER:
+            super()._read_reply(m)
+        elif m.context == REMOVAL_ANSWER:
             self._removal(m)
         else:
             reads.answer(self.w, m.receiver, m.context, m.read_index)

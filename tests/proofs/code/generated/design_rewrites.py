@@ -143,6 +143,13 @@ def add_a_duration(code, _):
         code.edit("config", "q1 + q2 <= n", "q1 + q2 < n")
 
 
+def allow_a_negative_id(code, _):
+    """With the bug, the id -1 passes for a member's."""
+    if code.either("a negative id", False, True):
+        code.edit("checks", "0 <= value < LIMIT", "-1 <= value < LIMIT")
+        code.edit("machine", "if message.sender not", "if 0 <= message.sender not")
+
+
 def leave_a_shape(code, _):
     """This is harmless in the same way."""
     if code.bug:

@@ -178,6 +178,13 @@ FAULTS = {
     "a Config may refuse each modelled float": [
         (f"{_ENGINE}/proving/scope.py", "not SHARE.fits(default)", "False"),
     ],
+    "no id is negative": [
+        (
+            "proofs/code/paxos/pre_state.py",
+            "(sender < LIMIT)",
+            "((sender >= 0) & (sender < LIMIT))",
+        ),
+    ],
     "a clause may have an effect": [
         ("proofs/code/mapped.py", "(refuse) if now.is_symbolic", "(refuse) if False"),
     ],

@@ -56,6 +56,7 @@ REWRITES = {
     python.name_a_type: 0.1,
     design.start_a_counter_by_an_option: 0.1,
     design.add_a_duration: 0.1,
+    design.allow_a_negative_id: 0.1,
     design.rename: 0.5,
 }
 """In the order in which they apply, each with its probability."""

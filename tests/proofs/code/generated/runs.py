@@ -88,6 +88,8 @@ def _chosen_values(draw, sizes, is_busy):
         for request in [m for m in _sent_by(proposer, disks) if draw.random() < 0.6]:
             if isinstance(request, Accept) and draw.random() < 0.2:
                 _deliver(replace(request, sender=99, value=b"z"), acceptors[request.receiver])
+                ballot = type(request.ballot)(request.ballot.round + 1, -1)
+                _deliver(Accept(ballot, -1, request.receiver, b"z"), acceptors[request.receiver])
             for reply in _replies_to(request, acceptors[request.receiver], votes, is_busy):
                 if reply.receiver == request.sender:
                     _deliver(reply, proposer)

@@ -196,6 +196,7 @@ FOUND_BY = {
         "sizes behind a float",
         design.add_a_duration,
     ),
+    "no id is negative": ("prove impl", "a negative id", design.allow_a_negative_id),
     "a clause may have an effect": (
         "prove impl",
         "a clause with an effect",
