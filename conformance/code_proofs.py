@@ -13,6 +13,7 @@ from typing import Final, NoReturn
 
 from ionian.conformance.cores import core_of, variant_for
 from ionian.conformance.mappings.variants import last_read
+from ionian.model_check.symbolic.code.loaded_code import Program
 from ionian.model_check.symbolic.paths.replay import Inputs
 from ionian.model_check.symbolic.proving.changing_fields import (
     prove_until_shapes_fit,
@@ -27,7 +28,7 @@ from ionian.model_check.symbolic.proving.obligations import (
 )
 from ionian.model_check.symbolic.proving.prover import unfit
 from ionian.model_check.symbolic.proving.replays import replay
-from ionian.model_check.symbolic.proving.results import CodeProof, RealRuns
+from ionian.model_check.symbolic.proving.results import AtFault, CodeProof, Doubt, RealRuns
 from ionian.model_check.symbolic.proving.runner import prove_all
 from ionian.model_check.symbolic.shapes.inference import known_to_change
 from ionian.model_check.symbolic.values.ratios import rank_of
@@ -41,6 +42,13 @@ DEFAULT_NODES: Final = ANY_SIZE
 _WIDTH: Final = 76
 _OF_VARIANTS: Final = "ionian.shipped_proofs.code_variants"
 _OF_REAL_RUNS: Final = "ionian.proofs.code.real_runs.comparison"
+_CHANGES_A_GLOBAL: Final = Doubt(
+    "the code has changed a global, a class or a default argument, which count as constants",
+    "keep that value in a field of the node",
+    is_open_claim=True,
+)
+_CHANGED_CONSTANTS: Final[set[str]] = set()
+"""The constants that such code has left. A second proof in this process would start from them."""
 
 
 def subject_of(name: str, nodes: int, members: bool = False, variant: str = "") -> ProofTarget:
@@ -106,6 +114,7 @@ def prove_code(
     with real runs.
     """
     _check_name(name)
+    first = Program(f"ionian.impl.{name}")
     found = None if variant is None else variant_for(name, variant)
     load = partial(subject_of, name, nodes, members, found.file if found else "")
     proof = prove_until_shapes_fit(load, lambda each: prove_all(each, settings, progress))
@@ -117,8 +126,18 @@ def prove_code(
             proof.real_runs = compare_with_runs(proof.subject, settings.seed)
         except KeyboardInterrupt:
             proof.stopped = "interrupted"
+    if _has_changed(first) and proof.real_runs is not None:
+        proof.real_runs.failures.setdefault(AtFault.CODE, _CHANGES_A_GLOBAL)
     proof.seconds = time.perf_counter() - proof.began
     return proof
+
+
+def _has_changed(first: Program) -> bool:
+    """A proof makes sample nodes in plain Python. If they fill a global cache, no path sees it."""
+    constants = Program(first.package).constants
+    if constants != first.constants:
+        _CHANGED_CONSTANTS.add(constants)
+    return constants in _CHANGED_CONSTANTS
 
 
 @exclusive

@@ -162,6 +162,9 @@ class Program(hooks.Program):
             reason = f"the import uses `{used.name}`, so a constant may differ in another process"
             self._refuse(reason, f"{short_path(used.file)}:{used.line}")
         self._imported_classes = list(self._classes)
+        self.constants = self._outline.hexdigest()
+        """A digest of the objects alone. The user may edit their files during a proof."""
+        self._outline.update(repr([*map(digest_of_top_level, self._modules)]).encode())
         self._outline.update(_virtual_bases(self._classes).encode())
         self.outline = self._outline.hexdigest()
         """A digest of everything but the functions."""
@@ -289,7 +292,6 @@ class Program(hooks.Program):
             advice = "prove the source that it was compiled from"
             self.obstacle = Undecided(f"{short_path(file)} is compiled", advice)
         self._modules.append(file)
-        self._outline.update(digest_of_top_level(file).encode())
         return self._members(module.__name__, module)
 
     def _function(self, function: FunctionType) -> list[tuple[str, object]]:

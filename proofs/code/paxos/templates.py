@@ -23,6 +23,7 @@ from ionian.model_check.symbolic.proving.obligations import (
     call,
     result,
 )
+from ionian.model_check.symbolic.shapes.constants import frozen
 from ionian.model_check.symbolic.shapes.ids import (
     any_ids,
 )
@@ -69,7 +70,7 @@ class Template:
     def of(cls, role: type, is_listed: bool, *nodes: object, **options: object) -> Template:
         """Raises PathEnd if the code refuses these nodes or options."""
         try:
-            config = hooks.callee(Config)(*nodes, **options)
+            config = frozen(hooks.callee(Config)(*nodes, **options))  # a node's machines share it
         except ConfigError:
             raise PathEnd from None
         random = Random()

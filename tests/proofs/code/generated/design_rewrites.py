@@ -150,6 +150,27 @@ def allow_a_negative_id(code, _):
         code.edit("machine", "if message.sender not", "if 0 <= message.sender not")
 
 
+REMEMBERS_A_SYSTEM = """    _system: QuorumSystem | None = field(init=False, compare=False)
+
+    def _first_used(self, system):
+        if self._system is None:
+            object.__setattr__(self, "_system", system)
+        return self._system
+
+    def __post_init__(self) -> None:
+        object.__setattr__(self, "_system", None)"""
+
+
+def cache_in_the_config(code, _):
+    """With the bug, a learner gets the quorums that the proposer of its node has cached."""
+    if code.either("a cache in the Config", False, True):
+        cached = "self._is_enough = config._first_used({})"
+        code.edit("config", "    def __post_init__(self) -> None:", REMEMBERS_A_SYSTEM)
+        code.edit("proposer", "self._wait = 0", f"self._wait = 0; {cached.format(PHASE_1)}")
+        code.edit("learner", PHASE_2, "self._is_enough")
+        code.edit("learner", "]] = {}", f"]] = {{}}; {cached.format(PHASE_2)}")
+
+
 def leave_a_shape(code, _):
     """This is harmless in the same way."""
     if code.bug:

@@ -2,7 +2,7 @@
 
 _ENGINE = "model_check/symbolic"
 _IGNORES_IDENTITY = (f"{_ENGINE}/code/identity.py", "is vars(object)[name]:", "is cls:")
-_IGNORES_THE_TEXT = (f"{_ENGINE}/code/loaded_code.py", "digest_of_top_level(file)", '""')
+_IGNORES_THE_TEXT = (f"{_ENGINE}/code/loaded_code.py", "map(digest_of_top_level,", "map(bool,")
 
 FAULTS = {
     "a replaced object is compared with itself": [
@@ -184,6 +184,9 @@ FAULTS = {
             "(sender < LIMIT)",
             "((sender >= 0) & (sender < LIMIT))",
         ),
+    ],
+    "a constructor may change its Config": [
+        ("proofs/code/paxos/templates.py", "config = frozen(", "config = ("),
     ],
     "a clause may have an effect": [
         ("proofs/code/mapped.py", "(refuse) if now.is_symbolic", "(refuse) if False"),

@@ -57,6 +57,7 @@ REWRITES = {
     design.start_a_counter_by_an_option: 0.1,
     design.add_a_duration: 0.1,
     design.allow_a_negative_id: 0.1,
+    design.cache_in_the_config: 0.1,
     design.rename: 0.5,
 }
 """In the order in which they apply, each with its probability."""

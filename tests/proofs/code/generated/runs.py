@@ -62,11 +62,12 @@ def _replies_to(request, acceptor, disks, is_busy):
 
 def _chosen_values(draw, sizes, is_busy):
     roles, options = [tuple(range(size)) for size in sizes], _options(draw, sizes[1])
-    proposers = [Proposer(Config(n, *roles, **options), lambda _: 0) for n in roles[0]]
+    configs = [Config(n, *roles, **options) for n in range(max(sizes))]  # shared, as in a host
+    proposers = [Proposer(configs[n], lambda _: 0) for n in roles[0]]
     first = {n: AcceptorState() if n == 1 else None for n in roles[1]}
-    acceptors = [Acceptor(Config(n, *roles, **options), first[n]) for n in roles[1]]
+    acceptors = [Acceptor(configs[n], first[n]) for n in roles[1]]
     # Node 1 is not always listed as a learner, but a host runs one there, too.
-    learners = [Learner(Config(n, *roles, **options)) for n in (0, 1)]
+    learners = [Learner(configs[n]) for n in (0, 1)]
     for n, proposer in enumerate(proposers):
         proposer.propose(bytes([n]))
     disks, votes, crashed, replies = {}, {}, [], []

@@ -197,6 +197,11 @@ FOUND_BY = {
         design.add_a_duration,
     ),
     "no id is negative": ("prove impl", "a negative id", design.allow_a_negative_id),
+    "a constructor may change its Config": (
+        "prove impl",
+        "a cache in the Config",
+        design.cache_in_the_config,
+    ),
     "a clause may have an effect": (
         "prove impl",
         "a clause with an effect",
