@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import os
 import re
+import sys
 import time
-from collections.abc import Callable, Collection, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from importlib import import_module
@@ -15,6 +16,7 @@ from ionian.conformance.cores import core_of, variant_for
 from ionian.conformance.mappings.variants import last_read
 from ionian.model_check.symbolic.code.loaded_code import Program
 from ionian.model_check.symbolic.paths.replay import Inputs
+from ionian.model_check.symbolic.proving.changed_constants import has_changed, is_changed_by
 from ionian.model_check.symbolic.proving.changing_fields import (
     prove_until_shapes_fit,
 )
@@ -47,8 +49,11 @@ _CHANGES_A_GLOBAL: Final = Doubt(
     "keep that value in a field of the node",
     is_open_claim=True,
 )
-_CHANGED_CONSTANTS: Final[set[str]] = set()
-"""The constants that such code has left. A second proof in this process would start from them."""
+_NEEDS_AN_IMPORT: Final = Doubt(
+    "importing another module changes the code, but a caller may import only the core",
+    "make that change in a module that the core's `__init__.py` imports",
+    is_open_claim=True,
+)
 
 
 def subject_of(name: str, nodes: int, members: bool = False, variant: str = "") -> ProofTarget:
@@ -115,6 +120,8 @@ def prove_code(
     """
     _check_name(name)
     first = Program(f"ionian.impl.{name}")
+    folders = ("ionian.impl.", f"ionian.proofs.code.{name}.scope")  # a scope may make a Config
+    imported = [each for each in [*sys.modules] if each.startswith(folders)]
     found = None if variant is None else variant_for(name, variant)
     load = partial(subject_of, name, nodes, members, found.file if found else "")
     proof = prove_until_shapes_fit(load, lambda each: prove_all(each, settings, progress))
@@ -123,21 +130,24 @@ def prove_code(
     if proof:
         proof.real_runs = RealRuns()  # it objects, so an interrupted comparison cannot pass
         try:
-            proof.real_runs = compare_with_runs(proof.subject, settings.seed)
+            runs = compare_with_runs(proof.subject, settings.seed)
+            _check_imports(first.package, imported, runs)
+            proof.real_runs = runs
         except KeyboardInterrupt:
             proof.stopped = "interrupted"
-    if _has_changed(first) and proof.real_runs is not None:
+    if has_changed(first) and proof.real_runs is not None:
         proof.real_runs.failures.setdefault(AtFault.CODE, _CHANGES_A_GLOBAL)
     proof.seconds = time.perf_counter() - proof.began
     return proof
 
 
-def _has_changed(first: Program) -> bool:
-    """A proof makes sample nodes in plain Python. If they fill a global cache, no path sees it."""
-    constants = Program(first.package).constants
-    if constants != first.constants:
-        _CHANGED_CONSTANTS.add(constants)
-    return constants in _CHANGED_CONSTANTS
+def _check_imports(package: str, modules: Sequence[str], runs: RealRuns) -> None:
+    try:
+        if is_changed_by(package, modules):
+            runs.failures.setdefault(AtFault.CODE, _NEEDS_AN_IMPORT)
+    except OSError as error:
+        problem = f"a new process could not import {package} ({error})"
+        raise IonianError(f"{problem}; start again, and edit no file meanwhile") from None
 
 
 @exclusive

@@ -131,7 +131,8 @@ def _virtual_bases(own: Iterable[type]) -> str:
 class Program(hooks.Program):
     """The modules of a package, and all that their globals hold."""
 
-    def __init__(self, package: str) -> None:
+    def __init__(self, package: str, only: Iterable[str] = ()) -> None:
+        """With `only`, it reads these modules, and imports no other."""
         super().__init__()
         self.package = package
         self.digests: dict[str, str] = {}
@@ -153,8 +154,9 @@ class Program(hooks.Program):
         self._plain: dict[FunctionType, CodeType] = {}
         root = importlib.import_module(package)
         found = pkgutil.walk_packages(getattr(root, "__path__", []), f"{package}.")
-        for name in [package, *sorted(module.name for module in found)]:
-            self._visit(importlib.import_module(name), name)
+        names = only or [package, *sorted(module.name for module in found)]
+        for name, module in [(name, importlib.import_module(name)) for name in names]:
+            self._visit(module, name)  # after all imports, since each adds a name to its package
         for name, value in vars(root).items():
             if isinstance(value, type) and hooks.would_catch_the_proof(value):
                 self._refuse(f"the error `{name}` is Python's own {value.__name__}")
@@ -162,8 +164,8 @@ class Program(hooks.Program):
             reason = f"the import uses `{used.name}`, so a constant may differ in another process"
             self._refuse(reason, f"{short_path(used.file)}:{used.line}")
         self._imported_classes = list(self._classes)
-        self.constants = self._outline.hexdigest()
-        """A digest of the objects alone. The user may edit their files during a proof."""
+        self.constants = self._outline.hexdigest() + repr(self.digests)
+        """Digests of the objects and functions. The user may edit their files during a proof."""
         self._outline.update(repr([*map(digest_of_top_level, self._modules)]).encode())
         self._outline.update(_virtual_bases(self._classes).encode())
         self.outline = self._outline.hexdigest()

@@ -4,6 +4,7 @@
 - `scope.py`: what a proof covers, assumes and excludes. `interface.py`: what a caller can use.
 - `runner.py`: runs all obligations. `prover.py`: explores all paths of one obligation.
 - `changing_fields.py`: repeats a proof that has taken a changing field for a constant.
+- `changed_constants.py`: notices if samples or imports change what the paths take for constants.
 - `selection.py`: the obligations that `--call` names.
 - `replays.py`: cross-checks paths against CPython.
 - `clause_fields.py`: the fields that a broken clause reads.

@@ -340,7 +340,7 @@ class PreState(Frame):
     def restart(self) -> None:
         """A machine starts from a state that it has had. The spec has its steps up to there."""
         state = self.w.machine.state
-        self._change_the_options()
+        self._change_the_options(state)
         if flag("has an empty disk"):  # its state has never changed, but it may have sent messages
             self._start_from_an_empty_disk()
             now.run.assume(same(on_disk(self.w.machine), state))  # by requirement 6
@@ -357,10 +357,10 @@ class PreState(Frame):
         else:
             self.new_machine()
 
-    def _change_the_options(self) -> None:
+    def _change_the_options(self, state: object) -> None:
         """The caller must keep only the ids and the quorums, but a clause may read any option."""
         sizes = {name: getattr(self.config, name) for name in SIZES}
-        make = partial(self._make, **sizes, **any_options("next config"))
+        make = partial(self._make, _stored=state, **sizes, **any_options("next config"))
         self._template = frozen(unjoined(make))
         self.config = self.w.config = self._template.config
         self._constants = self._template.machine

@@ -67,17 +67,19 @@ class Template:
     others: tuple[Random, ...]
 
     @classmethod
-    def of(cls, role: type, is_listed: bool, *nodes: object, **options: object) -> Template:
-        """Raises PathEnd if the code refuses these nodes or options."""
+    def of(
+        cls, role: type, is_listed: bool, *nodes: object, _stored: object = None, **options: object
+    ) -> Template:
+        """Raises PathEnd if the code refuses these nodes or options, also with a stored state."""
         try:
             config = frozen(hooks.callee(Config)(*nodes, **options))  # a node's machines share it
         except ConfigError:
             raise PathEnd from None
         random = Random()
         others = (random,) if role is Proposer else ()
-        if not is_listed and _never_starts(role, config, *others):
+        if not is_listed and _never_starts(role, _stored, config, *others):
             random.is_fixed = False  # it must refuse for each random number
-            if _never_starts(role, config, *others):
+            if _never_starts(role, _stored, config, *others):
                 raise PathEnd
             random.is_fixed = True
         if role is Learner and _refuses_an_unlisted_learner(config, nodes):
@@ -87,10 +89,14 @@ class Template:
         return cls(machine, config, others)
 
 
-def _never_starts(role: type, *given: object) -> bool:
+def _never_starts(role: type, stored: object, *given: object) -> bool:
     """A constructor may refuse a node that lacks its role. `PaxosHost` always passes a state."""
     start = partial(call, role, *given, may_raise=_REFUSALS, quietly=True)
-    return isinstance(start(), Refused) and isinstance(start(result(STATES[role])), Refused)
+    return (
+        isinstance(start(), Refused)
+        and isinstance(start(result(STATES[role])), Refused)
+        and (stored is None or isinstance(start(stored), Refused))  # other options have left it
+    )
 
 
 def _refuses_an_unlisted_learner(config: Config, nodes: Sequence[object]) -> bool:

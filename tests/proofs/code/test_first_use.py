@@ -37,3 +37,47 @@ def test_a_sample_machine_must_not_fill_a_shared_cache(old, new, expected, tmp_p
     copy.edit(LEARNER, old, f"{new}\n{old}")
     copy.edit(LEARNER, "        self._votes: dict", FILLS.format("self._memo"))
     assert expected in copy.ionian("prove impl paxos --nodes 1 --workers 1").text
+
+
+REBINDS = """def _first_use():
+    global _first_use
+    _first_use = lambda: None
+
+
+class Learner"""
+REGISTERS = "from ionian.impl.paxos import checks\n\nchecks.BY_TYPE['Slot'] = checks.natural\n"
+ONLY_RESTARTS = """        if config.retry_ticks > 99 and config.id not in config.proposers:
+            if self.state.round {}:
+                raise UsageError("this proposer must be listed")
+        self._wait = 0"""
+
+
+def test_a_sample_machine_must_not_replace_a_function(tmp_path):
+    copy = Repository(tmp_path / "copy")
+    copy.edit(LEARNER, "class Learner", REBINDS)
+    copy.edit(LEARNER, "self._votes: dict", "_first_use(); self._votes: dict")
+    assert "has changed a global" in copy.ionian("prove impl paxos --nodes 1 --workers 1").text
+
+
+@pytest.mark.parametrize(
+    ("text", "importer", "expected"),
+    [
+        ("TICKS = 50\n", "host/paxos_host", "PROVED impl/paxos"),
+        (REGISTERS, "host/paxos_host", "importing another module changes the code"),
+        (REGISTERS, "paxos/__init__", "PROVED impl/paxos"),
+    ],
+    ids=["harmless", "by the host", "by the core"],
+)
+def test_only_the_cores_own_import_may_change_it(text, importer, expected, tmp_path):
+    copy = Repository(tmp_path / "copy")
+    (tmp_path / "copy/impl/paxos/extra.py").write_text(text)
+    with (tmp_path / f"copy/impl/{importer}.py").open("a") as file:
+        file.write("from ionian.impl.paxos import extra\n")
+    assert expected in copy.ionian("prove impl paxos --nodes 1 --workers 1").text
+
+
+@pytest.mark.parametrize(("rounds", "expected"), [("== 0", "REFUTED"), (">= 0", "PARTLY PROVED")])
+def test_options_that_refuse_a_new_machine_must_refuse_a_restart(rounds, expected, tmp_path):
+    copy = Repository(tmp_path / "copy")
+    copy.edit("impl/paxos/proposer.py", "        self._wait = 0", ONLY_RESTARTS.format(rounds))
+    assert expected in copy.ionian("prove impl paxos --call restart --nodes 1 --workers 1").text

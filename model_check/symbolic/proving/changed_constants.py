@@ -1,0 +1,57 @@
+"""Finds code whose constants change outside of the paths, so that a caller may have other ones.
+
+A proof makes sample nodes in plain Python, which may fill a global cache. It also imports more
+modules than a caller must, and one of them may register something in the package.
+"""
+
+from __future__ import annotations
+
+import importlib
+import os
+import subprocess
+import sys
+from collections.abc import Sequence
+
+from ionian.model_check.symbolic.code.loaded_code import Program
+
+_DIFFERS = 3
+"""The status of the other process. Python itself ends with 1 or 2."""
+_changed: set[str] = set()
+"""The constants that such code has left. A second proof in this process would start from them."""
+
+
+def has_changed(first: Program) -> bool:
+    """Whether this process has changed the constants, since it first read them."""
+    constants = Program(first.package).constants
+    if constants != first.constants:
+        _changed.add(constants)
+    return constants in _changed
+
+
+def is_changed_by(package: str, modules: Sequence[str]) -> bool:
+    """Whether importing these modules changes a package. Raises OSError if that is unknown."""
+    command = [sys.executable, "-P", "-m", __name__, package, *modules]
+    env = os.environ | {"PYTHONPATH": os.pathsep.join(map(os.path.abspath, sys.path))}
+    ended = subprocess.run(command, env=env, input=b"", capture_output=True, check=False)
+    if ended.returncode not in (0, _DIFFERS):
+        last_line = ended.stderr.decode(errors="replace").strip().rpartition("\n")[2]
+        raise OSError(last_line or f"status {ended.returncode}")
+    return ended.returncode == _DIFFERS
+
+
+def _differs(package: str, *modules: str) -> bool:
+    importlib.import_module(package)
+    loaded = set(sys.modules)
+    own = sorted(name for name in loaded if f"{name}.".startswith(f"{package}."))
+    before = Program(package, own).constants
+    for name in modules:
+        importlib.import_module(name)
+    for name in sys.modules.keys() - loaded:
+        parent, _, child = name.rpartition(".")
+        if parent in own:
+            vars(sys.modules[parent]).pop(child, None)  # Python itself has added this name
+    return Program(package, own).constants != before
+
+
+if __name__ == "__main__":
+    sys.exit(_DIFFERS if _differs(*sys.argv[1:]) else 0)
