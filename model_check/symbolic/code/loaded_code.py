@@ -164,10 +164,10 @@ class Program(hooks.Program):
             reason = f"the import uses `{used.name}`, so a constant may differ in another process"
             self._refuse(reason, f"{short_path(used.file)}:{used.line}")
         self._imported_classes = list(self._classes)
+        self._outline.update(_virtual_bases(self._classes).encode())
         self.constants = self._outline.hexdigest() + repr(self.digests)
         """Digests of the objects and functions. The user may edit their files during a proof."""
         self._outline.update(repr([*map(digest_of_top_level, self._modules)]).encode())
-        self._outline.update(_virtual_bases(self._classes).encode())
         self.outline = self._outline.hexdigest()
         """A digest of everything but the functions."""
 

@@ -11,11 +11,11 @@ from functools import cache
 from types import UnionType
 from typing import TypeVar, Union, get_args, get_origin, get_type_hints
 
-from ionian.model_check.symbolic.shapes.kinds import check_buildable
+from ionian.model_check.symbolic.shapes.kinds import Table, check_buildable
 from ionian.model_check.symbolic.values.choices import cases_of, type_of
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Unanswered
-from ionian.model_check.symbolic.values.terms import all_of, implies, is_symbolic
+from ionian.model_check.symbolic.values.terms import all_of, implies, is_symbolic, not_
 
 
 def claim_declared(value: object, type_: object) -> None:
@@ -27,8 +27,21 @@ def demand_types(cls: type, **passed: object) -> None:
     """A non-member may send any value of a declared type. So that must be what the paths pass."""
     for name, declared in _fields_of(cls).items():
         if passed.get(name, declared) != declared:
-            reason = f"{cls.__name__}.{name} has another type than the proof passes"
-            raise Unanswered(reason, "keep its type, and add a new field")
+            raise _another_type(cls, name)
+
+
+def demand_shapes(made: object, shapes: Table, when: bool = True) -> None:
+    """Other obligations build such an object from these shapes, and run no constructor."""
+    check_buildable(made)
+    for name, shape in shapes.items():
+        misfits = all_of(when, not_(shape.fits(getattr(made, name))))
+        if misfits is not False and now.run.may_be(misfits):
+            raise _another_type(type(made), name)
+
+
+def _another_type(cls: type, name: str) -> Unanswered:
+    reason = f"{cls.__name__}.{name} has another type than the proof passes"
+    return Unanswered(reason, "keep its type, and add a new field")
 
 
 def _is_a(value: object, type_: object) -> bool:

@@ -5,9 +5,11 @@ from __future__ import annotations
 from ionian.impl.raft import Config, ConfigError, Entries
 from ionian.model_check.symbolic.proving.obligations import result
 from ionian.model_check.symbolic.proving.scope import any_accepted
+from ionian.model_check.symbolic.shapes import GIVEN, NUMBER, TupleOf
 from ionian.model_check.symbolic.shapes.constants import frozen
-from ionian.model_check.symbolic.shapes.kinds import check_buildable
+from ionian.model_check.symbolic.shapes.declared import demand_shapes
 from ionian.model_check.symbolic.values.choices import same
+from ionian.model_check.symbolic.values.clusters import Cluster
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.streams import yielded_by
 from ionian.model_check.symbolic.values.terms import all_of, any_of, number
@@ -23,7 +25,9 @@ def config(nodes: int) -> None:
     for fewer nodes than a caller can make.
     """
     found, _ = any_accepted(Config, ConfigError, nodes, kept=("id", "lease_ticks", "max_drift"))
-    check_buildable(found)  # a pre-state builds its Config without the constructor
+    is_checked = isinstance(found.voters, Cluster)  # by `any_accepted`
+    voters = GIVEN if is_checked else TupleOf(*[NUMBER] * len(found.voters))
+    demand_shapes(found, {"id": NUMBER, "voters": voters})
     SCOPE.demand_inside(any_of(is_covered(found), is_excluded(found)))
 
 

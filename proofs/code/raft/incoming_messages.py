@@ -15,7 +15,15 @@ from ionian.conformance.raft.refinement.rules.removal_contexts import REMOVAL_AN
 from ionian.conformance.raft.refinement.translation import spec_message
 from ionian.impl.raft import Entries, Snapshot, messages
 from ionian.impl.raft.messages import Message
-from ionian.model_check.symbolic.shapes import BYTES, FLAG, NUMBER, ListOf, UnknownField, build
+from ionian.model_check.symbolic.shapes import (
+    BYTES,
+    FLAG,
+    NUMBER,
+    ListOf,
+    Table,
+    UnknownField,
+    build,
+)
 from ionian.model_check.symbolic.shapes.declared import demand_types
 from ionian.model_check.symbolic.values.choices import type_of
 from ionian.model_check.symbolic.values.clusters import LIMIT, is_unseen
@@ -30,6 +38,12 @@ from ionian.proofs.code.raft.pre_state import PreState, any_log, columns
 from ionian.proofs.code.raft.world import SymbolicNames
 
 _SNAPSHOT = ("Snapshot", Snapshot.__name__)
+_PLAIN: Table = {
+    "bool": FLAG,
+    "bytes": BYTES,
+    "list[bytes]": ListOf(BYTES),
+    "list[int]": ListOf(NUMBER),
+}
 RELEASED = {
     "vote_requests": "released_requests",
     "vote_replies": "released_votes",
@@ -104,6 +118,12 @@ def from_outside(pre_state: PreState, kind: type[Message]) -> Arrival:
     return Arrival(m, is_from_a_peer=False)
 
 
+def plain_fields_of(kind: type[Message]) -> Table:
+    """What the receiver assumes of a message's flags, bytes and lists."""
+    types = {name: str(field.type) for name, field in kind.__dataclass_fields__.items()}
+    return {name: _PLAIN[type_] for name, type_ in types.items() if type_ in _PLAIN}
+
+
 def _any_message(pre_state: PreState, kind: type[Message], values: dict[str, Any]) -> Message:
     for name, field in kind.__dataclass_fields__.items():
         if name not in values:
@@ -128,17 +148,11 @@ def _any_field(
         return _any_entries(before["prev_log_index"] if follows else NUMBER.any(f"m.{name}.after"))
     if type_ in _SNAPSHOT:
         return pre_state.any_snapshot(f"m.{name}")
-    shapes = {
-        "bool": FLAG,
-        "bytes": BYTES,
-        "list[bytes]": ListOf(BYTES),
-        "list[int]": ListOf(NUMBER),
-    }
-    if type_ not in shapes:
+    if type_ not in _PLAIN:
         raise UnknownField(
             kind, name, f"{kind.__name__}.{name} has a type without a shape, {type_}"
         )
-    return shapes[type_].any(f"m.{name}")
+    return _PLAIN[type_].any(f"m.{name}")
 
 
 def _any_entries(previous: int) -> Entries:

@@ -26,8 +26,7 @@ from ionian.impl.raft import (
 from ionian.model_check.symbolic.code.joins import join
 from ionian.model_check.symbolic.proving.obligations import Refused, call, result
 from ionian.model_check.symbolic.shapes import BYTES, NUMBER, Shaped, build
-from ionian.model_check.symbolic.shapes.declared import claim_declared
-from ionian.model_check.symbolic.shapes.kinds import check_buildable
+from ionian.model_check.symbolic.shapes.declared import claim_declared, demand_shapes
 from ionian.model_check.symbolic.spec.values import agree
 from ionian.model_check.symbolic.values.choices import (
     cases_of,
@@ -42,6 +41,7 @@ from ionian.model_check.symbolic.values.run import Fact, now
 from ionian.model_check.symbolic.values.signals import Claim, Unanswered
 from ionian.model_check.symbolic.values.terms import all_of, flag, not_, number
 from ionian.model_check.symbolic.views.abstract import real_of
+from ionian.proofs.code.raft.fields import ENTRIES
 from ionian.proofs.code.raft.incoming_messages import RELEASED
 from ionian.proofs.code.raft.invariant import storage_has, write_has_ended
 from ionian.proofs.code.raft.loop_invariants import Sending
@@ -113,7 +113,7 @@ def _demand_plain_parts(work: Ready) -> None:
             reason = f"Ready.{name} is not a field of the class {cls.__name__}"
             raise Unanswered(reason, "store exactly that class in the Ready")
         for part in parts if cls is Entries else ():
-            check_buildable(part)
+            demand_shapes(part, ENTRIES)
 
 
 def _any_waiting_messages(w: World) -> dict[str, object]:

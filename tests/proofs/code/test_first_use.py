@@ -46,6 +46,7 @@ REBINDS = """def _first_use():
 
 class Learner"""
 REGISTERS = "from ionian.impl.paxos import checks\n\nchecks.BY_TYPE['Slot'] = checks.natural\n"
+ADDS_A_BASE = "from ionian.impl.paxos import Config, Learner\n\nLearner.register(Config)\n"
 ONLY_RESTARTS = """        if config.retry_ticks > 99 and config.id not in config.proposers:
             if self.state.round {}:
                 raise UsageError("this proposer must be listed")
@@ -65,8 +66,9 @@ def test_a_sample_machine_must_not_replace_a_function(tmp_path):
         ("TICKS = 50\n", "host/paxos_host", "PROVED impl/paxos"),
         (REGISTERS, "host/paxos_host", "importing another module changes the code"),
         (REGISTERS, "paxos/__init__", "PROVED impl/paxos"),
+        (ADDS_A_BASE, "host/paxos_host", "importing another module changes the code"),
     ],
-    ids=["harmless", "by the host", "by the core"],
+    ids=["harmless", "by the host", "by the core", "a virtual base"],
 )
 def test_only_the_cores_own_import_may_change_it(text, importer, expected, tmp_path):
     copy = Repository(tmp_path / "copy")

@@ -35,7 +35,7 @@ FAULTS = {
         (f"{_ENGINE}/proving/scope.py", "raise Unanswered(reason,", "raise Undecided(reason,"),
     ],
     "a restart keeps the options": [
-        ("proofs/code/paxos/pre_state.py", "self._change_the_options()", "pass"),
+        ("proofs/code/paxos/pre_state.py", "self._change_the_options(state)", "pass"),
     ],
     "a container's method is taken for the package's": [
         (f"{_ENGINE}/coverage/errors.py", "name in _CHANGES or ", ""),
