@@ -11,4 +11,5 @@ needs beyond them is derived here. The site loads nothing from the network, and 
 - `options.py`, `static/search.js`: what the search finds, and in which order.
 - `linked_files.py`: the source files and pictures to which the pages link.
 - `link_check.py`: finds broken links in the finished site.
+- `output.py`: replaces the last build, and keeps other files in its folder.
 """

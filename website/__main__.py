@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import argparse
-import shutil
 import sys
 import tempfile
 from importlib.util import find_spec
 from pathlib import Path
 
 from website import link_check, linked_files
+from website.output import replace_site
 from website.pages import ROOT, write_sources
 
 SITE = ROOT / "build" / "site"
@@ -23,14 +23,18 @@ def main() -> int:
         return 2
     from sphinx.cmd.build import build_main  # noqa: PLC0415  # after the message above
 
-    shutil.rmtree(SITE, ignore_errors=True)
     with tempfile.TemporaryDirectory() as work:
-        sources, cache = Path(work, "sources"), Path(work, "cache")
+        sources, cache, built = Path(work, "sources"), Path(work, "cache"), Path(work, "site")
         write_sources(sources)
-        folders = ["-c", Path(__file__).parent, "-d", cache, sources, SITE]
+        folders = ["-c", Path(__file__).parent, "-d", cache, sources, built]
         status = build_main(["--quiet", "--fail-on-warning", *map(str, folders)])
-    linked_files.write(SITE)
-    problems = list(link_check.problems(SITE))
+        linked_files.write(built)
+        problems = list(link_check.problems(built))
+        try:
+            replace_site(built, SITE)
+        except FileExistsError as error:
+            print(f"error: {error}", file=sys.stderr)
+            return 2
     for problem in problems:
         print(f"error: {problem}", file=sys.stderr)
     if status or problems:

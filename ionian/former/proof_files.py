@@ -9,8 +9,11 @@ from ionian.former.dot import digraph, quoted
 from ionian.model_check.prove.lemma_dependencies.graph import Graph, proof_graph, write_proof_graph
 from ionian.model_check.prove.result import Proof
 from ionian.model_check.prove.solving.prover import Prover
-from ionian.model_check.shared.process.files import write_file
+from ionian.model_check.shared.process.files import check_replaceable, write_file
+from ionian.platforms.own_files import FileKind
 from ionian.spec.language import IonianError
+
+_QUERY = FileKind(beginning=rb"\(set-logic ALL\)\n; benchmark generated")
 
 
 def write_graph(proof: Proof, path: Path) -> None:
@@ -59,4 +62,6 @@ def write_queries(proof: Proof, folder: Path) -> None:
             continue
         name = f"{outcome.obligation.action}.{outcome.obligation.lemma}"
         for path, query in enumerate(prover.encoding.queries(outcome.obligation)):
-            write_file(folder / f"{name}.{path}.smt2", script(prover, query, outcome.support[path]))
+            file = folder / f"{name}.{path}.smt2"
+            check_replaceable(file, _QUERY, "--smt")
+            write_file(file, script(prover, query, outcome.support[path]))

@@ -12,6 +12,8 @@ from ionian.spec.language.protocol import refresh
 from ionian.spec.language.types import SortType
 from ionian.spec.quorums import symmetric
 
+MARK = "\\* Written by `ionian export tla`"
+"""A later export replaces only files that have this comment."""
 _LINE = 100
 
 
@@ -104,8 +106,7 @@ def _header(module: Module, ignored: tuple[str, ...]) -> str:
     scope = ", ".join(f"{name}={size}" for name, size in protocol.scope.sizes.items())
     lines = [f"{side}{title}{side}", *block(prose(found.doc)), "\\*"]
     lines.append(
-        "\\* Written by `ionian export tla` from the executable specification; "
-        f"the configuration has the scope {scope}."
+        f"{MARK} from the executable specification; the configuration has the scope {scope}."
     )
     lines.append("\\* An action that would leave the scope is not enabled.")
     lines += [
@@ -195,7 +196,7 @@ def _configuration(module: Module, symmetry: bool, refined: list[str]) -> str:
         )
     ]
     lines += ["", "SYMMETRY Symmetry"] if symmetry and permuted(module) else []
-    return "\n".join([*lines, *_optional(module.ir)]) + "\n"
+    return "\n".join([*lines, *_optional(module.ir), "", f"{MARK}."]) + "\n"
 
 
 def _optional(protocol: ir.ProtocolIR) -> list[str]:

@@ -45,6 +45,14 @@ def remove_before(folder: Folder, index: int) -> None:
                 folder.remove(name)
 
 
+def may_replace(folder: Folder, name: str) -> bool:
+    """Whether a name is free, or its file begins like one of these files."""
+    if name not in folder.names():
+        return True
+    with closing(Source(folder.path / name, folder)) as source:
+        return _KIND.startswith(source.read(len(_KIND), 0))
+
+
 class SnapshotWriter:
     """Writes a file part by part. Without `finish`, `close` leaves nothing."""
 

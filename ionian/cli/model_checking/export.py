@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import click
@@ -11,10 +12,22 @@ from ionian.model_check import tla
 from ionian.model_check.checking.refine import mapping_to
 from ionian.model_check.shared.loading.nesting import blaming_nesting
 from ionian.model_check.shared.loading.specs import find_protocol
-from ionian.model_check.shared.process.files import check_writable, write_file
+from ionian.model_check.shared.process.files import check_replaceable, check_writable, write_file
 from ionian.model_check.shared.running.evaluation import abstraction
+from ionian.model_check.tla.export import MARK
+from ionian.platforms.own_files import FileKind
 from ionian.platforms.shell import in_folder
 from ionian.spec.language import IonianError, Protocol
+
+_MARKED = FileKind(beginning=rb"(?s).*" + re.escape(MARK.encode()))
+_UNMARKED_CONFIGURATION = FileKind(
+    name=r".*\.cfg",
+    beginning=(
+        rb"SPECIFICATION (Fair)?Spec\n(CHECK_DEADLOCK FALSE\n)?\n"
+        rb"(CONSTANTS\n(    .*\n)*\n)?"
+        rb"INVARIANT TypeOK\n"
+    ),
+)
 
 
 @click.group(cls=UsualCommand)
@@ -61,7 +74,7 @@ def export_tla(*, protocol: Protocol, symmetry: bool, refines: str | None, outpu
     except OSError as error:
         raise IonianError(f"cannot create the folder {output}: {error.strerror}") from None
     for file in contents:
-        check_writable(output / file)
+        _check_output(output / file)
     for file, text in contents.items():
         write_file(output / file, text)
     click.echo(f"Wrote {', '.join(str(output / file) for file in contents)}")
@@ -69,3 +82,11 @@ def export_tla(*, protocol: Protocol, symmetry: bool, refines: str | None, outpu
     tlc = f"java -cp /path/to/tla2tools.jar tlc2.TLC -config {name}.cfg {name}"
     for line in in_folder(output, tlc):
         click.echo(f"  {line}")
+
+
+def _check_output(file: Path) -> None:
+    """The folder may have a `Paxos.tla` or a `Paxos.cfg` of the user's."""
+    check_writable(file)
+    if _UNMARKED_CONFIGURATION.includes(file) and _MARKED.includes(file.with_suffix(".tla")):
+        return  # releases up to 0.9.0 mark only the module
+    check_replaceable(file, _MARKED, "-o")

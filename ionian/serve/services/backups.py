@@ -9,12 +9,12 @@ from __future__ import annotations
 import asyncio
 import hashlib
 import os
-import shutil
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from pathlib import Path
 from typing import BinaryIO
 
 from ionian import DiskError
+from ionian.platforms.own_files import FileKind
 from ionian.serve.api import messages as pb
 from ionian.serve.api.errors import CallError, Code
 from ionian.serve.services.member import Member
@@ -23,6 +23,7 @@ _BLOCK_BYTES = 512
 _DIGEST_BYTES = 32
 _BLOB_BYTES = 512 << 10
 _MAGIC = b"IONIAN"
+_IN_TRANSIT = FileKind(name=r"backup(\.\w+\.ionian-unfinished)?")
 
 
 class Backups:
@@ -62,8 +63,8 @@ class Backups:
         return file
 
     async def tidy(self) -> None:
-        """Delete the folder. A member that was killed may have left it."""
-        delete = asyncio.to_thread(shutil.rmtree, self._folder, ignore_errors=True)
+        """Delete the backup and its folder. A member that was killed may have left them."""
+        delete = asyncio.to_thread(_IN_TRANSIT.delete_from, self._folder)
         deleting = asyncio.create_task(delete)
         try:
             await asyncio.shield(deleting)

@@ -24,7 +24,7 @@ RAFT = "raft"
 SEATED = "seated"
 """An empty file. It says that a member which has joined was once part of the cluster."""
 TRANSIT = ".ionian-transit"
-"""Holds a backup during a save or restore. Each start deletes it, so its name must be unique."""
+"""Holds a backup during a save or restore. Each start deletes that, so the name is unique."""
 
 
 class Identity(Struct, frozen=True):
@@ -113,7 +113,7 @@ async def _invited(config: Config) -> Identity:
 
 def store(identity: Identity, data_dir: Path) -> None:
     """Write the identity durably."""
-    unfinished = data_dir / f"{IDENTITY_FILE}.new"
+    unfinished = data_dir / f"{IDENTITY_FILE}.ionian-unfinished"
     try:
         data_dir.mkdir(mode=0o700, parents=True, exist_ok=True)
         with unfinished.open("wb") as file:

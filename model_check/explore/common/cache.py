@@ -15,7 +15,9 @@ from contextlib import suppress
 from pathlib import Path
 
 from ionian.model_check.shared.process.cache_folder import cache_root
+from ionian.platforms.own_files import FileKind
 
+_ENTRY = FileKind(name="[0-9a-f]{32}", beginning=rb"[0-9a-f]{64}\n")
 _BLOCK = 4096
 MAX_BYTES = {
     "code": 256_000_000,
@@ -59,13 +61,16 @@ def touch(description: str, folder: str) -> None:
 
 
 def trim(folder: str, max_bytes: int) -> None:
-    """Delete the files that were used longest ago, down to a size."""
+    """Delete the entries that were used longest ago, down to a size. Other files stay."""
     with suppress(OSError):
-        files = {file: file.stat() for file in (cache_root() / folder).iterdir() if file.is_file()}
+        named = filter(_ENTRY.has_name, (cache_root() / folder).iterdir())
+        files = {file: file.stat() for file in named if file.is_file()}
         total = 0
         for file in sorted(files, key=lambda file: -files[file].st_mtime):
-            total += files[file].st_size + _BLOCK
-            if total > max_bytes:
+            size = files[file].st_size + _BLOCK
+            if total + size <= max_bytes:
+                total += size
+            elif _ENTRY.includes(file):  # only now, because reading all files would be slow
                 file.unlink(missing_ok=True)
 
 

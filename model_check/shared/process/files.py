@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
+from ionian.platforms.own_files import FileKind
 from ionian.spec.language import IonianError
 
 
@@ -32,6 +33,13 @@ def check_writable(path: Path) -> None:
     """Raise IonianError if a file cannot be written."""
     with _draft(path):
         pass
+
+
+def check_replaceable(path: Path, kind: FileKind, option: str) -> None:
+    """Raise IonianError for a user's file. The option has named only the folder of this output."""
+    if not kind.may_replace(path):
+        problem = f"{path} exists, and Ionian does not recognize it as its own output"
+        raise IonianError(f"{problem}; move that file, or name another folder with {option}")
 
 
 def is_special(path: Path) -> bool:

@@ -26,8 +26,10 @@ from ionian.model_check.symbolic.coverage.names import name_in, within
 from ionian.model_check.symbolic.proving.obligations import Obligation, ProofTarget
 from ionian.model_check.symbolic.proving.results import Outcome
 from ionian.model_check.symbolic.proving.trusted_files import trusted_files
+from ionian.platforms.own_files import FileKind
 from ionian.spec.language import IonianError
 
+_ENTRY = FileKind(name=r"[0-9a-f]{32}\.json", beginning=rb'\[\{"digests":')
 _VERSIONS = 4
 """The code versions that are cached per obligation, so that undoing a change needs no new proof."""
 _FOLDERS = 24
@@ -101,7 +103,7 @@ class Cache:
         older = [kept for kept in self._read(outcome) if kept.digests != digests]
         with suppress(OSError, IonianError):
             if not self._folder.exists():
-                self._make_room()
+                _make_room(self._folder)
             write_file(self._file(outcome), msgspec.json.encode([new, *older][:_VERSIONS]).decode())
 
     def _digests_of(self, functions: set[str]) -> dict[str, str]:
@@ -116,13 +118,14 @@ class Cache:
         except (OSError, msgspec.DecodeError):
             return []
 
-    def _make_room(self) -> None:
-        self._folder.mkdir(parents=True, exist_ok=True)
-        folders = sorted(self._folder.parent.iterdir(), key=lambda folder: folder.stat().st_mtime)
-        for old in folders[:-_FOLDERS]:
-            for file in old.glob("*.json"):
-                file.unlink()
-            old.rmdir()
+
+def _make_room(new: Path) -> None:
+    """Create the folder of a proof, and delete the oldest other proofs."""
+    new.mkdir(parents=True, exist_ok=True)
+    others = [folder for folder in new.parent.iterdir() if _ENTRY.is_in(folder)]
+    others.sort(key=lambda folder: folder.stat().st_mtime, reverse=True)
+    for old in others[_FOLDERS - 1 :]:
+        _ENTRY.delete_from(old)
 
 
 def _form_of(function: Marked) -> list[str]:

@@ -14,8 +14,10 @@ from ionian.folders import folder_of
 from ionian.model_check.shared.process.cache_folder import cache_root
 from ionian.model_check.shared.process.files import write_file
 from ionian.model_check.symbolic.paths.hints import Example, Fork, Hint, Hints, UnsatCore
+from ionian.platforms.own_files import FileKind
 from ionian.spec.language import IonianError
 
+_CACHED = FileKind(beginning=rb"(core|fork)( [0-9a-f]+)+\n|example [0-9a-f]+( \S+=\S+)*\n")
 MAX_BYTES = 2_000_000
 """The limit on a file. The cache drops the hints that have been unused for longest."""
 
@@ -62,7 +64,8 @@ def cache_hints(name: str, used: set[Hint]) -> None:
     end_of_last_line = text.rfind("\n", 0, MAX_BYTES) + 1
     with suppress(OSError, IonianError):
         file.parent.mkdir(parents=True, exist_ok=True)
-        write_file(file, text[:end_of_last_line])
+        if _CACHED.may_replace(file):
+            write_file(file, text[:end_of_last_line])
 
 
 def _line(hint: Hint) -> str:

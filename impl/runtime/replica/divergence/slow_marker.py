@@ -9,7 +9,7 @@ import asyncio
 from contextlib import suppress
 from functools import partial
 
-from ionian.impl.runtime.disk import markers
+from ionian.impl.runtime.disk import markers, snapshots
 from ionian.impl.runtime.disk.files import Folder
 from ionian.impl.runtime.errors import DamagedFile, NoDescriptor, NoSpace
 from ionian.impl.runtime.tasks import Tasks, in_thread
@@ -46,6 +46,8 @@ class SlowMarker:
             return
         self._stored = slow
         with suppress(NoDescriptor, NoSpace):
+            if not snapshots.may_replace(self._folder, NAME):
+                return  # the user has a file of this name
             if slow:
                 markers.write(self._folder, NAME, slow, is_optional=True)
             else:

@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import copy
 import itertools
-import shutil
 import time
 from collections.abc import Sequence
 from dataclasses import replace
@@ -68,8 +67,9 @@ class Resumable(DelayedExplorer):
                 outcome.warnings.append(self.upgrade.note)
             return outcome
         except OtherSpec:
-            assert self.upgrade
-            shutil.rmtree(self.upgrade.save.folder, ignore_errors=True)
+            assert self.upgrade and self.checkpoints
+            self.checkpoints.delete()
+            self.checkpoints = None
             raise
         finally:
             if self.checkpoints:

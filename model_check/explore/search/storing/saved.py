@@ -24,7 +24,6 @@ from __future__ import annotations
 
 import json
 import os
-import shutil
 import socket
 import sys
 import uuid
@@ -50,6 +49,7 @@ from ionian.model_check.explore.search.storing.chunks import (
     Spilled,
 )
 from ionian.model_check.shared.process.progress import doing
+from ionian.platforms.own_files import FileKind
 from ionian.platforms.shell import quoted
 from ionian.platforms.syncing import sync_file, sync_folder
 from ionian.spec.language import IonianError
@@ -70,6 +70,15 @@ _KINDS: Mapping[str, npt.DTypeLike] = {
     "boxes": np.int32,
 }
 _FRONTIER = ("rows", "lengths")
+
+_UUID = "[0-9a-f]{32}"
+_SPILLED = FileKind(name=_UUID)
+_DATA = FileKind(name=rf"{_UUID}\.({'|'.join(_KINDS)})")
+_OLD_FRONTIER = FileKind(name=rf"{_UUID}\.({'|'.join(_FRONTIER)})")
+# A process that is killed may leave these three empty.
+_SEAL = FileKind(name=r"seal(\.new)?", beginning=rb'\{"files": |\Z')
+_DESCRIPTION = FileKind(name=r"search\.(json|new)", beginning=rb'\{"format": \d|\Z')
+_LOCK = FileKind(name="lock", beginning=rb"(\d+ on \S*)?\Z")
 
 
 @dataclass(frozen=True)
@@ -168,12 +177,7 @@ class Checkpoints:
             raise IonianError(
                 f"{self.folder} has no saved search; start one with --save {quoted(self.folder)}"
             )
-        # A search that was killed before it wrote `search.json` has left nothing of value.
-        if (
-            not save.resume
-            and self.folder.exists()
-            and set(os.listdir(self.folder)) - {"lock", "search.new"}
-        ):
+        if not save.resume and not _is_unused(save):
             raise IonianError(
                 f"{self.folder} is not empty; if it has this search, continue with --resume "
                 f"{quoted(self.folder)}, or else name another folder"
@@ -220,9 +224,8 @@ class Checkpoints:
             sync_folder(self.folder)
             self.sealed.append(files)
             self.figures = figures
-            for kind in _FRONTIER:
-                for path in self._checkpoint(len(self.sealed) - 2).glob(f"*.{kind}"):
-                    path.unlink()
+            if len(self.sealed) > 2:
+                _OLD_FRONTIER.delete_from(self._checkpoint(len(self.sealed) - 2))
 
     def files(self, kind: str) -> list[File]:
         """All sealed files of a kind, in order."""
@@ -244,9 +247,18 @@ class Checkpoints:
 
     def tidy(self) -> None:
         """Delete uncommitted files."""
-        for left in (self.folder / "spilled", self._checkpoint(len(self.sealed) + 1)):
-            if not (left / "seal").exists():
-                shutil.rmtree(left, ignore_errors=True)
+        _SPILLED.delete_from(self.folder / "spilled")
+        unfinished = self._checkpoint(len(self.sealed) + 1)
+        if not (unfinished / "seal").exists():
+            _delete_checkpoint(unfinished)
+
+    def delete(self) -> None:
+        """Delete the whole search, in place of `close`."""
+        self.close()
+        for number in range(len(self.sealed), 0, -1):
+            _delete_checkpoint(self._checkpoint(number))
+        _DESCRIPTION.delete_from(self.folder)
+        _LOCK.delete_from(self.folder)
 
     def close(self) -> None:
         """Let other searches use the folder."""
@@ -303,6 +315,18 @@ class Checkpoints:
         return IonianError(f"{checkpoint / path.name} is damaged; {fix}")
 
 
+def _is_unused(save: Save) -> bool:
+    """A search that was killed before it wrote `search.json` has left nothing of value."""
+    files = save.folder.iterdir() if save.folder.exists() else ()
+    are_leftovers = all(_LOCK.has_name(file) or _DESCRIPTION.includes(file) for file in files)
+    return are_leftovers and not save.about.exists()
+
+
+def _delete_checkpoint(checkpoint: Path) -> None:
+    _SEAL.delete_from(checkpoint)
+    _DATA.delete_from(checkpoint)
+
+
 @contextmanager
 def opening(save: Save) -> Iterator[None]:
     """A context for opening a folder. It turns an OSError into an IonianError."""
@@ -349,6 +373,7 @@ def _locked(path: Path) -> BinaryIO:
 
     It ends with the process. Raises IonianError if another search holds it.
     """
+    is_own = _LOCK.may_replace(path)  # Windows cannot read it once it is locked
     lock = path.open("ab")
     if sys.platform == "win32":
         import msvcrt  # noqa: PLC0415  # only Windows has it
@@ -370,9 +395,10 @@ def _locked(path: Path) -> BinaryIO:
             lock.close()
             raise IonianError(
                 f"{path.parent} is in use by another search, "
-                f"process {path.read_text(encoding='utf-8')}; stop that one first"
+                f"process {path.read_text('utf-8') if is_own else 'unknown'}; stop that one first"
             ) from None
-    lock.truncate(0)
-    lock.write(f"{os.getpid()} on {socket.gethostname()}".encode())
-    lock.flush()
+    if is_own:  # any other file serves as a lock too, and keeps its content
+        lock.truncate(0)
+        lock.write(f"{os.getpid()} on {socket.gethostname()}".encode())
+        lock.flush()
     return lock

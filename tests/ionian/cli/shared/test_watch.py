@@ -47,6 +47,9 @@ def test_each_save_is_checked(tmp_path):
     base, mine = tmp_path / "base.py", tmp_path / "mine.py"
     save(base, BASE)
     save(mine, "class (")
+    other = tmp_path / "__pycache__" / "base.txt"
+    other.parent.mkdir()
+    other.touch()
     command = [sys.executable, "-m", "ionian", "check", "--watch", f"{mine}:Mine"]
     with subprocess.Popen(
         command, cwd=ROOT, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True
@@ -71,6 +74,7 @@ def test_each_save_is_checked(tmp_path):
             guard.cancel()
             process.terminate()
         assert (process.stdout.read().strip(), process.wait()) == ("", 1)
+    assert other.exists(), "only the bytecode of the spec may be deleted"
 
 
 @pytest.mark.parametrize(

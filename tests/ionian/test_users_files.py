@@ -1,0 +1,235 @@
+"""Ionian deletes and replaces only its own files, and those that the user names as an output."""
+
+import asyncio
+import os
+import re
+import shutil
+from contextlib import closing, contextmanager
+from pathlib import Path
+
+import msgspec
+import pytest
+
+from ionian import IonianError, Scope, check
+from ionian.cli.main import run
+from ionian.folders import FOLDERS
+from ionian.model_check.explore.common import cache
+from ionian.model_check.explore.common.contract import Save
+from ionian.model_check.explore.search.breadth_first import on_disk
+from ionian.model_check.explore.search.storing.saved import Checkpoints, Draft
+from ionian.model_check.symbolic.paths.hints import Example, Fork, UnsatCore
+from ionian.model_check.symbolic.proving import cache as proof_cache
+from ionian.model_check.symbolic.proving import hint_files
+from ionian.spec.paxos import Paxos
+from website.output import replace_site
+
+ROOT = Path(__file__).parents[2]
+MD5 = "d41d8cd98f00b204e9800998ecf8427e"
+TEXT = "core ideas of Raft\n"
+
+
+@contextmanager
+def keeping(folder, *names):
+    """The user has these old files, which the body must not change."""
+    for name in names:
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(TEXT)
+        os.utime(folder / name, (1e9, 1e9))
+    yield
+    assert {name: (folder / name).read_text() for name in names} == dict.fromkeys(names, TEXT)
+
+
+@pytest.fixture
+def cache_root(tmp_path, monkeypatch):
+    monkeypatch.setenv("IONIAN_CACHE_DIR", str(tmp_path))
+    return tmp_path
+
+
+@pytest.mark.parametrize("folder", [*cache.MAX_BYTES, "obligations"])
+def test_trimming_the_cache(folder, cache_root):
+    with keeping(cache_root / folder, "notes.txt", MD5, f"old/{MD5}"):
+        cache.write("a", b"code", folder)
+        cache.trim(folder, 0)
+        assert not cache.file_of("a", folder).exists()
+
+
+@pytest.mark.parametrize("name", ["data.csv", MD5])
+def test_a_large_file_displaces_no_entry(name, cache_root):
+    cache.write("a", b"code")
+    os.utime(cache.file_of("a"), (1e9, 1e9))
+    (cache_root / "code" / name).write_bytes(bytes(100_000))
+    cache.trim("code", 50_000)
+    assert cache.read("a") == b"code"
+
+
+def test_dropping_old_proofs_of_the_code(tmp_path, monkeypatch):
+    monkeypatch.setattr(proof_cache, "_FOLDERS", 2)
+    entry = msgspec.json.encode([proof_cache._Kept({}, set(), set(), set(), set(), 0, 0, 0)])
+    (tmp_path / "empty").mkdir()
+    with keeping(tmp_path, "notes.txt", "mine/a.json", f"{MD5}/{MD5}.json", "0/a.json"):
+        for number in range(4):
+            folder = tmp_path / str(number)
+            proof_cache._make_room(folder)
+            (folder / f"{'a' * 32}.json").write_bytes(entry)
+            os.utime(folder, (1e9 + number,) * 2)
+    assert {file.parent.name for file in tmp_path.glob("*/aa*.json")} == {"2", "3"}
+    assert (tmp_path / "empty").exists()
+    assert not (tmp_path / "1").exists()
+
+
+@pytest.mark.parametrize(
+    "hint", [Fork("0a", "1b"), UnsatCore("0a", frozenset()), Example("0a", frozenset({("b", -1)}))]
+)
+def test_caching_hints(hint, cache_root):
+    with keeping(cache_root, "code-hints/mine.txt"):
+        hint_files.cache_hints("mine", {hint})
+    hint_files.cache_hints("other", {hint})
+    hint_files.cache_hints("other", {Fork("c", "d")})
+    assert hint_files.read_hints(hint_files.cached_file("other")) == [Fork("c", "d"), hint]
+
+
+@pytest.mark.slow
+def test_resuming_a_search(tmp_path, monkeypatch):
+    monkeypatch.setattr(on_disk, "SECONDS", 0.0)
+    paxos = Paxos(Scope(acceptor=2, ballot=2, value=1))
+    check(paxos, save=Save(tmp_path), max_depth=1)
+    (tmp_path / "spilled").mkdir()
+    (tmp_path / "spilled" / MD5).touch()
+    with keeping(tmp_path, "spilled/notes.txt", *(f"{n:04}/table.rows" for n in range(30))):
+        assert check(paxos, save=Save(tmp_path, resume=True))
+    assert not (tmp_path / "spilled" / MD5).exists()
+    assert len(list(tmp_path.glob("*/seal"))) > 4
+    assert len(list(tmp_path.glob("*/*.lengths"))) <= 2
+
+
+def test_deleting_a_search(tmp_path):
+    saved = Checkpoints(Save(tmp_path), {})
+    saved.seal(Draft(saved.begin()).extended(rows=[[1]]).files, {})
+    Draft(saved.begin()).extended(boxes=[[1]])
+    with keeping(tmp_path, "notes.txt", "0001/notes.txt"):
+        saved.delete()
+    assert {file.name for file in tmp_path.rglob("*")} == {"0001", "notes.txt"}
+
+
+def test_opening_a_search(tmp_path):
+    with keeping(tmp_path, "a/lock", "b/search.new", "c/lock", "c/search.json"):
+        Checkpoints(Save(tmp_path / "a"), {}).close()
+        with pytest.raises(IonianError, match="is not empty"):
+            Checkpoints(Save(tmp_path / "b"), {})
+        with pytest.raises(IonianError, match="is damaged"):
+            Checkpoints(Save(tmp_path / "c", resume=True), {})
+
+
+@pytest.mark.parametrize("name", ["Paxos.tla", "Paxos.cfg", "Voting.tla"])
+def test_an_export_stops_at_a_file_of_its_name(name, tmp_path, capsys):
+    command = ["export", "tla", "paxos", "--refines", "voting", "-o", str(tmp_path)]
+    with keeping(tmp_path, name):
+        assert run(command) == 2
+    assert "move that file" in " ".join(capsys.readouterr().err.split())
+    assert os.listdir(tmp_path) == [name]
+    (tmp_path / name).unlink()
+    assert run(command) == 0
+    with keeping(tmp_path, name):
+        assert run(command) == 2
+
+
+def test_an_export_replaces_an_earlier_one(tmp_path):
+    shutil.copytree(ROOT / "tests/data/exported-0.9.0", tmp_path, dirs_exist_ok=True)
+    for values in "45":
+        assert run(["export", "tla", "consensus", "--values", values, "-o", str(tmp_path)]) == 0
+        assert f"v{values}}}" in (tmp_path / "Consensus.cfg").read_text()
+        (tmp_path / "Consensus.tla").unlink()
+
+
+@pytest.mark.slow
+def test_writing_queries(tmp_path, brief_cross_check):
+    command = ["prove", "voting", "--workers", "1", "--smt", str(tmp_path)]
+    assert run(command) == run(command) == 0
+    with keeping(tmp_path, min(os.listdir(tmp_path))):
+        assert run(command) == 2
+
+
+@pytest.mark.needs("replicas")
+def test_the_folder_of_a_replica(tmp_path):
+    from ionian import BlockingReplica, DamagedFile
+    from tests.impl.runtime.clusters import Journal
+
+    with keeping(tmp_path, "snapshot-1", "snapshot-1-0123456789abcdef.copy", "raft-log.new"):
+        for command in range(3):
+            with BlockingReplica(Journal(), folder=tmp_path) as replica:
+                replica.submit(command)
+                replica.snapshot()
+    for marker in ("diverged", "quarantined"):
+        with keeping(tmp_path, marker), pytest.raises(DamagedFile, match=marker):
+            BlockingReplica(Journal(), folder=tmp_path).__enter__()
+        (tmp_path / marker).unlink()
+
+
+@pytest.mark.needs("replicas")
+@pytest.mark.parametrize("slow", [{}, {"snapshot": 2.0}])
+def test_the_mark_of_slowness(slow, tmp_path):
+    from ionian.impl.runtime.disk.files import Folder
+    from ionian.impl.runtime.replica.divergence.slow_marker import SlowMarker, read_slow_methods
+
+    with closing(Folder(tmp_path)) as folder:
+        marker = SlowMarker(folder, {}, None)
+        marker.store({"comparable_state": 1.0})
+        marker.store(slow)
+        assert read_slow_methods(folder) == slow
+        with keeping(tmp_path, "slow"):
+            marker.store({"comparable_state": 1.0})
+            marker.store(slow)
+
+
+@pytest.mark.needs("replicas")
+def test_the_data_folder_of_serve(tmp_path):
+    from ionian.impl.runtime.disk.files import UNFINISHED
+    from ionian.serve.services.backups import Backups
+    from ionian.serve.start import identity
+
+    transit = tmp_path / identity.TRANSIT
+    with keeping(tmp_path, "member.json.new"), keeping(transit, "backup.copy"):
+        (transit / "backup").touch()
+        (transit / f"backup.0123abcd{UNFINISHED}").touch()
+        identity.store(identity.Identity(1, "c", {}), tmp_path)
+        asyncio.run(Backups(None, transit).tidy())
+    assert os.listdir(transit) == ["backup.copy"]
+
+
+def test_building_the_site(tmp_path):
+    def build(page):
+        (tmp_path / page).mkdir()
+        (tmp_path / page / page).touch()
+        replace_site(tmp_path / page, tmp_path / "site")
+
+    with keeping(tmp_path / "site", "CNAME", ".git/HEAD", "mine.html"):
+        build("old.html")
+        build("new.html")
+        with pytest.raises(FileExistsError, match="mine.html"):
+            build("mine.html")
+    assert {page.name for page in tmp_path.glob("site/*.html")} == {"mine.html", "new.html"}
+
+
+DELETING = {
+    "conformance/own_raft/node.py": "a temporary folder",
+    "conformance/raft/storage_tests/random_writes.py": "a temporary folder",
+    "conformance/refactor_check/differential/loading.py": "a temporary folder",
+    "impl/runtime/system/files.py": "test_the_folder_of_a_replica",
+    "ionian/cli/implementations/run_real.py": "a temporary folder",
+    "ionian/cli/shared/watch.py": "Python's bytecode of a watched file",
+    "ionian/platforms/own_files.py": "the tests above",
+    "ionian/serve/start/server.py": "two files that a start writes",
+    "model_check/explore/common/cache.py": "test_trimming_the_cache",
+    "model_check/explore/search/storing/chunks.py": "the file that the same call writes",
+    "website/output.py": "test_building_the_site",
+}
+
+
+def test_each_module_that_deletes_files_has_a_reason():
+    deletion = re.compile(r"\.unlink\b|\brmtree\b|\.rmdir\b|\bos\.remove")
+    sources = (
+        file for top in ("ionian", "website", *FOLDERS) for file in (ROOT / top).rglob("*.py")
+    )
+    found = (file for file in sources if deletion.search(file.read_text(encoding="utf-8")))
+    names = {file.relative_to(ROOT).as_posix() for file in found}
+    assert names == set(DELETING), "use ionian/platforms/own_files.py, and add a test here"
