@@ -151,6 +151,39 @@ def test_a_config_takes_the_positions_of_both_releases(rest, keywords, fields):
     assert "port" in inspect.signature(Named).parameters
 
 
+OWN_CONSTRUCTOR = """
+class Own(Config):
+    def __init__(self, phase_1_quorum=2, retry_ticks=10):
+        super().__init__(*SEVEN[:5], retry_ticks, 10, phase_1_quorum, 4 - phase_1_quorum)
+"""
+
+
+@pytest.mark.parametrize("file", ["own.py", "<string>"])
+def test_a_written_constructor_keeps_its_parameters(file):
+    names = {"Config": Config, "SEVEN": SEVEN}
+    exec(compile(OWN_CONSTRUCTOR, file, "exec"), names)
+    config = names["Own"](3)
+    assert (config.phase_1_quorum, config.phase_2_quorum, config.retry_ticks) == (3, 1, 10)
+
+
+@dataclass(frozen=True)
+class WithDefault(Named):
+    phase_2_quorum: int = 1
+
+
+@dataclass(frozen=True)
+class Derived(Named):
+    def __post_init__(self):
+        object.__setattr__(self, "phase_2_quorum", 4 - (self.phase_1_quorum or 2))
+        super().__post_init__()
+
+
+@pytest.mark.parametrize("cls", [WithDefault, Derived])
+def test_a_subclass_may_supply_the_second_size(cls):
+    config = cls(*SEVEN, 3)
+    assert (config.phase_1_quorum, config.phase_2_quorum, config.name) == (3, 1, "")
+
+
 def test_the_proof_of_the_code_refuses_a_class_that_translates_positions():
     assert (fault_of_class(Config), fault_of_class(Named)) == ("", "`__new__`")
 

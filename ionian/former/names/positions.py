@@ -3,15 +3,18 @@
 0.8.0 has put new fields before those of every subclass. Programs of 0.8.0 may pass these by
 position too, so they cannot become keyword-only. A call keeps its meaning in 0.8.0 if it is valid
 there. Otherwise its positions are those of 0.7.0. Any later field must be keyword-only.
+
+Only a constructor that `@dataclass` has generated has gained parameters. Any other stays as it is.
 """
 
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from contextlib import suppress
+from dataclasses import fields
 from functools import wraps
 from inspect import signature
-from types import ModuleType
+from types import FunctionType, ModuleType
 from typing import Any, NamedTuple, cast
 
 
@@ -70,9 +73,27 @@ def _new(cls: type[Any], /, *_: object, **__: object) -> object:
     added = ADDED_FIELDS.get(owner.__module__)
     for each in cls.__mro__[: cls.__mro__.index(owner)]:
         own = vars(each).get("__init__")
-        if added and own and not hasattr(own, "__wrapped__"):
+        if added and own and _is_generated(own) and not _knows(each, added):
             cast("Any", each).__init__ = _with_former_positions(own, added)
     return object.__new__(cls)
+
+
+def _is_generated(init: object) -> bool:
+    # The file name "<string>" would also fit a class in `python -c`.
+    return isinstance(init, FunctionType) and init.__code__.co_qualname.startswith("__create_fn__.")
+
+
+def _knows(cls: type[Any], added: _Added) -> bool:
+    """Whether a subclass names an added field, so that it cannot be older than that field.
+
+    With a default or a `__post_init__`, it may complete arguments that are invalid by themselves.
+    """
+    owner = _owner_of(cls)
+    named: list[object] = [field.name for field in fields(cls) if field not in fields(owner)]
+    for each in cls.__mro__[: cls.__mro__.index(owner)]:
+        if isinstance(after := vars(each).get("__post_init__"), FunctionType):
+            named += [*after.__code__.co_names, *after.__code__.co_consts]
+    return any(name in named for name in added.names)
 
 
 class _ConstructorSignature:
@@ -86,9 +107,6 @@ def _with_former_positions(init: Callable[..., None], added: _Added) -> Callable
     present = signature(init)
     kept = [each for each in present.parameters.values() if each.name not in added.names]
     former = present.replace(parameters=kept)
-    has_only_names = all(p.kind in (p.POSITIONAL_OR_KEYWORD, p.KEYWORD_ONLY) for p in kept)
-    if former == present or not has_only_names:
-        return init
 
     @wraps(init)
     def translating(*arguments: object, **keywords: object) -> None:
