@@ -29,6 +29,8 @@ from ionian.spec.language.errors import IonianError, nearest_or, short_path
 
 OTHER = "other"
 """The kind of a message that Figure 2 does not have."""
+GUESS = "guessed kind"
+"""The key of a note for reports, in a message whose fields fit two kinds."""
 
 
 class Sent:
@@ -37,12 +39,14 @@ class Sent:
     Attributes:
         shown: The message as a trace shows it; None if Figure 2 has no such message.
         data: What the receiver gets, pickled. So nodes share no objects.
+        guess: The message's note under `GUESS`, if any.
     """
 
     sender: int
     receiver: int
     shown: Message | None = None
     data: bytes
+    guess: str = ""
 
 
 class _Contents:
@@ -160,7 +164,7 @@ class Reader:
         if not isinstance(m, Mapping):
             fault = f"must return a list of messages, each a dict; the list has {m!r:.80}"
             raise self._wrong(method, fault)
-        found = {name: value for name, value in m.items() if name != "own"}
+        found = {name: value for name, value in m.items() if name not in ("own", GUESS)}
         data = packed(m)
         try:
             if found.get("kind") == OTHER:
@@ -171,6 +175,7 @@ class Reader:
         except BadLine as bad:
             raise self._wrong(method, f"returned {found!r:.200}: {self._fault(bad)}") from None
         sent.data = data
+        sent.guess = m.get(GUESS, "")
         return sent
 
     def _of_figure_2(self, given: dict[str, object]) -> Sent:

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from functools import cache
 from typing import Any
 
+from ionian.conformance.own_raft.values import GUESS
 from ionian.model_check.traces.ionian.lines import MESSAGES
 from ionian.spec.language.errors import IonianError
 
@@ -17,6 +18,7 @@ _KINDS = {
     "append_reply": "a reply to AppendEntries",
 }
 _ANSWERS = {"vote_granted": "vote_reply", "success": "append_reply"}
+REPLY_TO = {"request_vote": "vote_reply", "append_entries": "append_reply"}
 _FIX = (
     'Say what your fields mean, as in names = {{"yours": "{}"}}. '
     "For a message outside Figure 2, let `show` return None"
@@ -53,9 +55,22 @@ def _pair(entry: Any, names: Mapping[str, str]) -> tuple[object, object]:
     return found["term"], found["command"]
 
 
-def as_message(method: str, found: Mapping[str, Any], names: Mapping[str, str]) -> dict[str, Any]:
-    """A message of the kind whose fields it has. Raises IonianError."""
+def as_message(
+    method: str,
+    found: Mapping[str, Any],
+    names: Mapping[str, str],
+    possible_replies: Collection[str] = REPLY_TO.values(),
+) -> dict[str, Any]:
+    """A message of the kind whose fields it has. Raises IonianError.
+
+    One class may serve for a RequestVote and its reply. Such a message is a request, unless it
+    grants the vote, or its answer makes it one of the `possible_replies`.
+    """
     kind = _kind_of(found)
+    fits_request = all(found.get(name) is not None for name in MESSAGES["request_vote"])
+    is_ambiguous = fits_request and kind in REPLY_TO.values() and not found.get("vote_granted")
+    if is_ambiguous and kind not in possible_replies:
+        kind = "request_vote"
     if kind is None:
         problem = f"the message of {method!r} has no field that tells its kind; {_has(found)}"
         raise IonianError(f"{problem}. {_FIX.format('success')}")
@@ -64,6 +79,11 @@ def as_message(method: str, found: Mapping[str, Any], names: Mapping[str, str]) 
     message = _of_kind(kind, f"the message of {method!r}, taken for {_KINDS[kind]},", found)
     if kind == "append_entries":
         message["entries"] = pairs_of(message["entries"] or (), names)
+    if is_ambiguous:
+        message[GUESS] = (
+            f"It has the fields of a request and of a reply, and was taken for {_KINDS[kind]}. "
+            "If that is wrong, let `show` leave out the fields that do not apply"
+        )
     return message
 
 

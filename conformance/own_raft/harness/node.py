@@ -7,6 +7,7 @@ import copy
 import inspect
 import random
 import traceback
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
@@ -15,7 +16,13 @@ from itertools import count
 from typing import Any, ClassVar, NamedTuple, NoReturn
 
 from ionian.conformance.own_raft.harness.clock import Clocks
-from ionian.conformance.own_raft.harness.fields import as_message, as_reply, fields_of, pairs_of
+from ionian.conformance.own_raft.harness.fields import (
+    REPLY_TO,
+    as_message,
+    as_reply,
+    fields_of,
+    pairs_of,
+)
 from ionian.conformance.own_raft.harness.loop import NodeLoop, is_programming_error
 from ionian.conformance.own_raft.node import Disk, Message
 from ionian.conformance.own_raft.values import OTHER, described, packed, unpacked
@@ -185,6 +192,8 @@ class AsyncNode:
     def receive(self, message: Message) -> list[Message]:
         """Run `handle`, or end a call."""
         envelope = message["own"]
+        if message["kind"] in REPLY_TO:
+            self._owed_replies[message["from"]][REPLY_TO[message["kind"]]] += 1
         with self._event():
             if not envelope.is_reply:
                 self._spawn(lambda: self._serve(message, envelope))
@@ -218,6 +227,8 @@ class AsyncNode:
         self._numbers = count(random.getrandbits(62))  # a reply may be for a call before a crash
         self._calls: dict[int, asyncio.Future[Any]] = {}
         self._called_at: set[float] = set()
+        self._owed_replies: dict[str, Counter[str]] = defaultdict(Counter)
+        """For each peer, the kinds of replies that its requests have not got yet."""
         self._outbox: list[Message] = []
         self._pauses: list[Pause] = []
 
@@ -261,7 +272,8 @@ class AsyncNode:
     ) -> None:
         try:
             envelope = _Envelope(method, call, request is not None, packed(body))
-            shown = self._shown(method, body, request)
+            shown = self._shown(peer, envelope, body, request)
+            self._owed_replies[peer] -= Counter([shown["kind"]])
             self._outbox.append({**shown, "from": self.name, "to": peer, "own": envelope})
             self._pause()
         except IonianError as error:
@@ -269,13 +281,17 @@ class AsyncNode:
         except Exception as error:
             self._loop.fail(self._adapter_error("show", error))
 
-    def _shown(self, method: str, body: object, request: Message | None) -> dict[str, Any]:
+    def _shown(
+        self, peer: str, envelope: _Envelope, body: object, request: Message | None
+    ) -> dict[str, Any]:
+        method = envelope.method
         is_other = request is not None and request["kind"] == OTHER
         found = None if is_other else self.show(method, body)
         if found is None:
             return {"kind": OTHER}
         if request is None:
-            return as_message(method, found, self.names)
+            possible_replies = self._owed_replies[peer] if envelope.call is None else ()
+            return as_message(method, found, self.names, possible_replies)
         return as_reply(method, found, request)
 
     def _sent(self) -> list[Message]:

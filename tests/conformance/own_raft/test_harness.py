@@ -1,5 +1,6 @@
 """A Raft for asyncio gets the right verdict, and a slip in its adapter gets none."""
 
+import asyncio
 import re
 import sys
 import time
@@ -238,3 +239,57 @@ def test_a_skeleton_is_short_and_overwrites_nothing(tmp_path, capsys):
 def test_a_name_that_is_no_adapter_gets_a_fix(name, fix, capsys):
     assert run(["refine", "impl", name]) == 2
     assert fix in capsys.readouterr().err
+
+
+class OneClassForVotes(Node):
+    """A RequestVote and its reply have the same fields."""
+
+    def show(self, method, message):
+        found = super().show(method, message)
+        if found is None or "request_vote" not in method:
+            return found
+        granted = found.pop("success", False)
+        return {"last_log_index": 0, "last_log_term": 0, **found, "vote_granted": granted}
+
+
+class SendsItsVotes(OneClassForVotes):
+    copies = 1
+
+    async def start(self):
+        self.waiting = {}
+        await super().start()
+
+    async def call(self, peer, method, request):
+        if method != "request_vote":
+            return await super().call(peer, method, request)
+        reply = self.waiting[peer, request.term] = asyncio.Queue()
+        self.send(peer, method, request)
+        return await asyncio.wait_for(reply.get(), 1)
+
+    async def handle(self, sender, method, request):
+        if method == "reply to request_vote":
+            return self.waiting.get((sender, request.term), asyncio.Queue()).put_nowait(request)
+        reply = await super().handle(sender, method, request)
+        for _ in range(self.copies if method == "request_vote" else 0):
+            self.send(sender, "reply to request_vote", reply)
+        return reply
+
+
+@pytest.mark.parametrize("node", [OneClassForVotes, SendsItsVotes])
+def test_a_request_may_have_the_fields_of_its_reply(node):
+    assert first_error(node, seeds=2) is None
+
+
+def test_a_report_names_a_guessed_kind_and_its_advice_helps():
+    class Repeats(SendsItsVotes):
+        copies = 2
+
+    class Declares(Repeats):
+        def show(self, method, message):
+            found = super().show(method, message)
+            if "request_vote" in method:
+                del found["last_log_index" if "reply" in method else "vote_granted"]
+            return found
+
+    assert "was taken for a RequestVote" in first_error(Repeats).reason.why
+    assert first_error(Declares, seeds=2) is None
