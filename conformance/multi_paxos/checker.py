@@ -85,7 +85,7 @@ class Checker(PaxosChecker):
         self._chosen: list[Value] = []
         """What is chosen in the slots from the first on, up to the first gap."""
         self._in_slots: dict[Slot, Value] = {}
-        self._commands = CommandCounts(messages.Propose)
+        self.command_counts = CommandCounts(messages.Propose)
         self._shown: set[str] = set()
         self.promises = Promises()
         self._timers: dict[int, ElectionTimer] = {}
@@ -113,7 +113,7 @@ class Checker(PaxosChecker):
 
     def count_commands(self, event: events.Event) -> None:
         """Follow the commands that clients send and nodes forward."""
-        self._commands.observe(event)
+        self.command_counts.observe(event)
 
     def covered(self) -> set[str]:
         """Whether the nodes have shown their timers, and the false clauses of a variant."""
@@ -137,7 +137,7 @@ class Checker(PaxosChecker):
         self._in_slots[m.slot] = m.value
         while (following := self._in_slots.get(slot(len(self._chosen) + 1))) is not None:
             self._chosen.append(following)
-        self._commands.commit(m.slot.number, self.translation.command(m.value))
+        self.command_counts.commit(m.slot.number, self.translation.command(m.value))
 
     def _empty_run(self, translation: Translation) -> Run:
         leases = {"leases": 1, "time": HUGE} if self._has_leases else {}

@@ -13,11 +13,11 @@ its successor has adopted them. A node may still retry a command that can no lon
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from typing import Any
 
 from ionian.conformance.oracles.checker import WrongEvent
-from ionian.conformance.oracles.checks import safety
+from ionian.conformance.oracles.checks import Check, safety
 from ionian.impl.host import events
 from ionian.model_check.shared.words.wording import counted
 
@@ -33,6 +33,9 @@ class CommandCounts:
     """The commands of one run. `forwarding` is the class of the messages that forward them."""
 
     def __init__(self, forwarding: type[Any]) -> None:
+        self.has_missed_commands: Callable[[], bool] | None = None
+        """Tells whether a wrong count comes from commands that reached a node without an event."""
+        self._are_complete = True
         self._forwarding = forwarding
         self._given: dict[int, Counter[bytes]] = defaultdict(Counter)
         self._forwarded: dict[int, Counter[bytes]] = defaultdict(Counter)
@@ -63,9 +66,7 @@ class CommandCounts:
         times, copies = len(self._positions[command]), self._copies[command]
         if times > copies:
             wrong = f"{command!r} is committed {times} times"
-            raise WrongEvent(
-                f"{wrong}, but was sent only {counted(copies, 'time')}", COMMITTED_ONCE
-            )
+            self._report(f"{wrong}, but was sent only {counted(copies, 'time')}", COMMITTED_ONCE)
 
     def _accept(self, n: int, commands: Sequence[bytes]) -> None:
         self._given[n].update(commands)
@@ -86,6 +87,10 @@ class CommandCounts:
             times, given = self._forwarded[n][command], self._given[n][command]
             if times > given:
                 wrong = f"n{n} has forwarded {command!r} {counted(times, 'time')}"
-                raise WrongEvent(
-                    f"{wrong}, but was given it {counted(given, 'time')}", FORWARDED_ONCE
-                )
+                self._report(f"{wrong}, but was given it {counted(given, 'time')}", FORWARDED_ONCE)
+
+    def _report(self, wrong: str, check: Check) -> None:
+        if self._are_complete and self.has_missed_commands is not None:
+            self._are_complete = not self.has_missed_commands()
+        if self._are_complete:
+            raise WrongEvent(wrong, check)

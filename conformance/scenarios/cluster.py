@@ -40,6 +40,7 @@ from ionian.impl.simulation.cluster import SimulatedCluster
 from ionian.model_check.traces.reasons import Reason
 from ionian.platforms.engine_lock import exclusive_methods
 from ionian.spec.language.errors import IonianError
+from ionian.spec.language.values.context import activate
 
 MAX_TICKS = 40
 """In a group with a majority, an election ends within this time."""
@@ -112,6 +113,23 @@ class ScriptedCluster(AdaptableCluster):
         self.promises.waived = waivers(self.protocol, waive)
         self.follows_script = True
         """Whether demands count. They assume the script's settings."""
+        self.is_replayable = False
+        """Whether `moves` is known to be the whole run. A user's script may also call a node."""
+        if counts := getattr(self.checker, "command_counts", None):
+            counts.has_missed_commands = self._has_missed_commands
+
+    def _has_missed_commands(self) -> bool:
+        """No event shows `hosts[n].node.propose(...)`. A fault of the node recurs without it."""
+        if self.is_replayable:
+            return False
+        play = self.play()
+        try:
+            play.cluster().call(play.moves)
+        except Exception:
+            return False
+        finally:
+            activate(self.checker.run.protocol.context)
+        return True
 
     def _make_hosts(self, nodes: int, seed: int, settings: Mapping[str, Any]) -> Mapping[int, Host]:
         return create_hosts(self.simulated, self.protocol, nodes, seed, settings)

@@ -54,7 +54,9 @@ class Play:
 
     def cluster(self) -> ScriptedCluster:
         """A new cluster, before the first call."""
-        return self.make(self.nodes, self.seed, **self._keywords())
+        cluster = self.make(self.nodes, self.seed, **self._keywords())
+        cluster.is_replayable = True
+        return cluster
 
     def _keywords(self) -> dict[str, Any]:
         given = {"waive": self.waived, "variant": self.variant}

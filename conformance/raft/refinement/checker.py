@@ -121,7 +121,7 @@ class Checker(RefinementChecker):
         self.promises = self.rules.promises
         self.safety = Safety()
         self.sampler = Sampler("raft", hosts)
-        self._commands = CommandCounts(messages.Proposal)
+        self.command_counts = CommandCounts(messages.Proposal)
         self._empty = 0
         self._off: set[str] = set()
         self._tracked = {n: TrackedNode(s, s.view) for n, s in self.nodes.items()}
@@ -148,7 +148,7 @@ class Checker(RefinementChecker):
             self._empty = 0
         try:
             self._handlers.get(type(event), self._queue)(tracked, event)
-            self._commands.observe(event)
+            self.command_counts.observe(event)
         except WrongEvent as error:
             raise self._broken_rule(tracked, event, error) from None
         if self.safety.is_broken:
@@ -310,7 +310,7 @@ class Checker(RefinementChecker):
             raise self._violation(t, mark, event, note=wrong)
         if ready.committed is not None:
             for index, command in enumerate(ready.committed.commands, ready.committed.first_index):
-                self._commands.commit(index, command)
+                self.command_counts.commit(index, command)
         self._queue(t, event)
 
     def _crash(self, t: TrackedNode, event: events.Crash) -> None:

@@ -3,8 +3,10 @@
 import pytest
 
 from ionian.conformance.campaign import IMPLEMENTATIONS
+from ionian.conformance.multi_paxos import MultiPaxosCluster
 from ionian.conformance.oracles.checker import WrongEvent
 from ionian.conformance.oracles.commands import CommandCounts
+from ionian.conformance.raft import RaftCluster
 from ionian.impl.host import events
 from ionian.impl.raft.messages import Proposal
 from tests.proofs.code.editing import Edit, edited
@@ -106,3 +108,27 @@ def test_the_first_seed_finds_a_doubled_command(name):
     with edited(*edits):
         failure = IMPLEMENTATIONS[edits[0].module.partition(".")[0]].run(0, 3).failure
     assert failure.check.name == "at-most-once"
+
+
+@pytest.mark.parametrize("make", [RaftCluster, MultiPaxosCluster])
+def test_a_script_may_propose_at_a_follower_itself(make):
+    c = make(nodes=3, seed=0)
+    c.elect_among(c.ids, first=1)
+    c.calm(4)
+    c.propose(2, b"a")
+    c.hosts[2].node.propose(b"a")
+    c.hosts[3].propose(b"b")
+    c.hosts[2].propose_batch([b"c", b"d"])
+    c.calm(8)
+    assert sorted(c.hosts[1].machine.commands) == [b"a", b"a", b"b", b"c", b"d"]
+
+
+@pytest.mark.parametrize("extra", ["list(commands)", "[b'invented']"])
+def test_a_script_still_finds_a_command_that_the_core_adds(extra):
+    sending = f"self.send(Proposal(self.current_term, self.id, self.leader, {extra}))"
+    with edited(before("raft.core", "self.send(Proposal(", sending)):
+        c = RaftCluster(nodes=3, seed=0)
+        c.elect(1)
+        c.calm(4)
+        with pytest.raises(Exception, match="n2 has forwarded"):
+            c.submit(2)
