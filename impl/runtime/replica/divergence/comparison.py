@@ -22,7 +22,11 @@ from ionian.impl.runtime.machine.sessions import Sessions
 from ionian.impl.runtime.network.frames import Appeal, Report
 from ionian.impl.runtime.replica.divergence import marker_file
 from ionian.impl.runtime.replica.divergence.audit import Audit
-from ionian.impl.runtime.replica.divergence.quarantine import Quarantine, is_quarantined
+from ionian.impl.runtime.replica.divergence.quarantine import (
+    WAY_OUT_AFTER_RESULTS,
+    Quarantine,
+    is_quarantined,
+)
 from ionian.impl.runtime.replica.divergence.tally import NO_ORIGIN, Difference, Tally
 from ionian.impl.runtime.replica.settings import ELECTION_TICKS, HEARTBEAT_TICKS
 from ionian.impl.runtime.roster import Roster
@@ -344,6 +348,8 @@ class Comparison:
         node = f"node {self._node.id}"
         if difference.majority is not None:
             fix = FIX_IT + (_TAKE_THEIRS if self._sessions.differs_again else "")
+            if self._quarantine.is_active:
+                fix = WAY_OUT_AFTER_RESULTS
             return f"{node} differs from the majority {self._where(difference)}; {fix}"
         split = f"{node} differs from {_named(difference.peers)} {self._where(difference)}"
         fix = "make apply deterministic, and start all nodes with the same code"

@@ -5,7 +5,7 @@ from functools import partial
 
 import pytest
 
-from ionian import NotApplied
+from ionian import NotApplied, Replica
 from tests.impl.runtime.clusters import items
 from tests.impl.runtime.replica.test_changing_classes import restart
 from tests.impl.runtime.replica.test_quarantine import Right, is_quarantined, replace, stop_node_3
@@ -138,3 +138,18 @@ async def test_it_leaves_while_commands_keep_its_log_long(virtual):
         await asyncio.gather(virtual[1].submit(3 * INTERVAL * "x"), virtual[1].submit("clear"))
     assert not is_quarantined(virtual)
     assert (await comparing).answer == "equal"
+
+
+@in_virtual_time
+async def test_if_a_result_stops_it_the_error_says_to_replace_it(virtual):
+    await stop_node_3(virtual)
+    await restart(virtual, Showing, 1, 2)
+    for _ in range(2):
+        await restart(virtual, Showing, 3)
+        replica = virtual.node(3).replica
+        await virtual[1].submit("show")
+        await asyncio.sleep(5)
+        assert virtual.node(3).replica is None
+        assert "no command repairs, so replace this member" in Replica.status(replica).error
+    await replace(virtual, 3, at=1)
+    assert await virtual[4].read(items) == await virtual[1].read(items)
