@@ -46,6 +46,10 @@ if signal.getsignal(signal.SIGINT) is signal.SIG_IGN:
 if hasattr(os, "register_at_fork"):
     os.register_at_fork(after_in_child=faulthandler.disable)
 
+# pytest-xdist has an unlisted thread, which only reads its own pipe.
+_unlisted_threads, _of_xdist = forks._unlisted_threads, forks._unlisted_threads()
+forks._unlisted_threads = lambda: _unlisted_threads() - _of_xdist
+
 # Tests pin counterexamples, which must not depend on the load. Those of the walks turn them on.
 time_share.FIRST_TURN = math.inf
 

@@ -18,7 +18,12 @@ from multiprocessing.connection import Connection
 from pathlib import Path
 
 from ionian.conformance.code_proofs import prove_code
-from ionian.model_check.shared.process.children import Child, as_internal_error, start_method
+from ionian.model_check.shared.process.children import (
+    Child,
+    as_internal_error,
+    start_method,
+    wait_for,
+)
 from ionian.model_check.shared.process.resources import SOLVER_BYTES, default_workers
 from ionian.model_check.symbolic.code.loaded_code import Program
 from ionian.model_check.symbolic.proving.obligations import Settings
@@ -159,7 +164,7 @@ class Prover(Child):
         """End the proof. Its proved obligations stay in the cache."""
         self.process.terminate()
         self.pipe.close()
-        self.process.join()
+        wait_for(self.process)
 
     def _receive(self, timeout: float | None, progress: Callable[[Proof], None]) -> Proof:
         with suppress(EOFError, ConnectionError):

@@ -21,6 +21,7 @@ from ionian.model_check.checking.check import check
 from ionian.model_check.explore.common.contract import Progress
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.rule_removal.experiments import EXPERIMENTS, Experiment, run_experiment
+from ionian.model_check.shared.process.children import wait_for
 from ionian.model_check.shared.process.resources import default_workers
 from ionian.model_check.shared.running.evaluation import outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
@@ -108,7 +109,7 @@ class Search:
     def cancel(self) -> None:
         """End the process."""
         self._process.kill()
-        self._process.join()
+        wait_for(self._process)
         self.ended = self.ended or Ended(None, "The search was cancelled.")
 
 

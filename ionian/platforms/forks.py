@@ -8,6 +8,7 @@ known to hold none. Z3's timers need no declaration, because Z3 ends them before
 from __future__ import annotations
 
 import os
+import sys
 import threading
 import warnings
 import weakref
@@ -27,9 +28,17 @@ def may_fork() -> bool:
     if not hasattr(os, "fork") or os.environ.get("IONIAN_NO_FORK"):
         return False
     others = [each for each in threading.enumerate() if each is not threading.current_thread()]
-    if not all(each in _harmless for each in others):
+    if _unlisted_threads() or not all(each in _harmless for each in others):
         return False
     return not others or _fork_survives_a_thread()
+
+
+def _unlisted_threads() -> set[int]:
+    """The ids of other threads that `threading` does not list, such as those of `_thread`."""
+    # `_current_frames` would omit a thread that runs only a built-in, such as `stdin.readline`.
+    running = set(sys._current_exceptions())
+    listed = {each.ident for each in threading.enumerate()}
+    return running - listed - {threading.get_ident()}
 
 
 @cache

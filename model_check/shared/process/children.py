@@ -67,7 +67,7 @@ class Child:
     def stop(self) -> None:
         """End the process at once."""
         self.process.kill()
-        self.process.join()
+        wait_for(self.process)
         self.pipe.close()
 
     def _spawn(self, main: Main, theirs: Connection, daemon: bool) -> None:
@@ -96,6 +96,15 @@ class Child:
         with suppress(OSError):
             sys.stdout, sys.stderr = (os.fdopen(n, "w", buffering=1, closefd=False) for n in (1, 2))
         _run(main, theirs)
+
+
+def wait_for(process: BaseProcess) -> None:
+    """Wait until a process has ended, and let `multiprocessing` forget it."""
+    process.join()
+    if process.exitcode is None:
+        # With SIGCHLD ignored, the system drops the status. Python would count the process as
+        # alive, and signal its id at exit. `subprocess` also assumes 0 here.
+        vars(process)["_popen"].returncode = 0
 
 
 def _run(main: Main, pipe: Connection) -> None:
