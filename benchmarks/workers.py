@@ -1,6 +1,7 @@
 """`python -m benchmarks.workers RELEASE [ROW ...]`: how a search by rounds uses its workers.
 
-RELEASE is another checkout. Each command has an empty cache, and must end with HOLDS.
+RELEASE is another checkout. Each command has an empty cache, and must end with HOLDS,
+except in the row `violation`, which compares two workers with one.
 A small check runs in turns with the release, and the pair with the median ratio counts.
 
 The *serial share* is the part of the processor time during which at most one thread of all the
@@ -37,6 +38,7 @@ SMALL = {
     "paxos": "check paxos --acceptors 5 --ballots 4 --values 2",
     "unanimous": f"check {ROOT / 'benchmarks/unanimous.py'} --nodes 3 --terms 3 --index 2",
 }
+VIOLATION = f"check {ROOT / 'benchmarks/late_violation.py'} --terms 4 --index 3 --no-broken-lemmas"
 _PAUSE, _MEMORY_PAUSE = 0.02, 0.5
 
 
@@ -86,8 +88,8 @@ def _threads(processes: list[psutil.Process]) -> Iterator[Path]:
             yield from Path(f"/proc/{process.pid}/task").iterdir()
 
 
-def measure(words: str, checkout: Path = ROOT) -> Run:
-    """Run a command of a checkout."""
+def measure(words: str, checkout: Path = ROOT, status: int = 0) -> Run:
+    """Run a command of a checkout, which must end with this status."""
     with tempfile.TemporaryDirectory() as cache, tempfile.TemporaryFile() as output:
         environment = os.environ | {"PYTHONPATH": str(checkout), "IONIAN_CACHE_DIR": cache}
         command = [sys.executable, "-m", "ionian", *words.split()]
@@ -100,8 +102,8 @@ def measure(words: str, checkout: Path = ROOT) -> Run:
         seconds, after = time.perf_counter() - began, os.times()
         output.seek(0)
         report = b" ".join(output.read().split())
-    if child.returncode or b"not certified" in report:
-        raise BenchmarkError(f"ionian {words} has no certified verdict in {checkout}")
+    if child.returncode != status or b"not certified" in report:
+        raise BenchmarkError(f"ionian {words} lacks its expected verdict in {checkout}")
     used = after.children_user - before.children_user
     used += after.children_system - before.children_system
     return Run(seconds, used, sampler.serial / sampler.total, sampler.memory)
@@ -132,9 +134,19 @@ def _small(words: str, release: Path, turns: int) -> list[Row]:
     return target(f"`{words}`", [_at_most("wall time", ratio, 1, f"({new}; release {old})")])
 
 
+def _violation(release: Path, turns: int) -> list[Row]:
+    measured = []
+    for name, checkout in {"this tree": ROOT, "the release": release}.items():
+        commands = [f"{VIOLATION} --workers {count}" for count in (2, 1)]
+        pairs = [[measure(words, checkout, status=1) for words in commands] for _ in range(turns)]
+        two, one = sorted(pairs, key=lambda pair: pair[0].seconds / pair[1].seconds)[turns // 2]
+        measured.append(_at_most(name, two.seconds / one.seconds, 1, f"({two}; one: {one})"))
+    return target("a violation: the wall time of two workers over that of one", measured)
+
+
 def main(arguments: Sequence[str] | None = None) -> int:
     """Read the command line."""
-    names = [*LARGE, *SMALL]
+    names = [*LARGE, *SMALL, "violation"]
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("release", type=Path)
     parser.add_argument("rows", nargs="*", default=names, help=f"some of {', '.join(names)}")
@@ -146,6 +158,8 @@ def main(arguments: Sequence[str] | None = None) -> int:
     for name in asked.rows:
         if name in LARGE:
             print_targets(_large(LARGE[name], release))
+        elif name == "violation":
+            print_targets(_violation(release, asked.turns))
         else:
             print_targets(_small(SMALL[name], release, asked.turns))
     return 0

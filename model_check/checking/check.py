@@ -98,7 +98,8 @@ def check(
     - `diagrams` stores the states in decision diagrams; None does so once the search is large.
     - With `walks`, as in the command, a long search shares its time with random walks. They find
       deep violations sooner, but their counterexample may not be the shortest.
-    - `workers` counts threads. `on="ray"` explores on the machines of a Ray cluster.
+    - `workers` is the number of cores to use: by threads, or by processes in a search by rounds.
+    - `on="ray"` explores on the machines of a Ray cluster.
     - `progress` receives the statistics so far. Once it has run for a second, a call that waits in
       another thread gets its turn.
 

@@ -68,7 +68,7 @@ def certify(obligations: Obligations, entry: Entry, closed: ClosedSet) -> Ending
             if options.audit:
                 closed.audit(steps)
             if options.audit and outcome.rounds and outcome.cross_checked is None:
-                _cross_check_rounds(obligations, entry, closed)
+                _cross_check_rounds(obligations, entry, closed, _poll_for(entry, outcome))
     except Rejected as rejection:
         reason = f"the certificate of the search ({entry.name}) was rejected: {rejection}"
         warning = f"{reason}. The search is repeated with fewer reductions."
@@ -112,7 +112,9 @@ def _poll_for(entry: Entry, outcome: Outcome) -> Callable[[], None]:
     return poll
 
 
-def _cross_check_rounds(obligations: Obligations, entry: Entry, closed: ClosedSet) -> None:
+def _cross_check_rounds(
+    obligations: Obligations, entry: Entry, closed: ClosedSet, poll: Callable[[], None]
+) -> None:
     """The search by rounds uses the checker's code, so the checker is no second opinion."""
     from ionian.model_check.explore.certify.cross_check.rounds import cross_check  # noqa: PLC0415  # it loads LLVM
     from ionian.model_check.explore.certify.round_answers import RoundAnswers  # noqa: PLC0415  # it loads Z3
@@ -121,7 +123,7 @@ def _cross_check_rounds(obligations: Obligations, entry: Entry, closed: ClosedSe
     assert isinstance(certificate, RoundCertificate)
     with doing("cross-checking the boxes"), rare_collections():
         answers = RoundAnswers(obligations.claim_for(entry), certificate)
-        layout, poll = answers.graph.layout, _poll_for(entry, outcome)
+        layout = answers.graph.layout
         outcome.cross_checked = cross_check(obligations.request, certificate, layout, answers, poll)
     outcome.certify_seconds += time.perf_counter() - began
 
@@ -147,15 +149,21 @@ def _check_rounds(
     from ionian.model_check.explore.certify.checker.rounds import checking, node_steps  # noqa: PLC0415  # they load Z3
     from ionian.model_check.explore.certify.round_workers import processes_for  # noqa: PLC0415  # it loads LLVM
 
-    def cross_check_early() -> None:
+    poll = _poll_for(entry, closed.outcome)
+
+    def cross_check_early(watch_workers: Callable[[], None]) -> None:
+        def poll_all() -> None:
+            poll()
+            watch_workers()
+
         # The certificate may yet be rejected. If it is not, `certify` meets the same error again.
         with suppress(Exception):
-            _cross_check_rounds(obligations, entry, closed)
+            _cross_check_rounds(obligations, entry, closed, poll_all)
 
     outcome, checker = closed.outcome, checking.RoundChecker(claim, certificate)
     processes = processes_for(obligations.request.protocol, entry.options)
     processes.meanwhile = cross_check_early if entry.options.audit else None
     with rare_collections():
-        checker.run(processes, _poll_for(entry, outcome))
+        checker.run(processes, poll)
     outcome.memory = max(outcome.memory, processes.peak_memory)
     return node_steps.NodeSteps(checker.new_graph()).are_exactly

@@ -41,7 +41,8 @@ def held_with(workers: Iterable[int]) -> int:
 def _share_of(process: psutil.Process) -> int:
     if sys.platform == "linux":
         with suppress(psutil.AccessDenied):
-            return int(process.memory_full_info().pss)
+            usage = process.memory_full_info()
+            return int(getattr(usage, "pss", usage.rss))  # `pss` needs /proc/PID/smaps
     return int(process.memory_info().rss)
 
 

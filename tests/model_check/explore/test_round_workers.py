@@ -6,10 +6,13 @@ import random
 import signal
 import time
 from collections import Counter
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
+from unittest.mock import patch
 
 import numpy as np
+import psutil
 import pytest
 
 from ionian.model_check.explore.certify import round_workers, stage
@@ -96,7 +99,8 @@ def test_the_parts_have_each_item_once_whatever_the_cuts():
         assert [item for part in parts for item in part] == list(items)
 
 
-def test_workers_find_the_same_boxes_and_routes_lead_to_them(checker, jobs):
+def test_workers_find_the_same_boxes_and_routes_lead_to_them(checker, jobs, monkeypatch):
+    monkeypatch.setattr(shared_sweep, "FIRST_BOXES", 0)
     alone, shared, again = (swept(checker, workers) for workers in (1, 3, 3))
     assert len(jobs) > 4
     assert contents(shared) == contents(alone)
@@ -259,3 +263,81 @@ def test_a_users_script_spawns_no_workers(checker, monkeypatch):
 def test_a_small_check_starts_no_workers(load_spec, monkeypatch):
     monkeypatch.setattr(Processes, "results", lambda *_: pytest.fail("workers have started"))
     assert by_rounds(load_spec(election(rounds=1)).Election(), workers=8).certified
+
+
+def alarms_of(checker, workers, boxes_to_alarm=None):
+    """A sweep that joins all exits is too coarse for Raft."""
+    boxes = Boxes(Graph(checker.program, explore))
+    joined = ("become_leader", "advance_commit")
+    sweep = SharedSweep(terms(checker, workers), Invariants(boxes), joined, (), boxes_to_alarm)
+    return sweep, sweep.alarms(lambda: None)
+
+
+@pytest.mark.parametrize("first_boxes", [0, 3, 1000])
+def test_workers_change_no_alarm(first_boxes, checker, jobs, monkeypatch):
+    monkeypatch.setattr(shared_sweep, "FIRST_BOXES", first_boxes)
+    (alone, expected), (shared, found) = alarms_of(checker, 1), alarms_of(checker, 2)
+    depths = [(each.visit.rank, each.visit.depth) for each in expected]
+    assert [(each.visit.rank, each.visit.depth) for each in found] == depths != []
+    assert contents(shared) == contents(alone)
+
+
+def test_an_early_alarm_waits_for_no_worker_and_its_repetition_starts_none(checker, jobs):
+    boxes_to_alarm, ranks, results = {}, [], Processes.results
+
+    def noted(self, program, work, given, *hooks):
+        ranks.append(given[0].rank)
+        return results(self, program, work, given, *hooks)
+
+    with (
+        patch.multiple(shared_sweep, FIRST_BOXES=1000, _AFTER_ALARM=4, BRANCHES_PER_JOB=1),
+        patch.object(Processes, "results", noted),
+    ):
+        (rank,) = {next(alarms_of(checker, 2, boxes_to_alarm)[1]).visit.rank for _ in range(2)}
+    assert ranks.count(rank) == 1
+    assert rank not in {job.rank for job in jobs}
+
+
+def doubled(_program, job):
+    return 2 * job
+
+
+@forks
+def test_fewer_workers_continue_if_all_do_not_fit(checker, monkeypatch):
+    found, counts = [], []
+
+    def held_with(workers):
+        counts.append(len(workers))
+        return len(workers) << 30 if found else 0
+
+    monkeypatch.setattr(memory, "held", lambda: 0)
+    monkeypatch.setattr(memory, "held_with", held_with)
+    monkeypatch.setattr(processes, "_SELDOM", 0)
+    for result in Processes(4, 2 << 30).results(
+        checker.program, doubled, range(2000), lambda: None
+    ):
+        found.append(result)
+    assert found == list(range(0, 4000, 2))
+    assert list(dict.fromkeys(counts)) == [4, 2]
+
+
+@forks
+def test_memory_is_measured_during_the_other_work_of_the_parent(checker, monkeypatch):
+    steps = []
+
+    def meanwhile(watch):
+        with suppress(Exception):
+            steps.append("begun")
+            watch()
+            steps.append("ended")
+
+    monkeypatch.setattr(memory, "held_with", lambda _: 1 << 60)
+    workers = Processes(2, meanwhile=meanwhile)
+    with pytest.raises(processes.NoWorkers):
+        list(workers.results(checker.program, doubled, range(4), lambda: None))
+    assert steps == ["begun"]
+
+
+def test_memory_is_measured_on_a_linux_without_smaps(monkeypatch):
+    monkeypatch.setattr(psutil.Process, "memory_full_info", psutil.Process.memory_info)
+    assert memory.held_with([]) == pytest.approx(memory.held(), rel=0.1)

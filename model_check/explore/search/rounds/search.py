@@ -149,8 +149,11 @@ class RoundSearch:
     ) -> None:
         invariants, halted = Invariants(boxes), list[_Halted]()
         runner = Runner(Routes(boxes), random.Random(SEED))
+        boxes_to_alarm: dict[int, int] = {}
         for joined in choices:
-            self._sweep = sweep = SharedSweep(self._processes, invariants, joined, joined_at_last)
+            self._sweep = sweep = SharedSweep(
+                self._processes, invariants, joined, joined_at_last, boxes_to_alarm
+            )
             alarms = sweep.alarms(self._look)
             if (alarm := next(alarms, None)) is None:
                 self._offer_runs(sweep, runner)

@@ -9,7 +9,6 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
-from ionian.model_check.explore.certify.checker.claim import Rejected
 from ionian.model_check.explore.certify.checker.kernel.memory import ADDRESS_BITS
 from ionian.model_check.explore.certify.checker.rounds.boxes import Boxes, Exit
 from ionian.model_check.explore.certify.checker.rounds.graph import Names
@@ -55,6 +54,13 @@ class Expansion(NamedTuple):
 
     box: Box
     offers: list[Offer]
+
+
+class Expansions(NamedTuple):
+    """The result of searching a part of a round."""
+
+    by_seed: dict[Box, Expansion]
+    has_alarm: bool
 
 
 class _Waiting(NamedTuple):
@@ -134,18 +140,18 @@ class Sweep:
             order, cuts = grouped([self._group_of(_first_exit(visit)) for visit in done.visits])
             self.rounds.append(Round(listed, done.exits, onward, order, cuts=cuts))
 
-    def expansions_after(
-        self, offers: list[list[Offer]], look: Callable[[], None]
-    ) -> dict[Box, Expansion]:
-        """Search only below some offers of each first box. Raises Rejected at an alarm."""
+    def expansions_after(self, offers: list[list[Offer]], look: Callable[[], None]) -> Expansions:
+        """Search only below some offers of each first box, up to the first alarm."""
         self.graph.memory.has_lowered_debts = True
         while self.graph.memory.has_lowered_debts:
             self._begin([])
             for some in offers:
                 waiting = [_Waiting(each, None, []) for each in some]
                 if next(self._below([], waiting, self.joined, look), None):
-                    raise Rejected("an invariant fails in a box")
-        return self._round.expanded
+                    if self.graph.memory.has_lowered_debts:
+                        break  # the expansions so far are outdated
+                    return Expansions(self._round.expanded, has_alarm=True)
+        return Expansions(self._round.expanded, has_alarm=False)
 
     def _group_of(self, first: Exit | None) -> int:
         """What the node of a round's first exit has kept, and no exit changes: a new leader's log.
@@ -161,7 +167,7 @@ class Sweep:
         self, starts: list[Visit], joined: Collection[str], look: Callable[[], None]
     ) -> Iterator[Alarm]:
         self._begin(starts)
-        self._expand_ahead(joined, look)
+        self._expand_ahead(starts, joined, look)
         while True:
             if self.graph.memory.has_lowered_debts:
                 self._begin(starts)
@@ -170,7 +176,9 @@ class Sweep:
             if not self.graph.memory.has_lowered_debts:
                 return
 
-    def _expand_ahead(self, joined: Collection[str], look: Callable[[], None]) -> None:
+    def _expand_ahead(
+        self, starts: list[Visit], joined: Collection[str], look: Callable[[], None]
+    ) -> None:
         """A subclass may expand boxes of the round that has just begun."""
 
     def _begin(self, starts: list[Visit]) -> None:

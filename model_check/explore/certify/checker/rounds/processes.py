@@ -12,7 +12,7 @@ import time
 from collections.abc import Callable, Collection, Generator, Iterator, Sequence
 from contextlib import closing
 from dataclasses import dataclass, fields
-from functools import partial
+from functools import cache, partial
 from typing import Generic, NoReturn, TypeVar
 
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
@@ -43,6 +43,10 @@ class NoWorkers(Exception):
     """The workers cannot start, or lack memory. One process may still do all the work."""
 
 
+class _TooManyWorkers(Exception):
+    """Together, the processes exceed the memory limit."""
+
+
 @dataclass(frozen=True)
 class _Numbered(Generic[T]):
     number: int
@@ -56,16 +60,19 @@ class Processes:
     Attributes:
         max_memory: The limit for this process and its workers together.
         load: Loads the spec in a spawned process. Without it, workers can only be forked.
-        meanwhile: Other work for this process, once the workers have their first jobs.
+        meanwhile: Other work for this process, once the workers have their first jobs. It gets a
+            function to call often, which raises at the memory limit.
         peak_memory: The most that all processes have held so far.
     """
 
     count: int
     max_memory: int | None = None
     load: Callable[[], Protocol] | None = None
-    meanwhile: Callable[[], None] | None = None
+    meanwhile: Callable[[Callable[[], None]], None] | None = None
     peak_memory: int = 0
     _measure_at: float = 0.0
+    _max_count: int | None = None
+    """The most workers to start, after a larger number has exceeded the memory limit."""
 
     def are_repaid(self, work: int, least_to_fork: int, least_to_spawn: int) -> bool:
         """Whether workers can start, and some counted work is worth their start."""
@@ -97,15 +104,39 @@ class Processes:
         work: Callable[[Program, T], R],
         jobs: Sequence[T],
         poll: Callable[[], None],
+        own_job: Callable[[], None] = lambda: None,
     ) -> Generator[R, None, None]:
         """The result of every job, in order. Close the generator to end the processes.
 
+        `own_job` runs in this process, before the last worker begins.
+
         Raises NoWorkers, a job's Rejected or TooLarge, or Stopped if a worker has died.
         """
-        room = memory.limit_of(self.max_memory) - memory.held()
-        count, started = min(self.count, room // SEARCH_WORKER_BYTES), list[int]()
-        if count < 2:
-            raise NoWorkers
+        done, once = 0, cache(own_job)
+        while done < len(jobs):
+            room = memory.limit_of(self.max_memory) - memory.held()
+            count = min(self.count, self._max_count or self.count, room // SEARCH_WORKER_BYTES)
+            if count < 2:
+                raise NoWorkers
+            results = self._results_of(count, program, work, jobs[done:], poll, once)
+            try:
+                with closing(results):
+                    for result in results:
+                        done += 1
+                        yield result
+            except _TooManyWorkers:
+                self._max_count = (count + 1) // 2
+
+    def _results_of(
+        self,
+        count: int,
+        program: Program,
+        work: Callable[[Program, T], R],
+        jobs: Sequence[T],
+        poll: Callable[[], None],
+        own_job: Callable[[], None],
+    ) -> Generator[R, None, None]:
+        started: list[int] = []
 
         def new_worker() -> Worker[_Numbered[T], _Numbered[R | Exception]]:
             try:
@@ -119,7 +150,7 @@ class Processes:
         numbered = [_Numbered(number, job) for number, job in enumerate(jobs)]
         done: dict[int, R | Exception] = {}
         watch = partial(self._watch, started, poll)
-        with closing(share(numbered, new_worker, count, watch)) as answers:
+        with closing(share(numbered, new_worker, count, watch, own_job)) as answers:
             for job in numbered:
                 while job.number not in done:
                     answer = next(answers)
@@ -141,13 +172,16 @@ class Processes:
         poll()
         if task := self.meanwhile:
             self.meanwhile = None
-            task()
+            task(partial(self._measure, workers))
+        self._measure(workers)
+
+    def _measure(self, workers: list[int]) -> None:
         if time.monotonic() >= self._measure_at:
             held, limit = memory.held_with(workers), memory.limit_of(self.max_memory)
-            self._measure_at = time.monotonic() + (_OFTEN if 4 * held > limit else _SELDOM)
             self.peak_memory = max(self.peak_memory, held)
             if held > limit:
-                raise NoWorkers
+                raise _TooManyWorkers  # if `meanwhile` catches this, the next call measures again
+            self._measure_at = time.monotonic() + (_OFTEN if 4 * held > limit else _SELDOM)
 
 
 def _lost(_job: object, _reason: str, _seconds: float) -> NoReturn:
