@@ -11,7 +11,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from importlib.machinery import SourceFileLoader
 from pathlib import Path
-from types import CodeType
+from types import CodeType, FunctionType
 from typing import Any
 
 from ionian.spec.language.errors import SpecError, short_path
@@ -27,6 +27,25 @@ def is_compiled_from(code: CodeType, tree: ast.FunctionDef, text: str) -> bool:
     """Whether some code is what CPython makes of a `def` in a source file."""
     candidates = _codes(text).get(first_line(tree), [])
     return _instructions(code) in map(_instructions, candidates)
+
+
+def restore_plain_asserts(function: FunctionType, text: str) -> None:
+    """Give a function the code of its source, if pytest has rewritten its `assert` statements."""
+    code = function.__code__
+    if _is_rewritten_by_pytest(code):
+        for plain in _codes(text).get(code.co_firstlineno, []):
+            if plain.co_qualname == code.co_qualname and plain.co_freevars == code.co_freevars:
+                function.__code__ = _in_file(plain, code.co_filename)
+
+
+def _is_rewritten_by_pytest(code: CodeType) -> bool:
+    inner = (part for part in code.co_consts if isinstance(part, CodeType))
+    return "@pytest_ar" in code.co_names or any(map(_is_rewritten_by_pytest, inner))
+
+
+def _in_file(code: CodeType, file: str) -> CodeType:
+    parts = (_in_file(x, file) if isinstance(x, CodeType) else x for x in code.co_consts)
+    return code.replace(co_filename=file, co_consts=tuple(parts))
 
 
 @functools.lru_cache(maxsize=32)

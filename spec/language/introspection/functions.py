@@ -10,6 +10,7 @@ from types import CodeType, FunctionType
 from typing import Any
 
 from ionian.spec.language.errors import SpecError
+from ionian.spec.language.introspection.bytecode import restore_plain_asserts
 from ionian.spec.language.introspection.inline_names import second_name
 from ionian.spec.language.introspection.marks import Mark
 from ionian.spec.language.ir import Place
@@ -137,7 +138,8 @@ def read_function(function: FunctionType, name: str) -> Definition:
             f"`{name}` runs code that is not a plain `def` at this line; "
             "write one, or import the file again if it has changed"
         )
-    tree = copy_node(written)
+    restore_plain_asserts(function, text)
+    code, tree = written_code(function), copy_node(written)
     tree.name, tree.body = name, simplified(written)
     names = function.__globals__
     # The variable of a loop stays local, even if a comprehension has replaced that loop.
