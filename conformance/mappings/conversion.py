@@ -13,6 +13,7 @@ from typing import Any, Protocol
 from ionian.conformance.mappings.reading import MappingFunction
 from ionian.conformance.oracles.checker import WrongEvent
 from ionian.spec.language import types
+from ionian.spec.language.values.records import record_of
 
 
 class Commands(Protocol):
@@ -75,7 +76,7 @@ class Conversion:
                 return cls(value)
             case types.RecordType(cls=cls, fields=fields) if type(value) is cls:
                 parts = [self.in_spec(function, getattr(value, name), of) for name, of in fields]
-                return cls(*parts)
+                return record_of(cls, parts)
         raise WrongEvent(f"the mapping {function} gives {value!r} where the spec has a {type_}")
 
     def in_code(self, value: Any, type_: types.Type) -> object:
@@ -91,7 +92,7 @@ class Conversion:
                 return int(value)
             case types.RecordType(cls=cls, fields=fields):
                 parts = [self.in_code(getattr(value, name), of) for name, of in fields]
-                return cls(*parts)
+                return record_of(cls, parts)
             case types.SetType(of=inner):
                 return frozenset(self.in_code(member, inner) for member in value)
             case types.SeqType(of=inner):

@@ -41,6 +41,7 @@ from ionian.spec.language.types import (
     number_of_keys,
 )
 from ionian.spec.language.values import sort_key
+from ionian.spec.language.values.records import record_of
 
 MASK_LIMIT = 128
 """By default, a set with at most this many possible members has a literal for each."""
@@ -191,7 +192,8 @@ class Domains:
                 yield from (None, *self.values(of))
             case RecordType(cls=cls, fields=fields):
                 yield from (
-                    cls(*parts) for parts in itertools.product(*(self.values(t) for _, t in fields))
+                    record_of(cls, parts)
+                    for parts in itertools.product(*(self.values(t) for _, t in fields))
                 )
             case MapType(keys=keys, value=of):
                 combined = list(itertools.product(*(elements_of(k, self._sizes) for k in keys)))
@@ -296,11 +298,12 @@ class Domains:
                     else None
                 )
             case RecordType(cls=cls, fields=fields), Record(parts):
-                return cls(
-                    *(
+                return record_of(
+                    cls,
+                    (
                         self.decode(answer, t, part)
                         for (_, t), part in zip(fields, parts, strict=True)
-                    )
+                    ),
                 )
             case SetType(of=of), Mask(bits=bits):
                 return frozenset(self.values(of)[i] for i, literal in bits if answer.value(literal))

@@ -52,6 +52,7 @@ from ionian.model_check.symbolic.views.confinement import without_effects
 from ionian.proofs.code.node_sets import Count, SymbolicSets
 from ionian.spec.language import ir, types
 from ionian.spec.language.errors import shown_place
+from ionian.spec.language.values.records import record_of
 
 
 class Formulas(Logic):
@@ -139,11 +140,12 @@ def _typed(value: Any, type_: types.Type) -> object:
     """
     match type_:
         case types.RecordType(cls=cls, fields=fields):
-            return cls(
-                *[
+            return record_of(
+                cls,
+                [
                     _typed(mapped(value, partial(FORMULAS.attribute, name=name)), of)
                     for name, of in fields
-                ]
+                ],
             )
         case types.SortType(ordered=True):
             return scalar(value, -1)

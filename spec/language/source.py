@@ -251,6 +251,8 @@ class ClassText:
                     own == name
                 ):
                     last = item
+                case ast.AnnAssign(target=ast.Name(id=own), value=ast.expr()) if own == name:
+                    last = item
         for node in top_level(self.module):
             if (
                 isinstance(node, ast.Assign)

@@ -10,6 +10,7 @@ from typing import Any
 from ionian.model_check.shared.process.time_limit import poll
 from ionian.spec.language import IonianError, Map, Protocol, Seq, Sort, State, Window
 from ionian.spec.language.values import elements
+from ionian.spec.language.values.records import record_of
 from ionian.spec.quorums import symmetric
 
 Permutation = Mapping[Sort, Sort]
@@ -38,7 +39,9 @@ def permute(value: Any, mapping: Permutation) -> Any:
                 value.index, int(value.after), tuple(permute(e, mapping) for e in value.entries)
             )
         case _ if is_dataclass(value) and not isinstance(value, type):
-            return type(value)(*(permute(getattr(value, f.name), mapping) for f in fields(value)))
+            return record_of(
+                type(value), (permute(getattr(value, f.name), mapping) for f in fields(value))
+            )
         # A tuple within a state is a dataclass too, and has kept its class above.
         case tuple():
             return tuple(permute(v, mapping) for v in value)

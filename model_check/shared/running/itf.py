@@ -14,6 +14,7 @@ How values are written:
 
 from __future__ import annotations
 
+import dataclasses
 import json
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
@@ -50,6 +51,7 @@ from ionian.spec.language.types import (
     WindowType,
 )
 from ionian.spec.language.values import SparseMap, sort_key
+from ionian.spec.language.values.records import record_of
 
 Json: TypeAlias = "dict[str, Json] | list[Json] | str | int | float | bool | None"
 
@@ -98,7 +100,10 @@ def encode(value: Any, bigint: bool = True) -> Json:
         case _:
             return {
                 "tag": type(value).__name__,
-                **{name: encode(getattr(value, name), bigint) for name in type(value).__slots__},
+                **{
+                    f.name: encode(getattr(value, f.name), bigint)
+                    for f in dataclasses.fields(value)
+                },
             }
 
 
@@ -157,7 +162,7 @@ def _decode(type_: Type, data: Any) -> Any:
                 data
             ) != {"tag", *(f for f, _ in fields)}:
                 raise ValueError(name)
-            return cls(*(_decode(t, data[f]) for f, t in fields))
+            return record_of(cls, (_decode(t, data[f]) for f, t in fields))
         case SetType(of=of):
             return frozenset(_decode(of, m) for m in data["#set"])
         case SeqType(index=index, of=of):

@@ -43,7 +43,7 @@ def class_caveats(spec: type[Protocol], switched: ir.ProtocolIR) -> tuple[Caveat
 
 
 def _warnings(spec: type[Protocol]) -> Iterator[Caveat]:
-    """The lines that would mean something else on Python's own sets and lists."""
+    """The lines that would mean something else in plain Python."""
     for warning in reading_of(spec).warnings:
         place = shown_place(warning.file, warning.line)
         yield Caveat("assumed", f"warning: {place}: {warning.found}", fix=warning.instead)

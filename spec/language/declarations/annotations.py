@@ -14,6 +14,7 @@ from typing import Any, NoReturn
 
 from ionian.spec.language import values
 from ionian.spec.language.errors import nearest_or
+from ionian.spec.language.introspection.record_classes import check_record_class
 from ionian.spec.language.rewriting.desugaring import stored_names
 from ionian.spec.language.source import Source, class_text, module_tree, top_level
 from ionian.spec.language.types import (
@@ -333,4 +334,5 @@ def _read_record(cls: type) -> RecordType:
     if not fields:
         instead = "add one, or use a bool or an enumeration instead"
         source.error(tree, f"the record `{cls.__name__}` has no fields", instead)
+    check_record_class(cls)
     return RecordType(cls.__name__, tuple(fields), cls)

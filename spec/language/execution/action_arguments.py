@@ -31,6 +31,7 @@ from ionian.spec.language.types import (
 )
 from ionian.spec.language.values import Changeable, Map, quorums, sort_key, subsets
 from ionian.spec.language.values.context import Context, activate, active
+from ionian.spec.language.values.records import record_of
 
 MAX_INITIAL_CHOICES = 2_000_000
 """CPython holds all initial states at once, and each takes about a kilobyte."""
@@ -66,7 +67,10 @@ def _values_of(type_: Type) -> list[Any]:
         case OptionType(of=of):
             return [None, *_values_of(of)]
         case RecordType(cls=cls, fields=fields):
-            return [cls(*row) for row in itertools.product(*(_values_of(t) for _, t in fields))]
+            return [
+                record_of(cls, row)
+                for row in itertools.product(*(_values_of(t) for _, t in fields))
+            ]
         case SetType(of=of):
             members = list(enumerate(_values_of(of)))
             masks = range(1 << len(members))

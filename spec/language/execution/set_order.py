@@ -12,6 +12,7 @@ from typing import Any
 
 from ionian.spec.language import ir
 from ionian.spec.language.values import Map, sort_key
+from ionian.spec.language.values.records import field_values, record_of
 
 
 class AscendingSet(frozenset[Any]):
@@ -43,8 +44,8 @@ def ascending(value: Any) -> Any:
         copy = Map({key: ascending(entry) for key, entry in value.items()})
         copy.freeze()
         return copy
-    if fields_of := getattr(type(value), "__values__", None):
-        return type(value)(*map(ascending, fields_of(value)))
+    if parts := field_values(value):
+        return record_of(type(value), map(ascending, parts))
     return value
 
 

@@ -17,5 +17,6 @@ that each was compiled from.
 - `cross_check.py`: compares the IR with the live class before any engine runs. It does not use
   `members.py`, so a bug there causes an error, and not a wrong verdict.
 - `value_classes.py`: the cross-check for sorts, enumerations and records.
+- `record_classes.py`: the options and special methods that a record may have.
 - `bytecode.py`: compares running code with its text.
 """

@@ -9,6 +9,7 @@ import dataclasses
 from types import FunctionType, MemberDescriptorType
 
 from ionian.spec.language.errors import SpecError
+from ionian.spec.language.introspection.record_classes import check_record_class
 from ionian.spec.language.ir import Place
 from ionian.spec.language.source import find_class_text
 from ionian.spec.language.types import EnumType, RecordType, SortType, TupleType, Type
@@ -21,7 +22,6 @@ _TRUSTED_MODULES = (
     "builtins",
     "enum",
     "abc",
-    "ionian.spec.language.values.records",
     "ionian.spec.language.values.sorts",
 )
 
@@ -31,21 +31,19 @@ def compare_types(types: list[Type], protocol: Place) -> None:
     for type_ in types:
         if isinstance(type_, TupleType):
             continue  # its class is not the user's
-        if isinstance(type_, SortType | EnumType | RecordType):
+        if isinstance(type_, SortType | EnumType):
             _refuse_overrides(type_.cls, _fixed(type_), protocol)
+        if isinstance(type_, SortType | EnumType | RecordType):
             _refuse_overrides(type(type_.cls), _FIXED_IN_METACLASSES, protocol)
         if isinstance(type_, RecordType):
+            check_record_class(type_.cls)
             _compare_fields(type_, protocol)
 
 
-def _fixed(type_: SortType | EnumType | RecordType) -> set[str]:
+def _fixed(type_: SortType | EnumType) -> set[str]:
     """The members of a class that Python would use when it runs a spec."""
     special, plain = [*_OF_ALL], set()
-    if isinstance(type_, RecordType):
-        special += ["new", "init"]
-        if "__init__" in vars(type_.cls):  # that of a plain dataclass
-            special.append("post_init")
-    elif isinstance(type_, SortType):
+    if isinstance(type_, SortType):
         special.append("new")
         plain.add("greatest" if type_.ordered else "number")
         if type_.ordered:
@@ -60,7 +58,7 @@ def _refuse_overrides(cls: type, fixed: set[str], protocol: Place) -> None:
         for name in sorted(fixed & vars(owner).keys()):
             member = vars(owner)[name]
             if isinstance(member, FunctionType) and member.__code__.co_filename == "<string>":
-                continue  # written by `dataclass` or `record`
+                continue  # written by `dataclass`
             message = f"`{owner.__name__}` defines `{name}`, which the engines would not run"
             raise _error(
                 owner, name, protocol, f"{message}; remove it, and write a helper function"
@@ -76,13 +74,6 @@ def _compare_fields(record: RecordType, protocol: Place) -> None:
             f"but its source has {', '.join(names)}"
         )
         raise _error(cls, "", protocol, f"{message}; write each field once, directly in the class")
-    if "__eq__" not in vars(cls):
-        raise _error(
-            cls,
-            "",
-            protocol,
-            f"`{record}` is not compared by its fields; decorate it with @record alone",
-        )
     for name, field in zip(names, dataclasses.fields(cls), strict=True):
         member = vars(cls).get(name, field.default)
         if member is not field.default and not isinstance(member, MemberDescriptorType):

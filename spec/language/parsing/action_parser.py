@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import dataclasses
 from dataclasses import replace
 
 from ionian.spec.language import ir
@@ -70,7 +71,9 @@ def _any_value(source: Source, node: ast.expr, name: str, type_: Type) -> ir.Dom
     """The domain of a parameter of `init` that is a map, a record or another compound value."""
     for part in closure([type_]):
         is_wide_set = isinstance(part, SetType) and len(closure([part.of])) > 1
-        if is_wide_set or isinstance(part, SeqType | WindowType):
+        fields = dataclasses.fields(part.cls) if isinstance(part, RecordType) else ()
+        has_constant = not all(field.init for field in fields)
+        if is_wide_set or has_constant or isinstance(part, SeqType | WindowType):
             problem = f"the parameter `{name}: {type_}` would range over every possible {part}"
             source.error(node, problem, "choose its parts as parameters, and build it from them")
     return ir.TypeDomain(type_)

@@ -29,6 +29,7 @@ from ionian.spec.language.introspection.functions import Definition
 from ionian.spec.language.introspection.marks import HELPERS, PROPERTY_KINDS
 from ionian.spec.language.introspection.members import Declaration, Members
 from ionian.spec.language.introspection.parse_record import Reading
+from ionian.spec.language.introspection.record_classes import unchecked_validations
 from ionian.spec.language.parsing.action_parser import parse_action
 from ionian.spec.language.parsing.body_parser import BodyParser
 from ionian.spec.language.parsing.checks import check_protocol
@@ -144,6 +145,7 @@ def read_protocol(cls: type, base: type) -> Reading:
         if not _refuses_on_use.get():
             raise
         reading.refusal = refusal
+    reading.warnings += tuple(unchecked_validations([*types, *_types(*reading.theorems)]))
     return reading
 
 

@@ -17,6 +17,7 @@ from ionian.spec.language.scope_bounds.steps import Explicit, explicit, place_of
 from ionian.spec.language.values import Map, Ordered, Seq, Undefined, Window
 from ionian.spec.language.values.containers import NoEntry
 from ionian.spec.language.values.context import active
+from ionian.spec.language.values.records import field_values
 
 UNDEFINED = (Undefined, AttributeError, TypeError, ValueError, LookupError)
 """What CPython raises for an expression without a value, such as a field of None."""
@@ -89,7 +90,7 @@ def _overflow(variable: str, reason: str, place: ir.Place) -> HistoryOverflow:
 
 def misfit(value: Any) -> str:
     """Why a value is beyond the active scope. Empty if it fits."""
-    parts: Iterable[Any] = ()
+    parts: Iterable[Any]
     match value:
         case Ordered() if value > value.greatest():
             return f"{type(value).__name__} {value!r} is beyond {value.greatest()}, the last"
@@ -99,6 +100,6 @@ def misfit(value: Any) -> str:
             parts = value
         case Map():
             parts = value.items()
-        case _ if fields_of := getattr(type(value), "__values__", None):
-            parts = fields_of(value)
+        case _:
+            parts = field_values(value)
     return max(map(misfit, parts), default="")

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import dataclasses
 import itertools
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import Any, ClassVar, TypeVar, cast, dataclass_transform
 
 from ionian.spec.language.errors import running_line
@@ -55,6 +55,7 @@ def record(cls: type[T]) -> type[T]:
         "__hash__": _Record.__hash__,
         "__qualname__": cls.__qualname__,
         "__line__": running_line(cls.__module__),
+        "__replaced__": {name: body[name] for name in body.keys() & {"__new__"}},  # to refuse it
     }
     bases = (_Record, *(base for base in cls.__bases__ if base is not object))
     made: Any = dataclasses.dataclass(frozen=True, slots=True, repr=False, init=False)(
@@ -67,6 +68,26 @@ def record(cls: type[T]) -> type[T]:
     last = itertools.takewhile(lambda value: value is not dataclasses.MISSING, defaults)
     made.__new__.__defaults__ = tuple(last)[::-1]
     return cast("type[T]", made)
+
+
+def is_decorated_record(cls: type) -> bool:
+    """Whether a class has `@record`. A spec may also use a plain frozen dataclass."""
+    return issubclass(cls, _Record)
+
+
+def record_of(cls: type[Any], values: Iterable[object]) -> Any:
+    """The record or tuple with these values, in the order of its fields."""
+    if hasattr(cls, "__values__"):
+        return cls(*values)
+    names = (field.name for field in dataclasses.fields(cls))  # they may be keyword-only
+    return cls(**dict(zip(names, values, strict=True)))
+
+
+def field_values(value: Any) -> tuple[Any, ...]:
+    """The values of a record or tuple, in the order of its fields. Empty for any other value."""
+    if values_of := getattr(type(value), "__values__", None):
+        return tuple(values_of(value))
+    return tuple(getattr(value, name) for name in getattr(value, "__dataclass_fields__", ()))
 
 
 def _maker(cls: type, names: list[str]) -> Any:

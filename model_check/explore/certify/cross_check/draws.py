@@ -20,6 +20,7 @@ from ionian.model_check.explore.interpreted.permutations import Permutation, per
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
 from ionian.spec.language import Sort, State, ir
 from ionian.spec.language.types import OptionType, RecordType, Type, elements_of
+from ionian.spec.language.values.records import record_of
 
 _MESSAGES = 3
 """A drawn state has up to this many messages of each set that is listed, and of each outbox."""
@@ -120,7 +121,7 @@ class Draws:
             fields = {name: self._any_value(type_) for name, type_ in record.fields}
             fields[messages.rank] = now.rank
             if messages.delivery[bool(fields.get(messages.flag))] is not Delivery.RELAXED:
-                yield record.cls(*fields.values())
+                yield record_of(record.cls, fields.values())
 
     def _any_value(self, type_: Type) -> Any:
         if isinstance(type_, OptionType):

@@ -52,6 +52,7 @@ from ionian.spec.language.types import (
     number_of_keys,
 )
 from ionian.spec.language.values import Map, sort_key
+from ionian.spec.language.values.records import record_of
 
 SMALLER = "use fewer fields or several variables; or lower the scope"
 WORD_BITS = 63
@@ -350,7 +351,9 @@ class Layout:
             case OptionType(of=of):
                 return None if code == 0 else self.decode(of, code - 1)
             case RecordType(cls=cls):
-                return cls(*(self.decode(t, part) for t, part in self._split(type_, code)))
+                return record_of(
+                    cls, (self.decode(t, part) for t, part in self._split(type_, code))
+                )
             case MapType():
                 return self._map_of(type_, [part for _, part in self._split(type_, code)])
             case SetType(of=of):

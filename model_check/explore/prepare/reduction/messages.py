@@ -39,6 +39,7 @@ from ionian.model_check.explore.prepare.reduction.receipts import ANSWERED, DEAD
 from ionian.spec.language import Protocol, State, ir
 from ionian.spec.language.types import EnumType, OptionType, RecordType, SetType, SortType, Type
 from ionian.spec.language.values import sort_key
+from ionian.spec.language.values.records import record_of
 
 
 class MessageReduction:
@@ -173,7 +174,7 @@ def _value(type_: Type, plain: Any) -> Any:
         case SetType(of=of):
             return frozenset(_value(of, v) for v in plain)
         case RecordType(cls=cls, fields=fields):
-            return cls(*(_value(t, v) for v, (_, t) in zip(plain, fields, strict=True)))
+            return record_of(cls, (_value(t, v) for v, (_, t) in zip(plain, fields, strict=True)))
         case _:
             return plain
 

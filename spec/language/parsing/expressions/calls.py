@@ -302,6 +302,7 @@ class Calls(Part):
         type_ = type_of_class(self.source, node, cls)
         place = self.source.place(node)
         if isinstance(type_, RecordType):
+            self._check_field_options(node, cls, len(node.args))
             return self._record(with_defaults(self.parser, node, _defaults_of(cls)), type_)
         if isinstance(type_, EnumType):
             problem = f"does not name a member of {type_}"
@@ -322,6 +323,17 @@ class Calls(Part):
             return element_for(self.parser, argument, self.arithmetic.integer(argument), type_)
         return self.definitions.element(type_, number, place)
 
+    def _check_field_options(self, node: ast.Call, cls: type, by_position: int) -> None:
+        """Python would give such an argument to another field, or reject it."""
+        by_name = {keyword.arg for keyword in node.keywords}
+        for position, field in enumerate(dataclasses.fields(cls)):
+            named = f"the field `{field.name}` of `{cls.__name__}`"
+            if not field.init and (position < by_position or field.name in by_name):
+                instead = "remove that option, or pass only the other fields, by name"
+                self.source.error(node, f"{named} has `init=False`", instead)
+            if field.kw_only and position < by_position:
+                self.source.error(node, f"{named} is keyword-only", "pass the fields by name")
+
     def _record(self, node: ast.Call, type_: RecordType) -> ir.Expr:
         names = [name for name, _ in type_.fields]
         given = dict(zip(names, node.args, strict=False))
@@ -339,6 +351,7 @@ class Calls(Part):
         old = self.parser.value(node.args[0]) if len(node.args) == 1 else None
         if old is None or type(old.type) is not RecordType:
             self.source.error(node, "`replace` takes one record", "write replace(m, field=value)")
+        self._check_field_options(node, old.type.cls, by_position=0)
         changed = {keyword.arg for keyword in node.keywords}
         kept = [
             ast.keyword(name, Parsed(ir.Field(type=type_, record=old, name=name), node))

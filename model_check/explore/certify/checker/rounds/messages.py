@@ -14,6 +14,7 @@ from ionian.model_check.explore.certify.checker.rounds.structure import Structur
 from ionian.model_check.explore.common.round_certificate import Delivery, MessageSet, NodeSet
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
 from ionian.spec.language.types import BoolType, EnumType, OptionType, SortType, Type, elements_of
+from ionian.spec.language.values.records import record_of
 
 if TYPE_CHECKING:
     from ionian.model_check.explore.certify.checker.rounds.graph import Graph, Names
@@ -81,7 +82,7 @@ class Messages:
         for values in itertools.product(*choices.values()):
             flag = bool(messages.flag and values[list(choices).index(messages.flag)])
             if messages.delivery[flag] != Delivery.RELAXED:
-                yield tag | layout.encode(record, record.cls(*values))
+                yield tag | layout.encode(record, record_of(record.cls, values))
 
     def sender_of(self, word: int) -> int | None:
         """The node that has sent a message, if its set names one."""
