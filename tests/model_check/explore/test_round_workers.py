@@ -276,6 +276,7 @@ def alarms_of(checker, workers, boxes_to_alarm=None):
 @pytest.mark.parametrize("first_boxes", [0, 3, 1000])
 def test_workers_change_no_alarm(first_boxes, checker, jobs, monkeypatch):
     monkeypatch.setattr(shared_sweep, "FIRST_BOXES", first_boxes)
+    monkeypatch.setattr(shared_sweep, "BRANCHES_PER_JOB", 1)
     (alone, expected), (shared, found) = alarms_of(checker, 1), alarms_of(checker, 2)
     depths = [(each.visit.rank, each.visit.depth) for each in expected]
     assert [(each.visit.rank, each.visit.depth) for each in found] == depths != []
@@ -341,3 +342,33 @@ def test_memory_is_measured_during_the_other_work_of_the_parent(checker, monkeyp
 def test_memory_is_measured_on_a_linux_without_smaps(monkeypatch):
     monkeypatch.setattr(psutil.Process, "memory_full_info", psutil.Process.memory_info)
     assert memory.held_with([]) == pytest.approx(memory.held(), rel=0.1)
+
+
+def test_workers_still_help_if_the_first_boxes_lower_a_debt(checker, jobs, monkeypatch):
+    search_first = SharedSweep._search_first
+
+    def lowering(self, count, joined, look):
+        if count:
+            self.graph.memory.has_lowered_debts = True
+        search_first(self, count, joined, look)
+
+    monkeypatch.setattr(SharedSweep, "_search_first", lowering)
+    assert contents(swept(checker, 2)) == contents(swept(checker, 1))
+    assert len(jobs) > 4
+
+
+def test_a_workers_alarm_keeps_the_results_before_it(checker, jobs, monkeypatch):
+    monkeypatch.setattr(shared_sweep, "FIRST_BOXES", 0)
+    monkeypatch.setattr(shared_sweep, "BRANCHES_PER_JOB", 1)
+    adopt, adopted = SharedSweep._adopt, []
+
+    def noted(self, found):
+        adopt(self, found)
+        adopted.append((found.has_alarm, self._round))
+
+    monkeypatch.setattr(SharedSweep, "_adopt", noted)
+    sweep, alarms = alarms_of(checker, 2)
+    next(alarms)
+    has_alarm, begun = adopted[-1]
+    assert has_alarm
+    assert sweep._round is begun

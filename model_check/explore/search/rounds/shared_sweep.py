@@ -213,8 +213,7 @@ def _do(program: Program, job: _Job) -> _Found:
     expansions, has_alarm = sweep.expansions_after(given, look)
     offers = [offer for each in expansions.values() for offer in each.offers]
     listed = [*expansions, *(x.box for x in expansions.values()), *(x.seed for x in offers)]
-    if not listed:
-        raise Rejected("an invariant fails in the first box of a job")
+    listed.append(given[0][0].seed)  # `packed` needs a box, even if the first one raises an alarm
     # Even the target of an impossible exit must owe the same in all heaps.
     sets = packed(boxes.graph, listed, (x.exit for x in offers), all_states=True)
     return _Found(expansions, sets, has_alarm)

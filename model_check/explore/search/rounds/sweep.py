@@ -142,16 +142,16 @@ class Sweep:
 
     def expansions_after(self, offers: list[list[Offer]], look: Callable[[], None]) -> Expansions:
         """Search only below some offers of each first box, up to the first alarm."""
-        self.graph.memory.has_lowered_debts = True
-        while self.graph.memory.has_lowered_debts:
+        while True:
             self._begin([])
+            has_alarm = False
             for some in offers:
                 waiting = [_Waiting(each, None, []) for each in some]
                 if next(self._below([], waiting, self.joined, look), None):
-                    if self.graph.memory.has_lowered_debts:
-                        break  # the expansions so far are outdated
-                    return Expansions(self._round.expanded, has_alarm=True)
-        return Expansions(self._round.expanded, has_alarm=False)
+                    has_alarm = True
+                    break
+            if not self.graph.memory.has_lowered_debts:
+                return Expansions(self._round.expanded, has_alarm)
 
     def _group_of(self, first: Exit | None) -> int:
         """What the node of a round's first exit has kept, and no exit changes: a new leader's log.
