@@ -171,7 +171,6 @@ class WithDefault(Named):
     phase_2_quorum: int = 1
 
 
-@dataclass(frozen=True)
 class Derived(Named):
     def __post_init__(self):
         object.__setattr__(self, "phase_2_quorum", 4 - (self.phase_1_quorum or 2))

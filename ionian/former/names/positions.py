@@ -73,7 +73,7 @@ def _new(cls: type[Any], /, *_: object, **__: object) -> object:
     added = ADDED_FIELDS.get(owner.__module__)
     for each in cls.__mro__[: cls.__mro__.index(owner)]:
         own = vars(each).get("__init__")
-        if added and own and _is_generated(own) and not _knows(each, added):
+        if added and own and _is_generated(own):
             cast("Any", each).__init__ = _with_former_positions(own, added)
     return object.__new__(cls)
 
@@ -111,7 +111,8 @@ def _with_former_positions(init: Callable[..., None], added: _Added) -> Callable
     @wraps(init)
     def translating(*arguments: object, **keywords: object) -> None:
         with suppress(TypeError):  # a call that fits no former signature stays as it is
-            if not added.are_valid(present.bind(*arguments, **keywords).arguments):
+            given = present.bind(*arguments, **keywords).arguments
+            if not added.are_valid(given) and not _knows(type(arguments[0]), added):
                 arguments, keywords = (), former.bind(*arguments, **keywords).arguments
         init(*arguments, **keywords)
 
