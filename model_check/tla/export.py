@@ -12,8 +12,8 @@ from ionian.spec.language.protocol import refresh
 from ionian.spec.language.types import SortType
 from ionian.spec.quorums import symmetric
 
-MARK = "\\* Written by `ionian export tla`"
-"""A later export replaces only files that have this comment."""
+MARK = "\\* The next `ionian export tla` replaces this file."
+"""That command recognizes its own files by this comment."""
 _LINE = 100
 
 
@@ -106,8 +106,10 @@ def _header(module: Module, ignored: tuple[str, ...]) -> str:
     scope = ", ".join(f"{name}={size}" for name, size in protocol.scope.sizes.items())
     lines = [f"{side}{title}{side}", *block(prose(found.doc)), "\\*"]
     lines.append(
-        f"{MARK} from the executable specification; the configuration has the scope {scope}."
+        "\\* Written by `ionian export tla` from the executable specification; "
+        f"the configuration has the scope {scope}."
     )
+    lines.append(MARK)
     lines.append("\\* An action that would leave the scope is not enabled.")
     lines += [
         f"\\* No property reads the history variable {name}. "
@@ -196,7 +198,7 @@ def _configuration(module: Module, symmetry: bool, refined: list[str]) -> str:
         )
     ]
     lines += ["", "SYMMETRY Symmetry"] if symmetry and permuted(module) else []
-    return "\n".join([*lines, *_optional(module.ir), "", f"{MARK}."]) + "\n"
+    return "\n".join([*lines, *_optional(module.ir), "", MARK]) + "\n"
 
 
 def _optional(protocol: ir.ProtocolIR) -> list[str]:

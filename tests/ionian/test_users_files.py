@@ -141,6 +141,13 @@ def test_an_export_replaces_an_earlier_one(tmp_path):
         (tmp_path / "Consensus.tla").unlink()
 
 
+def test_a_configuration_is_not_recognized_by_its_layout_alone(tmp_path):
+    command = ["export", "tla", "consensus", "-o", str(tmp_path)]
+    assert run(command) == 0
+    (tmp_path / "Consensus.cfg").write_text("SPECIFICATION Spec\n\nINVARIANT TypeOK\n")
+    assert run(command) == 2
+
+
 @pytest.mark.slow
 def test_writing_queries(tmp_path, brief_cross_check):
     command = ["prove", "voting", "--workers", "1", "--smt", str(tmp_path)]

@@ -20,8 +20,9 @@ from ionian.platforms.shell import in_folder
 from ionian.spec.language import IonianError, Protocol
 
 _MARKED = FileKind(beginning=rb"(?s).*" + re.escape(MARK.encode()))
-_UNMARKED_CONFIGURATION = FileKind(
-    name=r".*\.cfg",
+# Releases up to 0.9.0 have another comment in the module, and none in the configuration.
+_OLD_MODULE = FileKind(beginning=rb"(?s).*Written by `ionian export tla`")
+_OLD_CONFIGURATION = FileKind(
     beginning=(
         rb"SPECIFICATION (Fair)?Spec\n(CHECK_DEADLOCK FALSE\n)?\n"
         rb"(CONSTANTS\n(    .*\n)*\n)?"
@@ -87,6 +88,8 @@ def export_tla(*, protocol: Protocol, symmetry: bool, refines: str | None, outpu
 def _check_output(file: Path) -> None:
     """The folder may have a `Paxos.tla` or a `Paxos.cfg` of the user's."""
     check_writable(file)
-    if _UNMARKED_CONFIGURATION.includes(file) and _MARKED.includes(file.with_suffix(".tla")):
-        return  # releases up to 0.9.0 mark only the module
+    module = file.with_suffix(".tla")
+    is_old_export = _OLD_MODULE.includes(module) and not _MARKED.includes(module)
+    if is_old_export and (file == module or _OLD_CONFIGURATION.includes(file)):
+        return
     check_replaceable(file, _MARKED, "-o")
