@@ -92,7 +92,7 @@ def test_a_saved_file_is_checked_and_leaves_nothing_behind(node, client, tmp_pat
 def test_a_client_that_leaves_waits_until_the_folder_is_deleted(tmp_path, monkeypatch):
     """Otherwise the deletion could remove the next client's backup."""
     may_end = threading.Event()
-    monkeypatch.setattr(backups.shutil, "rmtree", lambda *_, **__: may_end.wait(60))
+    monkeypatch.setattr(backups.FileKind, "delete_from", lambda *_, **__: may_end.wait(60))
 
     async def leave():
         tidying = asyncio.create_task(backups.Backups(None, tmp_path).tidy())
