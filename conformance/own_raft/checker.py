@@ -71,6 +71,9 @@ class Checker:
         except TraceMismatch as mismatch:
             # A trace says what is on the disk. Here, only the node's attributes were seen.
             why = mismatch.why.replace("its disk held", "before the crash it had")
+            delivered = [event.message] if isinstance(event, events.Deliver) else []
+            if guess := next((m.guess for m in (*delivered, *now.sent) if m.guess), ""):
+                why += f". {guess}"
             reason = Reason(re.sub(r"\bline\b", "event", why), mismatch.rule)
             state = ", ".join(" ".join(pair) for pair in self.steps.describe(host.position))
             changes = [f"{host.name} before: {state}"]

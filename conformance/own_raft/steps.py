@@ -224,8 +224,6 @@ class FollowedNode:
                 self._trace.take(line)
             except TraceMismatch as mismatch:
                 why = f"{mismatch.why}. The message is {describe_message(m)} to n{m.receiver}"
-                if m.guess:
-                    why += f". {m.guess}"
                 raise TraceMismatch("", "", why, rule=mismatch.rule) from None
 
 

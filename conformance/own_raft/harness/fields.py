@@ -17,7 +17,7 @@ _KINDS = {
     "vote_reply": "a reply to RequestVote",
     "append_reply": "a reply to AppendEntries",
 }
-_ANSWERS = {"vote_granted": "vote_reply", "success": "append_reply"}
+ANSWERS = {"vote_granted": "vote_reply", "success": "append_reply"}
 REPLY_TO = {"request_vote": "vote_reply", "append_entries": "append_reply"}
 _FIX = (
     'Say what your fields mean, as in names = {{"yours": "{}"}}. '
@@ -81,7 +81,8 @@ def as_message(
         message["entries"] = pairs_of(message["entries"] or (), names)
     if is_ambiguous:
         message[GUESS] = (
-            f"It has the fields of a request and of a reply, and was taken for {_KINDS[kind]}. "
+            f"The message of {method!r} has the fields of a request and of a reply, "
+            f"and was taken for {_KINDS[kind]}. "
             "If that is wrong, let `show` leave out the fields that do not apply"
         )
     return message
@@ -92,7 +93,7 @@ def _kind_of(found: Mapping[str, Any]) -> str | None:
     shares = {kind: len(MESSAGES[kind].keys() & found) / len(MESSAGES[kind]) for kind in _KINDS}
     if shares["append_entries"] == 1:
         return "append_entries"  # no reply repeats the entries
-    replies = [kind for name, kind in _ANSWERS.items() if found.get(name) is not None]
+    replies = [kind for name, kind in ANSWERS.items() if found.get(name) is not None]
     best = max(replies or _KINDS, key=shares.__getitem__)
     return best if shares[best] else None
 

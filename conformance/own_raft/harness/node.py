@@ -7,7 +7,6 @@ import copy
 import inspect
 import random
 import traceback
-from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
@@ -17,13 +16,13 @@ from typing import Any, ClassVar, NamedTuple, NoReturn
 
 from ionian.conformance.own_raft.harness.clock import Clocks
 from ionian.conformance.own_raft.harness.fields import (
-    REPLY_TO,
     as_message,
     as_reply,
     fields_of,
     pairs_of,
 )
 from ionian.conformance.own_raft.harness.loop import NodeLoop, is_programming_error
+from ionian.conformance.own_raft.harness.replies import Replies
 from ionian.conformance.own_raft.node import Disk, Message
 from ionian.conformance.own_raft.values import OTHER, described, packed, unpacked
 from ionian.spec.language.errors import IonianError
@@ -192,8 +191,7 @@ class AsyncNode:
     def receive(self, message: Message) -> list[Message]:
         """Run `handle`, or end a call."""
         envelope = message["own"]
-        if message["kind"] in REPLY_TO:
-            self._owed_replies[message["from"]][REPLY_TO[message["kind"]]] += 1
+        self.__replies.note_received(message["from"], message["kind"])
         with self._event():
             if not envelope.is_reply:
                 self._spawn(lambda: self._serve(message, envelope))
@@ -227,8 +225,7 @@ class AsyncNode:
         self._numbers = count(random.getrandbits(62))  # a reply may be for a call before a crash
         self._calls: dict[int, asyncio.Future[Any]] = {}
         self._called_at: set[float] = set()
-        self._owed_replies: dict[str, Counter[str]] = defaultdict(Counter)
-        """For each peer, the kinds of replies that its requests have not got yet."""
+        self.__replies = Replies(self.nodes)  # an adapter may have its own `_replies`
         self._outbox: list[Message] = []
         self._pauses: list[Pause] = []
 
@@ -273,7 +270,7 @@ class AsyncNode:
         try:
             envelope = _Envelope(method, call, request is not None, packed(body))
             shown = self._shown(peer, envelope, body, request)
-            self._owed_replies[peer] -= Counter([shown["kind"]])
+            self.__replies.note_sent(peer, shown["kind"])
             self._outbox.append({**shown, "from": self.name, "to": peer, "own": envelope})
             self._pause()
         except IonianError as error:
@@ -289,10 +286,12 @@ class AsyncNode:
         found = None if is_other else self.show(method, body)
         if found is None:
             return {"kind": OTHER}
-        if request is None:
-            possible_replies = self._owed_replies[peer] if envelope.call is None else ()
-            return as_message(method, found, self.names, possible_replies)
-        return as_reply(method, found, request)
+        if request is not None:
+            return as_reply(method, found, request)
+        if envelope.call is not None:
+            return as_message(method, found, self.names, possible_replies=())
+        possible_replies = self.__replies.possible(peer, method, type(body), found)
+        return as_message(method, found, self.names, possible_replies)
 
     def _sent(self) -> list[Message]:
         sent, self._outbox = self._outbox, []

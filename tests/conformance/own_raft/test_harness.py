@@ -253,7 +253,8 @@ class OneClassForVotes(Node):
 
 
 class SendsItsVotes(OneClassForVotes):
-    copies = 1
+    def copies(self, reply):
+        return 1
 
     async def start(self):
         self.waiting = {}
@@ -270,26 +271,32 @@ class SendsItsVotes(OneClassForVotes):
         if method == "reply to request_vote":
             return self.waiting.get((sender, request.term), asyncio.Queue()).put_nowait(request)
         reply = await super().handle(sender, method, request)
-        for _ in range(self.copies if method == "request_vote" else 0):
+        for _ in range(self.copies(reply) if method == "request_vote" else 0):
             self.send(sender, "reply to request_vote", reply)
         return reply
 
 
-@pytest.mark.parametrize("node", [OneClassForVotes, SendsItsVotes])
+class Repeats(SendsItsVotes):
+    def copies(self, reply):
+        return 2
+
+
+@pytest.mark.parametrize("node", [OneClassForVotes, SendsItsVotes, Repeats])
 def test_a_request_may_have_the_fields_of_its_reply(node):
     assert first_error(node, seeds=2) is None
 
 
 def test_a_report_names_a_guessed_kind_and_its_advice_helps():
-    class Repeats(SendsItsVotes):
-        copies = 2
+    class RefusesSilently(SendsItsVotes):
+        def copies(self, reply):
+            return int(reply.ok)
 
-    class Declares(Repeats):
+    class Declares(RefusesSilently):
         def show(self, method, message):
             found = super().show(method, message)
             if "request_vote" in method:
                 del found["last_log_index" if "reply" in method else "vote_granted"]
             return found
 
-    assert "was taken for a RequestVote" in first_error(Repeats).reason.why
+    assert "was taken for a reply" in first_error(RefusesSilently, seeds=30).reason.why
     assert first_error(Declares, seeds=2) is None
