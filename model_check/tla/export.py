@@ -12,8 +12,8 @@ from ionian.spec.language.protocol import refresh
 from ionian.spec.language.types import SortType
 from ionian.spec.quorums import symmetric
 
-MARK = "\\* The next `ionian export tla` replaces this file."
-"""That command recognizes its own files by this comment."""
+MARK = "\\* Ionian's next export to this folder replaces this file."
+"""The command recognizes its own files by this comment."""
 _LINE = 100
 
 
