@@ -43,7 +43,7 @@ def test_a_moved_module_exists_once():
     assert progress is import_module("conformance.judging.progress")
 
 
-def test_the_abstract_state_is_that_of_d62713c0():
+def test_the_abstract_state_is_that_of_0_3_0():
     from conformance.paxos import PaxosCluster
     from conformance.raft import RaftCluster
 

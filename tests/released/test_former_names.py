@@ -1,4 +1,4 @@
-"""The commands, options and names of c3b9b4f do their job, and help hides them."""
+"""The commands, options and names of the preview do their job, and help hides them."""
 
 import importlib
 import io

@@ -1,4 +1,4 @@
-"""The commands and the Python of the READMEs of c3b9b4f and b66f991 run."""
+"""The commands and the Python of the READMEs of the preview and 0.1.0 run."""
 
 import shlex
 from pathlib import Path
@@ -19,7 +19,7 @@ READERS = {"trace.itf.json": "replay", "run.ndjson": "trace validate"}
 
 # With the options that make a command quick. None: it runs in the long tests only.
 COMMANDS = {
-    # c3b9b4f
+    # the preview
     "list": "",
     "check raft": SMALL,
     "check raft --help": "",
@@ -40,7 +40,7 @@ COMMANDS = {
     "latency --topology three-zones --nodes 3 --no-jitter": "--operations 1 --crashes 1",
     "run raft --seed 7 --trace run.ndjson": "--seconds 1 --clients 1",
     f"trace validate {ETCD}": "",
-    # b66f991, besides some of the above
+    # 0.1.0, besides some of the above
     'break raft --rule "vote once per term"': None,
     'break raft --rule "commit only entries of the current term" --html run.html': None,
     "latency": "--operations 1 --crashes 1",
@@ -68,7 +68,7 @@ def test_a_command_ends_as_it_did(command, more, tmp_path, monkeypatch):
             assert run([*reader.split(), file]) == 0
 
 
-def test_the_python_of_c3b9b4f():
+def test_the_python_of_the_preview():
     from model_check import assert_holds, check
     from spec.language import Scope
     from spec.paxos import Paxos
@@ -84,7 +84,7 @@ def test_the_python_of_c3b9b4f():
     assert_holds(Paxos, Scope(acceptor=3, ballot=2, value=2), symmetry=True)
 
 
-def test_the_python_of_b66f991():
+def test_the_python_of_0_1_0():
     from ionian import Scope, assert_holds
     from spec.paxos import Paxos
 

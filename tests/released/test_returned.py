@@ -12,7 +12,7 @@ from tests.released import returned
 pytestmark = pytest.mark.slow
 
 RECORDS = sorted(Path(__file__).with_name("attributes").glob("*.txt"))
-# Where c3b9b4f and b66f991 contradict each other, b66f991 counts.
+# Where the preview and 0.1.0 contradict each other, 0.1.0 counts.
 ONLY_IN_THE_PREVIEW = {"checker": {"candidates", "compare", "departure", "guide", "state", "words"}}
 
 
@@ -23,7 +23,7 @@ def lost(call, value):
             if of_call != call:
                 continue
             owner = returned.held(value, attribute) if attribute else value
-            gone = ONLY_IN_THE_PREVIEW.get(attribute, ()) if record.stem == "c3b9b4f" else ()
+            gone = ONLY_IN_THE_PREVIEW.get(attribute, ()) if record.stem == "preview" else ()
             yield from (f"{path}.{n}" for n in names if n not in gone and not hasattr(owner, n))
 
 

@@ -22,7 +22,7 @@ RECORDS = {
 }
 each_release = pytest.mark.parametrize("release", RECORDS)
 
-# Where c3b9b4f and b66f991 contradict each other, b66f991 stands. The upgrade guide says so.
+# Where the preview and 0.1.0 contradict each other, 0.1.0 stands. The upgrade guide says so.
 CHANGED_TYPES = {"refine": ".nodes:number", "run": "[].operations:number"}
 CHANGED_CLASSES = {
     # Ionian makes these results. Their fields can be read, but their constructors differ.
@@ -81,7 +81,7 @@ def test_names_keep_their_members_and_parameters(release):
 def test_json_keeps_its_keys_and_types(command):
     present = set(surface.json_keys(json_of(command)))
     for release, record in RECORDS.items():
-        changed = {CHANGED_TYPES.get(command.split()[0])} if release == "c3b9b4f" else set()
+        changed = {CHANGED_TYPES.get(command.split()[0])} if release == "preview" else set()
         assert set(record["json"].get(command, ())) - present - changed == set()
     written = json_of(command)
     for result in written if isinstance(written, list) else [written]:

@@ -1,4 +1,4 @@
-"""Files that c3b9b4f wrote open whole. Never write them again with a later version."""
+"""Files that the preview wrote open whole. Never write them again with a later version."""
 
 import gzip
 import json

@@ -1,6 +1,6 @@
 """The present replicas open a folder and a backup of 5bfc5f04 (0.8.0). Never write them again.
 
-`test_replicas_of_feb7b7e4.py` also upgrades clusters of this release, and rolls them back.
+`test_replicas_of_0_7_0.py` also upgrades clusters of this release, and rolls them back.
 """
 
 from pathlib import Path

@@ -13,7 +13,7 @@ from ionian.spec.paxos import Paxos
 from ionian.spec.raft_family.quarantine import Quarantine
 from tests.conformance.refactor_check.repositories import Repository
 from tests.proofs.code.restructured import KEEPS_THE_BEST_VOTE, Restructured
-from tests.released.test_programs_of_feb7b7e4 import ONE_SEED, result_of
+from tests.released.test_programs_of_0_7_0 import ONE_SEED, result_of
 
 pytestmark = pytest.mark.inside
 
