@@ -3,7 +3,29 @@
 import re
 from pathlib import Path
 
+from filelock import FileLock
+
+from tests.docs import excerpts
+
 DOCS = Path(__file__).parents[2] / "docs"
+_TRANSCRIPT = re.compile(r"^\$ ionian (.*?)\n(.*?)(?=^\$ |^```)", re.DOTALL | re.MULTILINE)
+
+is_renewing = False
+"""Whether a stale transcript is rewritten. `tests/renewal.py` sets this."""
+
+
+class Shown(str):
+    """The output in a transcript, which knows its place."""
+
+    page: Path
+    number: int
+
+    def rewrite(self, output):
+        # Another worker may be renewing another transcript of this page.
+        with FileLock(DOCS.parent / "build" / "transcripts.lock"):
+            text = self.page.read_text(encoding="utf-8")
+            start, end = list(_TRANSCRIPT.finditer(text))[self.number].span(2)
+            self.page.write_text(text[:start] + output + text[end:], "utf-8", newline="\n")
 
 
 def text_of(*pages):
@@ -24,17 +46,18 @@ def outside(page, heading):
 
 def transcripts(page):
     """Each `$ ionian` command of the page, with the output shown below it."""
-    text = (DOCS / page).read_text(encoding="utf-8")
-    return re.findall(r"^\$ ionian (.*?)\n(.*?)(?=^\$ |^```)", text, flags=re.DOTALL | re.MULTILINE)
+    found = []
+    for number, (command, output) in enumerate(_TRANSCRIPT.findall(text_of(page))):
+        shown = Shown(output)
+        shown.page, shown.number = DOCS / page, number
+        found.append((command, shown))
+    return found
 
 
 def assert_shown(shown, printed):
     """The transcript is the output, but for seconds and line breaks. `...` matches any lines."""
-
-    def plain(text):
-        return re.sub(r"[\d.]+ s\b", "- s", " ".join(text.split()))
-
-    parts = re.split(r"^\.\.\.\n", shown, flags=re.MULTILINE)
-    assert re.fullmatch(".*".join(re.escape(plain(part)) for part in parts), plain(printed)), (
-        printed
-    )
+    if excerpts.matches(shown, printed):
+        return
+    assert isinstance(shown, Shown), printed
+    assert is_renewing, f"{shown.page} is stale; run: python -m ionian.generate\n{printed}"
+    shown.rewrite(excerpts.renewed(shown, printed))

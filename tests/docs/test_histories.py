@@ -8,17 +8,11 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from tests.docs.pages import text_of
+from tests.docs.pages import assert_shown, text_of, transcripts
 
 DOCUMENT = text_of("how-to/check-linearizability.md", "reference/history-formats.md")
-
-
-def _without_seconds(text: str) -> str:
-    return re.sub(r"[\d.]+ s\b", "- s", text)
-
-
 HISTORIES = re.findall(r"```json\n(.*?)```", DOCUMENT, flags=re.DOTALL)
-COMMANDS = re.findall(r"```text\n\$ ionian ([^\n]*)\n(.*?)```", DOCUMENT, flags=re.DOTALL)
+COMMANDS = transcripts("how-to/check-linearizability.md")
 
 
 def test_the_example(
@@ -29,7 +23,7 @@ def test_the_example(
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("COLUMNS", "80")
     assert run(command.split()) == 1
-    assert _without_seconds(capsys.readouterr().out) == _without_seconds(shown)
+    assert_shown(shown, capsys.readouterr().out)
 
 
 def test_the_columns_name_the_formats_and_models() -> None:

@@ -9,13 +9,13 @@ import pytest
 
 from ionian import assert_liveness
 from ionian.cli.main import run
-from tests.docs.pages import DOCS, assert_shown, section
+from tests.docs.pages import DOCS, assert_shown, section, transcripts
 from tests.docs.test_example_protocols import example
 
 PAGE = (DOCS / "how-to/prove-liveness.md").read_text(encoding="utf-8")
 SPEC = (DOCS / "lock_service.py").read_text(encoding="utf-8")
 THEOREM, STAGES, LEMMAS, RANK = re.findall(r"```python\n(.*?)```", PAGE, re.DOTALL)
-TRANSCRIPTS = re.findall(r"```text\n\$ ionian (.*?)\n(.*?)```", PAGE, re.DOTALL)
+TRANSCRIPTS = transcripts("how-to/prove-liveness.md")
 WITH_LEMMAS = f"{STAGES}\n{LEMMAS}"
 WHOLE = re.sub(r"    @stage.*\n", RANK, WITH_LEMMAS, count=1)
 STEPS = [("", 0), (STAGES, 3), (WITH_LEMMAS, 3), (WHOLE, 0)]

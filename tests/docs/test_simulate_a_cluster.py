@@ -11,13 +11,9 @@ from ionian.cli.main import run
 from ionian.impl.host.events import FinishWrite
 from ionian.impl.simulation import faults
 from ionian.impl.simulation.workload import OBJECTS
-from tests.docs.pages import assert_shown, text_of
+from tests.docs.pages import assert_shown, text_of, transcripts
 
 DOCUMENT = text_of("how-to/simulate-a-cluster.md")
-
-
-def _without_seconds(text: str) -> str:
-    return re.sub(r"[\d.]+ s\b", "- s", text)
 
 
 @pytest.mark.slow
@@ -26,13 +22,11 @@ def test_the_commands(
 ) -> None:
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("COLUMNS", "120")
-    commands = re.findall(
-        r"^\$ ionian ([^\n]*)\n((?:(?!\$|```).*\n)*)", DOCUMENT, flags=re.MULTILINE
-    )
+    commands = transcripts("how-to/simulate-a-cluster.md")
     assert len(commands) == 1
     for command, shown in commands:
         assert run(command.split()) == 0
-        assert _without_seconds(capsys.readouterr().out) == _without_seconds(shown)
+        assert_shown(shown, capsys.readouterr().out)
 
 
 @pytest.mark.slow

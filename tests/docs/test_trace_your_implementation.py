@@ -17,15 +17,13 @@ import pytest
 from ionian.cli.main import run
 from ionian.model_check.traces.ionian.lines import EVENTS, MESSAGES, ROLES, STATE_FIELDS
 from ionian.model_check.traces.validate import check_trace
-from tests.docs.pages import assert_shown, outside
+from tests.docs.pages import assert_shown, outside, transcripts
 
 ROOT = Path(__file__).parents[2]
 DOCUMENT = outside("how-to/validate-traces.md", "Traces of etcd/raft")
 FORMAT = outside("reference/trace-format.md", "etcd's format")
 TOY = (ROOT / "examples" / "tracers" / "python" / "toy_raft.py").read_text(encoding="utf-8")
-GOOD, BAD = re.findall(
-    r"^\$ ionian trace validate toy.ndjson\n(.*?)```", DOCUMENT, flags=re.DOTALL | re.MULTILINE
-)
+GOOD, BAD, _ = (shown for _, shown in transcripts("how-to/validate-traces.md"))
 
 
 def _without_times(text: str) -> str:
@@ -54,7 +52,7 @@ def test_the_example_with_and_without_its_bug(
     monkeypatch.chdir(tmp_path)
     _run_toy(TOY, tmp_path)
     assert run(["trace", "validate", "toy.ndjson"]) == 0
-    assert _without_times(capsys.readouterr().out) == _without_times(GOOD)
+    assert_shown(GOOD, capsys.readouterr().out)
     assert (
         max(
             json.loads(line).get("commit_index", 0)

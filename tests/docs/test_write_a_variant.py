@@ -6,7 +6,7 @@ import pytest
 
 from ionian import prove
 from ionian.cli.main import run
-from tests.docs.pages import DOCS
+from tests.docs.pages import DOCS, assert_shown, transcripts
 
 PAGE = (DOCS / "how-to/write-a-variant.md").read_text(encoding="utf-8")
 PROMISED, FLEXIBLE = re.findall(r"```python\n(.*?)```", PAGE, flags=re.DOTALL)
@@ -15,7 +15,7 @@ SESSIONS = [
     pytest.param(
         command, shown, id=command, marks=pytest.mark.long if "prove pro" in command else ()
     )
-    for command, shown in re.findall(r"^\$ ionian (.+)\n((?:[\w ].+\n)+)", PAGE, flags=re.MULTILINE)
+    for command, shown in transcripts("how-to/write-a-variant.md")
 ]
 
 
@@ -29,7 +29,7 @@ def test_a_command_prints_what_is_shown(command, shown, tmp_path, monkeypatch, c
     (tmp_path / "promised.py").write_text(PROMISED)
     monkeypatch.chdir(tmp_path if "promised" in command else DOCS.parent)
     assert run([*command.split(), "--workers", "1"]) == ("VIOLATED" in shown)
-    assert set(shown.splitlines()) <= set(capsys.readouterr().out.splitlines())
+    assert_shown(shown, capsys.readouterr().out)
 
 
 @pytest.mark.long
