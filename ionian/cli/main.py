@@ -8,6 +8,7 @@ from __future__ import annotations
 import ast
 import errno
 import importlib
+import inspect
 import sys
 from collections.abc import Sequence
 from contextlib import nullcontext, suppress
@@ -19,6 +20,8 @@ import click
 from ionian.cli import INCONCLUSIVE, USAGE_ERROR
 from ionian.cli.shared.error_message import error_of_an_edit, error_of_an_exit, report_error
 from ionian.cli.shared.internal_error import report_internal_error
+from ionian.cli.shared.piped_json import only_json_on_stdout, pipes_json, with_json_target
+from ionian.cli.shared.short_help import CommandGroup, wants_short_help
 from ionian.cli.shared.size_synonyms import same_size
 from ionian.model_check import __version__
 from ionian.model_check.shared.process.progress import live_line
@@ -75,10 +78,11 @@ _PLACES = {
     for name, place in commands.items()
     if " " not in name
 }
+_ONLY_NAMED_IN_SHORT_HELP = ("More", "Service")
 _SERVERS = ("explore", "play", "serve")
 
 
-class Commands(click.Group):
+class Commands(CommandGroup):
     """The group of commands.
 
     A command's module is imported only when it is used, so commands start fast and Ctrl-C works
@@ -127,11 +131,19 @@ class Commands(click.Group):
             raise OutputFailed(error) from error
 
     def format_help(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
-        """Write one line for each command, so that all of it fits a terminal of 80 by 24."""
-        formatter.write(f"Usage: ionian [--version] COMMAND [--help] [ARGS]...  {self.help}\n")
+        """Say what Ionian is, and list the commands. `-h` describes only the main ones."""
+        *about, advice = inspect.cleandoc(self.help or "").split("\n\n")
+        formatter.write("Usage: ionian [--version] COMMAND [--help] [ARGS]...\n\n")
+        formatter.write_text(" ".join(about))
+        formatter.write_paragraph()
         for group, commands in COMMANDS.items():
+            if wants_short_help(ctx) and group in _ONLY_NAMED_IN_SHORT_HELP:
+                formatter.write(f"{group:<11}{', '.join(commands)}\n")
+                continue
             for position, (name, place) in enumerate(commands.items()):
                 formatter.write(f"{'' if position else group:<11}{name:<13}{_summary(place)}\n")
+        formatter.write_paragraph()
+        formatter.write_text(advice)
 
 
 def _summary(place: str) -> str:
@@ -163,12 +175,17 @@ def _hyphenated(name: str) -> str:
 )
 @click.version_option(__version__, message="ionian %(version)s")
 def ionian() -> None:
-    """Try `ionian check raft`."""
+    """Ionian is a reference implementation of Raft and Paxos.
+
+    It model-checks their specs, proves them safe with Z3, and tests optimized code against them.
+
+    Try `ionian check raft`. Use -h for a summary, and --help for everything.
+    """
 
 
 def run(arguments: Sequence[str] | None = None) -> int:
     """Run one command line. Returns its exit status."""
-    words = sys.argv[1:] if arguments is None else list(arguments)
+    words = with_json_target(sys.argv[1:] if arguments is None else list(arguments))
     if words[:1] == ["help"]:  # as in git: `ionian help check` is `ionian check --help`
         words = [*words[1:], "--help"]
     # Commands share the standard streams and the progress line. A server would never give way.
@@ -179,7 +196,7 @@ def run(arguments: Sequence[str] | None = None) -> int:
 
 def _with_guarded_output(words: Sequence[str]) -> int:
     try:
-        with guarded_output():
+        with guarded_output(), only_json_on_stdout() if pipes_json(words) else nullcontext():
             return _status_of(words)
     except OutputFailed as failure:
         if failure.is_closed:

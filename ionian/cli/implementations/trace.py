@@ -9,7 +9,7 @@ import click
 from ionian.cli.shared.command_kinds import UsualCommand
 from ionian.cli.shared.error_message import report_error
 from ionian.cli.shared.files import output_option, write_json
-from ionian.cli.shared.help_with_pages import NamesPages
+from ionian.cli.shared.help_with_pages import GroupedCommandWithPages
 from ionian.cli.shared.questions import show_option
 from ionian.model_check.shared.inputs.file import InputFile
 from ionian.model_check.shared.inputs.input_lines import InputError
@@ -36,7 +36,7 @@ def trace() -> None:
     """Check traces of your own Raft against the spec."""
 
 
-@trace.command(cls=NamesPages)
+@trace.command(cls=GroupedCommandWithPages)
 @click.argument(
     "files", nargs=-1, required=True, type=click.Path(path_type=Path), metavar="FILE..."
 )
@@ -110,7 +110,7 @@ def validate(
     return worst_status(statuses)
 
 
-@trace.command()
+@trace.command(cls=GroupedCommandWithPages)
 @click.argument(
     "files", nargs=-1, required=True, type=click.Path(path_type=Path), metavar="FILE..."
 )

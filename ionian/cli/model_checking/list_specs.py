@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import re
+
 import click
 from rich.console import Console
 from rich.text import Text
 
+from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.model_check.shared.loading.specs import GROUPS, find_protocol
 from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT
 from ionian.model_check.shared.running.trace import scope_option, spec_reference, switch_option
@@ -15,7 +18,27 @@ from ionian.proofs import SHIPPED as PROVED
 from ionian.report.shared.printing import console, put
 from ionian.spec.language import Protocol, Scope
 from ionian.spec.language.errors import short_path
-from ionian.spec.language.types import closure
+
+DEFAULT_SIZES = {
+    "raft": "--nodes 3 --terms 2 --index 2",
+    "paxos": "--acceptors 3 --ballots 3 --values 2",
+    "one-page-raft": "--nodes 3 --terms 4",
+    "deployed-raft": "--nodes 3 --terms 2",
+    "any-raft": "--nodes 3 --terms 2",
+    "durable-raft": "--nodes 2 --terms 2",
+    "etcd-raft": "--terms 2 --index 2",
+    "flexible-paxos": "--acceptors 4 --ballots 2 --values 2",
+    "multi-paxos": "--acceptors 3 --ballots 2 --slots 2 --values 2",
+    "comparison": "--nodes 3 --index 2",
+    "consensus": "--values 3",
+    "voting": "--acceptors 3 --ballots 3 --values 2",
+    "consensus-log": "--slots 2 --values 2",
+    "replicated-log": "--terms 2 --index 2 --values 2",
+    "proposers": "--acceptors 3 --proposers 2",
+    "elections": "--nodes 3",
+    "candidates": "--nodes 4 --terms 2 --index 2",
+}
+"""The default sizes above 1. Loading all specs would take seconds, so a test compares this copy."""
 
 _PROPERTIES = {
     "invariant": "Invariants: true in every reachable state",
@@ -30,7 +53,7 @@ _PROPERTIES = {
 }
 
 
-@click.command("list")
+@click.command("list", cls=GroupedCommand)
 @click.argument("spec", required=False)
 def list_specs(spec: str | None) -> None:
     """List the specs, or show one in full.
@@ -50,32 +73,21 @@ def _show_all(out: Console) -> None:
         _heading(out, title)
         for name, what in specs.items():
             start = f"  {name:<14} {what:<26} "
-            for line in _scope_lines(find_protocol(name), out.width - len(start)):
+            for line in _scope_lines(DEFAULT_SIZES.get(name, ""), out.width - len(start)):
                 out.print(Text(start + line), soft_wrap=True)
                 start = " " * len(start)
     _next(out, {"ionian list raft": "one spec in full. Options show the default sizes above 1"})
 
 
-def _scope_lines(spec: type[Protocol], width: int) -> list[str]:
-    """The default scope as options. A line ends only between two of them."""
+def _scope_lines(options: str, width: int) -> list[str]:
+    """Wrap the options of a scope. A line ends only between two of them."""
     lines: list[str] = []
-    for sort, size in _sizes_in_use(spec).items():
-        option = f"{scope_option(sort, spec)} {size}"
-        if size == 1:
-            continue
+    for option in re.split(" (?=-)", options):
         if lines and len(lines[-1]) + len(option) < width:
             lines[-1] += f" {option}"
         else:
             lines.append(option)
     return lines
-
-
-def _sizes_in_use(spec: type[Protocol]) -> dict[str, int]:
-    """The default scope, without the sorts that only a switch brings into the states."""
-    whole, default = (closure(v.type for v in each.ir.variables) for each in (spec, spec()))
-    idle = [name for name, sort in spec.sort_names().items() if sort in {*whole} - {*default}]
-    sizes = (spec.default_scope or Scope()).sizes
-    return {name: size for name, size in sizes.items() if name not in idle}
 
 
 def _show_one(out: Console, name: str, protocol: type[Protocol]) -> None:

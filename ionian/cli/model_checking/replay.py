@@ -10,6 +10,7 @@ from rich.text import Text
 
 from ionian.cli.shared.broken_lemmas import broken_lemmas_option, show_broken_lemmas
 from ionian.cli.shared.files import html_option, write_counterexample
+from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.cli.shared.output import full_option
 from ionian.cli.shared.protocols import read_trace
 from ionian.cli.shared.questions import show_option
@@ -28,7 +29,7 @@ from ionian.report.shared.printing import console, print_origin
 from ionian.spec.language import Protocol
 
 
-@click.command()
+@click.command(cls=GroupedCommand)
 @click.argument("file", type=click.Path())
 @full_option
 @show_option

@@ -2,6 +2,8 @@
 
 - `command_kinds.py`, `protocols.py`: read SPEC and its scope, and build the protocol.
 - `option_groups.py`: the sections of each command's help.
+- `short_help.py`: the summary that `-h` prints, with an example for each command.
+- `piped_json.py`: keeps standard output free for `--json -`.
 - `option_clashes.py`: resolves name clashes between a scope's options and a command's.
 - `size_synonyms.py`: suggests `--acceptors` for `--nodes`, and so on.
 - `seconds.py`: the type of the time limits.

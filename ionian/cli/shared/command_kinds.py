@@ -11,6 +11,7 @@ from ionian.cli.shared.long_search import former_defaults
 from ionian.cli.shared.option_clashes import without_clashes
 from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.cli.shared.protocols import QUORUMS_HELP, build, with_sizes_of_run
+from ionian.cli.shared.short_help import CommandGroup
 from ionian.cli.shared.size_synonyms import same_size
 from ionian.former.options import NewerOption
 from ionian.model_check.shared.loading.specs import find_protocol
@@ -27,7 +28,7 @@ from ionian.spec.language.declarations.switches import switches_for
 from ionian.spec.language.errors import did_you_mean
 
 
-class UsualCommand(click.Group):
+class UsualCommand(CommandGroup):
     """A group such as `trace`.
 
     If the user leaves the command's name out, the error shows the whole command line with the first

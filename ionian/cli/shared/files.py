@@ -13,6 +13,7 @@ from typing import Any
 
 import click
 
+from ionian.cli.shared.piped_json import piped_json
 from ionian.former.json_keys import with_former_keys
 from ionian.model_check import __version__
 from ionian.model_check.shared.process.files import check_writable, is_special, write_file
@@ -32,6 +33,8 @@ def together(*options: Decorator) -> Decorator:
 
 def output_option(*names: str, help_text: str) -> Decorator:
     """An option for an output file."""
+    if "--json" in names:
+        help_text = f"{help_text.removesuffix('.')}; `-` or no FILE prints it."
     return click.option(
         *names, type=click.Path(path_type=Path), callback=writable, metavar="FILE", help=help_text
     )
@@ -42,8 +45,8 @@ def writable(ctx: click.Context, param: click.Parameter, value: Path | None) -> 
 
     Rejects a file that cannot be written, before the work begins.
     """
-    if value is None:
-        return None
+    if value is None or ("--json" in param.opts and piped_json.get() is not None):
+        return value
     try:
         check_writable(value)
     except IonianError as error:
@@ -87,14 +90,15 @@ JSON_FORMAT = 1
 
 
 def write_json(path: Path | None, document: Mapping[str, Any] | list[Any]) -> None:
-    """Write a result or a list of results as JSON, if a file was requested."""
-    if path is not None:
-        stamped = (
-            [_stamped(result) for result in document]
-            if isinstance(document, list)
-            else _stamped(document)
-        )
-        write_file(path, json.dumps(stamped, indent=1) + "\n")
+    """Write a result or a list of results as JSON, if `--json` was given."""
+    if path is None:
+        return
+    stamped = list(map(_stamped, document)) if isinstance(document, list) else _stamped(document)
+    text = json.dumps(stamped, indent=1) + "\n"
+    if (pipe := piped_json.get()) is not None:
+        pipe.write(text)
+    else:
+        write_file(path, text)
 
 
 def _stamped(result: Mapping[str, Any]) -> dict[str, Any]:

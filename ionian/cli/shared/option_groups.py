@@ -3,14 +3,18 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Sequence
+import textwrap
+from collections.abc import Iterator, Mapping, Sequence
 
 import click
+
+from ionian.cli.shared.short_help import TwoLevelHelp, first_sentence, wants_short_help
 
 _SCOPE = "Cluster size"
 _COMMON = "Common options"
 UNGROUPED = "Other options"
 MAX_WITHOUT_GROUPS = 6
+_MAX_BRIEF_CHARACTERS = 70
 _LOWER_BOUND = r"x>=?[01]\b"
 
 COMMON = {
@@ -24,7 +28,8 @@ COMMON = {
     "bmc": "max-depth without max-time",
     "induct": "property k",
     "refine": "without max-time",
-    "impl": "nodes seeds against same keep-proof watch",
+    "impl": "quick against same keep-proof nodes seeds watch",
+    "grade": "seed full html",
     "run": "nodes faults runs seed",
     "linearize": "model",
     "latency": "topology nodes",
@@ -54,7 +59,7 @@ GROUPS = {
         cert-file key-file trusted-ca-file client-cert-auth insecure
         peer-cert-file peer-key-file peer-trusted-ca-file peer-client-cert-auth
         """,
-    "Output": "full show stats broken-lemmas json itf html graph plot history trace skeleton",
+    "Output": "full show stats broken-lemmas json csv itf html graph plot history trace skeleton",
     "Limits": """
         max-time max-memory max-depth max-states timeout
         quota-backend-bytes max-request-bytes max-txn-ops
@@ -78,7 +83,11 @@ def help_record(option: click.Option, ctx: click.Context) -> tuple[str, str] | N
     return re.sub("INTEGER( RANGE)?", "N", usage), meaning
 
 
-class GroupedCommand(click.Command):
+def _brief(meaning: str) -> str:
+    return meaning if len(meaning) <= _MAX_BRIEF_CHARACTERS else first_sentence(meaning)
+
+
+class GroupedCommand(TwoLevelHelp):
     """A command whose help has a section for each group of options."""
 
     def format_options(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
@@ -88,10 +97,35 @@ class GroupedCommand(click.Command):
             for option in self.get_params(ctx)
             if isinstance(option, click.Option) and (record := help_record(option, ctx))
         }
+        if wants_short_help(ctx):
+            self._format_usual(records, ctx.meta.get("scope_options", []), formatter)
+            return
         for title, options in self._sections(list(records), ctx.meta.get("scope_options", [])):
             if options:
                 with formatter.section(title):
                     formatter.write_dl([records[option] for option in options], col_max=22)
+
+    def _format_usual(
+        self,
+        records: Mapping[click.Option, tuple[str, str]],
+        scope: Sequence[click.Option],
+        formatter: click.HelpFormatter,
+    ) -> None:
+        """Write the names of the scope's options, and the usual options in brief."""
+        if scope:
+            sizes = f"{_SCOPE}: {', '.join(option.opts[0] for option in scope)}"
+            lines = textwrap.fill(
+                sizes, formatter.width, subsequent_indent="  ", max_lines=2, break_on_hyphens=False
+            )
+            formatter.write(f"\n{lines}\n")
+        own = {o.opts[0].lstrip("-"): records[o] for o in self.params if o in records}
+        names = [*COMMON.get(self.name or "", "").split(), "json"]
+        if len(own) < MAX_WITHOUT_GROUPS:
+            names += own
+        if usual := [own.pop(name) for name in names if name in own]:
+            with formatter.section(_COMMON):
+                rows = [(usage, _brief(meaning)) for usage, meaning in usual]
+                formatter.write_dl(rows, col_max=22)
 
     def _sections(
         self, options: Sequence[click.Option], scope: Sequence[click.Option]

@@ -188,10 +188,9 @@ def test_servers_are_nodes(capsys):
     assert capsys.readouterr().out.startswith("raft --index 1 --nodes 2 ")
 
 
-def test_help_has_every_command_on_one_screen(capsys):
+def test_help_describes_every_command(capsys):
     assert run(["--help"]) == 0
     lines = capsys.readouterr().out.splitlines()
-    assert len(lines) < 24, "the prompt takes the last line"
     assert max(map(len, lines)) < 80
     commands = re.findall(r"^\w* +(\w+(?: impl)?)  +[A-Z]", "\n".join(lines), flags=re.MULTILINE)
     assert commands == [name for names in COMMANDS.values() for name in names]

@@ -65,6 +65,8 @@ def _strings(tree):
 def _is_documentation(node):
     if isinstance(node, ast.Expr):
         return isinstance(node.value, ast.Constant)
+    if isinstance(node, ast.Assign):  # `test_short_help.py` tries the examples of the help
+        return getattr(node.targets[0], "id", "") == "EXAMPLES"
     return isinstance(node, ast.keyword) and node.arg in _HELP
 
 
