@@ -13,6 +13,8 @@ _INTRODUCTION = """# Signatures and docstrings
 
 This page has what `help(NAME)` prints for the classes and functions that `ionian` and
 `ionian.objects` export. [The Python API](python-api.md) shows how they work together.
+The cores of [Raft](raft-core.md), [Paxos](paxos-core.md) and [Multi-Paxos](multi-paxos-core.md)
+have their own pages.
 """
 
 

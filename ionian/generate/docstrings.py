@@ -1,0 +1,156 @@
+"""Describes a class or a function in Markdown, from its signature and its docstrings.
+
+Sphinx's autodoc does this only for the site, and these pages are also read in the repository.
+"""
+
+from __future__ import annotations
+
+import ast
+import inspect
+import re
+import textwrap
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from enum import Enum
+from itertools import zip_longest
+
+_SECTIONS = {"Args:": "Arguments:", "Raises:": "Raises:"}
+_SIGNATURE_WIDTH = 80
+
+
+@dataclass(frozen=True)
+class Field:
+    """A field of a record, a member of an enum, or an attribute, as the source declares it."""
+
+    name: str
+    type: str
+    default: str
+    meaning: str
+
+
+def describe_class(cls: type, hidden_bases: Sequence[type] = ()) -> Iterator[str]:
+    """The paragraphs about a class: its constructor or its fields, and its public members."""
+    owners = [base for base in cls.__mro__ if base.__module__.startswith("ionian.")]
+    declared = fields_of(cls)
+    constructors = [f for owner in owners for f in _methods(owner) if f.name == "__init__"]
+    if constructors:
+        yield _signature(cls.__name__, constructors[0])
+    yield prose(ast.get_docstring(_class_tree(cls)))
+    if constructors:
+        yield prose(ast.get_docstring(constructors[0]))
+    if issubclass(cls, Enum):
+        yield "\n".join(f"- `{f.name}`: {f.meaning}".removesuffix(": ") for f in declared)
+    else:
+        rows = [[code(f.name), code(f.type), code(f.default), f.meaning] for f in declared]
+        yield table(["field", "type", "default", "meaning"], rows)
+    methods = [f for owner in owners if owner not in hidden_bases for f in _methods(owner)]
+    yield table(["attribute", "meaning"], _attribute_rows(methods))
+    for method in methods:
+        if not method.name.startswith("_") and not _is_property(method):
+            yield f"#### `{cls.__name__}.{method.name}`"
+            yield _signature(method.name, method)
+            yield prose(ast.get_docstring(method))
+
+
+def describe_function(function: Callable[..., object]) -> list[str]:
+    """The paragraphs about a function."""
+    tree = ast.parse(inspect.getsource(function)).body[0]
+    assert isinstance(tree, ast.FunctionDef)
+    return [_signature(tree.name, tree), prose(ast.get_docstring(tree))]
+
+
+def fields_of(cls: type) -> list[Field]:
+    """The public names that the body of a class declares, except for derived fields."""
+    return list(_assignments(_class_tree(cls).body))
+
+
+def prose(docstring: str | None) -> str:
+    """A docstring as Markdown. Its sections `Args:` and `Raises:` become lists."""
+    paragraphs = []
+    for paragraph in inspect.cleandoc(docstring or "").split("\n\n"):
+        title, _, body = paragraph.partition("\n")
+        if title in _SECTIONS:
+            items = re.sub(r"(?m)^(\w+):", r"- `\1`:", textwrap.dedent(body))
+            paragraphs += [_SECTIONS[title], items]
+        else:
+            paragraphs.append(paragraph)
+    return "\n\n".join(paragraphs)
+
+
+def code(text: str) -> str:
+    """Inline code, or nothing for an empty string."""
+    return f"`{text}`" if text else ""
+
+
+def table(titles: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
+    """A table without its empty columns, or nothing if it has no rows."""
+    columns = zip(titles, *rows, strict=True)
+    filled = [(title, "---", *cells) for title, *cells in columns if any(cells)]
+    lines = []
+    for row in zip(*filled, strict=True):
+        cells = [" ".join(cell.split()).replace("|", r"\|") for cell in row]
+        lines.append(f"| {' | '.join(cells)} |")
+    return "\n".join(lines)
+
+
+def _class_tree(cls: type) -> ast.ClassDef:
+    tree = ast.parse(inspect.getsource(cls)).body[0]
+    assert isinstance(tree, ast.ClassDef)
+    return tree
+
+
+def _methods(cls: type) -> list[ast.FunctionDef]:
+    return [node for node in _class_tree(cls).body if isinstance(node, ast.FunctionDef)]
+
+
+def _is_property(method: ast.FunctionDef) -> bool:
+    return any(ast.unparse(d).endswith(("property", ".setter")) for d in method.decorator_list)
+
+
+def _attribute_rows(methods: Iterable[ast.FunctionDef]) -> Iterator[list[str]]:
+    """The public properties, and the attributes that a constructor documents."""
+    for method in methods:
+        meaning = ast.get_docstring(method)
+        if method.name == "__init__":
+            yield from ([code(f.name), f.meaning] for f in _assignments(method.body) if f.meaning)
+        elif meaning and _is_property(method) and not method.name.startswith("_"):
+            yield [code(method.name), meaning]
+
+
+def _assignments(body: Sequence[ast.stmt]) -> Iterator[Field]:
+    """Python discards the docstring below an assignment, so only the source has it."""
+    for statement, following in zip_longest(body, body[1:]):
+        if isinstance(statement, ast.AnnAssign):
+            name, annotation = ast.unparse(statement.target), ast.unparse(statement.annotation)
+        elif isinstance(statement, ast.Assign):
+            name, annotation = ast.unparse(statement.targets[0]), ""
+        else:
+            continue
+        match following:
+            case ast.Expr(ast.Constant(str(docstring))):
+                meaning = " ".join(docstring.split())
+            case _:
+                meaning = ""
+        name, default = name.removeprefix("self."), _default(statement.value)
+        if not name.startswith("_") and default is not None:
+            yield Field(name, annotation, default, meaning)
+
+
+def _default(value: ast.expr | None) -> str | None:
+    """A field's default as it is written. None if the constructor does not take the field."""
+    if not (isinstance(value, ast.Call) and ast.unparse(value.func).endswith("field")):
+        return ast.unparse(value) if value else ""
+    given = {keyword.arg: ast.unparse(keyword.value) for keyword in value.keywords}
+    if given.get("init") == "False":
+        return None
+    if factory := given.get("default_factory"):
+        return f"{factory}()"
+    return given.get("default", "")
+
+
+def _signature(name: str, function: ast.FunctionDef) -> str:
+    parameters = re.sub(r"^self(, )?", "", ast.unparse(function.args)).replace("=", " = ")
+    result = f" -> {ast.unparse(function.returns)}" if function.returns else ""
+    if len(name + parameters + result) > _SIGNATURE_WIDTH:
+        parameters = re.sub(r"(^|(?<=,) )(?=\w+:)", "\n    ", parameters) + ",\n"
+    return f"```python\n{name}({parameters}){result.removesuffix(' -> None')}\n```"
