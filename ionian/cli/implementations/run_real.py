@@ -192,7 +192,7 @@ def _print_success(out: Console, plan: Plan, done: Sequence[_Run]) -> None:
     kills = counted(sum(run.outcome.kills for run in done), "kill")
     is_real = isinstance(plan, real_run.Plan)
     served = f", {kills}; afterwards," if is_real else "; during each fault and after it,"
-    put(out, f"covered: {counted(plan.nodes, 'node')}{served} clients were served", 0)
+    put(out, f"checked: {counted(plan.nodes, 'node')}{served} clients were served", 0)
     put(out, f"faults: {kinds}", 0)
     outcomes = [f"{number(found)} {words}" for words, found in _operations(done).items()]
     put(out, f"client operations: {', '.join(outcomes)}", 0)

@@ -8,6 +8,7 @@ import click
 
 from ionian.cli.shared.command_kinds import SpecCommand
 from ionian.cli.shared.help_with_pages import NamesPages
+from ionian.cli.shared.next_commands import next_check
 from ionian.cli.shared.output import Output, output_options
 from ionian.cli.shared.search_options import property_option, start_of, start_options
 from ionian.cli.shared.seconds import Seconds
@@ -91,4 +92,4 @@ def bmc(
         )
     if from_file is not None:
         result.bounds = replace(result.bounds, start=words_of_start(start, from_file))
-    return output.finish(protocol, result, print_bmc)
+    return output.finish(protocol, result, print_bmc, next_check(result.origin) if result else "")

@@ -22,6 +22,7 @@ from ionian.cli.shared.long_search import (
     resume_command,
     save_of,
 )
+from ionian.cli.shared.next_commands import next_proof
 from ionian.cli.shared.output import Output, output_options
 from ionian.cli.shared.search_options import (
     property_option,
@@ -203,14 +204,14 @@ class _Searches:
 
 
 def _finish_thorough_check(output: Output, protocol: Protocol, found: ThoroughResult) -> int:
-    last = _prove(found.origin.spec) if found else ""
+    last = next_proof(found.origin) if found else ""
     return output.finish(found.origin.protocol or protocol, found, print_thorough_result, last)
 
 
 def _finish_default_check(output: Output, found: DefaultCheckResult) -> int:
     origin = found.origin
     assert origin.protocol is not None
-    steps = (thorough_suggestion(origin, found.scope_list), _prove(origin.spec)) if found else ()
+    steps = (thorough_suggestion(origin, found.scope_list), next_proof(origin)) if found else ()
     return output.finish(origin.protocol, found, print_default_check, "\n".join(steps))
 
 
@@ -271,7 +272,7 @@ def _next(protocol: Protocol, result: Result, saved: Save | None) -> str:
         return thorough_suggestion(result.origin, ScopeList.of(type(protocol)))
     if without and spec in SHIPPED and ScopeList.of(type(protocol)).showing(without) is None:
         return f"next: ionian break {spec} --rule {without[0]}"
-    return _prove(spec)
+    return next_proof(result.origin)
 
 
 def _how_to_finish(result: Result, saved: Save | None) -> str:
@@ -288,7 +289,3 @@ def _how_to_finish(result: Result, saved: Save | None) -> str:
     else:
         larger = "keep older states on disk: --save DIR"
     return f"next: choose a smaller scope, or {larger}"
-
-
-def _prove(spec: str) -> str:
-    return f"next: ionian prove {spec}, for clusters of any size" if spec in SHIPPED else ""

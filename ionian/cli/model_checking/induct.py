@@ -9,6 +9,7 @@ import click
 
 from ionian.cli.shared.command_kinds import SpecCommand
 from ionian.cli.shared.files import html_option, json_option, write_counterexample, write_json
+from ionian.cli.shared.next_commands import next_check, next_proof
 from ionian.cli.shared.output import stats_option
 from ionian.cli.shared.questions import show_option
 from ionian.cli.shared.search_options import byte_size
@@ -23,7 +24,7 @@ from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.report.counterexamples.page import write_page
 from ionian.report.model_checking.bounded import print_induction
-from ionian.report.shared.printing import console
+from ionian.report.shared.printing import console, print_next
 from ionian.spec.language import Protocol
 
 
@@ -121,4 +122,6 @@ def induct(
             None, html_file, protocol, None if result.violation is None else result.violation.trace
         )
     print_induction(console(), result, stats)
+    if result.verdict != "violated":
+        print_next(console(), next_proof(result.origin) if result else next_check(result.origin))
     return EXIT_STATUS[result.verdict]

@@ -17,6 +17,7 @@ from ionian.cli.shared.long_search import (
     resume_command,
     save_of,
 )
+from ionian.cli.shared.next_commands import next_proof
 from ionian.cli.shared.output import Output, output_options
 from ionian.cli.shared.search_options import search_options, settings_of
 from ionian.model_check.checking.refine import refine as run_refine
@@ -107,9 +108,7 @@ def refine(
             progress=progress,
             **settings_of(protocol, asked),
         )
-    return output.finish(
-        protocol,
-        result,
-        print_refinement,
-        resume_command(saved) if saved and result.stopped and result.trace is None else "",
-    )
+    next_step = next_proof(result.origin) if result else ""
+    if saved and result.stopped and result.trace is None:
+        next_step = resume_command(saved)
+    return output.finish(protocol, result, print_refinement, next_step)

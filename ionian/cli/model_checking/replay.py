@@ -11,11 +11,11 @@ from rich.text import Text
 from ionian.cli.shared.broken_lemmas import broken_lemmas_option, show_broken_lemmas
 from ionian.cli.shared.files import html_option, write_counterexample
 from ionian.cli.shared.option_groups import GroupedCommand
-from ionian.cli.shared.output import full_option
+from ionian.cli.shared.output import after_counterexample, full_option
 from ionian.cli.shared.protocols import read_trace
 from ionian.cli.shared.questions import show_option
 from ionian.model_check.explore.confirm.refinement import refused_images
-from ionian.model_check.shared.running.trace import Trace, first_invalid_step
+from ionian.model_check.shared.running.trace import Origin, Trace, first_invalid_step
 from ionian.model_check.shared.verdicts.verdict import violation
 from ionian.model_check.shared.words.wording import counted
 from ionian.report.counterexamples.counterexample import (
@@ -25,7 +25,13 @@ from ionian.report.counterexamples.counterexample import (
     print_trace,
 )
 from ionian.report.counterexamples.questions import check_asked
-from ionian.report.shared.printing import console, print_origin
+from ionian.report.shared.printing import (
+    console,
+    print_next,
+    print_origin,
+    print_scope,
+    print_verdict,
+)
 from ionian.spec.language import Protocol
 
 
@@ -65,13 +71,11 @@ def replay(file: str, full: bool, broken_lemmas: bool | None, html_file: Path | 
         return 1
     show_broken_lemmas(trace, broken_lemmas)
     write_counterexample(None, html_file, protocol, trace)
-    out.print(
-        Text(
-            f"VALID  {counted(len(trace.steps), 'step')} of {trace.origin.spec}, "
-            "each checked again",
-            style="green",
-        )
-    )
+    steps = f"{counted(len(trace.steps), 'step')} of {trace.origin.spec}"
+    were = "was" if len(trace.steps) == 1 else "were"
+    print_verdict(out, "valid", f"{steps} {were} checked again")
+    print_scope(out, Origin.of(protocol))
+    print_next(out, after_counterexample(html_file))
     return 0
 
 

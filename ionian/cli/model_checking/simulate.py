@@ -5,6 +5,7 @@ from __future__ import annotations
 import click
 
 from ionian.cli.shared.command_kinds import SpecCommand
+from ionian.cli.shared.next_commands import next_check
 from ionian.cli.shared.output import Output, output_options
 from ionian.cli.shared.search_options import engine_option, property_option, workers_option
 from ionian.cli.shared.seconds import Seconds
@@ -91,4 +92,6 @@ def simulate(
             properties=properties or None,
             progress=progress,
         )
-    return output.finish(protocol, result, print_simulation)
+    return output.finish(
+        protocol, result, print_simulation, next_check(result.origin) if result else ""
+    )

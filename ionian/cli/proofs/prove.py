@@ -34,7 +34,7 @@ from ionian.model_check.shared.process.resources import SOLVER_BYTES, default_wo
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.proofs import find_proof
 from ionian.report.counterexamples.questions import check_asked, is_asking
-from ionian.report.proofs.proof import first_counterexample, print_proof
+from ionian.report.proofs.proof import first_counterexample, print_next_after_proof, print_proof
 from ionian.report.shared.printing import console
 from ionian.shipped_proofs.liveness import find_liveness_proof
 from ionian.shipped_proofs.named import prove_named
@@ -243,6 +243,7 @@ def _report(asked: _Request, proof: Proof) -> int:
     if asked.graph_file is not None or asked.smt_folder is not None:
         _write_files(proof, asked.graph_file, asked.smt_folder)
     print_proof(console(), proof, asked.stats)
+    print_next_after_proof(console(), proof)
     if proof.cross_check is not None and proof.cross_check.refutation is not None:
         show_broken_lemmas(proof.cross_check.refutation.trace, None)
     return EXIT_STATUS[proof.verdict]

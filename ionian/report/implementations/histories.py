@@ -67,7 +67,7 @@ def print_coverage(out: Console, results: Sequence[Result]) -> None:
     """Print what was checked in the histories that are linearizable."""
     outcomes = [operation.outcome for result in results for operation in result.history.operations]
     time = duration(sum(result.seconds for result in results))
-    put(out, f"covered: {counted(len(outcomes), 'operation')} in {time}", 0)
+    put(out, f"checked: {counted(len(outcomes), 'operation')} in {time}", 0)
     if unknown := outcomes.count("unknown"):
         both = "both cases were allowed: effect or no effect"
         put(out, f"{number(unknown)} had no reply, so {both}", 0)

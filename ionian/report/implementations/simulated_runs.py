@@ -152,7 +152,7 @@ def print_runs(out: Console, done: Sequence[Run], full: bool, next_command: str)
             counted(last.simulation.cluster.nodes, "node"),
             counted(sum(len(run.faults) for run in done), "injected fault"),
         )
-        put(out, f"covered: {nodes}, {faults}; afterwards, clients were served", 0)
+        put(out, f"checked: {nodes}, {faults}; afterwards, clients were served", 0)
         if name == "raft":
             changes = counted(
                 sum(run.simulation.operator.completed for run in done), "membership change"
@@ -163,11 +163,10 @@ def print_runs(out: Console, done: Sequence[Run], full: bool, next_command: str)
             put(out, f"{counted(leased, 'run')} with leases and clock errors", 2)
         put(out, _operations(done), 0)
         print_caveats_of_runs(out, [run.caveats for run in done])
-    beyond = f"{NOT_COVERED}: {', '.join(uncovered(last.caveats))}; " if last else ""
+    if last:
+        put(out, f"{NOT_COVERED}: {', '.join(uncovered(last.caveats))}", 0)
     if next_command:
-        out.print(f"{beyond}next: {next_command}", soft_wrap=True)
-    elif beyond:
-        out.print(beyond.removesuffix("; "), soft_wrap=True)
+        out.print(f"next: {next_command}", soft_wrap=True)
 
 
 def _operations(runs: Sequence[Run]) -> str:

@@ -42,7 +42,7 @@ def print_bmc(out: Console, result: BmcResult, *, full: bool = False, stats: boo
         0,
         style="dim",
     )
-    if result.verdict == "holds":
+    if stats and result.verdict == "holds":
         print_cross_check(out, result.cross_check)
     if stats:
         _print_depths(out, result)
@@ -81,14 +81,15 @@ def _where(result: BmcResult) -> str:
             f"{result.property} after {counted(result.depth, 'step')}, "
             f"the fewest from {result.bounds.start or 'the start'}"
         )
-    return f"within this scope for {counted(result.depth, 'step')}"
+    return f"no run of up to {counted(result.depth, 'step')} in this scope violates a property"
 
 
 def print_induction(out: Console, result: InductionResult, stats: bool = False) -> None:
     """Print the report of an attempt at induction."""
     print_origin(out, result.origin)
     put(out, f"Z3 tries {_how(result)}.", 0, style="dim")
-    print_cross_check(out, result.cross_check)
+    if stats:
+        print_cross_check(out, result.cross_check)
     if stats and result.goals:
         table = Table("property", "", box=None, pad_edge=False)
         table.add_column("seconds", justify="right")
@@ -248,7 +249,8 @@ def _induction_where(result: InductionResult) -> str:
     if result.counterexample is not None and result.counterexample.reachable == "reachable":
         return "the step above can happen; correct the spec"
     if result.counterexample is None:
-        return f"within this scope: all {len(result.goals)} properties are inductive together"
+        are = counted(len(result.goals), "property is", "properties together are")
+        return f"{are} inductive in this scope"
     if result.counterexample.reachable != "not reachable":
         return "no violation found\nif state 0 is unreachable, add an invariant that excludes it"
     return "no violation found; add an invariant that excludes state 0"

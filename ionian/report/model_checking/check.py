@@ -25,7 +25,7 @@ from ionian.model_check.shared.words.wording import counted, duration, in_bytes,
 from ionian.model_check.simulation.simulate import Simulation
 from ionian.report.counterexamples.counterexample import print_end, print_images, print_trace
 from ionian.report.shared.printing import console, print_origin, print_verdict_and_caveats, put
-from ionian.report.shared.property_names import print_property_names
+from ionian.report.shared.property_names import print_names, print_property_names
 
 BOX = METHODS[Method.BOXES].remark
 CERTIFIED = "; certified"
@@ -304,13 +304,13 @@ def holds_in(results: Sequence[Result], scopes: str) -> str:
     states = "state within the bounds above" if result.bounds else f"reachable state of {scopes}"
     groups = ((own, states), (result.temporal, "fair run"))
     checked = ", and ".join(
-        f"{counted(len(names), 'property', 'properties')}, in every {where}"
+        f"{counted(len(names), 'property is', 'properties are')} true in every {where}"
         for names, where in groups
         if names
     )
     if not checked:
         checked = (
-            f"no deadlock in any {states}"
+            f"there is no deadlock in any {states}"
             if result.properties == (DEADLOCK,)
             else "no error was found, but the spec has no property to check"
         )
@@ -383,10 +383,10 @@ def print_refinement(out: Console, result: RefinementResult, *, full: bool, stat
             out, result, f"step {len(result.trace.steps)} is not a step of {result.abstract}"
         )
         return
-    where = f"in every reachable state of this scope{depth}"
-    found = f"every step is a step of {result.abstract} or a stutter, {where}"
+    found = f"every step in this scope is a step of {result.abstract} or a stutter{depth}"
     found += CERTIFIED * result.certified
-    print_verdict_and_caveats(out, result, found, stats=stats)
+    what_holds = partial(print_names, out, [f"the refinement mapping {result.mapping}"])
+    print_verdict_and_caveats(out, result, found, what_holds=what_holds, stats=stats)
 
 
 def print_simulation(
@@ -415,4 +415,4 @@ def _after_walks(result: Simulation) -> str:
     """The meaning of the verdict on random walks."""
     if result.trace is not None:
         return f"{result.property} in run {result.walks}\na shorter run may exist"
-    return "in these random runs"
+    return f"no property fails in {counted(result.walks, 'random run')}"

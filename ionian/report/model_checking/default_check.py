@@ -27,13 +27,15 @@ def print_default_check(
         print_search(out, result, stats=stats, shown=shown)
     out.print()
     what_holds = naming_properties(out, found.passed, full=full)
-    print_verdict_and_caveats(out, found, _meaning(found), what_holds=what_holds, stats=stats)
+    scopes = [result.origin for result in found.passed]
+    print_verdict_and_caveats(
+        out, found, _meaning(found), what_holds=what_holds, stats=stats, scopes=scopes
+    )
 
 
 def _meaning(found: DefaultCheckResult) -> str:
     passed, rules = found.passed, found.scope_list.spec.ir.rules
-    scopes = "; ".join(map(found.options_for, passed))
-    meaning = holds_in(passed, f"{counted(len(passed), 'scope')} ({scopes})")
+    meaning = holds_in(passed, counted(len(passed), "scope"))
     if len(passed) > 1 and len(rules) > 1 and not found.untested_rules:
-        return f"{meaning}. Together these scopes test all {len(rules)} rules"
+        return f"{meaning}\ntogether, these scopes test all {len(rules)} rules"
     return meaning

@@ -77,12 +77,13 @@ def print_thorough_result(
     out.print()
     what_holds = naming_properties(out, passed, full=full) if passed else None
     found = _meaning(thorough) + evidence(passed)
-    print_verdict_and_caveats(out, thorough, found, what_holds=what_holds, stats=stats)
+    # The rows above are the scopes.
+    print_verdict_and_caveats(out, thorough, found, what_holds=what_holds, stats=stats, scopes=())
 
 
 def _meaning(thorough: ThoroughResult) -> str:
     scopes = thorough.scope_list
-    found = f"in every reachable state of {counted(len(scopes.entries), 'scope')}"
+    found = f"the properties are true in every reachable state of {counted(len(scopes.entries), 'scope')}"
     if scopes.spec.ir.rules and not thorough.untested_rules:
         return f"{found}; each named rule is tested"
     return found

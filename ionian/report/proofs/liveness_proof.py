@@ -26,14 +26,15 @@ from ionian.report.proofs.theorems import (
     print_theorem,
     values_of,
 )
-from ionian.report.shared.caveats import meaning, routine_lines
+from ionian.report.shared.caveats import meaning
 from ionian.report.shared.printing import (
-    print_findings,
+    print_caveats,
     print_next,
     print_origin,
     print_verdict,
     put,
 )
+from ionian.report.shared.property_names import print_names
 from ionian.shipped_proofs.catalogue import formula
 from ionian.spec.language import Protocol, Scope
 from ionian.spec.language.types import BOOL, SetType
@@ -51,11 +52,11 @@ def print_liveness_proof(out: Console, proof: LivenessProof, stats: bool = False
         print_origin(out, lasso.trace.origin)
         found = print_lasso(out, lasso)
     caveats = proof.caveats
-    for line in routine_lines(caveats):
-        put(out, line, 0)
     out.print()
     print_verdict(out, proof.verdict, meaning(found, caveats))
-    print_findings(out, caveats)
+    if proof.verdict == "proved":
+        print_names(out, [theorem.name for theorem in proof.theorems])
+    print_caveats(out, caveats)
     if lasso is not None:
         print_next(out, f"next, for a short run: {command_for(lasso)}")
 
@@ -80,8 +81,8 @@ def _print_obligations(out: Console, proof: LivenessProof, stats: bool) -> str:
         return f"the stages need unproved lemmas: {names}"
     if proof.open:
         return f"open in {', '.join(dict.fromkeys(each.theorem for each in proof.open))}"
-    count = counted(len(proof.theorems), "liveness theorem")
-    return f"{count}, under these assumptions, for {scope_of(spec, proof.without)}"
+    count = counted(len(proof.theorems), "liveness theorem holds", "liveness theorems hold")
+    return f"{count} under these assumptions, for {scope_of(spec, proof.without)}"
 
 
 def _print_figures(out: Console, proof: LivenessProof, stats: bool) -> None:
@@ -89,7 +90,7 @@ def _print_figures(out: Console, proof: LivenessProof, stats: bool) -> None:
     results += [] if proof.lemmas is None else [each.discharged for each in proof.lemmas.outcomes]
     done = f"{number(sum(results))} of {counted(len(results), 'obligation')} proved"
     put(out, f"{done} by {solver_version()} in {duration(proof.seconds)}", 0)
-    if proof.verdict == "proved":
+    if stats and proof.verdict == "proved":
         runs = counted(sum(each.reached for each in proof.played.values()), "fair run")
         put(out, f"cross-check: {runs} led from a reachable start to the goal", 0, style="dim")
     for name, played in proof.played.items() if stats else ():

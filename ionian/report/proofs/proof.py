@@ -49,7 +49,7 @@ from ionian.report.model_checking.cross_check import (
     refuted,
 )
 from ionian.report.shared.caveats import meaning, routine_lines
-from ionian.report.shared.printing import console, print_findings, print_verdict, put
+from ionian.report.shared.printing import console, print_caveats, print_next_why, print_verdict, put
 from ionian.report.shared.property_names import in_order
 from ionian.shipped_proofs.inherited import unproved
 from ionian.spec.language import Protocol, Scope, ir
@@ -87,12 +87,8 @@ def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
         put(out, f"{done} by {solver_version()} in {duration(proof.seconds)}", 0)
     if proof.reused:
         put(out, f"{number(proof.reused)} from the cache (--no-cache repeats them)", 2)
-    if proof.verdict == "proved":
+    if stats and proof.verdict == "proved":
         print_cross_check(out, proof.cross_check, stats)
-        _print_extent(out, proof)
-    caveats = proof.caveats
-    for line in routine_lines(caveats if stats else map(_in_short, caveats)):
-        put(out, line, 0)
     if proof.cross_check is not None and proof.cross_check.refutation is not None:
         print_refutation(out, proof.cross_check.refutation)
     command = "" if proof.verdict == "violated" else print_open(out, proof)
@@ -108,8 +104,11 @@ def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
     if proof.verdict == "partly_proved":
         command = "to check all actions, and the lemmas that this needs: leave out --action"
     out.print()
+    caveats = proof.caveats
     print_verdict(out, proof.verdict, meaning(_meaning(proof), caveats))
-    print_findings(out, caveats)
+    if proof.verdict == "proved":
+        _print_extent(out, proof)
+    print_caveats(out, caveats if stats else [*map(_in_short, caveats)])
     next_steps = [command, _find_lemmas(proof)]
     if proof.verdict != "violated" and _only_lacked_memory(proof):
         next_steps = [f"if the solvers ran out of memory: {MEMORY_ADVICE}"]
@@ -117,10 +116,18 @@ def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
         out.print(Text(f"next, {following}", style="dim"), soft_wrap=True)
 
 
+def print_next_after_proof(out: Console, proof: Proof) -> None:
+    """After PROVED, print the command that explains the first property."""
+    protocol = proof.protocol
+    names = proof.selection.lemmas or [stated.name for stated in protocol.ir.safety_properties]
+    if proof.verdict == "proved" and (stated := in_order(protocol, names)):
+        print_next_why(out, _shipped_name(protocol) or spec_reference(protocol), stated[0].name)
+
+
 def _in_short(caveat: Caveat) -> Caveat:
     """In a large spec, much lies too deep for the cross-check. A few names are enough."""
     names = caveat.names
-    if caveat.kind != "never_reached" or len(names) <= _UNSEEN + 1:
+    if not caveat.routine or caveat.kind != "never_reached" or len(names) <= _UNSEEN + 1:
         return caveat
     return replace(caveat, names=(*names[:_UNSEEN], f"{len(names) - _UNSEEN} more"))
 
@@ -135,8 +142,6 @@ def first_counterexample(proof: Proof, width: int) -> str:
 def _print_false_lemma(out: Console, proof: Proof, found: Refutation) -> None:
     """Print the run. The fault may be the lemma's or the protocol's, so it blames neither."""
     trace, spec = found.trace, proof.protocol.ir
-    for line in routine_lines(proof.caveats):
-        put(out, line, 0)
     print_refutation(out, found)
     out.print()
     if trace.steps:
@@ -149,6 +154,8 @@ def _print_false_lemma(out: Console, proof: Proof, found: Refutation) -> None:
     put(out, "This run violates no property, so it does not show that the protocol is wrong.", 0)
     when = f"after {counted(len(trace.steps), 'step')}" if trace.steps else "in an initial state"
     print_verdict(out, proof.verdict, f"this lemma is false: {trace.violates}, {when}")
+    for line in routine_lines(proof.caveats):
+        put(out, line, 0, style="dim")
     following = (
         f"if the run is right, restate the lemma or record its history: {_manual_for(proof)}",
         _drop_refinements(proof),
@@ -254,12 +261,12 @@ def _print_extent(out: Console, proof: Proof) -> None:
         needed = len({f.obligation.lemma for f in proof.outcomes}.difference(selected, [DEFINED]))
         put(
             out,
-            f"proved: {', '.join(selected)}"
+            f"checked: {', '.join(selected)}"
             + (f", and {counted(needed, 'lemma')} that this needs" if needed else ""),
             0,
         )
     else:
-        put(out, f"properties: {', '.join(_claims(protocol))}", 0)
+        put(out, f"checked: {', '.join(_claims(protocol))}", 0)
     if protocol.ir.switches:
         put(out, f"with and without: {', '.join(name for name, _ in protocol.ir.switches)}", 0)
     if letters := facts_of(protocol.ir).letters:
@@ -468,7 +475,7 @@ def _meaning(proof: Proof) -> str:
     if proof.selection.actions:
         return _part(proof)
     extent = scope_of(proof.protocol, proof.without)
-    return f"{'without this rule, ' if proof.without else ''}for {extent}"
+    return f"{'without this rule, ' if proof.without else ''}the properties hold for {extent}"
 
 
 def _why_refuted(proof: Proof, found: Refutation) -> str:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from functools import partial
 from typing import TYPE_CHECKING
 
 from rich.console import Console
@@ -14,6 +15,7 @@ from ionian.model_check.shared.words.wording import counted, duration, number, s
 from ionian.platforms.shell import joined
 from ionian.report.counterexamples.counterexample import print_trace
 from ionian.report.shared.printing import print_origin, print_verdict_and_caveats, put
+from ionian.report.shared.property_names import print_names
 from ionian.shipped_proofs.catalogue import formula
 from ionian.spec.language import Protocol, ir
 from ionian.spec.language.errors import shown_place
@@ -78,7 +80,7 @@ def print_checked(out: Console, result: Checked, full: bool = False) -> None:
     print_origin(out, Origin.of(result.protocol))
     states = f"{'' if result.is_complete else 'at least '}{counted(result.states, 'state')}"
     put(out, f"{states}, searched by CPython in {duration(result.seconds)}", 0, style="dim")
-    meaning = "in all fair runs of this scope"
+    meaning = "the theorems are true in all fair runs of this scope"
     how = "start states always lead to" if result.is_complete else "sampled runs reach"
     for theorem, found in zip(result.theorems, result.found.values(), strict=False):
         if found.lasso is None:
@@ -88,7 +90,9 @@ def print_checked(out: Console, result: Checked, full: bool = False) -> None:
             print_theorem(out, type(result.protocol), theorem)
             meaning = print_lasso(out, found.lasso, full)
     out.print()
-    print_verdict_and_caveats(out, result, meaning)
+    what_holds = partial(print_names, out, [theorem.name for theorem in result.theorems])
+    scopes = [Origin.of(result.protocol)]
+    print_verdict_and_caveats(out, result, meaning, what_holds=what_holds, scopes=scopes)
 
 
 def command_for(lasso: Lasso) -> str:

@@ -5,14 +5,14 @@ from __future__ import annotations
 import re
 import sys
 import textwrap
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from typing import IO
 
 from rich.console import Console
 from rich.text import Text
 
 from ionian.model_check.shared.running.trace import Origin
-from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, BaseResult
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, BaseResult, EngineResult
 from ionian.model_check.shared.words.caveats import Caveat
 from ionian.page_paths import names_a_page
 from ionian.platforms.shell import joined, wrapped
@@ -22,6 +22,7 @@ from ionian.report.shared.caveats import (
     routine_lines,
     without_engine_options,
 )
+from ionian.report.shared.size_labels import scope_in_words
 from ionian.report.shared.terminal import TextConsole, visible
 
 _COLOURS = {0: "green", 1: "red", 3: "yellow"}
@@ -84,20 +85,42 @@ def print_verdict_and_caveats(
     *,
     what_holds: Callable[[], None] | None = None,
     stats: bool = True,
+    scopes: Sequence[Origin] | None = None,
 ) -> None:
     """Print a verdict with all its caveats. `found` is its meaning, unless one rules it out.
 
     Only the first line of `found` follows the verdict's word. The others qualify it.
-    `what_holds` prints the lines directly below HOLDS. Without `stats`, no routine caveat names an
-    option of the engine.
+    `what_holds` prints what was checked, below HOLDS. Without `stats`, no routine caveat names an
+    option of the engine. `scopes` replaces the result's own scope.
     """
     caveats = result.caveats if stats else without_engine_options(result.caveats)
     headline, *remarks = meaning(found, caveats).split("\n")
     print_verdict(out, result.verdict, headline)
+    for line in remarks:
+        put(out, line, 0, style="dim")
+    for origin in _own_scope(result) if scopes is None else scopes:
+        print_scope(out, origin)
     if what_holds is not None and result.verdict == "holds":
         what_holds()
+    print_caveats(out, caveats)
+
+
+def _own_scope(result: BaseResult) -> list[Origin]:
+    if not isinstance(result, EngineResult):
+        return []
+    return [result.origin if result.trace is None else result.trace.origin]
+
+
+def print_scope(out: Console, origin: Origin) -> None:
+    """Print the sizes that a verdict is about. A spec without sorts has none."""
+    if words := scope_in_words(origin):
+        put(out, f"scope: {words}", 0)
+
+
+def print_caveats(out: Console, caveats: Sequence[Caveat]) -> None:
+    """Print the findings, and then the routine limits."""
     print_findings(out, caveats)
-    for line in (*remarks, *routine_lines(caveats)):
+    for line in routine_lines(caveats):
         put(out, line, 0, style="dim")
 
 
@@ -134,7 +157,7 @@ def print_next(out: Console, text: str, *, style: str = "dim") -> None:
 
 
 def verdict_line(verdict: str, where: str) -> Text:
-    """The last line of a report."""
+    """The line that begins the end of a report."""
     colour = "red" if verdict == "not_proved" else _COLOURS[EXIT_STATUS[verdict]]
     return Text(verdict.replace("_", " ").upper(), style=f"bold {colour}") + Text(
         f"  {where}", style="not bold default"

@@ -35,7 +35,8 @@ def print_property_names(
     if protocol is None:
         return
     found = in_order(type(protocol), names)
-    if full:
+    if full and found:
+        put(out, "checked:", 0)
         for stated in found:
             put(out, ": ".join(filter(None, [stated.name, summary_of(stated.doc)])), 2)
         return
@@ -51,4 +52,4 @@ def print_property_names(
 def print_names(out: Console, names: Collection[str]) -> None:
     """Print names below a verdict, if there are any."""
     if names:
-        put(out, listed(names), 0, first=2)
+        put(out, f"checked: {listed(names)}", 0)
