@@ -27,6 +27,8 @@ from tests.seeds import SEED
 from tests.spec_files import load
 from tests.tiers import is_all_in_later_tiers, is_in_second_tier, missing_marker
 
+pytest_plugins = ["tests.renewal"]
+
 # A worker holds a million objects that stay: compilers, formulas, specs. Looking through them all
 # for garbage every few hundred new ones is a tenth of the tests' time.
 gc.set_threshold(100_000)

@@ -67,7 +67,7 @@ def test_the_command_of_the_index_proves(monkeypatch, capsys):
     (path,) = re.findall(r"^ionian prove (\S+)$", INDEX, flags=re.MULTILINE)
     monkeypatch.chdir(FOLDER.parents[1])
     assert run(["prove", path, "--workers", "1"]) == 0
-    assert "\nPROVED  for any number of clients" in capsys.readouterr().out
+    assert "\nPROVED  the properties hold for any number of clients" in capsys.readouterr().out
 
 
 @pytest.mark.slow
@@ -76,7 +76,7 @@ def test_the_command_of_the_index_proves(monkeypatch, capsys):
 def test_each_proof_shows_every_invariant(spec):
     report = assert_proved(example(PROOFS[spec])).report
     names = ", ".join(found.name for found in example(spec).ir.safety_properties)
-    assert f"\nproperties: {names}\n" in report
+    assert f"\nchecked: {names}\n" in report
 
 
 @pytest.mark.slow

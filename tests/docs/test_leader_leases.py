@@ -41,7 +41,7 @@ def test_they_overlap_without_each_rule(rule, capsys):
 @pytest.mark.long
 def test_the_proof_holds_for_any_size():
     proof = example("leader_leases_proof.py")
-    assert "\nproperties: leases_never_overlap\n" in assert_proved(proof).report
+    assert "\nchecked: leases_never_overlap\n" in assert_proved(proof).report
     assert f"with {sum(bool(p.topic) for p in proof.ir.properties)} lemmas" in INDEX
 
 

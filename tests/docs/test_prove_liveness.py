@@ -43,7 +43,9 @@ def test_the_command_of_the_reference_checks_theorems(capsys):
     text = section("reference/proof-language.md", "Theorems with assumptions")
     (command,) = re.findall(r"`ionian (.*?)`", text)
     assert run(command.split()) == 0
-    assert "\nHOLDS  in all fair runs of this scope" in capsys.readouterr().out
+    assert (
+        "\nHOLDS  the theorems are true in all fair runs of this scope" in capsys.readouterr().out
+    )
 
 
 def test_every_operation_of_the_register_ends():

@@ -72,7 +72,7 @@ COMMANDS = {
     "ionian check raft --nodes 3 --terms 2": Command(),
     'ionian break raft --rule "vote once per term"': Command(),
     "ionian check paxos --acceptors 5 --ballots 2": Command(
-        prints=("...", "HOLDS  3 properties, in every reachable state of this scope", "...")
+        prints=("...", "HOLDS  3 properties are true in every reachable state of this scope", "...")
     ),
     "ionian refine impl paxos --nodes 5 --seeds 1": Command(
         prints=("CONFORMS  54 runs match the spec", "...")

@@ -47,8 +47,12 @@ def test_each_command_prints_what_is_shown(spec, transcript, status, tmp_path, m
 @pytest.mark.parametrize(
     ("arguments", "status", "verdict"),
     [
-        ("tickets.py --tickets 2", 0, "HOLDS  1 property, in every reachable state of this scope"),
-        ("channel.py", 0, "HOLDS  1 property, in every reachable state of this scope"),
+        (
+            "tickets.py --tickets 2",
+            0,
+            "HOLDS  1 property is true in every reachable state of this scope",
+        ),
+        ("channel.py", 0, "HOLDS  1 property is true in every reachable state of this scope"),
         ("greedy.py", 1, "VIOLATED  no_ticket_is_lost after 1 step, the fewest possible"),
     ],
     ids=["tickets", "channel", "a variant of another file"],

@@ -94,8 +94,8 @@ def test_a_class_of_the_tests_own_module_is_proved():
     result = assert_proved(LockProof)
     assert result
     assert (result.verdict, result.open, repr(result)) == ("proved", [], "<LockProof: proved>")
-    assert "\ncross-check: no violation in " in result.report
-    assert str(result).endswith("PROVED  for any number of clients\n")
+    assert result.to_json()["cross_check"]["states"] > 0
+    assert "PROVED  the properties hold for any number of clients\n" in str(result)
     assert result.to_json()["verdict"] == "proved"
 
 
@@ -123,7 +123,7 @@ def test_every_other_verdict_fails_with_the_report(spec, options, verdict, detai
 
 def test_one_lemma_is_proved_with_what_it_needs():
     result = assert_proved(LockProof, lemmas=("exclusion",))
-    assert "proved: exclusion, and 1 lemma that this needs" in result.report
+    assert "checked: exclusion, and 1 lemma that this needs" in result.report
 
 
 def test_the_gate_refuses_a_spec_without_an_initial_state():

@@ -49,7 +49,8 @@ def test_the_shipped_proofs_go_through(
     assert {o["result"] for o in found["obligations"]} == {"unsat"}
     assert "any two quorums" in " ".join(found["assumed"])
     out = capsys.readouterr().out
-    assert out.endswith(f"\n\nPROVED  for any cluster size{EXTENT[spec]}\n")
+    verdict = f" PROVED the properties hold for any cluster size{EXTENT[spec]} checked: "
+    assert verdict in " ".join(out.split())
     assert len(out.splitlines()) <= 12, "it fits half a small terminal"
 
 
@@ -114,7 +115,7 @@ def test_a_part_of_a_proof_proves_nothing_by_itself(tmp_path, capsys) -> None:
     assert [(o["action"], o["lemma"]) for o in found["obligations"]] == [
         ("phase_2a", "one_proposal_per_ballot")
     ]
-    *_, assumed, blank, verdict, following = capsys.readouterr().out.splitlines()
+    *_, blank, verdict, assumed, following = capsys.readouterr().out.splitlines()
     assert (assumed, blank) == ("assumed: all lemmas hold before the step", "")
     assert verdict == "PARTLY PROVED  no step of phase_2a breaks one_proposal_per_ballot"
     assert following.startswith("next, ")
@@ -164,14 +165,16 @@ def test_a_lemma_is_proved_with_the_lemmas_that_it_needs(
         {"validity", "defined"},
     )
     out = capsys.readouterr().out
-    assert "\nproved: validity\n" in out
-    assert ("PROVED  without this rule, for any" in " ".join(out.split(" "))) == bool(without)
+    assert "\nchecked: validity\n" in out
+    assert (
+        "PROVED  without this rule, the properties hold for any" in " ".join(out.split(" "))
+    ) == bool(without)
     if not without:
         status, found = proved("paxos", "--property", "agreement", tmp_path=tmp_path)
         assert (status, found["verdict"]) == (0, "proved")
         assert closed(found)
         assert len({o["lemma"] for o in found["obligations"]} - {"defined"}) == 9
-        assert "\nproved: agreement, and 8 lemmas that this needs\n" in capsys.readouterr().out
+        assert "\nchecked: agreement, and 8 lemmas that this needs\n" in capsys.readouterr().out
 
 
 @pytest.mark.slow

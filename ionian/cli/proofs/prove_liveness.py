@@ -11,7 +11,7 @@ from ionian.model_check.prove_liveness.proof import prove_liveness
 from ionian.model_check.shared.process.progress import live_line
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.report.proofs import liveness_proof as report
-from ionian.report.shared.printing import console
+from ionian.report.shared.printing import console, print_next_why
 from ionian.shipped_proofs.liveness import find_liveness_proof
 
 
@@ -33,4 +33,6 @@ def prove_theorems(
         )
     write_json(json_file, proof.to_json())
     report.print_liveness_proof(console(), proof, stats)
+    if proof:
+        print_next_why(console(), reference, proof.theorems[0].name, "--liveness")
     return EXIT_STATUS[proof.verdict]

@@ -83,7 +83,8 @@ def print_thorough_result(
 
 def _meaning(thorough: ThoroughResult) -> str:
     scopes = thorough.scope_list
-    found = f"the properties are true in every reachable state of {counted(len(scopes.entries), 'scope')}"
+    where = counted(len(scopes.entries), "scope")
+    found = f"the properties are true in every reachable state of {where}"
     if scopes.spec.ir.rules and not thorough.untested_rules:
         return f"{found}; each named rule is tested"
     return found

@@ -5,7 +5,7 @@ from __future__ import annotations
 from ionian.model_check.shared.running.trace import Origin, scope_option
 from ionian.model_check.shared.words.wording import counted
 from ionian.spec.language import Protocol
-from ionian.spec.language.types import SeqType, SortType
+from ionian.spec.language.types import SeqType, SortType, sorts_of
 
 
 def size_label(protocol: Protocol | type[Protocol], name: str) -> str:
@@ -21,10 +21,20 @@ def size_label(protocol: Protocol | type[Protocol], name: str) -> str:
 def scope_in_words(origin: Origin) -> str:
     """Such as "3 nodes, 2 terms, 2 log entries". Constants and switches come last, as "f = 1"."""
     protocol, sizes = origin.protocol, origin.scope.sizes
-    sorts = {} if protocol is None else protocol.sort_names()
-    words = [_count(protocol, name, sizes[name]) for name in sorts if protocol and name in sizes]
-    words += [f"{name} = {size}" for name, size in sizes.items() if name not in sorts]
-    return ", ".join(words)
+    counts = {}
+    if protocol is not None:
+        names = (name for name in _sorts_by_first_use(protocol) if name in sizes)
+        counts = {name: _count(protocol, name, sizes[name]) for name in names}
+    others = (f"{name} = {size}" for name, size in sizes.items() if name not in counts)
+    return ", ".join([*counts.values(), *others])
+
+
+def _sorts_by_first_use(protocol: Protocol) -> list[str]:
+    """The first variable of a spec is usually indexed by its nodes, so these come first."""
+    sorts = protocol.sort_names()
+    types = [part for variable in protocol.ir.variables for part in (*variable.keys, variable.type)]
+    used = [name for each in types for name, sort in sorts.items() if sort in sorts_of(each)]
+    return list(dict.fromkeys([*used, *sorts]))
 
 
 def _count(protocol: Protocol, name: str, size: int) -> str:

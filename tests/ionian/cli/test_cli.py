@@ -216,7 +216,7 @@ def test_violation_trace_replay_and_the_way_there(capsys, trace_file, tmp_path):
     out = capsys.readouterr().out
     assert re.search(r"\n  12 .* a3 votes for v1 in ballot 0\n", out)
     assert "At most one value is chosen" in out
-    assert out.endswith("VALID  12 steps of paxos, each checked again\n")
+    assert "VALID  12 steps of paxos were checked again\n" in out
     assert run(["replay", str(trace_file), "--full"]) == 0
     assert "  12  phase_2b(a=a3, m=Accept(ballot=0, value=v1))" in capsys.readouterr().out
     assert run(["check", *BROKEN, "--itf", str(tmp_path / "t.json")]) == 1

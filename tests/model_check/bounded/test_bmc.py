@@ -318,7 +318,10 @@ def test_the_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None
     assert len(itf.parse(itf_file.read_text()).states) == 3
     assert run(["replay", str(itf_file)]) == 0
     assert run(arguments) == 0
-    verdict = "HOLDS  within this scope for 3 steps\n  agreement and stability\n"
+    verdict = (
+        "HOLDS  no run of up to 3 steps in this scope violates a property\n"
+        "scope: 3 values\nchecked: agreement and stability\n"
+    )
     assert f"{verdict}longer behaviours were not checked" in (shown := capsys.readouterr().out)
     assert "clauses" not in shown
     assert run([*arguments, "--stats"]) == 0

@@ -55,7 +55,7 @@ def test_the_page_begins_at_these_steps() -> None:
 
 @pytest.mark.slow
 def test_with_the_rule_nothing_is_violated_from_there() -> None:
-    """Without it, leader completeness is, after 6 steps: see tests/docs/test_bounded_checks.py."""
+    """Without it, leader completeness is, after 6 steps: see report/test_endings.py."""
     protocol = Raft(SCOPE)
     assert bmc(protocol, 6, start=behaviour(protocol)).verdict == "holds"
 

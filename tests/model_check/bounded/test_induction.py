@@ -321,10 +321,7 @@ def test_options_that_do_not_fit_are_refused() -> None:
 def test_the_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     file = tmp_path / "result.json"
     assert run(["induct", "replicated-log", "--json", str(file)]) == 0
-    assert (
-        "HOLDS  within this scope: all 3 properties are inductive together"
-        in capsys.readouterr().out
-    )
+    assert "HOLDS  3 properties together are inductive in this scope" in capsys.readouterr().out
     assert run(["induct", "replicated-log", "--stats"]) == 0
     assert re.search(
         r"^append_only +inductive +\d\.\d\d$", capsys.readouterr().out, flags=re.MULTILINE

@@ -291,7 +291,7 @@ def test_type_invariant_names_the_variable(monkeypatch):
 def test_depth_limit_and_constraints_are_bounds_of_the_verdict():
     result = check(paxos(without=(RULE,)), engine="interpreter", max_depth=3)
     assert (result.verdict, result.depth, result.bounds.max_depth) == ("holds", 3, 3)
-    assert "HOLDS  3 properties, in every state within the bounds above" in text_of(result)
+    assert "HOLDS  3 properties are true in every state within the bounds above" in text_of(result)
     assert "at most 3 steps deep" in text_of(result)
 
 

@@ -42,7 +42,8 @@ def ionian_check(tmp_path, capsys, monkeypatch):
 def test_one_verdict_names_the_scopes_and_the_rules(ionian_check):
     status, report, found = ionian_check(SPEC)
     assert (status, report.count("HOLDS")) == (0, 1)
-    assert "of 2 scopes (--nodes 2; --nodes 4). Together these scopes test all 2 rules" in report
+    assert "of 2 scopes together, these scopes test all 2 rules" in report
+    assert "scope: 2 nodes scope: 4 nodes" in report
     assert "not shown" not in report
     assert report.endswith("--thorough (3 scopes; about 20 s on two cores)")
     assert [each["scope"] for each in found["further_scopes"]] == [{"node": 4}]

@@ -106,7 +106,7 @@ def test_a_refused_step_is_written_and_replayed(
     assert run(["replay", str(file)]) == 0
     out = capsys.readouterr().out
     assert "No step of Voting does what step 7 does" in out
-    assert out.endswith("VALID  7 steps of paxos, each checked again\n")
+    assert "VALID  7 steps of paxos were checked again\n" in out
     shorter = json.loads(file.read_text())
     del shorter["states"][-1]
     file.write_text(json.dumps(shorter))

@@ -134,7 +134,10 @@ def ionian(load_spec, capsys):
 def test_thorough_has_a_row_for_each_scope(ionian, tmp_path):
     status, out = ionian(f"check --thorough --json {tmp_path}/out.json")
     assert (status, out.count(" holds")) == (0, 3)
-    assert "HOLDS in every reachable state of 3 scopes; each named rule is tested" in out
+    assert (
+        "HOLDS the properties are true in every reachable state of 3 scopes; "
+        "each named rule is tested" in out
+    )
     entries = json.loads((tmp_path / "out.json").read_text())["rungs"]
     assert [entry["distinct_states"] for entry in entries] == [3, 9, 80]
 

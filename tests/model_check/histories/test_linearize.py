@@ -137,7 +137,7 @@ def test_a_good_verdict_says_what_it_covers(tmp_path, capsys) -> None:
     path.write_text(WRITES + line(2, "write", [3], 5).replace('"ok"', '"unknown"'))
     assert linearize(str(path)) == 0
     assert (
-        "covered: 3 operations in 0.00 s\n"
+        "checked: 3 operations in 0.00 s\n"
         "1 had no reply, so both cases were allowed: effect or no effect\n"
     ) in capsys.readouterr().out
 

@@ -60,7 +60,7 @@ def test_the_report_says_which_guesses_to_keep(suggested, tmp_path):
     assert "Keep these candidates in Guesses: queue_was_asked\n" in report
     assert "Remove these from Guesses: nobody_waits\n" in report
     assert "@lemma" not in report
-    assert report.endswith("PROVED  for any number of nodes\n")
+    assert "PROVED  the properties hold for any number of nodes\n" in report
     assert is_proved(tmp_path / "kept.py", DESK + GUESSES + NEEDED, "Guesses")
 
 

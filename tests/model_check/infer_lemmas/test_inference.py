@@ -106,7 +106,7 @@ def test_a_lock_service_goes_from_spec_to_proved(tmp_path, capsys):
     capsys.readouterr()
     status, report = suggested(capsys, tmp_path / "lock.py")
     assert status == 0
-    assert report.endswith("PROVED  for any number of nodes\n")
+    assert "PROVED  the properties hold for any number of nodes\n" in report
     assert 1 <= report.count("@lemma") <= 7
     assert max(map(len, report.splitlines())) <= 80
     (tmp_path / "pasted.py").write_text(LOCK + pasted(report))

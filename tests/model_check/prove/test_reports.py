@@ -98,7 +98,9 @@ def words(result):
 def test_a_proof_states_its_assumptions_about_sizes(load_spec):
     result = prove(load_spec(VOTE).Vote)
     conditions = "if len(Node) > 3 * f and the guards of `init` hold"
-    assert f"PROVED for any number of nodes and values, {conditions}" in words(result)
+    assert f"PROVED the properties hold for any number of nodes and values, {conditions}" in words(
+        result
+    )
     stated = ["len(Node) > 3 * f", "`init` requires len(faulty) <= self.f"]
     assert result.to_json()["assumed"] == stated
     assert "B_B_contain_A" in [each["lemma"] for each in result.to_json()["obligations"]]
@@ -189,9 +191,8 @@ def test_a_proof_names_what_its_cross_check_never_saw(load_spec):
 def test_that_is_a_short_note_once_a_witness_is_reached(load_spec):
     witness = "    @witness\n    def over_{0}(self) -> bool: return len(self.decided) > {0}\n"
     result = prove(load_spec(VOTE + "".join(map(witness.format, range(1, 5)))).Vote)
-    before, _, after = words(result).partition("PROVED")
-    assert "never reached in the cross-check: over_1, over_2, 2 more " in before
-    assert "never" not in after
+    assert "never reached in the cross-check: over_1, over_2, 2 more " in words(result)
+    assert all(caveat.routine for caveat in result.caveats if caveat.kind == "never_reached")
     assert any("over_4" in caveat["names"] for caveat in result.to_json()["caveats"])
 
 

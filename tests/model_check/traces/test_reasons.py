@@ -234,13 +234,11 @@ def test_valid_traces_say_what_was_not_checked(
 ) -> None:
     checked([HEADER, *REPLICATION], tmp_path)
     assert run(["trace", "validate", str(tmp_path / "trace.ndjson")]) == 0
-    verdict, monitor, open_question = capsys.readouterr().out.splitlines()
+    verdict, monitor, open_question, following = capsys.readouterr().out.splitlines()
     assert monitor == "monitor: safe with 1 leader, up to commit index 1"
     assert verdict.startswith(f"VALID  {tmp_path / 'trace.ndjson'}: 13 events match the spec")
-    assert (
-        open_question
-        == "Not checked: whether clients are served, and what they read (ionian linearize)."
-    )
+    assert open_question == "not covered: whether clients are served, and what they read"
+    assert following.startswith("next: ionian linearize ")
 
 
 def test_a_line_with_many_entries_and_a_deep_note_is_cut_short(

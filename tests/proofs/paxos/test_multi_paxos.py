@@ -67,11 +67,9 @@ def test_all_properties_and_the_refinement_are_proved(seed, tmp_path, capsys):
     assert (status, found["verdict"], found["not_checked"]) == (0, "proved", [])
     assert len(found["obligations"]) == len(obligations_of(MultiPaxosProof))
     out = " ".join(capsys.readouterr().out.split())
-    assert "properties: agreement, validity, stability, one_lease_holder, " in out
+    assert "checked: agreement, validity, stability, one_lease_holder, " in out
     assert "no_stale_lease_read, refinement of ConsensusLog with and without: leases" in out
-    assert out.endswith(
-        "for any cluster size and number of ballots, slots, times, values and messages"
-    )
+    assert "for any cluster size and number of ballots, slots, times, values and messages " in out
 
 
 def test_the_listing_names_the_proof(capsys):

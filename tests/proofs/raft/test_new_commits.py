@@ -28,7 +28,7 @@ def edited(tmp_path, old, new):
 @pytest.mark.parametrize("file", [FOLLOWER_COMMIT, EVERYONE_LEARNS], ids=["follower", "everyone"])
 def test_the_variant_is_proved_with_all_switches(capsys, file, base):
     text = says(capsys, 0, "prove", f"{file}@{base}")
-    assert "PROVED for any cluster size" in text
+    assert "PROVED the properties hold for any cluster size" in text
     assert "with and without: members, reads, leases" in text
     assert "replaced" not in text
 

@@ -26,14 +26,15 @@ def _wide(monkeypatch):
 )
 def test_a_correct_cluster(command, capsys):
     assert run(["run", *command, "--duration", "2", "--runs", "2"]) == 0
-    verdict, covered, *more, operations, following = capsys.readouterr().out.splitlines()
+    verdict, covered, *more, operations, beyond, following = capsys.readouterr().out.splitlines()
+    assert beyond == "not covered: other seeds"
     features = r"  [1-9]\d* membership changes?; 1 run with leases and drifting clocks"
     expected = {"raft": features, "multi-paxos": "  1 run with leases and clock errors"}
     assert re.fullmatch(expected.get(command[0], ""), "".join(more))
     thing = "key-value store" if "kv" in command else "register"
     assert verdict == f"LINEARIZABLE  2 runs of {command[0]}: clients saw one consistent {thing}"
     assert re.fullmatch(
-        r"covered: \d nodes, [\d,]+ injected faults; afterwards, clients were served", covered
+        r"checked: \d nodes, [\d,]+ injected faults; afterwards, clients were served", covered
     )
     total, *ended = (int(n.replace(",", "")) for n in re.findall(r"[\d,]*\d", operations))
     assert re.fullmatch(
@@ -42,7 +43,7 @@ def test_a_correct_cluster(command, capsys):
     )
     assert total == sum(ended) > ended[0] // 2 > 0
     more = re.fullmatch(
-        r"not covered: other seeds; next: ionian (run .* --duration 2 .*--seed 2 --runs 20)",
+        r"next: ionian (run .* --duration 2 .*--seed 2 --runs 20)",
         following,
     )[1]
     assert run(more.replace("--runs 20", "--runs 1").split()) == 0

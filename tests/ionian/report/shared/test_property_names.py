@@ -32,7 +32,8 @@ def ionian(capsys):
 
 def test_the_paper_comes_first_and_full_has_every_sentence(ionian):
     command = f"check {RAFT} --engine interpreter"
-    assert f" {FIGURE_3} and 6 more (--full lists all) " in ionian(command).partition("HOLDS")[2]
+    others = f"{len(Raft.ir.safety_properties) - 5} more (--full lists all)"
+    assert f" {FIGURE_3} and {others} " in ionian(command).partition("HOLDS")[2]
     full = ionian(f"{command} --full").partition("HOLDS")[2]
     for stated in Raft.ir.safety_properties:
         assert f"{stated.name}: {' '.join(stated.doc.split()[:4])}" in full
@@ -40,7 +41,8 @@ def test_the_paper_comes_first_and_full_has_every_sentence(ionian):
 
 def test_only_what_was_checked_is_named(ionian):
     report = ionian(f"check {RAFT} --engine interpreter --property log_matching")
-    assert "; certified log_matching never reached: " in report
+    assert "; certified scope: " in report
+    assert " checked: log_matching never reached: " in report
 
 
 @pytest.mark.slow

@@ -204,5 +204,7 @@ def test_the_verdict_counts_certified_and_proved_properties(tmp_path, capsys):
     text = cluster(*STEPS, *(claim("invariant", *each) for each in claims))
     (spec := tmp_path / "cluster.py").write_text(text)
     assert run(["check", str(spec), "--eager"]) == 0
-    verdict = "3 properties, in every reachable state of this scope; 1 certified, 2 proved by Z3"
+    verdict = (
+        "3 properties are true in every reachable state of this scope; 1 certified, 2 proved by Z3"
+    )
     assert verdict in " ".join(capsys.readouterr().out.split())

@@ -210,4 +210,4 @@ def test_a_history_on_standard_input(monkeypatch, capsys):
     text = joined([*LINES["history"], json.dumps(OBJECTS["history"][0] | zero_time), "PASS"])
     monkeypatch.setattr(sys, "stdin", io.TextIOWrapper(io.BytesIO(STORED["gzip"](text))))
     assert run(["linearize", "-", "--model", "register"]) == 0
-    assert "skipped: 1 other line, from line 5\ncovered: 4 operations" in capsys.readouterr().out
+    assert "skipped: 1 other line, from line 5\nchecked: 4 operations" in capsys.readouterr().out
