@@ -18,6 +18,7 @@ from itertools import islice
 from typing import Final, TypeVar
 
 from ionian.conformance.cores import variant_for
+from ionian.conformance.counterexamples.places import places_of
 from ionian.conformance.counterexamples.reason import finding_of, reason_of
 from ionian.conformance.counterexamples.shorten import shorten
 from ionian.conformance.oracles.checker import CHECK_OFF
@@ -485,6 +486,7 @@ class Campaign(BaseResult):
             found["seed"] = self.seed
             found["length"] = len(self.failure.play.moves)
             found["minimal"] = self.failure.minimal
+            found["places"] = [place.to_json() for place in places_of(self.failure)]
             found["reproduction"] = self.failure.as_code()
             if isinstance(error, RefinementViolation):
                 found["divergence"] = {"reason": reason_of(error), **error.to_json()}

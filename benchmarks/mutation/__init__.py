@@ -16,4 +16,6 @@ Run `python -m benchmarks.mutation`, after `pip install -e ".[mutation]"`.
 - `exhaustive.py`: tries all mutants, saves the results in `build/mutation`, and prints the table.
 - `finders.json`: for each run, the digests of the mutants that it has found. It is tried first.
 - `harmless.toml`: the survivors by class, each with its reason. They are model-labelled.
+
+`python -m benchmarks.mutation.places` counts the reports that name the mutated function.
 """

@@ -25,9 +25,9 @@ from ionian.conformance.scenarios.outcome import Outcome
 from ionian.conformance.scenarios.runs import Planned, Runs
 
 ENDLESS = "does not end"
-_SECONDS_FOR_A_RUN = 4
+SECONDS_FOR_A_RUN = 4
 """In processor time. The slowest run of the unchanged code takes less than one."""
-_MEMORY = 3 << 30
+MEMORY = 3 << 30
 
 
 @dataclass(frozen=True)
@@ -130,11 +130,11 @@ def _try_here(
     writer: Connection,
 ) -> None:
     """The last message is the result, also if the timer ends this process."""
-    resource.setrlimit(resource.RLIMIT_DATA, (_MEMORY, _MEMORY))
+    resource.setrlimit(resource.RLIMIT_DATA, (MEMORY, MEMORY))
     function.__code__ = mutant.code()
     for run in chosen:
         writer.send(Finding(run.name, ENDLESS))
-        signal.setitimer(signal.ITIMER_PROF, _SECONDS_FOR_A_RUN)
+        signal.setitimer(signal.ITIMER_PROF, SECONDS_FOR_A_RUN)
         try:
             if run is chosen[0]:
                 repeat_assignments(runs.cluster.package())

@@ -67,6 +67,11 @@ def read_finders() -> dict[str, str]:
     return {digest: run for run, digests in finders.items() for digest in digests.split()}
 
 
+def finder_of(mutant: Deletion) -> str:
+    """The name of the run that has found a mutant; empty if none is recorded."""
+    return read_finders().get(_digest(mutant.name.encode()), "")
+
+
 def write_finders(results: Iterable[Result]) -> None:
     """Add the runs of some results to those that are tried first."""
     known = read_finders() | {_digest(r.name.encode()): r.run for r in results if r.run}

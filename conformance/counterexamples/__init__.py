@@ -5,4 +5,6 @@
 - `repeat.py` keeps the meaning of the other events: the same message arrives, and the same timer
   expires.
 - `reason.py` gives the reason in one sentence.
+- `places.py` names the lines of the core that the failure leads to. It replays the short run
+  (`traced_replay.py`) under a tracer that works for any code (`line_trace.py`).
 """

@@ -29,7 +29,7 @@ from ionian.conformance.multi_paxos.leases import Leases
 from ionian.conformance.multi_paxos.mapping import CheckedNode, SpecMessage, slot, stored, translate
 from ionian.conformance.multi_paxos.timers import ElectionTimer
 from ionian.conformance.multi_paxos.variants import CORE
-from ionian.conformance.oracles.checker import HUGE, Cells, WrongEvent
+from ionian.conformance.oracles.checker import HUGE, Cells, Sent, WrongEvent
 from ionian.conformance.oracles.commands import CommandCounts
 from ionian.conformance.oracles.describe import describe_ballot
 from ionian.conformance.oracles.promises import Promises
@@ -115,6 +115,10 @@ class Checker(PaxosChecker):
         """Follow the commands that clients send and nodes forward."""
         self.command_counts.observe(event)
 
+    def records_in(self, message: messages.Message) -> Sent:
+        """The messages of the spec that a node's message represents."""
+        return [*translate(message, self.translation, self._accept_in, self.slots)]
+
     def covered(self) -> set[str]:
         """Whether the nodes have shown their timers, and the false clauses of a variant."""
         return self._shown | self.false_clauses
@@ -164,7 +168,8 @@ class Checker(PaxosChecker):
         if claimed > len(self._chosen):
             raise WrongEvent(
                 f"n{event.host} reports slots up to {claimed} as chosen, but only slots up to "
-                f"{len(self._chosen)} are"
+                f"{len(self._chosen)} are",
+                variable="commit_index",
             )
 
     def _check_ballot(self, event: events.Event, m: messages.Prepare | messages.Accept) -> None:
@@ -179,7 +184,8 @@ class Checker(PaxosChecker):
                     )
                 )
                 if early
-                else f"n{event.host} sent {type(m).__name__}, but its ballot is not on its disk"
+                else f"n{event.host} sent {type(m).__name__}, but its ballot is not on its disk",
+                output=m,
             )
 
     def _check_ready(self, event: events.Event) -> None:
@@ -192,10 +198,10 @@ class Checker(PaxosChecker):
             self._check_applied(host, ready.committed)
         for answer in ready.read_states:
             if wrong := self.reads.misdirected(event.host, answer.context, event.host):
-                raise WrongEvent(wrong, LINEARIZABLE)
+                raise WrongEvent(wrong, LINEARIZABLE, output=answer)
             if wrong := self.reads.wrong(event.host, [answer]):
                 if self._leases is None:
-                    raise WrongEvent(wrong, LINEARIZABLE)
+                    raise WrongEvent(wrong, LINEARIZABLE, output=answer)
                 self._leases.check_answer(event.host, answer, wrong)
 
     def _check_applied(self, host: CheckedNode, committed: Commands) -> None:
@@ -214,7 +220,8 @@ class Checker(PaxosChecker):
         for s, command in enumerate(committed.commands, following):
             if s > len(self._chosen) or self._chosen[s - 1] != self.translation.value(command):
                 raise WrongEvent(
-                    f"n{host.id} applies {command!r} in slot {s}, where it was not chosen"
+                    f"n{host.id} applies {command!r} in slot {s}, where it was not chosen",
+                    variable="commit_index",
                 )
 
     def _accept_in(self, b: Ballot, s: Slot) -> Accept | None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from random import Random
 from typing import Any, ClassVar
 
@@ -55,6 +55,13 @@ class MultiPaxosCluster(cluster.ScriptedCluster):
     checker_class = Checker
     has_variants = True
     refusals = (ProposalRefused,)
+    fields: ClassVar[Mapping[str, Callable[[Any], object]]] = {
+        "max_bal": lambda node: node.max_bal,
+        "max_vote": lambda node: node._log.votes_from(1),
+        "commit_index": lambda node: node.commit_index,
+        "bound_to": lambda node: node._lease_voter.last_vote.ballot,
+        "bound_until": lambda node: node._lease_voter.last_vote.until,
+    }
     brisk: ClassVar[Mapping[str, Any]] = {
         "election_ticks": 2,
         "heartbeat_ticks": 1,

@@ -65,12 +65,15 @@ class Unreadable(IonianError):
 class WrongEvent(Exception):
     """The current event is wrong, and no variable of the spec shows it.
 
-    The checker turns the message into a RefinementViolation.
+    The checker turns the message into a RefinementViolation. `variable` names the node's wrong
+    field, and `output` is its wrong message or answer.
     """
 
-    def __init__(self, wrong: str = "", rule: str = "") -> None:
+    def __init__(
+        self, wrong: str = "", rule: str = "", *, variable: str = "", output: object = None
+    ) -> None:
         super().__init__(wrong)
-        self.rule = rule
+        self.rule, self.variable, self.output = rule, variable, output
 
 
 class RefinementChecker(ABC):
@@ -101,6 +104,10 @@ class RefinementChecker(ABC):
 
     def covered(self) -> Collection[str]:
         """The optional checks that this run has had."""
+        return ()
+
+    def records_in(self, message: Any) -> Sent:
+        """The messages of the spec that a node's message represents."""
         return ()
 
     def undo(self, mark: int) -> list[Step]:

@@ -136,6 +136,8 @@ class RefinementViolation(Exception):
         mapped_refusal: Why the spec forbids the step that a variant's mapping has chosen.
         new_actions: The new actions that could explain the event, each with what to write.
         unwritten: What the disk lacked, if a message has left too early.
+        variable: The field of the node that `note` is about, if there is one.
+        output: Likewise, its message or its answer to a read.
     """
 
     number: int
@@ -154,6 +156,8 @@ class RefinementViolation(Exception):
     mapped_refusal: Refusal | None = None
     new_actions: Mapping[str, str] = field(default_factory=dict)
     unwritten: Unwritten | None = None
+    variable: str = field(default="", kw_only=True)
+    output: object = field(default=None, kw_only=True)
 
     def __str__(self) -> str:
         why = self.note or (self.reason and self.reason.why) or "no step of the spec matches it"

@@ -139,6 +139,7 @@ class PaxosChecker(RefinementChecker):
         except WrongEvent as wrong:
             found = self.describe_violation(event, [], [], str(wrong))
             found.reason = Reason(str(wrong), wrong.rule) if wrong.rule else None
+            found.variable, found.output = wrong.variable, wrong.output
             raise found from None
         except AttributeError as error:
             if path_of(type(error.obj).__module__).partition("/")[0] in OUR_PACKAGES:
@@ -208,6 +209,7 @@ class PaxosChecker(RefinementChecker):
             found.changes = changed_cells(run, stored)
             found.reason = Reason(wrong, "") if wrong else None
             found.unwritten = early.lacks if early else None
+            found.output = early.message if early else None
             if self.mapped is not None:
                 self.mapped.blame(found, getattr(event, "messages", ()))
             raise found

@@ -17,7 +17,7 @@ from typing import Any
 
 from ionian.conformance.mappings.decorators import Kind
 from ionian.conformance.mappings.variants import Variant, last_read
-from ionian.conformance.oracles.checker import HUGE, WrongEvent
+from ionian.conformance.oracles.checker import HUGE, Sent, WrongEvent
 from ionian.conformance.oracles.invariant_sampling import Sampler
 from ionian.conformance.paxos.acceptors import PaxosChecker
 from ionian.conformance.paxos.mapped_steps import MappedSteps
@@ -76,6 +76,11 @@ class Checker(PaxosChecker):
         with suppress(Exception):  # the sampler reports it
             import_module("ionian.proofs.code.paxos.monitor")
 
+    def records_in(self, message: Any) -> Sent:
+        """The messages of the spec that a node's message represents."""
+        record = translate(message, self.translation)
+        return [record] if record else []
+
     def covered(self) -> set[str]:
         """The invariant of the code's proof, and the clauses of a variant."""
         return self.sampler.findings | self.false_clauses
@@ -94,7 +99,8 @@ class Checker(PaxosChecker):
                 chosen = None if host.node is None else host.node.chosen
                 if chosen is not None and chosen not in self._chosen:
                     raise WrongEvent(
-                        f"n{host.id} takes {chosen!r} as chosen, but {self._support(chosen)}"
+                        f"n{host.id} takes {chosen!r} as chosen, but {self._support(chosen)}",
+                        variable="chosen",
                     )
 
     def choose(self, m: Accept) -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Any, ClassVar
 
 from ionian.conformance.paxos.checker import Checker
@@ -18,4 +18,9 @@ class PaxosCluster(cluster.ScriptedCluster):
     checker_class = Checker
     has_variants = True
     has_roles = False
+    fields: ClassVar[Mapping[str, Callable[[Any], object]]] = {
+        "max_bal": lambda node: node.acceptor.state.max_bal,
+        "max_vote": lambda node: node.acceptor.state.max_vote,
+        "chosen": lambda node: node.chosen,
+    }
     brisk: ClassVar[Mapping[str, Any]] = {"retry_ticks": 1, "backoff_ticks": 1}

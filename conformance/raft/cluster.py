@@ -54,6 +54,16 @@ class RaftCluster(cluster.ScriptedCluster):
     checker_class = Checker
     has_variants = True
     refusals = (ProposalRefused,)
+    fields: ClassVar[Mapping[str, Callable[[Any], object]]] = {
+        "current_term": lambda node: node.current_term,
+        "voted_for": lambda node: node.voted_for,
+        "role": lambda node: node.role,
+        "commit_index": lambda node: node.commit_index,
+        "members": lambda node: node.members,
+        "votes": lambda node: node.votes,
+        "log": lambda node: (node.log.last_index, node.log.last_term),
+        "match_index": lambda node: [p.match_index for p in node.progress.values()],
+    }
     brisk: ClassVar[Mapping[str, Any]] = {"election_ticks": 2, "pre_vote": False}
     weights: ClassVar[Mapping[str, float]] = {
         **cluster.ScriptedCluster.weights,

@@ -70,6 +70,8 @@ class ScriptedCluster(AdaptableCluster):
     """The required settings, which shrinking must keep."""
     brisk: ClassVar[Mapping[str, Any]] = {}
     """The settings with which a run needs few events."""
+    fields: ClassVar[Mapping[str, Callable[[Any], object]]] = {}
+    """How to read each variable from a node's memory. Only the report of a failure does that."""
     weights: ClassVar[Mapping[str, float]] = {
         "message": 50,
         "write": 27,

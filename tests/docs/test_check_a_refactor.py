@@ -39,10 +39,8 @@ WRONG_PAXOS = ("impl/paxos/acceptor.py", *ROUNDS)
 
 # The parts of the reports that the tutorial leaves out.
 EXPLANATION = """\
-The run, shortened from 201 events to 11, of which 5 are shown:
+The run, shortened from 201 events to 11, of which 3 are shown:
   ...
-  n2 receives RequestVote(term=1) from n1
-  ... n2 has written, sends VoteReply to n1
   n1 receives VoteReply(term=1, vote_granted=True) from n2; n1 becomes leader
   n1 starts to write, sends AppendEntries to n2
   n1 has written
@@ -53,7 +51,9 @@ The spec forbids it at spec/raft.py:{line}:
   self.has_quorum(n, Set({p for p in Node if p == n or i <= self.match_index[n,
     p]})) is false
   with self.match_index[n, p] = {n1: 0, n2: 0}, n = n1, i = 1
-
+impl/raft/state.py:N, in State.commit_to: last changed commit_index
+impl/raft/replication.py:N, in advance_commit: marks the broken rule
+impl/raft/core.py:N, in Raft.advance: handled the end of a write
 Check: refinement (safety)
 n1 committed entry 1"""
 PROGRAM = """\
@@ -156,6 +156,8 @@ def test_the_wrong_refactor_is_shown_as_printed(ionian, change, example, start):
     arguments, shown = example
     status, printed = ionian(change, arguments)
     assert status == 1
+    # The lines of the core move with each edit of a comment.
+    shown, printed = (re.sub(r"\d+(?=, in )", "N", text) for text in (shown, printed))
     assert_shown(shown, printed)
     assert printed.startswith(start.replace("{line}", str(line_of_the_commit_rule()))), printed
 

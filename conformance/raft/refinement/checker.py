@@ -15,7 +15,7 @@ from operator import attrgetter
 from typing import Any
 
 from ionian.conformance.mappings.variants import Variant
-from ionian.conformance.oracles.checker import CHECK_OFF, HUGE, RefinementChecker, WrongEvent
+from ionian.conformance.oracles.checker import CHECK_OFF, HUGE, RefinementChecker, Sent, WrongEvent
 from ionian.conformance.oracles.checks import (
     liveness,
 )
@@ -174,6 +174,10 @@ class Checker(RefinementChecker):
         with suppress(Exception):  # the sampler reports it
             import_module("ionian.proofs.code.raft.monitor")
             import_module("ionian.proofs.code.raft.world").durable_raft()
+
+    def records_in(self, message: messages.Message) -> Sent:
+        """The messages of the spec that a node's message represents."""
+        return [*self.translation.translate_all([message])]
 
     def covered(self) -> set[str]:
         """What was checked: kinds of beliefs, the monitor, and the invariant of the code."""
@@ -436,6 +440,7 @@ class Checker(RefinementChecker):
     ) -> RefinementViolation:
         self.search.refusals.clear()
         found = self._violation(t, self.run.mark(), event, note=str(error), number=number)
+        found.variable, found.output = error.variable, error.output
         if error.rule:
             found.reason = Reason(str(error), error.rule)
         return found

@@ -110,7 +110,8 @@ def entries_of(node: RaftNode, first: int, last: int) -> Entries:
         more = log.entries(found.last_index + 1, last, 1 << 60)
         if not more.terms:
             raise WrongEvent(
-                f"a log that ends at {node.log.last_index} returns no entry {found.last_index + 1}"
+                f"a log that ends at {node.log.last_index} returns no entry {found.last_index + 1}",
+                variable="log",
             )
         found = Entries(first, found.terms + more.terms, found.commands + more.commands)
     return Entries(found.first_index, found.terms[:], found.commands[:])

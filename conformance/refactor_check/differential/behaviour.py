@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, fields, replace
 from functools import partial
 from typing import Any, ClassVar
 
 from ionian.conformance.counterexamples.shorten import shorten
+from ionian.conformance.counterexamples.traced_replay import TracedEvent, TracedReplay
 from ionian.conformance.refactor_check.coverage.extent import Extent
 from ionian.conformance.refactor_check.coverage.probes import Probes
 from ionian.conformance.refactor_check.differential.paired_hosts import (
@@ -92,8 +93,7 @@ class Behaviour:
 
     def shorten_example(self, runs: Runs) -> None:
         """Replace the examples by one short run. Ctrl-C ends the search early."""
-        make = _paired(runs.cluster, _Search(self.old))
-        make.hurried = True  # the search needs no checker
+        make = self._until_difference(runs.cluster)
         for example in self.examples:
             play = replace(example.play, make=make)
             error, _ = play.replay()
@@ -102,6 +102,16 @@ class Behaviour:
                 assert isinstance(found.error, _Differs), "the shorter run fails in the same way"
                 self.examples = [Example(found.error.difference, found.play, example.length, True)]
                 return
+
+    def up_to_difference(self, play: Play, files: Collection[str]) -> list[TracedEvent]:
+        """The events of the first node whose output differs in a run; none if no output does."""
+        replay = TracedReplay(replace(play, make=self._until_difference(play.make)), files)
+        return replay.of_failing_node() if isinstance(replay.error, _Differs) else []
+
+    def _until_difference(self, plain: type[ScriptedCluster]) -> type[ScriptedCluster]:
+        make = _paired(plain, _Search(self.old))
+        make.hurried = True  # the comparison needs no checker
+        return make
 
     def end_run(self, play: Callable[[], Play], reason: Difference | Obstacle) -> None:
         """A run cannot be compared any further."""

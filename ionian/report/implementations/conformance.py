@@ -11,6 +11,13 @@ from typing import Any
 
 from rich.console import Console
 
+from ionian.conformance.counterexamples.places import (
+    MAX_PLACES,
+    REJECTIONS,
+    Place,
+    constructor_without_field,
+    places_of,
+)
 from ionian.conformance.counterexamples.reason import check_line, decisive_refusal, reason_of
 from ionian.conformance.oracles.checker import REFINEMENT
 from ionian.conformance.oracles.checks import (
@@ -22,7 +29,7 @@ from ionian.conformance.oracles.liveness import Stuck
 from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.scenarios.outcome import Failure
 from ionian.conformance.scenarios.replay import Effect, Play, as_call
-from ionian.impl import paxos, raft
+from ionian.impl import paxos
 from ionian.impl.host.events import ChangeMembers, Deliver, Transfer
 from ionian.impl.raft import messages as raft_messages
 from ionian.model_check.shared.explaining.refusal import Refusal
@@ -47,7 +54,6 @@ _FRAME = 9
 _FEWEST_EVENTS, _MAX_EVENTS = 3, 8
 """The number of lines for the last events. Earlier events are only counted."""
 _DIFFERENCES = 2
-_FRAMES = 3
 _PRINTED = 3
 
 
@@ -153,10 +159,12 @@ def print_failure(
     if failure.global_state:
         put(out, f"All clusters of this seed share {failure.global_state}.", 0)
         most_events = min(most_events, _FEWEST_EVENTS)
+    has_traceback = not isinstance(error, (RefinementViolation, *REJECTIONS))
+    places = constructor_without_field(failure) if has_traceback else places_of(failure)
     if full:
         _print_code(out, failure)
     elif failure.play.moves:
-        _print_events(out, failure, most_events, SCREEN - reserved)
+        _print_events(out, failure, most_events, SCREEN - reserved, places)
     if isinstance(error, Stuck) and error.since:  # the call that repeats this is `recover`
         put(out, "clients are served until this happens:", 2)
         for line in error.since:
@@ -166,16 +174,23 @@ def print_failure(
         _print_stuck(out, failure.play, error)
         return
     if not isinstance(error, RefinementViolation):
+        _print_places(out, places)
         _print_check(out, failure.check)
-        _print_error(out, error)
+        _print_error(out, error, MAX_PLACES - len(places))
         return
     if full:
         _print_state(out, failure, error)
+        _print_places(out, places)
     else:
-        _print_evidence(out, error)
+        _print_evidence(out, error, places)
     _print_check(out, failure.check)
     put(out, f"{capitalized(reason_of(error))}.", 0, style="bold")
     print_new_actions(out, error.new_actions.values())
+
+
+def _print_places(out: Console, places: Sequence[Place]) -> None:
+    for place in places:
+        put(out, str(place), 0)
 
 
 def _print_check(out: Console, check: Check) -> None:
@@ -200,7 +215,9 @@ def _print_code(out: Console, failure: Failure) -> None:
         out.print(line, soft_wrap=True)
 
 
-def _print_events(out: Console, failure: Failure, most: int, screen: int) -> None:
+def _print_events(
+    out: Console, failure: Failure, most: int, screen: int, places: Sequence[Place]
+) -> None:
     """Print the last events up to the one that diverges. Equal events in a row take one line.
 
     The reason may refer to a transfer or a membership change. So each node's last ones are always
@@ -223,7 +240,7 @@ def _print_events(out: Console, failure: Failure, most: int, screen: int) -> Non
     settings = [item for item in play.settings.items() if item[0] not in usual]
     limits = [move[1:] for move in play.moves if move[0] == "limit"]
     unusual = [describe_setting(name, value) for name, value in (*settings, *limits)]
-    room = max(_FEWEST_EVENTS, screen - _FRAME - _evidence_lines(failure.error, out.width))
+    room = max(_FEWEST_EVENTS, screen - _FRAME - _evidence_lines(failure.error, places, out.width))
     lines = _event_lines(effects, groups)
     operations = _operations(groups, needs_all=failure.minimal)
     if failure.minimal:
@@ -342,9 +359,9 @@ def _print_stuck(out: Console, play: Play, error: Stuck) -> None:
     put(out, f"{capitalized(name_nodes(str(error)))}.{more}", 0, style="bold")
 
 
-def _print_error(out: Console, error: Exception) -> None:
+def _print_error(out: Console, error: Exception, most_frames: int = MAX_PLACES) -> None:
     """Print the exception that the implementation raised, and its place."""
-    rejected = isinstance(error, (paxos.MessageError, raft.MessageError))
+    rejected = isinstance(error, REJECTIONS)
     if not rejected:
         frames = [
             frame
@@ -353,7 +370,7 @@ def _print_error(out: Console, error: Exception) -> None:
         ]
         while frames[1:] and not is_users(frames[0].filename):
             del frames[0]  # how the event got to the node says nothing
-        for frame in frames[-_FRAMES:]:
+        for frame in frames[-most_frames:]:
             put(
                 out,
                 f"{shown_place(frame.filename, frame.lineno or 0)}, in {frame.name}: {frame.line}",
@@ -367,18 +384,20 @@ def _print_error(out: Console, error: Exception) -> None:
     put(out, f"{head}: {name_nodes(str(error))}", 0, style="bold")
 
 
-def _evidence_lines(error: Exception, width: int) -> int:
+def _evidence_lines(error: Exception, places: Sequence[Place], width: int) -> int:
     """How many lines are printed between the events and the reason."""
     file = io.StringIO()
     if isinstance(error, RefinementViolation):
-        _print_evidence(console(file, width=width), error)
+        _print_evidence(console(file, width=width), error, places)
         print_new_actions(console(file, width=width), error.new_actions.values())
+    else:
+        _print_places(console(file, width=width), places)
     _print_check(console(file, width=width), check_of(error))
     return file.getvalue().count("\n")
 
 
-def _print_evidence(out: Console, d: RefinementViolation) -> None:
-    """Print the differences, and the guard that forbids them."""
+def _print_evidence(out: Console, d: RefinementViolation, places: Sequence[Place]) -> None:
+    """Print the differences, the guard that forbids them, and the places in the code."""
     differences = list(dict.fromkeys(map(str, d.differences)))
     refusal = decisive_refusal(d)
     if refusal is None and d.reason is None and not d.note:
@@ -392,7 +411,9 @@ def _print_evidence(out: Console, d: RefinementViolation) -> None:
     beside_the_spec = bool(d.note and d.reason and not differences) and check_of(d) is REFINEMENT
     if refusal is None and (beside_the_spec or not d.note):
         _print_rule(out, d)
-    if differences or refusal is not None or d.place or beside_the_spec:
+    if places:
+        _print_places(out, places)
+    elif differences or refusal is not None or d.place or beside_the_spec:
         out.print()
 
 

@@ -51,7 +51,11 @@ class Lease:
         is_own = (after.current_term, after.commit_index) in self._made
         if is_own and after.commit_index > before.commit_index and waited < self._wait - _ROUNDING:
             wrong = f"{self._name} commits {waited:.2f} ticks after it saw its last old entry"
-            raise WrongEvent(f"{wrong}, whose lease may last for {self._wait:.2f}", _WAIT)
+            raise WrongEvent(
+                f"{wrong}, whose lease may last for {self._wait:.2f}",
+                _WAIT,
+                variable="commit_index",
+            )
 
     def left(self, now: float, view: View, decided: int = 0) -> float:
         """For how many ticks a leader's lease lasts. It is negative if there is none.

@@ -123,4 +123,4 @@ class Changes:
 
 def _mismatch(claim: str, found: Members, right: Members, rule: str) -> WrongEvent:
     wrong = f"{claim} {describe_members(found)}, but its log has {describe_members(right)}"
-    return WrongEvent(wrong, rule)
+    return WrongEvent(wrong, rule, variable="members" if rule in (_LATEST, _JOINT) else "")

@@ -148,21 +148,21 @@ class Beliefs:
         for voter in belief.votes if role is spec.Role.CANDIDATE else ():
             if self._numbering.node(voter) not in run.peek("votes_granted", node):
                 wrong = f"n{n} counts a vote of n{voter} in term {belief.term}"
-                raise WrongEvent(f"{wrong}, but has received none", _OF_VOTES)
+                raise WrongEvent(f"{wrong}, but has received none", _OF_VOTES, variable="votes")
         for peer, index in belief.matches.items() if role is spec.Role.LEADER else ():
             known = run.peek("match_index", node, self._numbering.node(peer))
             if index > known and peer != n:
                 wrong = f"n{n} believes that n{peer} holds its log up to entry {index}"
                 right = f"only entries up to {known}" if known else "nothing"
                 right = f"n{peer} has acknowledged {right} in term {belief.term}"
-                raise WrongEvent(f"{wrong}, but {right}", _OF_MATCHES)
+                raise WrongEvent(f"{wrong}, but {right}", _OF_MATCHES, variable="match_index")
 
     def compare_own_copy(self, n: int, written: int) -> None:
         """Raise WrongEvent if a leader's commit needs a copy that is not on its disk."""
         counted = self._run.peek("counted", self._numbering.node(n))
         if counted > written:
             wrong = f"n{n} counted its own copy of entry {counted} before it had written the entry"
-            raise WrongEvent(wrong, OWN_COPY)
+            raise WrongEvent(wrong, OWN_COPY, variable="commit_index")
 
     def _read(self, kind: str, node: Raft, read: Callable[[Any], dict[int, Any]]) -> dict[int, Any]:
         """A value for each peer. It is empty if the node stores this kind under other names."""

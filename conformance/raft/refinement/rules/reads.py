@@ -131,7 +131,7 @@ class Reads(reads.Reads):
     def _check(self, n: int, answer: ReadState, receiver: int) -> None:
         self.waiting[n].pop(answer.context, None)
         if misdirected := self.misdirected(n, answer.context, receiver):
-            raise WrongEvent(misdirected, _TO_THE_READER)
+            raise WrongEvent(misdirected, _TO_THE_READER, output=answer)
         read = self._reads.get(answer.context)
         answers = f"n{n} answers {answer.context!r}"
         if read is None:
@@ -140,15 +140,17 @@ class Reads(reads.Reads):
         if -inf < read.lease_left < 0:
             ended = f". The lease had ended {-read.lease_left:.2f} ticks before"
         if wrong := self.wrong(n, [answer]):
-            raise WrongEvent(wrong + ended, _CONFIRMED if ended else reads.LINEARIZABLE)
+            raise WrongEvent(
+                wrong + ended, _CONFIRMED if ended else reads.LINEARIZABLE, output=answer
+            )
         heard = self.waiting.keys() - self._unheard(n, answer.context)
         confirmed = any(decides(members, heard) for members in read.configurations)
         if not read.allowed or not (confirmed or read.lease_left >= 0):
             wrong = f"{answers}, but no quorum has confirmed the leader"
-            raise WrongEvent(wrong + ended, _CONFIRMED)
+            raise WrongEvent(wrong + ended, _CONFIRMED, output=answer)
         if answer.read_index > self.highest_commit:
             wrong = f"{answers} at index {answer.read_index}, which is not committed"
-            raise WrongEvent(wrong, _COMMITTED)
+            raise WrongEvent(wrong, _COMMITTED, output=answer)
 
     def _could_commit(self, context: bytes, nodes: frozenset[int]) -> bool:
         read = self._reads[context]
