@@ -5,6 +5,7 @@ if both abstract states are equal, or if the abstract protocol has a step from t
 second. The abstract protocol's own actions decide that, and nothing else is assumed of it.
 
 - `check.py`: safety and liveness at one scope.
+- `default_reductions.py`: when a Python call without options gets the spec's reductions.
 - `schedule.py`: runs all the work of one check, on one clock.
 - `program_text.py`: the program that a check runs.
 - `default_check.py`: the default scope together with the spec's further small scopes.

@@ -7,7 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import replace
+from functools import partial
 
+from ionian.model_check.checking.default_reductions import reduced_if_needed
 from ionian.model_check.checking.rule_evidence import with_rule_evidence
 from ionian.model_check.checking.schedule import run_schedule
 from ionian.model_check.checking.witness_runs import with_witness_runs
@@ -22,6 +24,7 @@ from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.liveness.with_safety import explore_with_liveness
 from ionian.model_check.shared.loading.scope_limits import searchable
 from ionian.model_check.shared.running.evaluation import DEADLOCK
+from ionian.model_check.shared.running.python_advice import with_python_notes
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.verdicts.verdict import (
     check_names,
@@ -36,10 +39,10 @@ def check(
     protocol: Protocol | type[Protocol],
     *,
     engine: str = "native",
-    symmetry: bool = False,
-    eager: bool = False,
-    cover: bool = False,
-    boxes: bool = False,
+    symmetry: bool | None = None,
+    eager: bool | None = None,
+    cover: bool | None = None,
+    boxes: bool | None = None,
     rounds: bool | None = None,
     diagrams: bool | None = False,
     certify: bool = True,
@@ -80,6 +83,8 @@ def check(
 
     Reductions:
 
+    - If none of the four flags is given, there are none, unless the spec's `thorough_scopes` say
+      that the scope needs its `default_reductions`. `eager=False` insists on the plain search.
     - `eager` turns on partial-order reduction and drops dead messages
       (`explore/prepare/reduction/messages.py`). Deadlocks are then not checked.
     - `cover` includes `eager`, and skips states that a state with more messages subsumes. With
@@ -112,10 +117,10 @@ def check(
     check_names("search", (search,), ("breadth-first", "depth-first"))
     options = Options(
         engine=engine,
-        symmetry=symmetry,
-        eager=eager,
-        cover=cover,
-        boxes=boxes,
+        symmetry=bool(symmetry),
+        eager=bool(eager),
+        cover=bool(cover),
+        boxes=bool(boxes),
         rounds=rounds,
         diagrams=diagrams,
         certify=certify,
@@ -132,8 +137,13 @@ def check(
         start=None if start is None else (start.states[-1],),
         progress=progress and may_wait(progress),
     )
-    request = request_for(protocol, options)
-    return _answer(replace(request, on=on, start=start, prover=prover, walks=walks), rule_evidence)
+    protocol, answer = searchable(protocol), partial(_answer, rule_evidence=rule_evidence)
+    with with_python_notes(protocol):
+        request = request_for(protocol, options)
+        request = replace(request, on=on, start=start, prover=prover, walks=walks)
+        if all(flag is None for flag in (symmetry, eager, cover, boxes)):
+            return reduced_if_needed(request, answer)
+        return answer(request)
 
 
 def _answer(request: Request, rule_evidence: bool) -> Result:

@@ -16,7 +16,7 @@ from ionian.model_check.prove.on_demand import prover
 from ionian.model_check.shared.loading.scope_limits import searchable
 from ionian.platforms.engine_lock import exclusive
 from ionian.report.model_checking.check import print_result
-from ionian.report.shared.printing import console
+from ionian.report.shared.printing import advice_in_python, console
 from ionian.spec.language import Protocol, Scope
 
 
@@ -52,6 +52,7 @@ def assert_holds(
             f"Raise the scope, or allow it: unreached={missed}"
         )
         text = io.StringIO()
-        print_result(console(text), result)
+        with advice_in_python(protocol):
+            print_result(console(text), result)
         raise AssertionError(f"{protocol!r}: {found}\n\n{text.getvalue()}")
     return result

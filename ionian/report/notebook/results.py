@@ -21,7 +21,7 @@ from ionian.report.counterexamples.recording import renamed
 from ionian.report.implementations import histories, traces
 from ionian.report.model_checking import check
 from ionian.report.notebook.cell import Cell
-from ionian.report.shared.printing import console, print_origin, put
+from ionian.report.shared.printing import advice_in_python, console, print_origin, put
 
 
 def as_text(result: Shown) -> str:
@@ -41,9 +41,11 @@ def as_html(result: Shown) -> str:
 def _print(out: Console, result: Shown) -> None:
     match result:
         case RefinementResult():
-            check.print_refinement(out, result, full=False, stats=False)
+            with advice_in_python(result.origin.protocol):
+                check.print_refinement(out, result, full=False, stats=False)
         case Result():
-            check.print_result(out, result)
+            with advice_in_python(result.origin.protocol):
+                check.print_result(out, result)
         case Simulation():
             check.print_simulation(out, result)
         case Trace():

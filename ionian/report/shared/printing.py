@@ -5,12 +5,15 @@ from __future__ import annotations
 import re
 import sys
 import textwrap
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import contextmanager
+from contextvars import ContextVar
 from typing import IO
 
 from rich.console import Console
 from rich.text import Text
 
+from ionian.model_check.shared.running.python_advice import in_python
 from ionian.model_check.shared.running.trace import Origin
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, BaseResult, EngineResult
 from ionian.model_check.shared.words.caveats import Caveat
@@ -24,10 +27,28 @@ from ionian.report.shared.caveats import (
 )
 from ionian.report.shared.size_labels import scope_in_words
 from ionian.report.shared.terminal import TextConsole, visible
+from ionian.spec.language import Protocol
 
 _COLOURS = {0: "green", 1: "red", 3: "yellow"}
 """The colour of a verdict, by its exit status."""
 _NO_BREAK = "\N{NO-BREAK SPACE}"
+
+_python_caller: ContextVar[Protocol | None] = ContextVar("checked from Python", default=None)
+
+
+@contextmanager
+def advice_in_python(protocol: Protocol | None) -> Iterator[None]:
+    """Let the body's report about a protocol name arguments of `check` instead of options."""
+    token = _python_caller.set(protocol)
+    try:
+        yield
+    finally:
+        _python_caller.reset(token)
+
+
+def _for_caller(text: str) -> str:
+    protocol = _python_caller.get()
+    return _as_shown(text if protocol is None else in_python(text, protocol))
 
 
 def console(
@@ -60,7 +81,7 @@ def put(out: Console, text: str, indent: int, *, first: int | None = None, style
     """
     start = " " * (indent if first is None else first)
     wrapped = textwrap.wrap(
-        re.sub(r"(--[a-z-]+) (?=\d)", rf"\1{_NO_BREAK}", _as_shown(text)),
+        re.sub(r"(--[a-z-]+) (?=\d)", rf"\1{_NO_BREAK}", _for_caller(text)),
         out.width,
         initial_indent=start,
         subsequent_indent=" " * (indent + 2),
@@ -132,7 +153,7 @@ def print_findings(out: Console, caveats: Iterable[Caveat]) -> None:
 
 def print_verdict(out: Console, verdict: str, where: str) -> None:
     """Print a verdict with its meaning, wrapped between words."""
-    for line in verdict_line(verdict, _as_shown(where)).wrap(out, out.width):
+    for line in verdict_line(verdict, _for_caller(where)).wrap(out, out.width):
         line.rstrip()
         out.print(line)
 

@@ -188,11 +188,33 @@ def quick_scopes(spec: type[Protocol]) -> list[Scope]:
 
 def is_known_slow(protocol: Protocol) -> bool:
     """Whether the spec, or one that it extends, lists a time for a scope that is no larger."""
+    entries = (entry for each in _lists_of_bases(protocol) for entry in each.entries)
+    return any(_is_no_larger(entry, protocol) for entry in entries if entry.seconds)
+
+
+def needs_reductions(protocol: Protocol) -> bool:
+    """Whether the spec, or one that it extends, lists a scope that is no larger as needing them.
+
+    A list says so by marking only other scopes as `unreduced`.
+    """
+    if "eager" not in protocol.default_reductions:
+        return False
+    for each in _lists_of_bases(protocol):
+        if known := [entry.scope for entry in each.entries if entry.unreduced]:
+            is_known = any(each.includes(scope, protocol.scope) for scope in known)
+            others = (entry for entry in each.entries if not entry.unreduced)
+            return not is_known and any(_is_no_larger(entry, protocol) for entry in others)
+    return False
+
+
+def _lists_of_bases(protocol: Protocol) -> Iterator[ScopeList]:
     bases = filter(scope_list_name, type(protocol).__mro__)
-    lists = (ScopeList.of(base) for base in bases if issubclass(base, Protocol))
-    slow = (entry.scope.sizes for each in lists for entry in each.entries if entry.seconds)
+    return (ScopeList.of(base) for base in bases if issubclass(base, Protocol))
+
+
+def _is_no_larger(entry: ThoroughScope, protocol: Protocol) -> bool:
     own = protocol.scope.sizes
-    return any(all(own.get(name, 0) >= sizes[name] for name in sizes) for sizes in slow)
+    return all(own.get(name, 0) >= size for name, size in entry.scope.sizes.items())
 
 
 def _owners(spec: type[Protocol]) -> Iterator[type]:

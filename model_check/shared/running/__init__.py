@@ -6,5 +6,6 @@
 - `scope_bounds.py`, `switches.py`: what is beyond the scope, and what the scope has turned off.
 - `fairness.py`, `lassos.py`: fairness conditions, and loops that violate liveness.
 - `effects.py`, `history.py`: what an action writes, and which history variables a search ignores.
+- `python_advice.py`: the options in a check's advice, as arguments in Python.
 - `derived.py`: an instance of a class that a check has derived from a protocol.
 """

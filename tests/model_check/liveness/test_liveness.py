@@ -332,7 +332,7 @@ class Alarm(Clock):
 def test_a_premise_that_is_never_true_is_named_in_the_verdict() -> None:
     with pytest.raises(AssertionError) as raised:
         assert_holds(Alarm, properties=("it_rings",))
-    assert " first condition never true: it_rings (raise --hours)" in " ".join(
+    assert " first condition never true: it_rings (raise the scope's `hour`)" in " ".join(
         str(raised.value).split()
     )
     assert_holds(Alarm, properties=("it_rings",), unreached=["it_rings"])

@@ -1,0 +1,79 @@
+"""Chooses the reductions for a Python caller who has chosen none.
+
+The plain search is the better one wherever it ends: it checks deadlocks, counts every state, and
+finds a shortest counterexample. Its first levels seldom tell whether it will end. So only a scope
+that the spec lists as too large for it gets the spec's `default_reductions`. A variant may still
+fail early there, or have few states, so it gets a trial of the plain search first.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Callable
+from dataclasses import replace
+
+from ionian.model_check.explore.common import effort
+from ionian.model_check.explore.common.estimate import estimate
+from ionian.model_check.explore.common.scope_lists import needs_reductions
+from ionian.model_check.explore.common.stages import Cause, Request
+from ionian.model_check.explore.common.temporal import wanted
+from ionian.model_check.explore.confirm.result import Fallback, Result
+from ionian.model_check.explore.confirm.unused_reductions import unused_reductions
+from ionian.model_check.explore.prepare.stage import prepare
+from ionian.model_check.shared.process.time_limit import one_clock
+from ionian.model_check.shared.running.evaluation import DEADLOCK
+from ionian.spec.language.errors import is_shipped
+
+TRIAL_SECONDS, _BRIEF_TRIAL_SECONDS = 1.5, 0.1
+"""Nominal seconds: about a million states for a variant, and fewer for a shipped spec itself."""
+MAX_STATES = 200_000_000
+"""The plain search answers if it is expected to end within this number, which takes minutes."""
+_TOO_LARGE = Fallback("breadth-first", Cause.METHOD, "the scope needs the spec's reductions")
+
+
+def reduced_if_needed(request: Request, answer: Callable[[Request], Result]) -> Result:
+    """The answer to a request without reductions, or with them if it would not end otherwise."""
+    protocol = request.protocol
+    if not needs_reductions(protocol) or _is_for_plain_search(request):
+        return answer(request)
+    is_known = is_shipped(protocol.ir.place.file) and not protocol.without
+    with one_clock():
+        with effort.beside(effort.limit(_BRIEF_TRIAL_SECONDS if is_known else TRIAL_SECONDS)):
+            trial = answer(request)
+        if trial.stopped != effort.EFFORT_SPENT:
+            return trial
+        reduced = answer(_reduced(request))
+        if not reduced.stopped and _plain_states(trial.levels, reduced) <= MAX_STATES:
+            plain = answer(request)
+            if plain.stopped in ("", "interrupted"):
+                return plain
+    lost = trial.total_seconds + reduced.abandoned_seconds
+    return replace(reduced, fallbacks=(_TOO_LARGE, *reduced.fallbacks), abandoned_seconds=lost)
+
+
+def _is_for_plain_search(request: Request) -> bool:
+    """Whether the caller has bounded the search, chosen its kind, or needs all its states."""
+    options = request.options
+    is_bounded = options.max_depth is not None or options.constraints or options.start
+    is_chosen = options.engine != "native" or options.diagrams is not False
+    needs_all = DEADLOCK in (options.properties or ()) or wanted(request.protocol, options)
+    return bool(is_bounded or is_chosen or options.save or request.on or needs_all)
+
+
+def _reduced(request: Request) -> Request:
+    """The request with the command's defaults, as far as they apply."""
+    declared, usable = request.protocol.default_reductions, unused_reductions(prepare(request))
+    options = replace(request.options, symmetry="symmetry" in declared and "--symmetry" in usable)
+    if "--eager" in usable:
+        options = replace(options, boxes=True, deadlock=False).with_implied_flags()
+    return replace(request, options=options)
+
+
+def _plain_states(levels: list[int], reduced: Result) -> float:
+    """Roughly the states that the plain search needs for the same verdict."""
+    if expected := estimate(levels):
+        return expected[1]
+    if reduced.trace is None or len(levels) < 2:
+        return math.inf
+    growth, left = levels[-1] / levels[-2], len(reduced.trace.steps) + 1 - len(levels)
+    return math.prod([growth] * left, start=sum(levels))

@@ -1,0 +1,98 @@
+"""A Python call without options ends, and keeps the plain search wherever that ends too."""
+
+import inspect
+import re
+
+import pytest
+
+from ionian import IonianError, Scope, action, assert_holds, check, require
+from ionian.model_check.checking import default_reductions
+from ionian.model_check.explore.common.scope_lists import needs_reductions
+from ionian.model_check.shared.running import python_advice
+from ionian.spec.paxos import Paxos
+from ionian.spec.raft import Node, Raft
+from ionian.spec.raft_family.deployed_raft import DeployedRaft
+
+SMALL = Scope(node=3, term=2, index=1, value=1)
+
+
+class Stuck(Raft, variant=True):
+    dropped_actions = ("restart",)
+
+    @action
+    def timeout(self, n: Node) -> None:
+        require(self.current_term[n] > 0)
+        super().timeout(n)
+
+
+def figures(result):
+    return result.verdict, result.property, result.distinct_states, result.properties
+
+
+def test_only_a_listed_scope_and_larger_ones_need_reductions():
+    assert all(map(needs_reductions, [Raft(), Raft(SMALL.replace(node=5)), DeployedRaft()]))
+    smaller = [Raft(SMALL.replace(term=1)), Raft(SMALL.replace(node=2, index=2)), Paxos()]
+    assert not any(map(needs_reductions, smaller))
+
+
+@pytest.mark.slow
+def test_a_large_scope_is_reduced_and_says_what_that_leaves_out():
+    result = check(Raft(SMALL), max_time=300)
+    assert result
+    assert (result.symmetry, result.boxes, result.certified) == (True, True, True)
+    assert any("deadlocks" in caveat.names for caveat in result.caveats)
+    assert re.findall(r"--[a-z]+", str(result).split("\n", 1)[1]) == []
+
+
+@pytest.mark.slow
+def test_a_variant_keeps_its_deadlock():
+    assert check(Stuck).property == "deadlock"
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("trial", [0.001, default_reductions.TRIAL_SECONDS])
+def test_a_shallow_violation_keeps_its_counts(trial, monkeypatch):
+    monkeypatch.setattr(default_reductions, "TRIAL_SECONDS", trial)
+    broken = Raft(SMALL, without=("vote once per term",))
+    assert figures(check(broken)) == figures(check(broken, eager=False))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("options", [{"eager": False}, {"properties": ("deadlock",)}])
+def test_a_caller_can_insist_on_the_plain_search(options):
+    def stop(now):
+        if now.distinct_states > 200_000:
+            raise KeyboardInterrupt
+
+    result = check(Raft(SMALL), progress=stop, **options)
+    assert (result.stopped, result.eager, result.fallbacks) == ("interrupted", False, ())
+
+
+def test_a_failed_assertion_advises_arguments():
+    with pytest.raises(AssertionError, match="symmetry=True") as raised:
+        assert_holds(Paxos, engine="interpreter", max_memory=1)
+    assert "--symmetry" not in str(raised.value)
+
+
+def test_an_error_advises_arguments():
+    with pytest.raises(IonianError, match="In Python: eager=True and `max_depth` cannot"):
+        check(Paxos, eager=True, max_depth=3)
+
+
+@pytest.mark.parametrize(
+    ("advice", "expected"),
+    [
+        ("add --no-eager --index 1 --terms 1", "add eager=False Scope(index=1, term=1)"),
+        ("raise --nodes or --max-time", "raise the scope's `node` or `max_time`"),
+        ("use --engine interpreter", 'use engine="interpreter"'),
+        ("run ionian check raft --nodes 3", "run ionian check raft --nodes 3"),
+        ("--eagerly --other 3", "--eagerly --other 3"),
+    ],
+)
+def test_options_become_arguments(advice, expected):
+    assert python_advice.in_python(advice, Raft()) == expected
+
+
+def test_each_advised_argument_exists():
+    names = re.findall(r"^`?(\w+)[=`]", "\n".join(python_advice._ARGUMENTS.values()), re.MULTILINE)
+    assert {"eager", "start"} <= set(names) <= set(inspect.signature(check).parameters)
