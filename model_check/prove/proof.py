@@ -183,7 +183,7 @@ def _discharged(
     wanted = list(level)
     found: dict[Obligation, Discharge] = {}
     unfinished: dict[Obligation, None] = {}
-    stopped = ""
+    stopped, repeated = "", 0
 
     def show_running() -> None:
         watcher.running([*islice(unfinished, max(jobs, 1))])  # a free worker takes the first one
@@ -195,7 +195,7 @@ def _discharged(
     def note(outcome: Discharge) -> None:
         found[outcome.obligation] = outcome
         unfinished.pop(outcome.obligation, None)
-        progress(outcome, len(wanted))
+        progress(outcome, len(wanted) + repeated)
         show_running()
         if outcome.counterexample is not None:
             if ends_early and outcome.obligation == LEMMAS_ARE_DEFINED:
@@ -218,6 +218,7 @@ def _discharged(
             stopped = "interrupted"
         # Also after an interrupt: without the next level, the selected lemmas are not proved.
         level = [] if proof.selection.actions else _next_level(proof.protocol, wanted, found)
+        repeated += len(found.keys() & level)  # `progress` receives these once more
         wanted = [o for o in wanted if o not in level] + level
         for obligation in level:
             found.pop(obligation, None)
