@@ -30,6 +30,7 @@ from ionian.spec.language.errors import is_shipped
 from ionian.spec.language.introspection.inline_names import is_inline
 from ionian.spec.language.introspection.marks import is_generated
 from ionian.spec.language.introspection.parse_record import reading_of
+from ionian.spec.language.introspection.reused_names import added_properties
 from ionian.spec.language.protocol import joined_class
 
 Load = Callable[[], type[Protocol]]
@@ -202,6 +203,7 @@ def _refuse_clashes(spec: type[Protocol], proof: type[Protocol]) -> None:
     shared = [base for base in spec.__mro__ if base in proof.__mro__]
     lemmas = {p.name for p in spec.ir.properties if p.topic}
     lemmas &= {p.name for p in proof.ir.properties if p.topic}
+    lemmas |= added_properties(proof)  # these give way
     for name in sorted(
         _members(spec.__mro__) & _members(proof.__mro__) - _members(shared) - lemmas
     ):

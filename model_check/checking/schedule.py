@@ -12,9 +12,14 @@ from dataclasses import replace
 from typing import TypeVar
 
 from ionian.model_check.as_written.sampling import Sample, compare_with_text
+from ionian.model_check.explore.common.saved_properties import (
+    unsaved_properties,
+    with_saved_properties,
+)
 from ionian.model_check.explore.common.stages import Request
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.shared.process.time_limit import one_clock
+from ionian.model_check.shared.running.trace import Origin
 
 R = TypeVar("R", bound=Result)
 
@@ -24,11 +29,16 @@ def run_schedule(
 ) -> R:
     """The result of a search, which each further part completes. They share one clock."""
     began = time.perf_counter()
+    whole, unsaved = request.protocol, unsaved_properties(request.protocol, request.options)
+    request = replace(request, protocol=with_saved_properties(whole, request.options))
     with one_clock():
         result = search(request)
         if result:
             compare_with_text([Sample(request.protocol, result.sample)], result.checked)
         for part in then:
             result = part(request, result)
+    if unsaved:
+        warning = f"not checked, because the search was saved without them: {', '.join(unsaved)}"
+        result = replace(result, origin=Origin.of(whole), warnings=[*result.warnings, warning])
     rest = time.perf_counter() - began - result.total_seconds
     return replace(result, other_seconds=max(0.0, rest), guided_runs=None)

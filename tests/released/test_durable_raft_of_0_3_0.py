@@ -4,6 +4,7 @@ import shutil
 
 import pytest
 
+from ionian.model_check.explore.common.spec_digest import original_ir
 from model_check.behaviour.specs import find_protocol
 from model_check.explore.spec_digest import spec_digest
 from model_check.prove.processes import IN_THIS_PROCESS
@@ -23,7 +24,8 @@ def own(tmp_path_factory):
     ("reads", "digest"), [(0, "07965d10854010d6fa1aaf4e"), (1, "017ca2555c04a241287e5a4e")]
 )
 def test_the_spec_has_the_digest_that_its_saved_searches_name(reads, digest):
-    assert spec_digest(DurableRaft(DurableRaft.default_scope.replace(reads=reads)).ir) == digest
+    protocol = DurableRaft(DurableRaft.default_scope.replace(reads=reads))
+    assert spec_digest(original_ir(protocol)) == digest
 
 
 @pytest.mark.parametrize(
@@ -32,7 +34,7 @@ def test_the_spec_has_the_digest_that_its_saved_searches_name(reads, digest):
 )
 def test_a_subclass_keeps_its_digest_and_its_fixed_members(own, name, digest):
     spec = find_protocol(f"{own}:{name}")
-    assert spec_digest(spec().ir) == digest
+    assert spec_digest(original_ir(spec())) == digest
     with pytest.raises(ScopeError, match=f"{name} does not inherit the optional part"):
         spec(spec.default_scope.replace(members=1))
 

@@ -9,7 +9,7 @@ from ionian import check
 from ionian.cli.main import run
 from ionian.explorer.address import read_address
 from ionian.explorer.behaviours import Behaviours
-from ionian.model_check.explore.common.spec_digest import spec_digest
+from ionian.model_check.explore.common.spec_digest import original_ir, spec_digest
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 from tests.released.surface import STORED
@@ -68,4 +68,4 @@ def test_a_proof_needs_no_time_in_its_order(own, name):
     [("OwnRules", "adf0cc5abf1595c5e608d93f"), ("OwnLeases", "1c25dde3a5ce851e7cde7342")],
 )
 def test_a_subclass_has_the_digest_that_its_saved_searches_name(own, name, digest):
-    assert spec_digest(find_protocol(f"{own}:{name}")().ir) == digest
+    assert spec_digest(original_ir(find_protocol(f"{own}:{name}")())) == digest

@@ -124,9 +124,10 @@ def test_the_former_fields_and_keywords_of_an_explanation():
 
 
 def test_a_renamed_proof_keeps_the_identity_of_its_saved_searches():
-    from ionian.model_check.explore.common.spec_digest import as_saved, spec_digest
+    from ionian.model_check.explore.common.ir_copies import with_ir
+    from ionian.model_check.explore.common.spec_digest import as_saved, original_ir, spec_digest
     from ionian.proofs.paxos.liveness import PaxosLiveness
 
-    spec = as_saved(PaxosLiveness())
+    spec = as_saved(with_ir(PaxosLiveness(), original_ir(PaxosLiveness)))
     assert spec.name == "PaxosProgress"
     assert spec_digest(spec) == "04bfa621a2dadccba3552f66"

@@ -26,6 +26,7 @@ READS = "\n    @invariant\n    def own_claim(self) -> bool: return "
 INIT = "\n    def init(self) -> None: super().init(); self.NAME = False"
 USES = {
     "helper": f"def NAME(self, x: bool) -> bool: return x{READS}self.NAME(False)",
+    "predicate": f"def NAME(self) -> bool: return False{READS}self.NAME()",
     "property": f"@property\n    def NAME(self) -> bool: return False{READS}self.NAME",
     "static": f"@staticmethod\n    def NAME(x: bool) -> bool: return x{READS}self.NAME(False)",
     "inline": f"@inline\n    def NAME(self) -> bool: return False{READS}self.NAME()",
@@ -52,6 +53,13 @@ def new_names():
     return list(found)
 
 
+def class_text(form, use, name):
+    text = FORMS[form].replace("BODY", USES[use])
+    if INIT in text and form != "subclass":
+        text = text.replace(INIT, "").replace(" pass", INIT)
+    return text.replace("NAME", name)
+
+
 def subclass(load_spec, base, text):
     imports = f"from {base.__module__} import *\nfrom ionian import *\n"
     return load_spec(f"{imports}Base = {base.__name__}\n{text}\n").Mine
@@ -62,15 +70,12 @@ def subclass(load_spec, base, text):
 def test_a_subclass_may_reuse_any_name_that_its_release_did_not_have(use, form, load_spec):
     cases = new_names() if form == "subclass" else [(find_protocol("paxos"), "leader_summary")]
     assert (find_protocol("paxos"), "leader_summary") in cases
-    text = FORMS[form].replace("BODY", USES[use])
-    if INIT in text and form != "subclass":
-        text = text.replace(INIT, "").replace(" pass", INIT)
     for base, name in cases:
-        protocol = subclass(load_spec, base, text.replace("NAME", name))()
+        protocol = subclass(load_spec, base, class_text(form, use, name))()
         (claim,) = [p for p in protocol.ir.properties if p.name in (name, "own_claim")]
         state = protocol.initial_states()[0]
         assert protocol.holds(claim, state) is False
-        assert diagram(protocol, Trace(Origin.of(protocol), state)).is_summary
+        assert diagram(protocol, Trace(Origin.of(protocol), state)).is_summary or not base.ir.lane
 
 
 def violation_of(load_spec, body):

@@ -27,8 +27,11 @@ RENAMED = {
     "Office": "Leadership",
 }
 
+INHERITED = "inherited_"
+"""The prefix of a shipped property in a subclass that uses its name for something else."""
+
 
 def present_name(name: str, known: Collection[str]) -> str:
     """The current name for a former one, if it is known. Otherwise the name itself."""
-    present = RENAMED.get(name, name)
+    present = RENAMED.get(name, INHERITED + name)
     return present if present in known and name not in known else name

@@ -9,6 +9,9 @@ from typing import Any
 
 from ionian.model_check.explore.common.contract import Save
 
+PROPERTY_NAMES = "property names"
+"""The key of all properties that the spec had. Folders of 0.9.0 and earlier lack it."""
+
 
 def asked_of(save: Save) -> dict[str, Any]:
     """What a folder says about its search; empty if that cannot be read."""

@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 import hashlib
+from collections.abc import Collection
 from dataclasses import fields, is_dataclass, replace
 from pathlib import Path
 
 from ionian.folders import folder_of
+from ionian.former.names.lemmas import INHERITED
 from ionian.spec.language import Protocol, ir
+from ionian.spec.language.errors import is_shipped
+from ionian.spec.language.introspection.reused_names import added_properties
 from ionian.spec.language.types import SortType
 
 _SAVED_NAMES = {
@@ -20,10 +24,33 @@ _SAVED_NAMES = {
 def as_saved(protocol: Protocol | type[Protocol]) -> ir.ProtocolIR:
     """The IR for saved searches and JSON. A renamed shipped spec keeps its released name."""
     spec = protocol.ir
-    is_shipped = Path(spec.place.file).resolve().is_relative_to(folder_of("proofs").resolve())
-    if is_shipped and spec.name in _SAVED_NAMES:
+    is_a_proof = Path(spec.place.file).resolve().is_relative_to(folder_of("proofs").resolve())
+    if is_a_proof and spec.name in _SAVED_NAMES:
         return replace(spec, name=_SAVED_NAMES[spec.name])
     return spec
+
+
+def original_ir(protocol: Protocol | type[Protocol]) -> ir.ProtocolIR:
+    """The IR without the properties that shipped classes have gained since 0.9.0."""
+    added = added_properties(protocol if isinstance(protocol, type) else type(protocol))
+    shipped = (p.name for p in protocol.ir.properties if is_shipped(p.place.file))
+    return without_properties(
+        protocol.ir, [n for n in shipped if n.removeprefix(INHERITED) in added]
+    )
+
+
+def without_properties(spec: ir.ProtocolIR, names: Collection[str]) -> ir.ProtocolIR:
+    """The IR as it would be if some properties had not been written."""
+    if not names:
+        return spec
+    kept = tuple(claim for claim in spec.properties if claim.name not in names)
+    gone = _places(*spec.properties) - _places(spec.init, *spec.actions, *kept)
+    elements = tuple(each for each in spec.named_elements if each.place not in gone)
+    return replace(spec, properties=kept, named_elements=elements)
+
+
+def _places(*parts: ir.Action | ir.Property) -> set[ir.Place]:
+    return {node.place for node in ir.walk_once(parts) if isinstance(node, ir.Expr)}
 
 
 def spec_digest(*parts: object) -> str:
@@ -36,7 +63,8 @@ def spec_digest(*parts: object) -> str:
         if isinstance(part, SortType):
             return f"{part.name}:{part.ordered}:{part.position}:{part.cls.beyond}"
         if isinstance(part, type):
-            return text_of(part.ir) if issubclass(part, Protocol) else part.__name__
+            # No search reads the properties of the spec that a refinement mapping leads to.
+            return text_of(original_ir(part)) if issubclass(part, Protocol) else part.__name__
         if not is_dataclass(part):
             return repr(part)
         # Each call of a helper has the helper's whole body, so hash every node only once.

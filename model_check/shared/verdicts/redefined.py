@@ -11,14 +11,17 @@ import functools
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
+from ionian.former.names.lemmas import INHERITED
 from ionian.model_check.shared.words.caveats import Caveat, naming
 from ionian.spec.language import Protocol, ir
+from ionian.spec.language.errors import is_shipped
 from ionian.spec.language.introspection.clashes import calls_super
 from ionian.spec.language.introspection.functions import Definition
 from ionian.spec.language.introspection.inline_names import is_inline, is_second_name
 from ionian.spec.language.introspection.lazy_parsing import is_unread
 from ionian.spec.language.introspection.marks import STEP_KINDS
 from ionian.spec.language.introspection.parse_record import reading_of, until_read_again
+from ionian.spec.language.introspection.reused_names import added_properties
 
 _NO_CLAIMS = (*STEP_KINDS, "column", "lemma", "stage", "meanwhile", "witness", "constraint")
 
@@ -62,8 +65,14 @@ def _redefinitions(proof: type[Protocol]) -> Redefinitions | None:
     added = [cls for cls in proof.__mro__ if not any(cls in spec.__mro__ for spec in specs)]
     found = None
     for spec in specs:
+        # A property that has given way to a name of the proof is unchanged.
+        added_methods = reading_of(proof).methods.keys() - reading_of(spec).methods.keys()
+        reused = {name for name in added_properties(proof) if INHERITED + name in added_methods}
         changes = [
-            (name, _protocol_of(cls, classes)) for cls in added for name in _replaced(spec, cls)
+            (name, _protocol_of(cls, classes))
+            for cls in added
+            for name in _replaced(spec, cls)
+            if name not in reused
         ]
         if unmeant := [name for name, protocol in changes if not protocol.is_variant]:
             return Redefinitions(spec, tuple(dict.fromkeys(unmeant)), is_meant=False)
@@ -85,6 +94,21 @@ def replaced_methods(spec: type[Protocol]) -> tuple[Caveat, ...]:
         if not _protocol_of(last.owner, classes).is_variant
     ]
     return naming("replaced", "replaced by a method of the same name", names)
+
+
+def reused_names(spec: type[Protocol]) -> tuple[Caveat, ...]:
+    """What has become of each added property whose name a user's class has too."""
+    methods, renamed, replaced = reading_of(spec).methods, [], []
+    for name in sorted(added_properties(spec)):
+        if INHERITED + name in methods:
+            renamed.append(f"{name} is {INHERITED}{name}")
+        # `changed_properties` names the other kinds.
+        elif methods[name].kind in _NO_CLAIMS and not is_shipped(methods[name].source.file):
+            replaced.append(name)
+    return (
+        *naming("replaced", "renamed, because a subclass uses the name", renamed, routine=True),
+        *naming("replaced", "replaced by a method of the same name", replaced, routine=True),
+    )
 
 
 def replaced_helpers(spec: type[Protocol]) -> tuple[Caveat, ...]:

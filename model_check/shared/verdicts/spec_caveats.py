@@ -12,6 +12,7 @@ from ionian.model_check.shared.verdicts.redefined import (
     redefinitions,
     replaced_helpers,
     replaced_methods,
+    reused_names,
 )
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, naming
 from ionian.spec.language import Protocol, ir
@@ -39,6 +40,7 @@ def spec_caveats(protocol: Protocol) -> tuple[Caveat, ...]:
 def class_caveats(spec: type[Protocol], switched: ir.ProtocolIR) -> tuple[Caveat, ...]:
     """What a class leaves unused, replaces or omits, given its IR at some switches."""
     replaced = (*replaced_methods(spec), *replaced_helpers(spec), *changed_properties(spec))
+    replaced += reused_names(spec)
     return (*_warnings(spec), *unused_declarations(spec, switched), *replaced, *_left_out(spec))
 
 

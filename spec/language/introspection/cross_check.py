@@ -13,7 +13,6 @@ from types import BuiltinFunctionType, FunctionType
 from ionian.spec.language import ir
 from ionian.spec.language.errors import SpecError
 from ionian.spec.language.introspection.bytecode import is_compiled_from, refuse_stale_bytecode
-from ionian.spec.language.introspection.column_names import displaced_columns
 from ionian.spec.language.introspection.functions import ABSENT, Definition, place_of
 from ionian.spec.language.introspection.inline_names import is_inline, is_second_name
 from ionian.spec.language.introspection.marks import (
@@ -23,6 +22,7 @@ from ionian.spec.language.introspection.marks import (
     mark_within,
 )
 from ionian.spec.language.introspection.parse_record import Reading
+from ionian.spec.language.introspection.reused_names import ReusedNames
 from ionian.spec.language.introspection.value_classes import compare_types
 from ionian.spec.language.rewriting.conversions import written_code
 from ionian.spec.language.source import find_class_text
@@ -71,11 +71,9 @@ class _CrossCheck:
         self.cls, self.base, self.reading = cls, base, reading
         self.live: dict[str, list[object]] = {}
         """The members of each name in Python's order: the first one counts."""
-        displaced = displaced_columns(cls.__mro__[::-1])
+        reused = ReusedNames(cls)
         for owner in cls.__mro__[:-1]:
-            for name, member in vars(owner).items():
-                if (owner, name) in displaced and inspect.getattr_static(cls, name) is not member:
-                    continue
+            for name, member in reused.members(owner):
                 if is_second_name(name) or not is_inline(member):
                     self.live.setdefault(name, []).append(member)
 
@@ -112,6 +110,7 @@ class _CrossCheck:
             read = [definition.function for definition in method.chain()]
             if (
                 self.live.get(method.called_as, [])[: len(read)] != read
+                or inspect.getattr_static(self.cls, method.called_as) is not method.function
                 or places.get(name, method.place) != method.place
             ):
                 found = f"Python does not run the `{name}` defined at line {method.place.line}"

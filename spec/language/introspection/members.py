@@ -18,11 +18,6 @@ from ionian.spec.language.introspection.clashes import (
     refuse_other_kind,
     shared_helpers,
 )
-from ionian.spec.language.introspection.column_names import (
-    displaced_columns,
-    is_column,
-    uncover_mixins,
-)
 from ionian.spec.language.introspection.functions import (
     Definition,
     names_of,
@@ -44,6 +39,7 @@ from ionian.spec.language.introspection.marks import (
     mark_of,
     mark_within,
 )
+from ionian.spec.language.introspection.reused_names import ReusedNames, is_column
 from ionian.spec.language.source import ClassText, Source, class_text, find_class_text
 
 _INSTANCE_NAMES = frozenset({"context", "deadlock", "quorum_systems", "scope", "without"})
@@ -70,22 +66,23 @@ class Members:
         self.declarations: list[Declaration] = []
         self.unreadable: dict[str, SpecError] = {}
         """The functions that are an error only if the spec calls them."""
-        uncover_mixins(self.owners)
-        self._displaced = displaced_columns(self.owners)
+        reused = ReusedNames(cls)
+        reused.install()
         self._shared = add_second_names(self.owners)
         """The names of inline helpers that also belong to other members."""
+        self._members = {owner: dict(reused.members(owner)) for owner in self.owners}
         self.roots = {
             name
             for owner in self.owners
-            for name in list(vars(owner))
-            if self._is_root(owner, name) and (owner, name) not in self._displaced
+            for name in self._members[owner]
+            if self._is_root(owner, name)
         }
         self._used = self._used_names()
         for owner in self.owners:
             if issubclass(owner, base):
                 _check_body(class_text(owner))
             self.declarations += self._declared_in(owner)
-            for name, member in list(vars(owner).items()):
+            for name, member in self._members[owner].items():
                 if not is_generated(member) and not is_second_name(name):
                     self._enter(owner, name, member)
         self._check_names()
@@ -93,7 +90,7 @@ class Members:
 
     def _is_root(self, owner: type, name: str) -> bool:
         """Whether a member belongs to the spec even if nothing calls it."""
-        member = vars(owner)[name]
+        member = self._members[owner][name]
         if name == "init" or mark_within(member):
             return True
         if issubclass(owner, self.base):
@@ -106,7 +103,7 @@ class Members:
         waiting, used = list(self.roots), set(self.roots)
         while waiting:
             name = waiting.pop()
-            for member in (unwrapped(vars(owner).get(name)) for owner in self.owners):
+            for member in (unwrapped(self._members[owner].get(name)) for owner in self.owners):
                 if isinstance(member, FunctionType) and not is_column(member):
                     more = names_of(member.__code__) - used
                     used |= more
@@ -134,15 +131,15 @@ class Members:
         It may be meant for type checkers only.
         """
         for owner in self.owners:
-            member = vars(owner).get(name)
-            if name in vars(owner) and not is_generated(member) and not is_column(member):
+            members = self._members[owner]
+            if name in members and not is_generated(members[name]):
                 return False
             if issubclass(owner, self.base) and name in owner.__annotations__:
                 return False
         return name in self._used
 
     def _enter(self, owner: type, name: str, member: object) -> None:
-        if name not in self._used or (owner, name) in self._displaced:
+        if name not in self._used:
             return
         for other in self.owners[: self.owners.index(owner)]:
             if (

@@ -19,6 +19,8 @@ import numpy as np
 
 from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.contract import Options, Outcome, Save, ending_in_order
+from ionian.model_check.explore.common.saved_options import PROPERTY_NAMES
+from ionian.model_check.explore.common.saved_properties import property_names
 from ionian.model_check.explore.common.spec_digest import as_saved, spec_digest
 from ionian.model_check.explore.search.breadth_first.delayed_duplicates import (
     DelayedExplorer,
@@ -48,6 +50,7 @@ def asked_for(protocol: Protocol, options: Options) -> dict[str, Any]:
         "scope": dict(origin.scope.sizes),
         "quorums": origin.quorums,
         "rules removed": sorted(origin.without),
+        PROPERTY_NAMES: property_names(protocol),
         **{name: getattr(options, name) for name in DECIDING},
     }
 

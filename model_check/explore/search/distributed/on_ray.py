@@ -13,6 +13,7 @@ from typing import Any
 
 from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.contract import Options, Outcome, Stopped, WorkerLost
+from ionian.model_check.explore.common.saved_properties import with_saved_properties
 from ionian.model_check.explore.prepare.normal_form.steps import searched
 from ionian.model_check.explore.search.distributed.boxes import BoxPart, explore_boxes
 from ionian.model_check.explore.search.distributed.part import Part
@@ -61,8 +62,9 @@ class _Worker:
         options = replace(
             options, max_memory=max(1, memory.limit_of(options.max_memory) // neighbours)
         )
+        protocol = with_saved_properties(find_protocol(spec)(**settings), options)
         self.part = (BoxPart if options.boxes else Part)(
-            searched(find_protocol(spec)(**settings), options), options, number, size
+            searched(protocol, options), options, number, size
         )
 
     def call(self, method: str, *arguments: Any) -> Any:

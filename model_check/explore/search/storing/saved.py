@@ -40,7 +40,7 @@ import numpy.typing as npt
 
 from ionian.model_check import __version__
 from ionian.model_check.explore.common.contract import Save, Stopped
-from ionian.model_check.explore.common.saved_options import read_checked
+from ionian.model_check.explore.common.saved_options import PROPERTY_NAMES, read_checked
 from ionian.model_check.explore.search.storing.chunks import (
     FINGERPRINT,
     SLICE,
@@ -273,7 +273,8 @@ class Checkpoints:
                 "start again with --save and another folder"
             )
         for name, now in json.loads(json.dumps(asked)).items():
-            if before.get(name) != now:
+            # The digest covers the properties.
+            if name != PROPERTY_NAMES and before.get(name) != now:
                 fix = (
                     "resume with the command that started it, the same spec and the same "
                     "version of Ionian"

@@ -1,0 +1,44 @@
+"""Lets a saved search resume after its spec has gained properties.
+
+The saved states were never tested for a new property, and the reductions depend on what the
+properties read. So the search continues without it, and its result says so.
+"""
+
+from __future__ import annotations
+
+from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.explore.common.ir_copies import with_ir
+from ionian.model_check.explore.common.saved_options import PROPERTY_NAMES, asked_of
+from ionian.model_check.explore.common.spec_digest import original_ir, without_properties
+from ionian.spec.language import IonianError, Protocol
+from ionian.spec.language.introspection.parse_record import reading_of
+
+
+def property_names(protocol: Protocol) -> list[str]:
+    """What a new folder records: the properties before any stage has removed some."""
+    names = {
+        claim.name for claim in (*reading_of(type(protocol)).ir.properties, *protocol.ir.properties)
+    }
+    return sorted(names.difference(getattr(protocol, "__unsaved__", ())))
+
+
+def unsaved_properties(protocol: Protocol, options: Options) -> list[str]:
+    """The properties that are newer than the search that the options resume, if any."""
+    if not (options.save and options.save.resume and (asked := asked_of(options.save))):
+        return []
+    saved = asked.get(PROPERTY_NAMES, [p.name for p in original_ir(protocol).properties])
+    names = [claim.name for claim in protocol.ir.properties if claim.name not in saved]
+    for name in (*(options.properties or ()), *options.constraints):
+        if name in names:
+            raise IonianError(
+                f"{options.save.folder} was saved without `{name}`; "
+                "start again with --save and another folder"
+            )
+    return names
+
+
+def with_saved_properties(protocol: Protocol, options: Options) -> Protocol:
+    """The protocol without its `unsaved_properties`."""
+    if names := unsaved_properties(protocol, options):
+        return with_ir(protocol, without_properties(protocol.ir, names), __unsaved__=names)
+    return protocol

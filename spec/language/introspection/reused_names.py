@@ -1,0 +1,128 @@
+"""Lets a spec gain a property or a column whose name a subclass already uses.
+
+Suppose that `Raft` gains the invariant `is_stable`, and an older subclass has a helper or a
+variable of that name. Python would let it replace the invariant. But no method calls a property
+or a column, so neither needs its name. The rule is that such a member *gives way* to any other
+member of its name that is not evidently an override:
+
+- The other member keeps the name, and means what it means without the inherited one.
+- A property is still checked, as `inherited_is_stable`. A column, a mere display, is left out.
+
+A subclass cannot be older than an original property (`former/names/properties.py`), so any method
+of that name overrides it. The same holds for a property of the user's own base class.
+"""
+
+from __future__ import annotations
+
+import ast
+from collections.abc import Iterator
+from types import FunctionType
+
+from ionian.former.names.lemmas import INHERITED
+from ionian.former.names.properties import ORIGINAL_PROPERTIES
+from ionian.spec.language.introspection.marks import PROPERTY_KINDS, mark_within
+from ionian.spec.language.source import find_class_text
+
+
+def is_column(member: object) -> bool:
+    """Whether a member of a class is marked `@column`."""
+    return _kind(member) == "column"
+
+
+def added_properties(cls: type) -> set[str]:
+    """The names of the properties that the shipped bases of a class have gained since 0.9.0."""
+    shipped = list(filter(_is_shipped, cls.__mro__))
+    members = (item for owner in shipped for item in vars(owner).items())
+    names = {name for name, member in members if _kind(member) in PROPERTY_KINDS}
+    return names.difference(*(ORIGINAL_PROPERTIES.get(owner.__name__, ()) for owner in shipped))
+
+
+class ReusedNames:
+    """The members of a class and its bases that give way."""
+
+    def __init__(self, cls: type) -> None:
+        self._cls, self._owners = cls, cls.__mro__[:-1]
+        self._added = added_properties(cls)
+        self._displaced = {
+            (owner, name)
+            for owner in self._owners
+            for name, member in vars(owner).items()
+            if is_column(member) or (name in self._added and _is_shipped(owner))
+            if self._reusers(owner, name)
+        }
+        self.properties = sorted({name for _, name in self._displaced} & self._added)
+        """The written names of the properties among them."""
+
+    def members(self, owner: type) -> Iterator[tuple[str, object]]:
+        """The members that one of these classes gives to the spec, by their names in the spec."""
+        for name, member in list(vars(owner).items()):
+            if (owner, name) in self._displaced:
+                if name in self._added:
+                    yield INHERITED + name, member
+            elif name not in vars(owner).get("__aliases__", ()):
+                yield name, member
+
+    def install(self) -> None:
+        """Let Python find each member by its name in the spec."""
+        names = {name for _, name in self._displaced} | {INHERITED + p for p in self.properties}
+        if not names:
+            return
+        meant = dict(item for owner in reversed(self._owners) for item in self.members(owner))
+        aliases = (names & meant.keys()) - dict(self.members(self._cls)).keys()
+        type.__setattr__(self._cls, "__aliases__", aliases)
+        for name in aliases:
+            type.__setattr__(self._cls, name, meant[name])
+        for name in self.properties:
+            self._rename_in("theorems", name)
+            self._rename_in("dropped_lemmas", name)
+
+    def _rename_in(self, setting: str, name: str) -> None:
+        """A shipped proof's lists mean its own lemma. A subclass lists its own after those."""
+        listed = list(getattr(self._cls, setting))
+        shipped = (getattr(owner, setting, ()) for owner in self._owners if _is_shipped(owner))
+        if name in listed and INHERITED + name not in listed and any(name in s for s in shipped):
+            listed[listed.index(name)] = INHERITED + name
+            type.__setattr__(self._cls, setting, tuple(listed))
+
+    def _reusers(self, owner: type, name: str) -> list[type]:
+        """The user's classes that have the name of a member for something else."""
+        others = (c for c in self._owners if not _is_shipped(c) and not issubclass(owner, c))
+        return [
+            other
+            for other in others
+            if name in getattr(other, "__annotations__", ())
+            or (name in vars(other) and not _is_override(other, owner, name))
+        ]
+
+
+def _is_shipped(cls: type) -> bool:
+    return cls.__module__.startswith(("ionian.spec.", "ionian.proofs."))
+
+
+def _kind(member: object) -> str:
+    mark = mark_within(member)
+    return mark.kind if mark else ""
+
+
+def _is_override(other: type, owner: type, name: str) -> bool:
+    """A column replaces a column. Only a variant replaces a property, with the same decorator."""
+    member, inherited = vars(other)[name], vars(owner)[name]
+    if is_column(inherited):
+        return is_column(member) or (not _kind(member) and _returns_a_string(other, member))
+    # `prove` adds the shipped lemmas to a variant, which therefore need not extend their class.
+    knows_it = issubclass(other, owner) or _kind(member) == "lemma"
+    return knows_it and bool(vars(other).get("is_variant")) and _kind(member) == _kind(inherited)
+
+
+def _returns_a_string(owner: type, function: object) -> bool:
+    """No helper does, so this is a column even without the decorator."""
+    if not isinstance(function, FunctionType):
+        return False
+    text = find_class_text(owner)
+    tree = text.methods.get(function.__name__) if text else None
+    if text is None or tree is None:
+        result = function.__annotations__.get("return", str)
+        return function.__code__.co_argcount == 2 and result in (str, "str")
+    if tree.returns is None:
+        return any(isinstance(node, ast.Return) and node.value for node in ast.walk(tree))
+    return len(tree.args.args) == 2 and ast.unparse(tree.returns) in ("str", "'str'")

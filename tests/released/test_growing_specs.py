@@ -1,0 +1,113 @@
+"""Subclasses and saved searches keep working when a shipped spec gains a property.
+
+These tests pretend that some original properties are added ones.
+"""
+
+import pytest
+
+from ionian import IonianError, Scope, check, prove
+from ionian.former.names.properties import ORIGINAL_PROPERTIES
+from ionian.model_check.explore.common.contract import Options, Save
+from ionian.model_check.explore.common.saved_options import PROPERTY_NAMES, asked_of
+from ionian.model_check.explore.common.saved_properties import unsaved_properties
+from ionian.model_check.explore.search.storing.saved import Checkpoints
+from ionian.model_check.shared.verdicts.spec_caveats import spec_caveats
+from ionian.proofs.paxos.proof import PaxosProof
+from ionian.spec.paxos import Paxos
+from tests.released.test_subclasses import FORMS, USES, class_text, subclass
+
+pytestmark = pytest.mark.slow
+
+ADDED = {"agreement": Paxos, "a_value_is_chosen": Paxos, "votes_bind": PaxosProof}
+
+
+@pytest.fixture(autouse=True)
+def _pretend(monkeypatch):
+    for name in ("Paxos", "PaxosProof"):
+        monkeypatch.setitem(ORIGINAL_PROPERTIES, name, ORIGINAL_PROPERTIES[name] - ADDED.keys())
+
+
+@pytest.mark.parametrize("form", FORMS)
+@pytest.mark.parametrize("use", USES)
+def test_both_members_keep_their_meaning(use, form, load_spec):
+    for name, base in ADDED.items() if form == "subclass" else [("agreement", Paxos)]:
+        text = class_text(form, use, name) + "\nclass Further(Mine): pass\nMine = Further"
+        protocol = subclass(load_spec, base, text)()
+        claims, state = {p.name: p for p in protocol.ir.properties}, protocol.initial_states()[0]
+        assert (name in claims) == (use == "invariant")
+        assert not protocol.holds(claims.get(name) or claims["own_claim"], state)
+        inherited = claims[f"inherited_{name}"]
+        assert [inherited.body] == [p.body for p in base.ir.properties if p.name == name]
+        assert protocol.holds(inherited, state) == (inherited.kind != "witness")
+        assert f"{name} is inherited_{name}" in str([*map(str, spec_caveats(protocol))])
+
+
+@pytest.mark.parametrize("engine", ["interpreter", "native"])
+def test_the_inherited_invariant_still_finds_its_bug(engine, load_spec):
+    spec = subclass(
+        load_spec, Paxos, "class Mine(Base):\n    def agreement(self) -> bool: return True"
+    )
+    broken = spec(Scope(acceptor=1, ballot=1, value=2), without=("one value per ballot",))
+    assert check(broken, engine=engine).property == "inherited_agreement"
+
+
+@pytest.mark.parametrize("base", [Paxos, PaxosProof])
+@pytest.mark.usefixtures("brief_cross_check")
+def test_the_proof_goes_through_with_the_inherited_lemma(base, load_spec):
+    text = "class Mine(Base):\n    votes_bind = 1\n    def agreement(self) -> bool: return False"
+    assert prove(subclass(load_spec, base, text)).verdict == "proved"
+
+
+@pytest.mark.parametrize(
+    ("name", "mark"),
+    [("agreement", "invariant"), ("a_value_is_chosen", "witness"), ("votes_bind", "lemma('a')")],
+)
+def test_a_variant_replaces_it_with_the_same_decorator_and_is_told(name, mark, load_spec):
+    text = (
+        f"class Mine(Base, variant=True):\n    @{mark}\n    def {name}(self) -> bool: return True"
+    )
+    protocol = subclass(load_spec, ADDED[name], text)()
+    assert len(protocol.ir.properties) == len(ADDED[name].ir.properties)
+    assert any(name in str(c) for c in spec_caveats(protocol) if c.kind == "replaced")
+
+
+COUNTER = """
+from ionian import *
+class Count(Ordered): pass
+class Counter(Protocol):
+    default_scope = Scope(count=4)
+    count: Count
+    def init(self) -> None: self.count = Count(0)
+    @action
+    def add(self) -> None: self.count += 1
+    @invariant
+    def old(self) -> bool: return self.count >= Count(0)
+"""
+MORE = """
+    @invariant
+    def small(self) -> bool: return self.count < Count(3)
+    @witness
+    def one(self) -> bool: return self.count == Count(1)
+"""
+
+
+def test_a_search_resumes_for_the_properties_with_which_it_was_saved(load_spec, tmp_path):
+    old, new = load_spec(COUNTER).Counter, load_spec(COUNTER + MORE).Counter
+    resume = Save(tmp_path / "search", resume=True)
+    check(old, save=Save(resume.folder), max_depth=1, deadlock=False)
+    assert asked_of(resume)[PROPERTY_NAMES] == ["old"]
+    result = check(new, save=resume, deadlock=False)
+    assert (result.verdict, result.properties) == ("holds", ("type_invariant", "old"))
+    assert result.warnings[-1].endswith("saved without them: small, one")
+    assert ("small",) in [caveat.names for caveat in result.caveats]
+    with pytest.raises(IonianError, match="was saved without `small`"):
+        check(new, save=resume, properties=("small",))
+    changed = load_spec(COUNTER.replace(">=", "==") + MORE).Counter
+    with pytest.raises(IonianError, match="spec digest"):
+        check(changed, save=resume, deadlock=False)
+
+
+def test_a_folder_without_names_has_the_original_properties(tmp_path):
+    Checkpoints(Save(tmp_path), {}).close()
+    unsaved = unsaved_properties(Paxos(), Options(save=Save(tmp_path, resume=True)))
+    assert {"agreement", "a_value_is_chosen", "validity"} - set(unsaved) == {"validity"}
