@@ -1,7 +1,10 @@
 """The programs that write pages and records into a clone.
 
-`python -m ionian.generate` rewrites all pages. Tests fail while one is out of date.
+`python -m ionian.generate` renews all that is stale. Tests fail until then, and name this command.
 
+- `stale_hints.py`: the hints and counterexamples of the shipped proofs.
+- `scope_runs.py`: the runs that show which rules the listed scopes test.
+- `core_pages.py`: the reference of each core, which `docstrings.py` reads from its source.
 - `commands.py`: the options in docs/reference/cli.md.
 - `lemma_pages.py`, `rule_pages.py`: the lemmas and rules in `proofs/`. `lemma_homes.py` finds the
   page of an inherited lemma.
@@ -12,11 +15,10 @@
 - `parts.py`: the table of parts in ARCHITECTURE.md.
 - `clone.py`: the message for an installed Ionian, which has no repository.
 
-These run a solver or a search, so each is started alone:
+These repeat a whole proof, so each is started alone:
 
 - `proof_hints.py`, `liveness_hints.py`: which lemmas each obligation uses.
 - `code_hints.py`: the hints for the proofs of the code.
-- `scope_runs.py`: the runs that show which rules the listed scopes test.
 - `second_solver.py`: cvc5's answers, in proofs/trusted-base.md.
 
 `trusted_clauses.py` is started alone too, because it declares that someone has reviewed an edit.

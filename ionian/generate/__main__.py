@@ -1,10 +1,65 @@
-"""`python -m ionian.generate` rewrites all generated pages of a clone. It runs no solver."""
+"""`python -m ionian.generate` renews the stale records, pages and transcripts of a clone."""
 
-from ionian.generate import chapters, commands, lemma_pages, parts, proof_scopes
+from __future__ import annotations
+
+import subprocess
+import sys
+from importlib.util import find_spec
+
+import click
+
+from ionian.generate import (
+    chapters,
+    commands,
+    core_pages,
+    lemma_pages,
+    parts,
+    proof_scopes,
+    scope_runs,
+    stale_hints,
+)
+from ionian.generate.clone import require_clone
+from ionian.shipped_proofs.rules import runs
+
+
+def _renew_transcripts() -> None:
+    """Only the test of a transcript knows the files that its command needs."""
+    if not find_spec("syrupy"):
+        click.echo("skipped, because this needs the tests' tools: pip install -e '.[test]'")
+        return
+    # Two workers must not write one file of snapshots.
+    options = ["-q", "-m", "transcript and not long", "--snapshot-update", "--dist", "loadfile"]
+    if subprocess.call([sys.executable, "-m", "pytest", *options], cwd=parts.ROOT):
+        raise click.ClickException("the tests above fail for more than their wording")
+
+
+STAGES = {
+    "hints": (stale_hints.main,),
+    "runs": (runs.renew, scope_runs.main),
+    "pages": (
+        commands.main,
+        core_pages.main,
+        lemma_pages.main,
+        chapters.main,
+        proof_scopes.main,
+        parts.main,
+    ),
+    "transcripts": (_renew_transcripts,),
+}
+"""Each stage reads what those before it have written."""
+
+
+@click.command()
+@click.argument("stages", nargs=-1, type=click.Choice(list(STAGES)))
+def main(stages: tuple[str, ...]) -> None:
+    """Renew whatever is stale, or only that of some stages."""
+    require_clone()
+    for name, programs in STAGES.items():
+        if name in (stages or STAGES):
+            click.echo(f"looking for stale {name}")
+            for program in programs:
+                program()
+
 
 if __name__ == "__main__":
-    commands.main()
-    lemma_pages.main()
-    chapters.main()
-    proof_scopes.main()
-    parts.main()
+    main()

@@ -129,6 +129,8 @@ class Search:
                 return Discharge(obligation, "unknown", seconds, tuple(supports))
             supports.append(found[0])
             seconds += found[1]
+        if hint is not None and hint.support == tuple(supports):
+            return hint  # a new time alone must not change its line
         return Discharge(obligation, "unsat", seconds, tuple(supports))
 
 

@@ -1,6 +1,7 @@
 """The stored counterexample for each removed rule.
 
-`python -m ionian.shipped_proofs.rules.runs [SPEC...]` finds them.
+`python -m ionian.generate` renews the stale ones, and
+`python -m ionian.shipped_proofs.rules.runs [SPEC...]` searches for all of them again.
 """
 
 from __future__ import annotations
@@ -130,11 +131,11 @@ def own_rules(spec: type[Protocol]) -> list[str]:
     return [name for name in rules_of(spec) if name not in inherited]
 
 
-def search(name: str) -> Iterator[Counterexample]:
-    """Run the searches of `ionian break` for a spec's own rules."""
+def search(name: str, known: Sequence[str] = ()) -> Iterator[Counterexample]:
+    """Run the searches of `ionian break` for a spec's own rules, except the known ones."""
     spec = find_protocol(name)
     for experiment in experiments_for(spec):
-        if experiment.rule in own_rules(spec):
+        if experiment.rule in own_rules(spec) and experiment.rule not in known:
             trace = run_experiment(spec, experiment).result.trace
             assert trace is not None, "each rule of a shipped spec is necessary"
             steps = [str(step) for step, _ in trace.steps]
@@ -143,11 +144,27 @@ def search(name: str) -> Iterator[Counterexample]:
             yield found.with_lemmas()
 
 
+def renew() -> None:
+    """Search only for the runs that are missing, or no longer show their violation."""
+    runs: list[Counterexample] = []
+    for name in SPECS:
+        rules = own_rules(find_protocol(name))
+        own = (run for run in stored() if run.spec == name and run.rule in rules)
+        kept = [run.with_lemmas() for run in own if run.replay() is not None]
+        runs += [*kept, *search(name, [run.rule for run in kept])]
+    _write(runs)
+
+
 def main(names: Sequence[str]) -> None:
     """Repeat the searches for these specs, or for all, and write the file."""
     runs = [run for run in stored() if names and run.spec not in names]
     runs += [run for name in names or SPECS for run in search(name)]
     runs.sort(key=lambda run: SPECS.index(run.spec))
+    _write(runs)
+
+
+def _write(runs: Sequence[Counterexample]) -> None:
+    stored.cache_clear()
     FILE.write_text(json.dumps([asdict(run) for run in runs], indent=1) + "\n", encoding="utf-8")
 
 
