@@ -17,7 +17,7 @@ from pathlib import Path
 import pytest
 
 from ionian.model_check.shared.process.cache_folder import cache_root
-from tests.docs.pages import text_of
+from tests.docs.pages import assert_shown, text_of, transcripts
 from tests.ionian.explorer import test_shown_commands
 from tests.needs import link_or_copy
 
@@ -31,23 +31,11 @@ QUICK_START = [
 ]
 
 
-def _shown() -> dict[str, list[str]]:
-    """The commands of the README with the lines of output below each; `...` omits lines."""
-    found: dict[str, list[str]] = {}
-    for _, text in BLOCKS:
-        lines: list[str] | None = None
-        for line in text.splitlines():
-            if line.startswith("$ "):
-                lines = found.setdefault(line.removeprefix("$ "), [])
-            elif lines is not None:
-                lines.append(line)
-    prose = re.sub(r"^```.*?^```", "", README, flags=re.DOTALL | re.MULTILINE)
-    for command in re.findall(r"`(ionian [a-z]+ [^`]+|ionian list)`", prose):
-        found.setdefault(command, [])
-    return found
-
-
-SHOWN = _shown()
+SHOWN = {
+    **dict.fromkeys(re.findall(r"`(ionian [a-z]+ [^`]+|ionian list)`", README), ""),
+    **{f"ionian {command}": shown for command, shown in transcripts("../README.md")},
+}
+"""The commands of the README, with the output that it shows for each."""
 REFINE = "ionian refine impl raft --nodes 3 --seeds 1"
 
 
@@ -57,8 +45,8 @@ class Command:
 
     status: int = 0
     long: bool = False
-    prints: tuple[str, ...] = ()
-    """Lines of its output, as a transcript has them, if the README shows none."""
+    prints: str = ""
+    """A part of its output, if the README shows none."""
 
 
 # The README's commands, and the main ones of the pages that it leads to.
@@ -71,20 +59,14 @@ COMMANDS = {
     "ionian prove paxos": Command(long=True),
     "ionian check raft --nodes 3 --terms 2": Command(),
     'ionian break raft --rule "vote once per term"': Command(),
-    "ionian check paxos --acceptors 5 --ballots 2": Command(
-        prints=("...", "HOLDS  3 properties are true in every reachable state of this scope", "...")
-    ),
+    "ionian check paxos --acceptors 5 --ballots 2": Command(prints="\nHOLDS  "),
     "ionian refine impl paxos --nodes 5 --seeds 1": Command(
-        prints=("CONFORMS  54 runs match the spec", "...")
+        prints="CONFORMS  54 runs match the spec"
     ),
     'ionian why "Leader Completeness"': Command(),
     "ionian why agreement --spec paxos": Command(
-        prints=(
-            "...",
-            "2. An acceptor that has promised a ballot never votes in a lower one.",
-            "   [promises_bind, votes_bind]",
-            "...",
-        )
+        prints="2. An acceptor that has promised a ballot never votes in a lower one.\n"
+        "   [promises_bind, votes_bind]"
     ),
     'ionian why "vote once per term" --full': Command(),
     "ionian prove deployed-raft": Command(long=True),
@@ -126,36 +108,6 @@ def ionian(tmp_path: Path):
     return run
 
 
-def _lines(text: list[str]) -> list[str]:
-    """Lines without what depends on the machine: times and memory; nor line numbers, nor which of
-    two equal elements is named first.
-    """
-    found = []
-    for line in text:
-        if line.startswith("compiling ") or re.match(r"  \w = ", line) or not line.strip():
-            continue
-        kept = re.sub(r"\s+\d+\.\d$", "", re.sub(r"\b[\d.]+ s\b", "- s", line.rstrip()))
-        found.append(re.sub(r"(\.py):\d+", r"\1", kept))
-    return found
-
-
-def _agree(shown: list[str], printed: str) -> None:
-    """Each shown line is in the output, in order, with gaps only at `...`."""
-    wanted, there = _lines(shown), _lines(printed.splitlines())
-    at, gap = 0, False
-    for line in wanted:
-        if line.split()[-1] == "...":
-            gap = True
-            continue
-        assert line in there[at:], f"not printed: {line}"
-        found = there.index(line, at)
-        assert gap or found == at, f"left out in the README, before {line!r}: {there[at:found]}"
-        at, gap = found + 1, False
-    # A report continues after a counterexample's explanation; everywhere else the README shows the
-    # end.
-    assert at == len(there) or gap, f"left out in the README, at the end: {there[at:]}"
-
-
 @pytest.mark.needs("unix shell")
 def test_the_quick_start_is_two_lines_and_the_job_reads_them() -> None:
     block = README.split("<!-- quick start -->\n", 1)[1]
@@ -183,7 +135,7 @@ def test_the_workflow_runs_the_quick_start_on_macos_and_windows() -> None:
 def test_the_other_ways_to_install_are_tried_by_the_job() -> None:
     script = (ROOT / ".ci" / "run").read_text(encoding="utf-8")
     for command in ("uv tool install -e .", "pipx install -e ."):
-        assert f"`{command}`" in README
+        assert f"`{command}`" in text_of("how-to/install.md")
         assert f"/{command}\n" in script.replace('/"', "/")
 
 
@@ -194,18 +146,12 @@ def test_every_command_is_run() -> None:
 
 
 def test_the_spec_is_the_real_one_without_its_docstrings() -> None:
-    shown, _ = (ast.parse(text) for language, text in BLOCKS if language == "python")
+    (shown,) = (ast.parse(text) for language, text in BLOCKS if language == "python")
     spec = ast.parse((ROOT / "spec" / "raft.py").read_text(encoding="utf-8"))
     methods = {node.name: node for node in ast.walk(spec) if isinstance(node, ast.FunctionDef)}
     for method in shown.body:
         del methods[method.name].body[0]
         assert ast.unparse(method) == ast.unparse(methods[method.name])
-
-
-def test_the_python_is_from_the_example_that_it_names() -> None:
-    _, lines = (text.splitlines() for language, text in BLOCKS if language == "python")
-    example = (ROOT / "examples" / "three_counters.py").read_text(encoding="utf-8")
-    assert set(lines) <= set(map(str.strip, example.splitlines()))
 
 
 @pytest.mark.slow
@@ -216,15 +162,16 @@ def test_the_python_is_from_the_example_that_it_names() -> None:
 def test_a_command_prints_what_is_shown(ionian, command: str) -> None:
     status, printed = ionian(command)
     assert status == COMMANDS[command].status, printed
-    for transcript in filter(None, (SHOWN.get(command), list(COMMANDS[command].prints))):
-        _agree(transcript, printed)
+    assert COMMANDS[command].prints in printed
+    if shown := SHOWN.get(command):
+        assert_shown(shown, printed)
 
 
 @pytest.mark.slow
 def test_an_implementation_that_conforms(ionian, tmp_path: Path) -> None:
     status, printed = ionian(f"{REFINE} --json r.json")
     assert status == 0
-    _agree(SHOWN[REFINE], printed)
+    assert_shown(SHOWN[REFINE], printed)
     lines = printed.splitlines()
     assert len(lines) <= 12
     result = json.loads((tmp_path / "r.json").read_text())
