@@ -5,9 +5,10 @@ from __future__ import annotations
 from docutils import nodes
 
 _PHONE_WIDTH = 46
-"""In characters, like the next two."""
+"""In characters, like the next three."""
 _PADDING = 3
 _NARROWEST_PROSE = 20
+_LONGEST_UNBROKEN_WORD = 22
 
 
 def label_if_wide(table: nodes.table) -> None:
@@ -19,7 +20,7 @@ def label_if_wide(table: nodes.table) -> None:
     table["classes"].append("wide")
     for row in rows:
         for title, cell in zip(head, row, strict=True):
-            if _least_width(cell) > _NARROWEST_PROSE:
+            if _least_width(cell) > _LONGEST_UNBROKEN_WORD:
                 cell["classes"].append("long-word")
             if cell.astext() and title.astext():
                 cell.insert(0, nodes.paragraph("", title.astext(), classes=["column-title"]))

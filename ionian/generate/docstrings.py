@@ -145,7 +145,7 @@ def _default(value: ast.expr | None) -> str | None:
         return None
     if factory := given.get("default_factory"):
         return f"{factory}()"
-    return given.get("default", "")
+    return re.sub(r"^1 << (?=\d+$)", "2**", given.get("default", ""))
 
 
 def _signature(name: str, function: ast.FunctionDef) -> str:

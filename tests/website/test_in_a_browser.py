@@ -45,7 +45,7 @@ def page(chromium, address):  # noqa: F811  # the imported fixture
 @pytest.mark.parametrize(
     ("query", "link", "excerpt"),
     [
-        ("install", "index.html#install", "Python 3.11"),
+        ("install", "docs/how-to/install.html", "Python 3.11"),
         ("getting started", "index.html#getting-started", "Python 3.11"),
         ("leader election", "1-inductive-invariants.html#rules-of-leader-election", "rule"),
         ("--without", "--without", "Remove a"),
@@ -73,7 +73,7 @@ def test_each_option_leads_to_its_description(page):
 def test_the_search_works_from_a_folder_without_excerpts(page):
     page.goto(f"{(SITE / 'search.html').as_uri()}?q=install")
     page.get_by_text("Search finished").wait_for()
-    assert page.locator("ul.search a").first.get_attribute("href") == "index.html#install"
+    assert page.locator("ul.search a").first.get_attribute("href") == "docs/how-to/install.html"
 
 
 @pytest.mark.parametrize("width", [1280, 390])
