@@ -21,7 +21,7 @@ from ionian.model_check.explore.common.round_certificate import Delivery, Messag
 from ionian.model_check.explore.prepare.normal_form.steps import searched
 from ionian.model_check.explore.search.rounds.applicability import structure_of
 from ionian.model_check.explore.search.rounds.kernel import explore
-from ionian.model_check.explore.search.rounds.sweep import Alarm, Sweep
+from ionian.model_check.explore.search.rounds.sweep import PossibleViolation, Sweep
 from ionian.model_check.shared.running.history import unread_history
 from ionian.spec.language import Protocol, Scope, SpecError
 from ionian.spec.raft import Raft
@@ -54,13 +54,13 @@ def owed_alone(protocol: Protocol) -> str:
     structure = structure_of(searched(protocol, options), options)
     boxes = _OneRound(Graph(Program(structure, Plan("current_term", _MESSAGES)), explore))
     sweep = Sweep(boxes, Invariants(boxes), joined=("become_leader",))
-    alarm = next(sweep.alarms(lambda: None), None)
+    alarm = next(sweep.violations(lambda: None), None)
     found = f"alarm for `{next(_failing(boxes.graph, alarm))}`" if alarm else "holds"
     return f"{found}, {sweep.count} boxes"
 
 
-def _failing(graph: Graph, alarm: Alarm) -> Iterator[str]:
-    state = graph.layout.unpack_state(graph.words_of(alarm.suspect.row))
+def _failing(graph: Graph, alarm: PossibleViolation) -> Iterator[str]:
+    state = graph.layout.unpack_state(graph.words_of(alarm.state.row))
     for each in graph.structure.invariants:
         with suppress(SpecError):
             if not graph.structure.protocol.holds(each, state):

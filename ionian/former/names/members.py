@@ -74,6 +74,9 @@ MEMBERS: dict[str, dict[str, str]] = {
     "ionian.model_check.explore.prepare.reduction.locality": {
         "Owned": "may_be_loose=may_be_relaxed"
     },
+    "ionian.model_check.explore.certify.checker.rounds.invariants": {
+        "Invariants": "suspect_in=violation_in"
+    },
     f"{_SEARCH}.boxes.abstraction_choice": {"choose_relaxations": "pilot=small_engine"},
     f"{_SEARCH}.boxes.kernel.commands": {"Command": "LOOSEN=RELAX"},
     f"{_SEARCH}.boxes.kernel.records": {"Question": "FATE=STATUS"},
@@ -113,6 +116,10 @@ MEMBERS: dict[str, dict[str, str]] = {
     f"{_SEARCH}.distributed.boxes": {"BoxPart": "first_dialect=first_catalog_id"},
     f"{_SEARCH}.distributed.search": {"PartsSearch": "fleet=group"},
     f"{_SEARCH}.program.codegen": {"Program": "fates=statuses"},
+    f"{_SEARCH}.rounds.sweep": {
+        "PossibleViolation": "suspect=state",
+        "Sweep": "alarms=violations offers=generated",
+    },
     f"{_SEARCH}.storing.table": {
         "Places": "prints=hashes",
         "Table": "prints=hashes",

@@ -37,7 +37,7 @@ class RoundAnswers:
         def note(group: int) -> None:
             rows[group].add(graph.number_at(graph.memory.row.address))
 
-        Invariants(self.boxes, note).suspect_in(self._box_of(members))
+        Invariants(self.boxes, note).violation_in(self._box_of(members))
         return [
             Evaluation(
                 frozenset(each.name for each in group.invariants),

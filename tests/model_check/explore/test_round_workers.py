@@ -20,7 +20,7 @@ from ionian.model_check.explore.certify.checker.claim import Rejected
 from ionian.model_check.explore.certify.checker.rounds import checking, processes
 from ionian.model_check.explore.certify.checker.rounds.boxes import Boxes
 from ionian.model_check.explore.certify.checker.rounds.graph import Graph
-from ionian.model_check.explore.certify.checker.rounds.invariants import Invariants, Suspect
+from ionian.model_check.explore.certify.checker.rounds.invariants import Invariants, PartialState
 from ionian.model_check.explore.certify.checker.rounds.processes import Processes
 from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.contract import Options, Stopped
@@ -69,7 +69,7 @@ def terms(checker, workers, **options):
 def swept(checker, workers):
     boxes = Boxes(Graph(checker.program, explore))
     sweep = SharedSweep(terms(checker, workers), Invariants(boxes), ("become_leader",))
-    assert not list(sweep.alarms(lambda: None))
+    assert not list(sweep.violations(lambda: None))
     return sweep
 
 
@@ -110,7 +110,7 @@ def test_workers_find_the_same_boxes_and_routes_lead_to_them(checker, jobs, monk
     def with_route(sweep):
         routes, chance = Routes(sweep.boxes), random.Random(0)
         visits = (visit for visit in sweep.visits if visit.rank == 2)
-        return sum(bool(routes.route(visit, Suspect(0, {}), chance)) for visit in visits)
+        return sum(bool(routes.route(visit, PartialState(0, {}), chance)) for visit in visits)
 
     assert with_route(shared) == with_route(alone) > 0
 
@@ -123,7 +123,9 @@ def test_a_round_is_searched_again_if_heaps_disagree_on_debts(checker, jobs, mon
         labels = found.sets.labels
         with_all = labels | {0: list(set().union(*labels.values()))}
         sets = replace(found.sets, labels=with_all, owes=np.full_like(found.sets.owes, len(labels)))
-        self._round.expanded = {x: y._replace(offers=[]) for x, y in self._round.expanded.items()}
+        self._round.expanded = {
+            x: y._replace(successors=[]) for x, y in self._round.expanded.items()
+        }
         adopt(self, replace(found, sets=sets))
 
     expected = swept(checker, 1).count
@@ -265,36 +267,38 @@ def test_a_small_check_starts_no_workers(load_spec, monkeypatch):
     assert by_rounds(load_spec(election(rounds=1)).Election(), workers=8).certified
 
 
-def alarms_of(checker, workers, boxes_to_alarm=None):
+def violations_of(checker, workers, boxes_to_violation=None):
     """A sweep that joins all exits is too coarse for Raft."""
     boxes = Boxes(Graph(checker.program, explore))
     joined = ("become_leader", "advance_commit")
-    sweep = SharedSweep(terms(checker, workers), Invariants(boxes), joined, (), boxes_to_alarm)
-    return sweep, sweep.alarms(lambda: None)
+    sweep = SharedSweep(terms(checker, workers), Invariants(boxes), joined, (), boxes_to_violation)
+    return sweep, sweep.violations(lambda: None)
 
 
 @pytest.mark.parametrize("first_boxes", [0, 3, 1000])
-def test_workers_change_no_alarm(first_boxes, checker, jobs, monkeypatch):
+def test_workers_change_no_violation(first_boxes, checker, jobs, monkeypatch):
     monkeypatch.setattr(shared_sweep, "FIRST_BOXES", first_boxes)
     monkeypatch.setattr(shared_sweep, "BRANCHES_PER_JOB", 1)
-    (alone, expected), (shared, found) = alarms_of(checker, 1), alarms_of(checker, 2)
+    (alone, expected), (shared, found) = violations_of(checker, 1), violations_of(checker, 2)
     depths = [(each.visit.rank, each.visit.depth) for each in expected]
     assert [(each.visit.rank, each.visit.depth) for each in found] == depths != []
     assert contents(shared) == contents(alone)
 
 
-def test_an_early_alarm_waits_for_no_worker_and_its_repetition_starts_none(checker, jobs):
-    boxes_to_alarm, ranks, results = {}, [], Processes.results
+def test_an_early_violation_waits_for_no_worker_and_its_repetition_starts_none(checker, jobs):
+    boxes_to_violation, ranks, results = {}, [], Processes.results
 
     def noted(self, program, work, given, *hooks):
         ranks.append(given[0].rank)
         return results(self, program, work, given, *hooks)
 
     with (
-        patch.multiple(shared_sweep, FIRST_BOXES=1000, _AFTER_ALARM=4, BRANCHES_PER_JOB=1),
+        patch.multiple(shared_sweep, FIRST_BOXES=1000, _AFTER_VIOLATION=4, BRANCHES_PER_JOB=1),
         patch.object(Processes, "results", noted),
     ):
-        (rank,) = {next(alarms_of(checker, 2, boxes_to_alarm)[1]).visit.rank for _ in range(2)}
+        (rank,) = {
+            next(violations_of(checker, 2, boxes_to_violation)[1]).visit.rank for _ in range(2)
+        }
     assert ranks.count(rank) == 1
     assert rank not in {job.rank for job in jobs}
 
@@ -357,18 +361,18 @@ def test_workers_still_help_if_the_first_boxes_lower_a_debt(checker, jobs, monke
     assert len(jobs) > 4
 
 
-def test_a_workers_alarm_keeps_the_results_before_it(checker, jobs, monkeypatch):
+def test_a_workers_violation_keeps_the_results_before_it(checker, jobs, monkeypatch):
     monkeypatch.setattr(shared_sweep, "FIRST_BOXES", 0)
     monkeypatch.setattr(shared_sweep, "BRANCHES_PER_JOB", 1)
     adopt, adopted = SharedSweep._adopt, []
 
     def noted(self, found):
         adopt(self, found)
-        adopted.append((found.has_alarm, self._round))
+        adopted.append((found.has_violation, self._round))
 
     monkeypatch.setattr(SharedSweep, "_adopt", noted)
-    sweep, alarms = alarms_of(checker, 2)
-    next(alarms)
-    has_alarm, begun = adopted[-1]
-    assert has_alarm
+    sweep, violations = violations_of(checker, 2)
+    next(violations)
+    has_violation, begun = adopted[-1]
+    assert has_violation
     assert sweep._round is begun

@@ -9,10 +9,10 @@ boxes of a round end alike, and more nodes cost little.
 `certify/checker/rounds/` explains the method and why it is sound, and computes the steps and exits
 of a box. This package makes the choices, and finds the fixpoints. None of that is trusted.
 
-The boxes may contain unreachable states, so they can only establish HOLDS. A violated invariant in
-a box is an *alarm*. Like a witness, it counts only with a real run, which CPython replays.
+The boxes may contain unreachable states, so they can only establish HOLDS. A false invariant in a
+box is only a *possible violation*. Like a witness, it needs a real run, which CPython replays.
 
-- `search.py`: runs sweeps until one has no alarm, and builds the outcome.
+- `search.py`: runs sweeps until one has no violation, and builds the outcome.
 - `applicability.py`, `planning.py`: whether the spec has rounds, and what they may forget.
   `data_flow.py` guesses which messages are worth owing, and where they are paid for.
   `hiding.py` guesses what the boxes can do without.
@@ -22,5 +22,5 @@ a box is an *alarm*. Like a witness, it counts only with a real run, which CPyth
 - `boundary.py`: the boxes with which a round begins.
 - `route.py`, `runs.py`: turn a path of boxes into a real run. `hidden_steps.py` adds the steps
   that no box shows.
-- `suspicions.py`, `witnesses.py`: look for such runs to alarms, and to witnesses.
+- `suspicions.py`, `witnesses.py`: look for such runs to violations, and to witnesses.
 """

@@ -1,6 +1,6 @@
 """Guesses from the form of a spec where the contents of its messages end up.
 
-A wrong guess can cause a false alarm or more boxes, but no wrong verdict.
+A wrong guess can cause a false violation or more boxes, but no wrong verdict.
 """
 
 from __future__ import annotations

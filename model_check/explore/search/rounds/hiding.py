@@ -1,4 +1,4 @@
-"""Guesses which sets of messages and which variables a plan can hide without a false alarm."""
+"""Guesses which sets of messages and which variables a plan can hide without a false violation."""
 
 from __future__ import annotations
 

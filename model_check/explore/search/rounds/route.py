@@ -13,7 +13,7 @@ import numpy.typing as npt
 from ionian.model_check.explore.certify.checker.kernel.memory import ADDRESS_BITS, MAX_WORDS
 from ionian.model_check.explore.certify.checker.rounds.boxes import Boxes, Exit
 from ionian.model_check.explore.certify.checker.rounds.graph import Names
-from ionian.model_check.explore.certify.checker.rounds.invariants import Suspect
+from ionian.model_check.explore.certify.checker.rounds.invariants import PartialState
 from ionian.model_check.explore.certify.checker.rounds.kernel.commands import Command
 from ionian.model_check.explore.common.round_certificate import Box, NodeSet
 from ionian.model_check.explore.search.rounds.sweep import Visit
@@ -43,7 +43,7 @@ class Routes:
         self._distances = functools.cache(functools.partial(self.graph.run, Command.DISTANCES))
         self._in_round = functools.cache(self._local_in_round)
 
-    def route(self, last: Visit, goal: Suspect, chance: random.Random) -> list[Stage] | None:
+    def route(self, last: Visit, goal: PartialState, chance: random.Random) -> list[Stage] | None:
         """The stages up to some views in a box. None if the choices of debts leave no path."""
         goals = [self._locals(each.members) for each in last.box.sets]
         for node, view in goal.views.items():

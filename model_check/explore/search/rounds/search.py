@@ -45,7 +45,7 @@ from ionian.model_check.explore.search.rounds.suspicions import (
     further_attempts,
     violation_in,
 )
-from ionian.model_check.explore.search.rounds.sweep import Alarm, Sweep
+from ionian.model_check.explore.search.rounds.sweep import PossibleViolation, Sweep
 from ionian.model_check.explore.search.rounds.witnesses import WitnessSearch
 from ionian.model_check.shared.process.garbage import rare_collections
 from ionian.model_check.shared.process.progress import doing
@@ -54,15 +54,15 @@ from ionian.spec.language import Protocol, SpecError, State, ir
 _MAX_SWEEPS = 16
 _LOOK_SECONDS = 0.02
 FIRST_ATTEMPTS = 150
-"""The alarms get the effort of so many cheap attempts before an exact search begins beside them."""
+"""Possible violations get the effort of so many cheap attempts before an exact search begins."""
 
 
 @dataclass(frozen=True)
 class _Halted:
-    """A sweep that has raised an alarm, and can raise more."""
+    """A sweep that has found a possible violation, and can find more."""
 
-    first: Alarm
-    rest: Iterator[Alarm]
+    first: PossibleViolation
+    rest: Iterator[PossibleViolation]
 
 
 class _UnrequestedError(Exception):
@@ -82,7 +82,7 @@ class RoundSearch:
         self.sample: Iterable[State] = ()
         """Reachable states, for the audit."""
         self.suspicions: SideTask | None = None
-        """The attempts at the alarms that the search has left open."""
+        """The attempts at the violations that the search has left open."""
         self._limit = memory.limit_of(options.max_memory)
         self._began = self._reported_at = time.perf_counter()
         self._sweep: Sweep | None = None
@@ -149,26 +149,26 @@ class RoundSearch:
     ) -> None:
         invariants, halted = Invariants(boxes), list[_Halted]()
         runner = Runner(Routes(boxes), random.Random(SEED))
-        boxes_to_alarm: dict[int, int] = {}
+        boxes_to_violation: dict[int, int] = {}
         for joined in choices:
             self._sweep = sweep = SharedSweep(
-                self._processes, invariants, joined, joined_at_last, boxes_to_alarm
+                self._processes, invariants, joined, joined_at_last, boxes_to_violation
             )
-            alarms = sweep.alarms(self._look)
-            if (alarm := next(alarms, None)) is None:
+            violations = sweep.violations(self._look)
+            if (violation := next(violations, None)) is None:
                 self._offer_runs(sweep, runner)
                 return
-            halted.append(_Halted(alarm, alarms))
+            halted.append(_Halted(violation, violations))
         self._confirm(halted, runner)
 
     def _confirm(self, halted: list[_Halted], runner: Runner) -> None:
-        """The later a sweep raises its first alarm, the likelier that is real."""
+        """The later a sweep finds its first violation, the likelier that is real."""
         halted.sort(key=lambda each: (each.first.visit.rank, each.first.visit.depth), reverse=True)
         culprit = self._culprit(halted[0].first, runner.graph)
         if culprit and culprit not in self.checks.invariants:
             raise _UnrequestedError([culprit.name])
-        alarms = [itertools.chain([each.first], each.rest) for each in halted]
-        attempts = attempts_at(alarms, runner, self.checks)
+        violations = [itertools.chain([each.first], each.rest) for each in halted]
+        attempts = attempts_at(violations, runner, self.checks)
         while runner.effort < FIRST_ATTEMPTS * PRICE_OF_ATTEMPT:
             run = next(attempts)
             self._look()
@@ -184,9 +184,9 @@ class RoundSearch:
             raise Rejected(f"an invariant {found}")
         raise Unmet(f"`{culprit.name}` {found}", culprit.place, Fix.CHECK_APART)
 
-    def _culprit(self, alarm: Alarm, graph: Graph) -> ir.Property | None:
-        """The first invariant that CPython finds false where an alarm was raised."""
-        state = graph.layout.unpack_state(graph.words_of(alarm.suspect.row))
+    def _culprit(self, violation: PossibleViolation, graph: Graph) -> ir.Property | None:
+        """The first invariant that CPython finds false in a possible violation."""
+        state = graph.layout.unpack_state(graph.words_of(violation.state.row))
         for each in graph.structure.invariants:
             with suppress(SpecError):
                 if not self.checks.holds(each, state):
@@ -216,7 +216,7 @@ class RoundSearch:
         out.memory = max(out.memory, memory.held(), self._processes.peak_memory)
         if sweep := self._sweep:
             out.distinct_states, out.depth = sweep.count, sweep.depth
-            out.generated_states = sweep.offers + len(sweep.rounds)
+            out.generated_states = sweep.generated + len(sweep.rounds)
 
     def _look(self) -> None:
         """Report progress, and end the search at a time or memory limit."""

@@ -12,11 +12,14 @@ from typing import NamedTuple
 from ionian.model_check.explore.certify.checker.kernel.memory import ADDRESS_BITS
 from ionian.model_check.explore.certify.checker.rounds.boxes import Boxes, Exit
 from ionian.model_check.explore.certify.checker.rounds.graph import Names
-from ionian.model_check.explore.certify.checker.rounds.invariants import Invariants, Suspect
+from ionian.model_check.explore.certify.checker.rounds.invariants import Invariants, PartialState
 from ionian.model_check.explore.certify.checker.rounds.kernel.commands import Command
 from ionian.model_check.explore.common.round_certificate import Box, Link, NodeSet, Round
 from ionian.model_check.explore.search.rounds.boundary import Boundary
 from ionian.spec.language import ir
+
+_VISITED_SHARE = 7 / 8
+"""About this share of the boxes that workers expand gets a visit. Larger boxes contain the rest."""
 
 
 @dataclass(frozen=True, eq=False)
@@ -35,14 +38,14 @@ class Visit:
 
 
 @dataclass(frozen=True)
-class Alarm:
+class PossibleViolation:
     """An invariant fails in a box. No run need lead there."""
 
     visit: Visit
-    suspect: Suspect
+    state: PartialState
 
 
-class Offer(NamedTuple):
+class Successor(NamedTuple):
     """An exit, and a box with its results whose sets are not closed yet."""
 
     seed: Box
@@ -50,21 +53,21 @@ class Offer(NamedTuple):
 
 
 class Expansion(NamedTuple):
-    """A closed box that raises no alarm, and its offers."""
+    """A closed box that has no violation, and its successors."""
 
     box: Box
-    offers: list[Offer]
+    successors: list[Successor]
 
 
 class Expansions(NamedTuple):
     """The result of searching a part of a round."""
 
     by_seed: dict[Box, Expansion]
-    has_alarm: bool
+    has_violation: bool
 
 
 class _Waiting(NamedTuple):
-    offer: Offer
+    successor: Successor
     before: Visit | None
     links: list[int]
     """Gets the number of the box that contains the seed."""
@@ -83,11 +86,12 @@ class _Round:
 class Sweep:
     """The boxes of all rounds.
 
-    The exits of the `joined` actions lead to one box each, which only notes their debts. Those of
-    other actions also split it by the ways to pay, so later rounds know who has paid.
+    An exit needs other nodes to have sent the messages that its node has received. An exit of a
+    `joined` action leads to one box, which only notes these messages. Any other leads to a box for
+    each choice of their senders, so later rounds know who has sent them.
 
     The last round has most boxes, and no later one. So it first tries to join the exits of all
-    actions `joined_at_last`, and begins again if that raises an alarm.
+    actions `joined_at_last`, and begins again if that finds a violation.
     """
 
     def __init__(
@@ -101,12 +105,14 @@ class Sweep:
         self.joined, self._joined_at_last = joined, joined_at_last
         self.rounds: list[Round] = []
         self.visits: list[Visit] = []
-        self.offers = self.depth = 0
+        self.generated = self.depth = 0
         self._round = _Round()
         plan, actions = boxes.plan, self.graph.structure.actions
-        paying = {x.action for x in plan.decisions} | {x.action.name for x in actions if x.shared}
-        self._only_choosing = plan.splitting - paying
-        """These note no payments, which would refute nothing, and only tell equal boxes apart."""
+        recording = {x.action for x in plan.decisions} | {
+            x.action.name for x in actions if x.shared
+        }
+        self._only_choosing = plan.splitting - recording
+        """These note no messages, which would refute nothing, and only tell equal boxes apart."""
         changed = {x for each in self.graph.program.exit_actions for x in ir.written(each.action)}
         local = self.graph.structure.local
         self._group_mask = boxes.kept_mask & self.graph.mask_of(local - changed, 0)
@@ -115,43 +121,58 @@ class Sweep:
 
     @property
     def count(self) -> int:
-        """The number of boxes so far. A few of those that workers expand get no visit."""
+        """The number of boxes so far, with an estimate for those of the workers."""
         now = self._round
-        return len(self.visits) + max(len(now.visits), len(now.expanded) * 7 // 8)
+        return len(self.visits) + max(len(now.visits), int(len(now.expanded) * _VISITED_SHARE))
 
-    def alarms(self, look: Callable[[], None]) -> Iterator[Alarm]:
-        """Search, and pause at each alarm. `look` is called often, and may end the search."""
+    @property
+    def _is_outdated(self) -> bool:
+        """Whether the round must begin again.
+
+        The kernel sets this when it finds a path to a known local state that receives fewer
+        messages. An exit from that state which seemed impossible may then be possible.
+        """
+        return bool(self.graph.memory.has_lowered_debts)
+
+    @_is_outdated.setter
+    def _is_outdated(self, value: bool) -> None:
+        self.graph.memory.has_lowered_debts = value
+
+    def violations(self, poll: Callable[[], None]) -> Iterator[PossibleViolation]:
+        """Search, and pause at each violation. `poll` is called often, and may raise."""
         boxes = self.boxes
         boxes.enter(boxes.ranks[0])
         starts = [Visit(boxes.rank, boxes.first_box(), boxes.first_box())]
         for rank in boxes.ranks:
             joins_more = rank == boxes.ranks[-1] and len(self._joined_at_last) > len(self.joined)
-            if not joins_more or next(self._round_from(starts, self._joined_at_last, look), None):
-                for alarm in self._round_from(starts, self.joined, look):
-                    yield alarm
+            if not joins_more or next(self._round_from(starts, self._joined_at_last, poll), None):
+                for violation in self._round_from(starts, self.joined, poll):
+                    yield violation
                     boxes.enter(rank)
             done, self._round = self._round, _Round()
             self.visits += done.visits
             onward: list[Link] = []
             if rank + 1 in boxes.ranks:
                 boxes.enter(rank + 1)
-                starts, onward = self._next_starts(done.visits, look)
+                starts, onward = self._next_starts(done.visits, poll)
             listed = [visit.box for visit in done.visits]
             order, cuts = grouped([self._group_of(_first_exit(visit)) for visit in done.visits])
             self.rounds.append(Round(listed, done.exits, onward, order, cuts=cuts))
 
-    def expansions_after(self, offers: list[list[Offer]], look: Callable[[], None]) -> Expansions:
-        """Search only below some offers of each first box, up to the first alarm."""
+    def expansions_after(
+        self, successors: list[list[Successor]], poll: Callable[[], None]
+    ) -> Expansions:
+        """Search only below some successors of each first box, up to the first violation."""
         while True:
             self._begin([])
-            has_alarm = False
-            for some in offers:
+            has_violation = False
+            for some in successors:
                 waiting = [_Waiting(each, None, []) for each in some]
-                if next(self._below([], waiting, self.joined, look), None):
-                    has_alarm = True
+                if next(self._below([], waiting, self.joined, poll), None):
+                    has_violation = True
                     break
-            if not self.graph.memory.has_lowered_debts:
-                return Expansions(self._round.expanded, has_alarm)
+            if not self._is_outdated:
+                return Expansions(self._round.expanded, has_violation)
 
     def _group_of(self, first: Exit | None) -> int:
         """What the node of a round's first exit has kept, and no exit changes: a new leader's log.
@@ -160,43 +181,44 @@ class Sweep:
         """
         if first is None:
             return 0
-        local = self.graph.words.item(first.targets.members) >> ADDRESS_BITS
+        local = self.graph.array(first.targets.members).item(0) >> ADDRESS_BITS
         return self.graph.number(local) & self._group_mask
 
     def _round_from(
-        self, starts: list[Visit], joined: Collection[str], look: Callable[[], None]
-    ) -> Iterator[Alarm]:
+        self, starts: list[Visit], joined: Collection[str], poll: Callable[[], None]
+    ) -> Iterator[PossibleViolation]:
         self._begin(starts)
-        self._expand_ahead(starts, joined, look)
+        self._expand_ahead(starts, joined, poll)
         while True:
-            if self.graph.memory.has_lowered_debts:
+            if self._is_outdated:
                 self._begin(starts)
             for number in range(len(starts)):
-                yield from self._below([number], [], joined, look)
-            if not self.graph.memory.has_lowered_debts:
+                yield from self._below([number], [], joined, poll)
+            if not self._is_outdated:
                 return
 
     def _expand_ahead(
-        self, starts: list[Visit], joined: Collection[str], look: Callable[[], None]
+        self, starts: list[Visit], joined: Collection[str], poll: Callable[[], None]
     ) -> None:
         """A subclass may expand boxes of the round that has just begun."""
 
     def _begin(self, starts: list[Visit]) -> None:
-        """Begin a round. It begins again if an exit turns out to owe less than it seemed to."""
+        """Begin a round with its first boxes. Closing their sets may outdate it already."""
         for members in {each.members for start in starts for each in start.seed.sets}:
             self.graph.run(Command.BEGIN, members)
-        self.graph.memory.has_lowered_debts = True
-        while self.graph.memory.has_lowered_debts:
+        while True:
             self._round = _Round()
             self.boxes.steps.cache_clear()
-            self.graph.memory.has_lowered_debts = False
+            self._is_outdated = False
             for start in starts:
                 self._add(start.seed, start.before, None, start.names)
+            if not self._is_outdated:
+                return
 
     def _next_starts(
-        self, visits: list[Visit], look: Callable[[], None]
+        self, visits: list[Visit], poll: Callable[[], None]
     ) -> tuple[list[Visit], list[Link]]:
-        boundary = Boundary(self.boxes, [self.boxes.carried_over(x.box) for x in visits], look)
+        boundary = Boundary(self.boxes, [self.boxes.carried_over(x.box) for x in visits], poll)
         starts = [
             Visit(self.boxes.rank, start.box, start.box, visits[start.source], None, start.names)
             for start in boundary.starts
@@ -217,51 +239,53 @@ class Sweep:
         level: Sequence[int],
         waiting: list[_Waiting],
         joined: Collection[str],
-        look: Callable[[], None],
-    ) -> Iterator[Alarm]:
-        """Follow all exits from a first box of the round, or from its offers, level by level."""
+        poll: Callable[[], None],
+    ) -> Iterator[PossibleViolation]:
+        """Follow all exits from a round's first box, or from its successors, level by level."""
         now = self._round
         alike = defaultdict[tuple[int, int], list[int]](list)
         while level or waiting:
             for number in level:
-                look()
+                poll()
                 visit, links = now.visits[number], now.exits[number]
-                if alarm := self._expand(visit, joined):
-                    yield alarm
+                if violation := self._expand(visit, joined):
+                    yield violation
                 else:
-                    waiting += (_Waiting(x, visit, links) for x in now.expanded[visit.seed].offers)
-            self.offers += len(waiting)
+                    waiting += (
+                        _Waiting(x, visit, links) for x in now.expanded[visit.seed].successors
+                    )
+            self.generated += len(waiting)
             first_new = len(now.visits)
             # A larger box may contain a smaller one, which then need not be searched.
-            for offer, before, links in sorted(waiting, key=self._size, reverse=True):
-                seed = offer.seed
+            for successor, before, links in sorted(waiting, key=self._size, reverse=True):
+                seed = successor.seed
                 if seed not in now.numbers:
-                    rivals = alike[seed.shared, offer.exit.targets.members]
-                    now.numbers[seed] = self._place(offer, before, rivals)
+                    candidates = alike[seed.shared, successor.exit.targets.members]
+                    now.numbers[seed] = self._place(successor, before, candidates)
                 links.append(now.numbers[seed])
             level, waiting = range(first_new, len(now.visits)), []
 
-    def _expand(self, visit: Visit, joined: Collection[str]) -> Alarm | None:
-        """Record the expansion of a box, unless it raises an alarm."""
+    def _expand(self, visit: Visit, joined: Collection[str]) -> PossibleViolation | None:
+        """Record the expansion of a box, unless it has a violation."""
         expanded = self._round.expanded
         if visit.seed not in expanded:
-            if suspect := self.invariants.suspect_in(visit.box):
-                return Alarm(visit, suspect)
-            expanded[visit.seed] = Expansion(visit.box, list(self._offers(visit.box, joined)))
+            if state := self.invariants.violation_in(visit.box):
+                return PossibleViolation(visit, state)
+            expanded[visit.seed] = Expansion(visit.box, list(self._successors(visit.box, joined)))
         return None
 
-    def _place(self, offer: Offer, before: Visit | None, rivals: list[int]) -> int:
+    def _place(self, successor: Successor, before: Visit | None, candidates: list[int]) -> int:
         visits = self._round.visits
-        for number in rivals:
-            if self.boxes.contains(visits[number].box, offer.seed):
+        for number in candidates:
+            if self.boxes.contains(visits[number].box, successor.seed):
                 return number
-        rivals.append(self._add(offer.seed, before, offer.exit))
-        return rivals[-1]
+        candidates.append(self._add(successor.seed, before, successor.exit))
+        return candidates[-1]
 
     def _size(self, waiting: _Waiting) -> int:
-        return sum(self.graph.words.item(each.members - 1) for each in waiting.offer.seed.sets)
+        return sum(len(self.graph.array(each.members)) for each in waiting.successor.seed.sets)
 
-    def _offers(self, box: Box, joined: Collection[str]) -> Iterator[Offer]:
+    def _successors(self, box: Box, joined: Collection[str]) -> Iterator[Successor]:
         boxes = self.boxes
         for node in boxes.representatives(box):
             for step in boxes.exits(box, node):
@@ -271,9 +295,9 @@ class Sweep:
                 if step.action in self._only_choosing:
                     results = (result._replace(payments=box.payments) for result in results)
                 if step.action not in joined:
-                    yield from (Offer(result, step) for result in results)
+                    yield from (Successor(result, step) for result in results)
                 elif next(results, None):
-                    yield Offer(boxes.after(box, step), step)
+                    yield Successor(boxes.after(box, step), step)
 
     # --- Closing the sets
 

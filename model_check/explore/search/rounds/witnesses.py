@@ -13,7 +13,7 @@ from contextlib import suppress
 
 from ionian.model_check.explore.certify.checker.claim import Rejected
 from ionian.model_check.explore.certify.checker.kernel.memory import ADDRESS_BITS
-from ionian.model_check.explore.certify.checker.rounds.invariants import Suspect
+from ionian.model_check.explore.certify.checker.rounds.invariants import PartialState
 from ionian.model_check.explore.common.certificate import TooLarge
 from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.search.rounds.runs import Runner
@@ -50,15 +50,15 @@ class WitnessSearch:
         shuffled = (self.chance.sample(run.states, len(run.states)) for run in self.runs(None))
         return itertools.islice(itertools.chain.from_iterable(shuffled), _MAX_AUDITED)
 
-    def _any_aim(self, visits: Sequence[Visit]) -> tuple[Visit, Suspect]:
+    def _any_aim(self, visits: Sequence[Visit]) -> tuple[Visit, PartialState]:
         """What one node keeps of a random local state."""
         visit, mask = self.chance.choice(visits), self.runner.boxes.kept_mask
         node = self.chance.randrange(self.graph.nodes)
-        return visit, Suspect(mask, {node: self._any_local(visit, node) & mask})
+        return visit, PartialState(mask, {node: self._any_local(visit, node) & mask})
 
     def _aim_at(
         self, witness: ir.Property, visits: Sequence[Visit]
-    ) -> tuple[Visit, Suspect] | None:
+    ) -> tuple[Visit, PartialState] | None:
         """A state of a box that satisfies a witness, with only the nodes that matter for it."""
         graph = self.graph
         mask = graph.mask_of(ir.reads(witness.body) & graph.structure.local, 0)
@@ -69,7 +69,7 @@ class WitnessSearch:
                 for node in range(graph.nodes):
                     fewer = {other: row for other, row in rows.items() if other != node}
                     rows = fewer if self._holds(witness, visit, fewer) else rows
-                return visit, Suspect(mask, {node: row & mask for node, row in rows.items()})
+                return visit, PartialState(mask, {node: row & mask for node, row in rows.items()})
         return None
 
     def _any_local(self, visit: Visit, node: int) -> int:

@@ -215,7 +215,7 @@ class _Heap:
             self.graph.run(Command.BEGIN, members)
 
     def _check_box(self, box: Box, links: Sequence[Box]) -> None:
-        if self.invariants.suspect_in(box):
+        if self.invariants.violation_in(box):
             raise Rejected("one of its states violates an invariant")
         for node in self.boxes.representatives(box):
             own = box.sets[node]

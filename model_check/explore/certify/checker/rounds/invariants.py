@@ -18,7 +18,7 @@ from ionian.model_check.explore.common.round_certificate import Box
 
 
 @dataclass(frozen=True)
-class Suspect:
+class PartialState:
     """Where an invariant fails in a box: the values of some bits of some nodes."""
 
     mask: int
@@ -58,7 +58,7 @@ class Invariants:
         self._views = functools.cache(self._views_for_groups)
         self._seen_by = functools.cache(self._shared_values)
 
-    def suspect_in(self, box: Box) -> Suspect | None:
+    def violation_in(self, box: Box) -> PartialState | None:
         """None if all invariants hold."""
         by_node = [self._views(each.members) for each in box.sets]
         for group, *views in zip(self._groups, *by_node, strict=True):
@@ -69,7 +69,7 @@ class Invariants:
                 chosen = [views[node] for node in nodes]
                 for seen in self._seen_by(shared, group.shared_mask, nodes):
                     if not self._hold(group, seen, chosen):
-                        return self._suspect(group, nodes)
+                        return self._failing_state(group, nodes)
             self._passed.add(whole)
         return None
 
@@ -97,8 +97,8 @@ class Invariants:
         self._passed.add(key)
         return True
 
-    def _suspect(self, group: _Group, nodes: tuple[int, ...]) -> Suspect:
+    def _failing_state(self, group: _Group, nodes: tuple[int, ...]) -> PartialState:
         memory = self.graph.memory
         views = map(self.graph.number, (memory.first_view.address, memory.second_view.address))
         row = self.graph.number_at(memory.row.address)
-        return Suspect(group.local_mask, dict(zip(nodes, views, strict=False)), row)
+        return PartialState(group.local_mask, dict(zip(nodes, views, strict=False)), row)

@@ -22,7 +22,7 @@ def workers_at_once():
 
     with (
         patch.multiple(shared_sweep, STATES_TO_FORK=0, STATES_TO_SPAWN=0, BRANCHES_PER_JOB=9),
-        patch.multiple(shared_sweep, FIRST_BOXES=2, _AFTER_ALARM=0),
+        patch.multiple(shared_sweep, FIRST_BOXES=2, _AFTER_VIOLATION=0),
         patch.multiple(checking, BOXES_FOR_TWO_WORKERS=0, BOXES_TO_SPAWN=0, BOXES_PER_JOB=29),
         patch.object(round_workers, "_is_command", lambda: True),
         patch.object(Processes, "results", recorded),

@@ -60,7 +60,7 @@ def assert_boxes_have_sorted_runs(protocol, joined, walks):
     structure = structure_of(protocol, Options())
     boxes = Boxes(Graph(Program(structure, plan_for(structure)), explore))
     sweep, routes = Sweep(boxes, Invariants(boxes), joined), Routes(boxes)
-    assert not list(sweep.alarms(lambda: None))
+    assert not list(sweep.violations(lambda: None))
     rank, steps, shared = protocol.ir.variable(boxes.plan.rank), NodeSteps(boxes.graph), set()
     for seed in range(walks):
         for now, state in sorted_walk(protocol, rank, random.Random(seed)):

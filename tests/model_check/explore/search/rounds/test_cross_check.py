@@ -29,12 +29,12 @@ UNMASKED_VIEW = Invariants.__init__, "read & graph.mask_of(group.local, 1)", "gr
 BUGS = {
     "the second view is renamed without a mask": (UNMASKED_VIEW, RELAY, OTHER_VALUES),
     "a group's shared value is renamed without its mask": (
-        (Invariants.suspect_in, "group.shared_mask, nodes", "self.graph.whole_mask, nodes"),
+        (Invariants.violation_in, "group.shared_mask, nodes", "self.graph.whole_mask, nodes"),
         RELAY,
         OTHER_VALUES,
     ),
     "an invariant is never evaluated": (
-        (Invariants.suspect_in, "in self._passed:", "in self._passed or group.nodes == 0:"),
+        (Invariants.violation_in, "in self._passed:", "in self._passed or group.nodes == 0:"),
         election(),
         OTHER_VALUES,
     ),

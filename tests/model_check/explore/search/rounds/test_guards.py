@@ -89,7 +89,7 @@ def boxes_of(protocol):
     """The boxes of all rounds, without any address."""
     boxes = Boxes(graph_of(protocol))
     sweep, graph = Sweep(boxes, Invariants(boxes), joined=("win",)), boxes.graph
-    assert not list(sweep.alarms(lambda: None))
+    assert not list(sweep.violations(lambda: None))
     sizes = ([len(graph.array(each.members)) for each in x.box.sets] for x in sweep.visits)
     return sorted(zip((x.box.shared for x in sweep.visits), sizes, strict=True))
 

@@ -19,11 +19,15 @@ from tests.tiers import long_except
 pytestmark = [pytest.mark.slow, pytest.mark.filterwarnings("ignore:overflow")]
 
 MUTANTS = {
-    "no invariant is evaluated": (Sweep._expand, "self.invariants.suspect_in(visit.box)", "None"),
-    "every exit is refuted": (Sweep._offers, "boxes.is_refuted(box, step)", "True"),
-    "a second winner is refuted": (Sweep._offers, "boxes.is_refuted(box, step)", "box.payments"),
-    "nobody can pay": (Sweep._offers, "next(results, None)", "False"),
-    "only one node has exits": (Sweep._offers, "boxes.representatives(box)", "[1]"),
+    "no invariant is evaluated": (Sweep._expand, "self.invariants.violation_in(visit.box)", "None"),
+    "every exit is refuted": (Sweep._successors, "boxes.is_refuted(box, step)", "True"),
+    "a second winner is refuted": (
+        Sweep._successors,
+        "boxes.is_refuted(box, step)",
+        "box.payments",
+    ),
+    "nobody can pay": (Sweep._successors, "next(results, None)", "False"),
+    "only one node has exits": (Sweep._successors, "boxes.representatives(box)", "[1]"),
     "what one node sends reaches no other": (
         Sweep._close,
         "inbox != inboxes[node]",
@@ -31,7 +35,7 @@ MUTANTS = {
     ),
     "nothing relaxed is sent": (Sweep._closure, "node_set.outbox | sent", "node_set.outbox"),
     "a box is left out of the order": (
-        Sweep.alarms,
+        Sweep.violations,
         "done.exits, onward, order",
         "done.exits, onward, order[1:]",
     ),

@@ -43,14 +43,14 @@ def test_a_second_vote_is_still_found(form, load_spec):
 def test_a_box_for_one_way_to_pay_keeps_the_payment(load_spec):
     structure = structure_of(load_spec(election(nodes=5, rounds=1)).Election(), Options())
     boxes = Boxes(Graph(Program(structure, plan_for(structure)), explore))
-    assert not list(Sweep(boxes, Invariants(boxes), joined=()).alarms(lambda: None))
+    assert not list(Sweep(boxes, Invariants(boxes), joined=()).violations(lambda: None))
 
 
 def test_the_choice_of_a_value_notes_no_payment():
     structure = structure_of(Raft(Scope(node=2, term=1, index=1, value=2)), Options())
     boxes = Boxes(Graph(Program(structure, plan_for(structure)), explore))
     sweep = Sweep(boxes, Invariants(boxes), joined=("become_leader",))
-    assert not list(sweep.alarms(lambda: None))
+    assert not list(sweep.violations(lambda: None))
     chosen = [x for x in sweep.visits if x.exit and x.exit.action == "client_request"]
     assert {x.box.payments == x.before.box.payments for x in chosen} == {True}
 
