@@ -27,6 +27,7 @@ from ionian.model_check.explore.common.contract import ending_in_order
 from ionian.model_check.shared.explaining.explain import Explanation
 from ionian.model_check.shared.explaining.refusal import no_initial_state
 from ionian.model_check.shared.loading.nesting import blaming_nesting
+from ionian.model_check.shared.process.reasons import LackOfMemory, reason_of_z3
 from ionian.model_check.shared.running.evaluation import attempts, guarded
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.verdicts.gate import NO_CHANGE, NO_PROPERTY, Grounds, no_step
@@ -385,6 +386,6 @@ class _Search:
 
 def reason(answer: Answer) -> str:
     """Why the solver gave up, in words."""
-    if "memory" in answer.reason or "memout" in answer.reason:
+    if isinstance(reason_of_z3(answer.reason), LackOfMemory):
         return "out of memory"
     return TIMEOUT if "timeout" in answer.reason else f"the solver gave up ({answer.reason})"

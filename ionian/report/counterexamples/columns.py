@@ -14,6 +14,7 @@ from rich.console import Console
 from rich.text import Text
 
 from ionian.model_check.shared.explaining.columns import Answers, Diagram, Row, for_ever
+from ionian.model_check.shared.explaining.rule_notes import Prevention
 from ionian.model_check.shared.words.wording import abridged, listed
 from ionian.report.shared.terminal import TextConsole
 
@@ -245,7 +246,7 @@ def causes_in_html(found: Diagram, link: Callable[[int], str]) -> str:
             )
         verb = (
             "have changed this step"
-            if not row.note.startswith(("not possible", "no effect"))
+            if not isinstance(row.note, Prevention)
             else "have prevented this"
         )
         says = f" The removed rule would {verb}." * bool(

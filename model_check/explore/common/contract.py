@@ -360,6 +360,13 @@ class AuditError(EngineError):
 class Stopped(Exception):
     """Ends a search early. The message gives the reason."""
 
+    def __str__(self) -> str:
+        """The reason itself. `Exception` would copy it, and lose its class."""
+        match self.args:
+            case (str() as reason,):
+                return reason
+        return super().__str__()
+
 
 class WorkerLost(Exception):
     """A worker or its machine is gone, or does not answer."""

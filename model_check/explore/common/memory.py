@@ -13,6 +13,7 @@ from typing import TypeVar
 import psutil
 
 from ionian.model_check.explore.common.contract import Stopped
+from ionian.model_check.shared.process.reasons import MemoryLimit
 from ionian.model_check.shared.process.resources import usable_memory
 from ionian.model_check.shared.words.wording import in_bytes
 
@@ -95,4 +96,4 @@ def committed(size: int) -> mmap.mmap:
 def end_above(limit: int, needed: int) -> None:
     """End the search if it needs more than the limit, in bytes."""
     if needed > limit:
-        raise Stopped(f"memory limit of {in_bytes(limit)}")
+        raise Stopped(MemoryLimit(f"memory limit of {in_bytes(limit)}"))

@@ -35,6 +35,7 @@ from ionian.model_check.prove.proof_obligations.obligations import (
 from ionian.model_check.prove.solving.cache import ObligationCache
 from ionian.model_check.prove.solving.support_search import SupportSearch
 from ionian.model_check.shared.process.deadline import check_deadline, seconds_for_query
+from ionian.model_check.shared.process.reasons import reason_of_z3
 from ionian.model_check.shared.process.workers import lacked_memory
 from ionian.spec.language import Protocol
 
@@ -520,10 +521,10 @@ class Prover:
             result = solver.check()
             self._spent = solver.statistics().get_key_value("rlimit count") / STEPS_PER_SECOND
         except z3.Z3Exception as error:
-            self._reason, self._spent = str(error), seconds
+            self._reason, self._spent = reason_of_z3(str(error)), seconds
             return z3.unknown
         check_deadline()
-        self._reason = solver.reason_unknown() if result == z3.unknown else ""
+        self._reason = reason_of_z3(solver.reason_unknown()) if result == z3.unknown else ""
         return result
 
     def _solver(self, seconds: float, is_bare: bool = False) -> z3.Solver:

@@ -22,6 +22,10 @@ _MAX_DIFFERENCES = 2
 """The maximum number of differences in a note."""
 
 
+class Prevention(str):
+    """A note on a step that the rule would have prevented, and not only changed."""
+
+
 def rule_notes(protocol: Protocol, trace: Trace) -> dict[int, str]:
     """A note on each step that a removed rule would have forbidden or changed, by step number.
 
@@ -50,11 +54,12 @@ def _note(
     """What the rule would have done to the step."""
     if allowed is None:
         reason = refusal(whole, before, step)
-        return "not possible" + (_since(step, reason) or f" ({reason.conjunct} is false)")
+        since = _since(step, reason) or f" ({reason.conjunct} is false)"
+        return Prevention(f"not possible{since}")
     reasons = false_helpers(whole, allowed, step, true_in=broken)
     since = _since(step, reasons[0]) if reasons else ""
     if allowed == before:
-        return f"no effect{since}"
+        return Prevention(f"no effect{since}")
     differences = list(dict.fromkeys(_instead(after, allowed)))
     return (
         ", ".join(differences[:_MAX_DIFFERENCES])

@@ -2,6 +2,7 @@
 
 - `children.py`: starts the process of any worker, as a fork where that is safe.
 - `workers.py`: shares the jobs of a proof among processes.
+- `reasons.py`: tells a lack of memory from other reasons to give up.
 - `worker_pool.py`: runs each seed of `refine impl` in a fork, and keeps their order.
 - `threads.py`: threads, and pools that continue if the system refuses one.
 - `resources.py`: the usable cores and memory, and the default number of workers.

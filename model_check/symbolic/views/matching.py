@@ -176,9 +176,9 @@ class _Match:
         leaves = placement.leaves(self._sample)
         for name, line in self._moved.items():
             if line.value not in leaves:
-                problem = f"is not at `{line.value}`{did_you_mean(line.value, leaves)}"
                 rule = "; a path ends at a field, and passes through no frozen or optional object"
-                raise self._error(line.place, name, problem + ("" if "?" in problem else rule))
+                fix = did_you_mean(line.value, leaves) or rule
+                raise self._error(line.place, name, f"is not at `{line.value}`{fix}")
         stored = [name for name in placement.fields if name not in placement.readers]
         explicit = {*placement.paths.values(), *placement.builders}
         gone = [n for n in stored if n not in self._moved and (n not in leaves or n in explicit)]
