@@ -39,5 +39,5 @@ Also in this folder:
 - `arbitrary_state.py`: the first state of an induction.
 - `counterexample.py`: the encoder of counterexamples to induction, which the provers use too.
 - `refinement.py`: refinement mappings.
-- `timeout.py`: the time limit outside the solver.
+- `timeout.py`, `memory_limit.py`: the time limit outside the solver, and the limit of memory.
 """

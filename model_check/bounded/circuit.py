@@ -17,9 +17,10 @@ from typing import Any, TypeAlias
 
 import z3
 
+from ionian.model_check.bounded.memory_limit import check_memory
 from ionian.model_check.shared.process.deadline import check_deadline
 from ionian.model_check.shared.process.threads import ThreadPool
-from ionian.model_check.shared.process.time_limit import wait_for
+from ionian.model_check.shared.process.time_limit import poll
 from ionian.model_check.shared.process.z3_context import allow_frees_from_any_thread
 
 allow_frees_from_any_thread()
@@ -30,6 +31,10 @@ TRUE: Literal = 1
 FALSE: Literal = -1
 _VARIABLES_PER_CLAUSE = 64
 """Z3 makes all variables again for each DIMACS text. This many take as long as one `z3.Or`."""
+_GATES_PER_LOOK = 4096
+_CLAUSES_PER_TEXT = 500_000
+"""Nothing interrupts Z3 while it reads a text, so a large formula goes to it in parts."""
+_LOOK_SECONDS = 0.05
 
 
 class Circuit:
@@ -54,6 +59,8 @@ class Circuit:
         """A fresh variable."""
         check_deadline()
         self.count += 1
+        if self.count % _GATES_PER_LOOK == 0:
+            check_memory()
         return self.count
 
     def all_of(self, operands: Iterable[Literal]) -> Literal:
@@ -134,6 +141,8 @@ class Circuit:
         """
         found: list[tuple[int, ...]] = []
         for x, definition in self.below(roots, known):
+            if len(known) % _GATES_PER_LOOK == 0:
+                _check_limits()
             match definition:
                 case (0, *inputs):
                     found += [(-x, i) for i in inputs]
@@ -202,9 +211,11 @@ class Solver:
         clauses += [(x,) for x in self._pending]
         self._pending = []
         self.clauses += len(clauses)
-        if clauses:
+        for start in range(0, len(clauses), _CLAUSES_PER_TEXT):
+            if start:
+                _check_limits()
             # Literal 1 is the constant true.
-            self._add([(TRUE,), *clauses])
+            self._add([(TRUE,), *clauses[start : start + _CLAUSES_PER_TEXT]])
 
     def _add(self, clauses: list[tuple[Literal, ...]]) -> None:
         lines = (" ".join(map(str, clause)) + " 0\n" for clause in clauses)
@@ -244,14 +255,16 @@ class Solver:
         with ThreadPool(1) as pool:
             answer = pool.submit(self._solver.check, assumption)
             try:
-                return wait_for(answer)
-            except KeyboardInterrupt:
+                while not wait([answer], _LOOK_SECONDS).done:
+                    poll()
+                    check_memory()
+                return answer.result()
+            finally:
                 # An interrupt has no effect before the solver has begun, so repeat it until the
                 # solver ends.
                 while not answer.done():
                     self._solver.interrupt()
                     wait([answer], timeout=0.1)
-                raise
 
 
 class QuerySolver(Solver):
@@ -266,6 +279,11 @@ class QuerySolver(Solver):
             super()._add(clauses)
         else:
             self._solver.add([z3.Or(list(map(_term, clause))) for clause in clauses])
+
+
+def _check_limits() -> None:
+    check_deadline()
+    check_memory()
 
 
 def _term(literal: Literal) -> z3.BoolRef:

@@ -208,7 +208,9 @@ class InductionSteps(Unrolling):
         if cut_short:
             steps.append(self.moves[-1].decode(self.encoder.domains, answer))
         for prop in self.assumed:
-            if not prop.on_step and not self.protocol.holds(prop, states[0]):
+            with guarded(self.protocol, f"property `{prop.name}`", states[0]):
+                is_false = not prop.on_step and not self.protocol.holds(prop, states[0])
+            if is_false:
                 raise EngineError(
                     f"internal error: CPython finds `{prop.name}` false at the start of a "
                     "counterexample to induction; please report it"

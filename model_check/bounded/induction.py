@@ -21,15 +21,23 @@ from ionian.model_check.bounded.bmc import (
     reason,
     temporal_names,
 )
-from ionian.model_check.bounded.circuit import FALSE, Answer, Literal
+from ionian.model_check.bounded.circuit import FALSE, Literal
 from ionian.model_check.bounded.counterexample import DEFINED, Counterexample, InductionSteps
+from ionian.model_check.bounded.memory_limit import memory_limit
 from ionian.model_check.bounded.slots import outgrows_slots
 from ionian.model_check.bounded.timeout import within
 from ionian.model_check.cross_check import Claim, CrossCheck, cross_check
-from ionian.model_check.explore.common import memory
-from ionian.model_check.explore.common.contract import Options, Outcome, ending_in_order
+from ionian.model_check.explore.common import effort, memory
+from ionian.model_check.explore.common.contract import (
+    NotCompilable,
+    Options,
+    Outcome,
+    ending_in_order,
+)
+from ionian.model_check.explore.confirm.unused_reductions import permutation_count
 from ionian.model_check.explore.search import interpreter
 from ionian.model_check.shared.loading.nesting import blaming_nesting
+from ionian.model_check.shared.process.progress import doing
 from ionian.model_check.shared.process.resources import default_workers
 from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT
 from ionian.model_check.shared.running.trace import Origin
@@ -43,8 +51,11 @@ from ionian.spec.language import IonianError, Protocol, ScopeError, State
 from ionian.spec.language.protocol import refresh
 from ionian.spec.quorums import symmetric
 
-_SMALL = 2 << 20
-"""CPython explores states of this size, in bytes, in less time than a program takes to compile."""
+SECONDS_IN_CPYTHON, SECONDS_COMPILED = 0.5, 10.0
+"""The effort of the search for a first state, in nominal seconds. CPython gets about as long as a
+program takes to compile.
+"""
+_MAX_MEMORY = 10**9
 
 
 @dataclass(kw_only=True, repr=False)
@@ -128,8 +139,9 @@ def induct(
     properties: tuple[str, ...] | None = None,
     slots: int = 4,
     timeout: float | None = None,
-    max_memory: int = 10**9,
+    max_memory: int | None = None,
     progress: Callable[[str, str], None] = lambda *_: None,
+    before_search: Callable[[Counterexample], None] = lambda _: None,
 ) -> InductionResult:
     """Try to show the invariants of a protocol by k-induction at its scope.
 
@@ -145,12 +157,14 @@ def induct(
         properties: The only goals, if given.
         slots: The maximum number of members of sets that are too large to try all members.
         timeout: The time limit, in seconds.
-        max_memory: The memory limit for the explorer, in bytes. It searches for the first state
-            of a counterexample to induction.
+        max_memory: The bytes that the formulas may take, and likewise the search for the first
+            state of a counterexample to induction. Without it, that search ends after a fixed
+            effort of some seconds.
         progress: Called with each goal and its result.
+        before_search: Called with a counterexample to induction as soon as there is one.
     """
     refresh(protocol)
-    if k < 1 or slots < 1 or max_memory < 1 or (timeout is not None and timeout <= 0):
+    if k < 1 or slots < 1 or any(x is not None and x <= 0 for x in (max_memory, timeout)):
         raise IonianError(
             "k, slots and max_memory must be at least 1, and timeout more than 0 seconds; "
             f"got {k=}, {slots=}, {max_memory=}, {timeout=}"
@@ -164,10 +178,10 @@ def induct(
     deadline = None if timeout is None else time.monotonic() + timeout
 
     def attempted(form: Attempt) -> InductionResult:
-        with blaming_nesting(protocol.ir):
+        with blaming_nesting(protocol.ir), memory_limit(max_memory):
             attempt = _Attempt(form.protocol, k, form.kept(wanted), slots, deadline, max_memory)
             with ending_in_order(attempt.result):
-                attempt.run(may_wait(progress))
+                attempt.run(may_wait(progress), may_wait(before_search))
         attempt.result.seconds = time.monotonic() - attempt.began
         return attempt.result
 
@@ -201,7 +215,7 @@ class _Attempt:
         wanted: tuple[str, ...] | None,
         slots: int,
         deadline: float | None,
-        max_memory: int,
+        max_memory: int | None,
     ) -> None:
         self.protocol, self.k = protocol, k
         assumed = protocol.ir.safety_properties
@@ -223,7 +237,9 @@ class _Attempt:
         """
         return None if self.deadline is None else max(0.001, self.deadline - time.monotonic())
 
-    def run(self, progress: Callable[[str, str], None]) -> None:
+    def run(
+        self, progress: Callable[[str, str], None], before_search: Callable[[Counterexample], None]
+    ) -> None:
         """Check the base case, then the step for each goal."""
         names = tuple(p.name for p in self.goals)
         base = bmc_as_a_part(self.protocol, self.k - 1, names, self.left)
@@ -231,7 +247,6 @@ class _Attempt:
             self.result.stopped = base.stopped
             self._violated(base)
             return
-        first: tuple[str, Answer] | None = None
         for name, failing in self._failing():
             began = time.monotonic()
             answer = self.solver.check(failing)
@@ -241,10 +256,13 @@ class _Attempt:
             if answer.verdict == "unknown":
                 self.result.stopped = reason(answer)
                 break
-            if answer.verdict == "sat" and first is None:
-                first = name, self.unrolling.smaller(self.solver, failing, answer)
-        if first is not None:
-            self._search_for(self.unrolling.counterexample(*first), names)
+            if answer.verdict == "sat" and self.result.counterexample is None:
+                small = self.unrolling.smaller(self.solver, failing, answer)
+                self.result.counterexample = self.unrolling.counterexample(name, small)
+                before_search(self.result.counterexample)
+        if self.result.counterexample is not None:
+            with doing("searching for a run to state 0"):
+                self._search_for(self.result.counterexample, names)
         elif names and not self.result.stopped and not self.result.untested:
             self._confirm(names)
 
@@ -258,7 +276,8 @@ class _Attempt:
         if reach.answer == "reachable" and cti.explanation is not None:
             violated = cti.goal
         if violated:
-            self._violated(bmc_as_a_part(self.protocol, 1 << 10, (violated,), self.left))
+            with memory_limit(self.max_memory):  # the search may still hold its memory
+                self._violated(bmc_as_a_part(self.protocol, 1 << 10, (violated,), self.left))
 
     def _confirm(self, names: tuple[str, ...]) -> None:
         """All goals are inductive.
@@ -323,13 +342,17 @@ class _Attempt:
         CPython searches small spaces, because it finishes before a compiler would. Compiled code
         searches the others.
         """
-        before = memory.held()
-        limit = before + min(self.max_memory, _SMALL)
-        small = replace(options, max_memory=limit)
-        outcome, visited = interpreter.explore_for(self.protocol, small, state)
-        if visited or outcome.memory <= limit:
+        options = replace(options, max_memory=memory.held() + (self.max_memory or _MAX_MEMORY))
+        # CPython tries each renaming of a new state, which the price of a state leaves out.
+        renamings = permutation_count(self.protocol) if options.symmetry else 1
+        with effort.only((effort.limit(SECONDS_IN_CPYTHON / renamings),)):
+            outcome, visited = interpreter.explore_for(self.protocol, options, state)
+        if visited or outcome.stopped != effort.EFFORT_SPENT:
             return outcome, visited
         from ionian.model_check.explore.search.breadth_first import reachability  # noqa: PLC0415  # only this search needs the compiler
 
-        large = replace(options, max_memory=before + self.max_memory)
-        return reachability.explore_for(self.protocol, large, state)
+        with effort.only(() if self.max_memory else (effort.limit(SECONDS_COMPILED),)):
+            try:
+                return reachability.explore_for(self.protocol, options, state)
+            except NotCompilable:
+                return interpreter.explore_for(self.protocol, options, state)

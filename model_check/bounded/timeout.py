@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import TypeVar
 
+from ionian.model_check.explore.common.contract import Stopped
 from ionian.model_check.shared.process.time_limit import TimeLimit
 from ionian.model_check.shared.verdicts.verdict import EngineResult
 
@@ -13,11 +14,13 @@ TIMEOUT = "timeout"
 
 
 def within(timeout: float | None, search: Callable[[], R], nothing: R) -> R:
-    """The result of a search, or `nothing` if time runs out before the search starts."""
+    """The result of a search, or `nothing` if it reaches a limit before the search starts."""
     limit, found = TimeLimit(timeout), nothing
     try:
         with limit.running():
             found = search()
+    except Stopped as reason:
+        found.stopped, found.seconds = str(reason), limit.seconds_so_far()
     except KeyboardInterrupt:
         if not limit.has_interrupted:
             raise

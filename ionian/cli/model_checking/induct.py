@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import io
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -15,15 +17,16 @@ from ionian.cli.shared.questions import show_option
 from ionian.cli.shared.search_options import byte_size
 from ionian.cli.shared.seconds import Seconds
 from ionian.former.options import NewerOption
+from ionian.model_check.bounded.counterexample import Counterexample
 from ionian.model_check.bounded.induction import induct as run_induct
 from ionian.model_check.shared.process.files import write_file
 from ionian.model_check.shared.process.interrupts import report
-from ionian.model_check.shared.process.progress import live_line
+from ionian.model_check.shared.process.progress import live_line, show_early
 from ionian.model_check.shared.running.itf import Json
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.report.counterexamples.page import write_page
-from ionian.report.model_checking.bounded import print_induction
+from ionian.report.model_checking.bounded import print_counterexample_to_induction, print_induction
 from ionian.report.shared.printing import console, print_next
 from ionian.spec.language import Protocol
 
@@ -66,10 +69,8 @@ from ionian.spec.language import Protocol
 @click.option(
     "--max-memory",
     callback=byte_size,
-    default="1GB",
-    show_default=True,
     metavar="SIZE",
-    help="Memory limit, such as 4GB. For the reachability check.",
+    help="Memory limit, such as 4GB. Without it, the search for state 0 ends after seconds.",
 )
 @show_option
 @stats_option
@@ -100,6 +101,7 @@ def induct(
             protocol,
             properties=properties or None,
             progress=lambda goal, word: show(f"{goal}: {word}"),
+            before_search=partial(_show_step, protocol),
             **settings,
         )
     write_json(json_file, result.to_json())
@@ -125,3 +127,10 @@ def induct(
     if result.verdict != "violated":
         print_next(console(), next_proof(result.origin) if result else next_check(result.origin))
     return EXIT_STATUS[result.verdict]
+
+
+def _show_step(protocol: Protocol, found: Counterexample) -> None:
+    """The user can read the step while the other goals and the search for its state follow."""
+    text = io.StringIO()
+    print_counterexample_to_induction(console(text, width=console().width), protocol.ir, found)
+    show_early(f"{text.getvalue()}The report follows after a search for state 0.\n")

@@ -16,9 +16,10 @@ from ionian.spec.language.errors import (
     ScopeError,
     short_path,
 )
+from ionian.spec.language.execution.after_guards import is_after_guards
 from ionian.spec.language.execution.set_order import AscendingSet, ascending
 from ionian.spec.language.introspection.parse_record import reading_of, until_read_again
-from ionian.spec.language.scope_bounds.running import run
+from ionian.spec.language.scope_bounds.running import UNDEFINED, run
 from ionian.spec.language.types import (
     MapType,
     OptionType,
@@ -133,7 +134,7 @@ def enabled(action: Callable[..., None], /, *arguments: Any) -> bool:
     if found is None:
         return False  # a variant has dropped it
     every = _completed(found.parameters, arguments, vars(method.__self__), {})
-    return any(_passes_guards(found.name, method.__self__, each) for each in every)
+    return any(_passes_guards(found, method.__self__, each) for each in every)
 
 
 @until_read_again
@@ -165,20 +166,23 @@ def _completed(
         yield from _completed(parameters[1:], given[1:], variables, chosen | {binder.name: value})
 
 
-def _passes_guards(action: str, frame: object, arguments: tuple[Any, ...]) -> bool:
+def _passes_guards(action: ir.Action, frame: object, arguments: tuple[Any, ...]) -> bool:
     """Run an action on a copy of the state."""
     trial = object.__new__(type(frame))
     for name, value in vars(frame).items():
         vars(trial)[name] = value.thawed() if isinstance(value, Changeable) else value
     has_exceeded = active().exceeded
     try:
-        run(reading_of(type(frame)).whole, trial, action, arguments)
+        run(reading_of(type(frame)).whole, trial, action.name, arguments)
     except LeavesScope as leaving:
         return not leaving.is_forbidden
     except HistoryOverflow:
         return True  # the parser has checked that no guard follows
     except NotEnabled:
         return False
+    except UNDEFINED as error:
+        if not is_after_guards(action, error):
+            raise
     finally:
         active().exceeded = has_exceeded
     return True

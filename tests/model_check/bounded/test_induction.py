@@ -123,8 +123,8 @@ def test_in_a_larger_space_compiled_code_looks_for_the_first_state(
     """And finds what CPython finds."""
     protocol = Consensus(Scope(value=2), without=("choose only once",))
     found = []
-    for small in (1 << 20, 1):
-        monkeypatch.setattr(induction, "_SMALL", small)
+    for seconds in (1, 0):
+        monkeypatch.setattr(induction, "SECONDS_IN_CPYTHON", seconds)
         found.append(induct(protocol, properties=("agreement",)).counterexample)
     assert found[0] is not None
     assert found[0] == found[1]
@@ -188,7 +188,7 @@ def test_no_lemma_is_advised_if_another_run_violates_the_property(capsys):
 
 @pytest.mark.slow
 def test_the_search_for_the_first_state_has_a_limit(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(induction, "_SMALL", -(1 << 20))  # CPython would run until the worker grows
+    monkeypatch.setattr(induction, "SECONDS_IN_CPYTHON", 0)
     found = induct(Paxos(Scope(acceptor=3, ballot=4, value=2)), max_memory=1)
     assert found.counterexample is not None
     assert (found.verdict, found.counterexample.reachable) == ("inconclusive", "not known")
