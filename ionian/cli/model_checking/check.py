@@ -10,6 +10,7 @@ from typing import Any
 import click
 
 from ionian.cli.model_checking.check_liveness import CheckCommand, liveness_option
+from ionian.cli.model_checking.long_check import quicker_commands
 from ionian.cli.model_checking.thorough import (
     further_scopes,
     refuse_beside_thorough,
@@ -48,7 +49,7 @@ from ionian.platforms.shell import joined
 from ionian.proofs import SHIPPED
 from ionian.report.model_checking.check import print_result
 from ionian.report.model_checking.default_check import print_default_check
-from ionian.report.model_checking.search_progress import SearchLine, expectation
+from ionian.report.model_checking.search_progress import SearchLine, expectation, print_long_check
 from ionian.report.model_checking.thorough import print_scope_row, print_thorough_result
 from ionian.report.shared.printing import console
 from ionian.spec.language import Protocol
@@ -174,7 +175,8 @@ class _Searches:
         """Search the protocol's scope and, if that holds, those that follow it by default."""
         scopes = further_scopes(protocol)
         search = partial(self._search, 1 + len(scopes))
-        with display(console(stderr=True), self._line.text):
+        notice = partial(print_long_check, quicker_commands(protocol))
+        with display(console(stderr=True), self._line.text, if_long=notice):
             first = search(protocol, self._max_time)
             return with_further_scopes(first, scopes, search) if first and scopes else first
 
@@ -266,7 +268,8 @@ def _next(protocol: Protocol, result: Result, saved: Save | None) -> str:
     if result.objection or (result.stopped_in_audit and not saved):
         return ""
     if result.verdict == "inconclusive":
-        return f"{expectation(result)}\n{_how_to_finish(result, saved)}"
+        quicker = [] if saved else quicker_commands(protocol)
+        return "\n".join([expectation(result), *quicker, _how_to_finish(result, saved)])
     without = result.origin.without
     if result.untested_rules:
         return thorough_suggestion(result.origin, ScopeList.of(type(protocol)))

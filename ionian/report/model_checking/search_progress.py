@@ -12,9 +12,17 @@ from rich.text import Text
 from ionian.model_check.explore.choose.methods import METHODS
 from ionian.model_check.explore.common.contract import Progress
 from ionian.model_check.explore.common.estimate import DISK_BYTES, estimate
+from ionian.model_check.explore.common.method import Method
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.shared.process.progress import current_task, display
 from ionian.model_check.shared.words.wording import counted, in_bytes, number
+from ionian.report.shared.printing import print_next
+
+_BY_METHOD = dict.fromkeys(Method, "state by state") | {
+    Method.DIAGRAMS: "with decision diagrams",
+    Method.BOXES: "with sets of states",
+    Method.ROUNDS: "round by round",
+}
 
 
 class SearchLine:
@@ -25,19 +33,26 @@ class SearchLine:
         self._scope = ""
         self._latest: Progress | None = None
         self._idle = "starting"
+        self._previous: Progress | None = None
+        self._change = ""
 
     def enter_scope(self, position: int, count: int, passed: int = 0) -> None:
         """Begin one of several scopes, counted from 1, after `passed` of them hold."""
         self._scope = f"scope {position} of {count}" if count > 1 else ""
         if passed:
             self._scope += f" ({passed} {'holds' if passed == 1 else 'hold'})"
-        self._latest = None
+        self._latest, self._previous, self._change = None, None, ""
         if position > 1:
             self._idle = "working"
 
     def update(self, now: Progress) -> None:
-        """Take the latest figures of the search."""
-        self._latest = now
+        """Take the latest figures of the search. A count must not fall without a word."""
+        before = self._previous or now
+        if now.method is not before.method:
+            self._change = f"\nthe method has changed: now {_BY_METHOD[now.method]}"
+        elif now.distinct_states < before.distinct_states:
+            self._change = f"\na further pass has begun, {_BY_METHOD[now.method]}"
+        self._latest = self._previous = now
 
     def text(self) -> Text:
         """The current task, or else the figures that have arrived since the last task."""
@@ -49,10 +64,15 @@ class SearchLine:
         if task:
             self._latest = None
         elif latest is not None:
-            return Text(heading, style="dim") + progress_line(
-                latest, seconds, is_brief=bool(heading)
-            )
+            figures = progress_line(latest, seconds, is_brief=bool(heading))
+            return Text(heading, style="dim") + figures + self._change
         return Text(f"{heading}{task or self._idle}; {seconds:.0f} s so far", style="dim")
+
+
+def print_long_check(commands: list[str], out: Console) -> None:
+    """Say that a check is still running, with some commands that may answer sooner."""
+    notice = "This check is still running. Ctrl-C stops it, and reports how far it got."
+    print_next(out, "\n".join([notice, *commands]), style="yellow")
 
 
 @contextmanager

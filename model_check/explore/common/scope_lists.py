@@ -176,9 +176,27 @@ class ScopeList:
 def small_scope_of(spec: type[Protocol]) -> Scope | None:
     """The default scope. A variant that raises that of a shipped spec does not make it small."""
     own = spec.default_scope
-    shipped = next(base for base in spec.__mro__ if base.__module__.startswith("ionian.spec."))
-    known = getattr(shipped, "default_scope", None)
+    known = _shipped_base(spec).default_scope
     return own.replace(**known.sizes) if own and known else own
+
+
+def _shipped_base(spec: type[Protocol]) -> type[Protocol]:
+    bases = (base for base in spec.__mro__ if issubclass(base, Protocol))
+    return next(base for base in bases if base.__module__.startswith("ionian.spec."))
+
+
+def nearest_declared_scope(protocol: Protocol) -> Scope | None:
+    """The default or listed scope that is most like the protocol's, and is smaller in some size."""
+    listed, own = ScopeList.of(type(protocol)), protocol.scope
+    declared = filter(None, [small_scope_of(listed.spec), *(x.scope for x in listed.entries)])
+
+    def distance(scope: Scope) -> tuple[bool, int]:
+        names = {*own.sizes, *scope.sizes}
+        steps = [scope.sizes.get(name, 0) - own.sizes.get(name, 0) for name in names]
+        return max(steps) > 0, sum(map(abs, steps))
+
+    others = (scope for scope in declared if not listed.includes(scope, own))
+    return min(others, key=distance, default=None)
 
 
 def quick_scopes(spec: type[Protocol]) -> list[Scope]:
@@ -189,22 +207,25 @@ def quick_scopes(spec: type[Protocol]) -> list[Scope]:
 def is_known_slow(protocol: Protocol) -> bool:
     """Whether the spec, or one that it extends, lists a time for a scope that is no larger."""
     entries = (entry for each in _lists_of_bases(protocol) for entry in each.entries)
-    return any(_is_no_larger(entry, protocol) for entry in entries if entry.seconds)
+    return any(_is_no_larger(entry.scope, protocol) for entry in entries if entry.seconds)
 
 
 def needs_reductions(protocol: Protocol) -> bool:
     """Whether the spec, or one that it extends, lists a scope that is no larger as needing them.
 
-    A list says so by marking only other scopes as `unreduced`.
+    A list says so by marking only other scopes as `unreduced`. The default scope of a shipped spec
+    is sized for its reductions, too.
     """
     if "eager" not in protocol.default_reductions:
         return False
+    shipped = _shipped_base(type(protocol))
+    large = [shipped.default_scope] if "eager" in shipped.default_reductions else []
     for each in _lists_of_bases(protocol):
         if known := [entry.scope for entry in each.entries if entry.unreduced]:
-            is_known = any(each.includes(scope, protocol.scope) for scope in known)
-            others = (entry for entry in each.entries if not entry.unreduced)
-            return not is_known and any(_is_no_larger(entry, protocol) for entry in others)
-    return False
+            if any(each.includes(scope, protocol.scope) for scope in known):
+                return False
+            large += [entry.scope for entry in each.entries if not entry.unreduced]
+    return any(_is_no_larger(scope, protocol) for scope in large if scope)
 
 
 def _lists_of_bases(protocol: Protocol) -> Iterator[ScopeList]:
@@ -212,9 +233,9 @@ def _lists_of_bases(protocol: Protocol) -> Iterator[ScopeList]:
     return (ScopeList.of(base) for base in bases if issubclass(base, Protocol))
 
 
-def _is_no_larger(entry: ThoroughScope, protocol: Protocol) -> bool:
+def _is_no_larger(scope: Scope, protocol: Protocol) -> bool:
     own = protocol.scope.sizes
-    return all(own.get(name, 0) >= size for name, size in entry.scope.sizes.items())
+    return all(own.get(name, 0) >= size for name, size in scope.sizes.items())
 
 
 def _owners(spec: type[Protocol]) -> Iterator[type]:

@@ -15,7 +15,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, ExitStack, contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, TypeVar
 
 from ionian.model_check.shared.process import threads
@@ -35,6 +35,8 @@ BETWEEN = 30.0
 """The time between two lines if there is no terminal, in seconds."""
 BLINK = 0.5
 """A verdict waits this many seconds for its report."""
+LONG = 15.0
+"""After this many seconds, a command may say that it is still running."""
 _REFRESH = 0.25
 
 started = time.monotonic()
@@ -53,8 +55,14 @@ class _EarlyVerdict:
     is_wanted: bool
     text: str = ""
     since: float = 0.0
+    if_long: Callable[[Console], None] | None = None
+    """Called once, if the verdict is still unknown after `LONG` seconds."""
+    began: float = field(default_factory=time.monotonic)
 
     def print_if_due(self, out: Console) -> None:
+        if self.if_long and not self.text and time.monotonic() - self.began >= LONG:
+            self.if_long(out)
+            self.if_long = None
         if self.is_wanted and self.text and time.monotonic() - self.since >= BLINK:
             self.is_wanted = False
             out.print(self.text, soft_wrap=True, markup=False, highlight=False)
@@ -141,13 +149,19 @@ def live(
 
 @contextmanager
 def display(
-    out: Console, line: Callable[[], Text], *, with_verdict: bool = True, continues: bool = False
+    out: Console,
+    line: Callable[[], Text],
+    *,
+    with_verdict: bool = True,
+    continues: bool = False,
+    if_long: Callable[[Console], None] | None = None,
 ) -> Iterator[None]:
     """Keep a line up to date while the body runs.
 
-    A display that `continues` an earlier one does not announce its warnings again.
+    A display that `continues` an earlier one does not announce its warnings again. `if_long`
+    prints a notice about long work, from another thread.
     """
-    over, early = threading.Event(), _EarlyVerdict(with_verdict)
+    over, early = threading.Event(), _EarlyVerdict(with_verdict, if_long=if_long)
     target = _at_terminal if out.is_terminal else _elsewhere
     show = threading.Thread(target=target, args=(out, line, over, early), daemon=True)
     threads.start(allow_forks_beside(show))

@@ -12,6 +12,7 @@ from ionian.model_check.shared.running import python_advice
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Node, Raft
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
+from ionian.spec.raft_family.durable_raft import DurableRaft
 
 SMALL = Scope(node=3, term=2, index=1, value=1)
 
@@ -31,6 +32,8 @@ def figures(result):
 
 def test_only_a_listed_scope_and_larger_ones_need_reductions():
     assert all(map(needs_reductions, [Raft(), Raft(SMALL.replace(node=5)), DeployedRaft()]))
+    assert needs_reductions(DurableRaft())
+    assert not needs_reductions(DeployedRaft(SMALL.replace(node=2)))
     smaller = [Raft(SMALL.replace(term=1)), Raft(SMALL.replace(node=2, index=2)), Paxos()]
     assert not any(map(needs_reductions, smaller))
 

@@ -1,0 +1,61 @@
+"""A long check says once what may answer sooner, and its line names a change of method."""
+
+import time
+from dataclasses import replace
+
+import pytest
+
+from ionian.cli.main import run
+from ionian.cli.model_checking import check as command
+from ionian.cli.model_checking.long_check import quicker_commands
+from ionian.model_check.explore.common.contract import Progress
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.shared.process import progress
+from ionian.report.model_checking.search_progress import SearchLine
+
+
+@pytest.mark.parametrize(
+    ("name", "sizes", "nearest"),
+    [
+        ("durable-raft", {"node": 3}, "--nodes 2 --terms 2 --index 1 --values 1 --rounds 1"),
+        ("raft", {"node": 7}, "--index 2 --nodes 5 --terms 2 --values 1"),
+        ("multi-paxos", {"slot": 3, "ballot": 3}, "--acceptors 3 --ballots 2 --slots 2 --values 2"),
+    ],
+)
+def test_the_nearest_scope_and_the_proof(name, sizes, nearest):
+    spec = find_protocol(name)
+    assert quicker_commands(spec(spec.default_scope.replace(**sizes))) == [
+        f"known to finish: ionian check {name} {nearest}",
+        f"for any size: ionian prove {name}",
+    ]
+
+
+def test_the_only_scope_of_a_spec_without_a_proof_has_no_alternative():
+    assert quicker_commands(find_protocol("consensus")()) == []
+
+
+@pytest.mark.parametrize(("long", "times"), [(0, 1), (3600, 0)])
+def test_the_notice_comes_once(long, times, monkeypatch, capsys):
+    def slow(*arguments, check=command.run_check, **options):
+        time.sleep(0.3)
+        return check(*arguments, **options)
+
+    monkeypatch.setattr(command, "run_check", slow)
+    monkeypatch.setattr(progress, "LONG", long)
+    monkeypatch.setattr(progress, "_REFRESH", 0.01)
+    assert run(["check", "consensus", "--values", "4", "--engine", "interpreter"]) == 0
+    shown = capsys.readouterr().err
+    assert shown.count("still running") == shown.count("ionian check consensus --values 3") == times
+
+
+def test_the_line_says_why_its_count_falls():
+    line, boxes = SearchLine(), Progress(1, 500, 900, 1.0, 0, 0, "", cover=True, boxes=True)
+    remarks = []
+    for now in (boxes, replace(boxes, distinct_states=5), replace(boxes, rank=1)):
+        line.update(now)
+        remarks.append(line.text().plain.partition("\n")[2])
+    assert remarks == [
+        "",
+        "a further pass has begun, with sets of states",
+        "the method has changed: now round by round",
+    ]
