@@ -29,7 +29,6 @@ from ionian.model_check.bounded.timeout import within
 from ionian.model_check.cross_check import Claim, CrossCheck, cross_check
 from ionian.model_check.explore.common import effort, memory
 from ionian.model_check.explore.common.contract import (
-    NotCompilable,
     Options,
     Outcome,
     ending_in_order,
@@ -343,16 +342,14 @@ class _Attempt:
         searches the others.
         """
         options = replace(options, max_memory=memory.held() + (self.max_memory or _MAX_MEMORY))
+        slow = replace(options, engine="interpreter")
         # CPython tries each renaming of a new state, which the price of a state leaves out.
         renamings = permutation_count(self.protocol) if options.symmetry else 1
-        with effort.only((effort.limit(SECONDS_IN_CPYTHON / renamings),)):
-            outcome, visited = interpreter.explore_for(self.protocol, options, state)
+        with effort.only((effort.limit(SECONDS_IN_CPYTHON / (1 + renamings // 4)),)):
+            outcome, visited = interpreter.explore_for(self.protocol, slow, state)
         if visited or outcome.stopped != effort.EFFORT_SPENT:
             return outcome, visited
         from ionian.model_check.explore.search.breadth_first import reachability  # noqa: PLC0415  # only this search needs the compiler
 
         with effort.only(() if self.max_memory else (effort.limit(SECONDS_COMPILED),)):
-            try:
-                return reachability.explore_for(self.protocol, options, state)
-            except NotCompilable:
-                return interpreter.explore_for(self.protocol, options, state)
+            return reachability.explore_for(self.protocol, options, state)

@@ -21,6 +21,7 @@ from ionian.cli.model_checking import induct as command
 from ionian.model_check.bounded import circuit, induction
 from ionian.model_check.bounded.induction import DEFINED, induct
 from ionian.model_check.explore.common import effort, memory
+from ionian.model_check.explore.search.breadth_first import reachability
 from ionian.model_check.shared.process.deadline import TimeIsUpError, deadline
 from ionian.spec.paxos import Paxos
 
@@ -131,6 +132,21 @@ def test_the_search_ends_after_its_effort_unless_it_is_given_memory(monkeypatch)
     assert found.reachable == "not known"
     assert found.searched.endswith(effort.EFFORT_SPENT)
     assert induct(SMALL, max_memory=10**9).counterexample.reachable == "not reachable"
+
+
+@pytest.mark.slow
+def test_cpython_leaves_a_state_with_many_renamings_to_compiled_code(monkeypatch):
+    states = []
+
+    def counting(*arguments, search=induction.interpreter.explore_for):
+        outcome, _ = search(*arguments)
+        states.append(outcome.distinct_states)
+        return outcome, False
+
+    monkeypatch.setattr(induction.interpreter, "explore_for", counting)
+    monkeypatch.setattr(reachability, "explore_for", lambda *_: (induction.Outcome(), False))
+    induct(Paxos(Scope(acceptor=5, ballot=2, value=2)))
+    assert 0 < states[0] < 50
 
 
 def test_a_formula_keeps_the_limit_of_memory(monkeypatch):
