@@ -30,6 +30,7 @@ COMMON = {
     "refine": "without max-time",
     "impl": "quick against same keep-proof nodes seeds watch",
     "grade": "seed full html",
+    "grade-all": "csv max-time workers",
     "run": "nodes faults runs seed",
     "linearize": "model",
     "latency": "topology nodes",
@@ -118,7 +119,7 @@ class GroupedCommand(TwoLevelHelp):
                 sizes, formatter.width, subsequent_indent="  ", max_lines=2, break_on_hyphens=False
             )
             formatter.write(f"\n{lines}\n")
-        own = {o.opts[0].lstrip("-"): records[o] for o in self.params if o in records}
+        own = {o.opts[0].lstrip("-"): row for o, row in records.items() if o in self.params}
         names = [*COMMON.get(self.name or "", "").split(), "json"]
         if len(own) < MAX_WITHOUT_GROUPS:
             names += own

@@ -49,6 +49,7 @@ def test_short_help_fits_a_screen_and_the_full_help_omits_nothing(name, help_of)
 def test_each_example_is_a_valid_command_line(name, help_of, tmp_path, monkeypatch):
     words = shlex.split(example_in(help_of(name)))[1:]
     monkeypatch.chdir(tmp_path)
+    (tmp_path / "submissions").mkdir()
     for file in (word for word in words if "." in word):
         (tmp_path / file).touch()
     monkeypatch.setattr(COMMANDS[name], "callback", lambda **_: 42)
