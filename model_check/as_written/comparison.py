@@ -23,6 +23,7 @@ from ionian.spec.language.errors import (
     NotEnabled,
     shown_place,
 )
+from ionian.spec.language.execution.ties import Tie
 from ionian.spec.language.scope_bounds.running import UNDEFINED
 from ionian.spec.language.values import show
 from ionian.spec.language.values.context import activate
@@ -81,12 +82,13 @@ class Comparison:
             expected = _result(stated, getattr(first, call.action)(*others, *arguments))
         except UNDEFINED:
             return
+        allowed = expected.tied_members if isinstance(expected, Tie) else [expected]
 
         def run() -> _Difference | None:
             frame, *after = (self.program.frame(self._plain(state)) for state in states)
             given = map(self.program.plain, arguments)
             found = _result(stated, getattr(frame, call.action)(*after, *given))
-            if found == self.program.plain(expected):
+            if found in map(self.program.plain, allowed):
                 return None
             return _Difference(self.program.returned_at, shown(found), show(expected))
 

@@ -6,10 +6,11 @@ import builtins
 import dataclasses
 import functools
 import itertools
+import sys
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress
 from functools import partial
-from types import CellType, FunctionType, MethodType, SimpleNamespace
+from types import CellType, FunctionType, MethodType, ModuleType, SimpleNamespace
 from typing import Any
 
 from ionian.model_check.as_written.declared_types import (
@@ -83,6 +84,10 @@ class Program:
                 if value not in self._copies:
                     self._copies[value] = self._copy(value)
                 return self._copies[value]
+            case ModuleType() if value.__name__.partition(".")[0] not in sys.stdlib_module_names:
+                module = ModuleType(value.__name__)
+                vars(module)["__getattr__"] = lambda name: self.plain(getattr(value, name))
+                return module
             case property(fget=getter):
                 return property(self.plain(getter))
             case staticmethod():
@@ -129,6 +134,7 @@ class Program:
         members = self._members(record) | {
             "__converters__": converters,
             "__field_defaults__": {f.name: self.plain(f.default) for f in with_default},
+            "__factories__": {f.name: self.plain(f.default_factory) for f in fields},
             "__dataclass_fields__": record.__dataclass_fields__,  # for `dataclasses.replace`
         }
         return type(record.__name__, (PlainRecord,), members)

@@ -250,13 +250,14 @@ class PlainRecord:
     __order__: object
     """The result of `order`. Only a frozen record has it."""
     __converters__: ClassVar[dict[str, Callable[[Any], Any]]]
+    __factories__: ClassVar[dict[str, Callable[[], object]]]
     __field_defaults__: ClassVar[dict[str, object]]
 
     def __init__(self, /, *values: object, **named: object) -> None:
         in_order = dict(zip(self.__converters__, values, strict=False))
         given = self.__field_defaults__ | in_order | named
         for name, convert in self.__converters__.items():
-            vars(self)[name] = convert(given[name])
+            vars(self)[name] = convert(given[name] if name in given else self.__factories__[name]())
 
     def __eq__(self, other: object) -> bool:
         return type(other) is type(self) and vars(self) == vars(other)

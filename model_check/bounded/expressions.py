@@ -426,8 +426,9 @@ class Evaluator:
         found, any_there = self.some_value(e.type), FALSE
         for there in self.over(e.binders):
             value = self.value(e.body)
-            better = self.algebra.mux(any_there, self._best(e.operator, found, value), value)
-            found = self.algebra.mux(there, better, found)
+            if e.has_order:
+                value = self.algebra.mux(any_there, self._best(e.operator, found, value), value)
+            found = self.algebra.mux(there, value, found)
             any_there = self.circuit.any_of((any_there, there))
         self.undefined_if(-any_there)
         return found

@@ -33,6 +33,7 @@ Sum(f) ==
     IN  over(DOMAIN f)""",
     "Minimum": r"""Minimum(S) == CHOOSE x \in S : \A y \in S : x <= y""",
     "Maximum": r"""Maximum(S) == CHOOSE x \in S : \A y \in S : y <= x""",
+    "OnlyMember": r"""OnlyMember(S) == CHOOSE x \in S : S = {x}""",
     "Smaller": r"""Smaller(x, y) == IF x <= y THEN x ELSE y""",
     "Larger": r"""Larger(x, y) == IF x <= y THEN y ELSE x""",
 }

@@ -8,6 +8,7 @@ ground formula claims to exist become constants. This avoids needless alternatio
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from dataclasses import replace
 from typing import NoReturn, TypeVar
 
 import z3
@@ -21,6 +22,7 @@ from ionian.model_check.prove.encoding.min_max import (
     follows_in_ring,
     has_values,
     is_extreme,
+    part_by_part,
     ring_step,
     wraps_in_ring,
 )
@@ -61,7 +63,7 @@ from ionian.model_check.prove.encoding.values import (
 )
 from ionian.page_paths import with_paths
 from ionian.spec.language import SpecError, ir
-from ionian.spec.language.scope_bounds.conditions import last_of
+from ionian.spec.language.scope_bounds.conditions import BestKey, last_of
 from ionian.spec.language.types import (
     BOOL,
     INT,
@@ -422,12 +424,34 @@ class Formulas(Comparisons):
         assert isinstance(found, kind)
         return found
 
+    def later(self, expr: ir.Expr, frame: Frame, ground: Ground) -> Value | Later:
+        """The meaning of a local name. The best key of a `max` within it becomes a constant now.
+
+        A set is translated below a quantifier, where Z3 would not learn that a best key exists.
+        """
+        if BestKey() in expr.notes and isinstance(expr.type, SortType):
+            return self.value(expr, frame, Naming(self.universe, ground))
+        parts = ir.walk(expr, False) if isinstance(expr, ir.LetIn | ir.Conditional) else ()
+        if not any(isinstance(part, ir.Expr) and BestKey() in part.notes for part in parts):
+            return Later(expr, frame)
+        if isinstance(expr, ir.LetIn):
+            inner = frame.bind(expr.name, self.later(expr.value, frame, ground))
+            return self.later(expr.body, inner, ground)
+        assert isinstance(expr, ir.Conditional)
+        then, otherwise = (ir.Name(type=expr.type, name=name) for name in ("then!", "else!"))
+        inner = frame.bind(then.name, self.later(expr.then, frame, ground))
+        inner = inner.bind(otherwise.name, self.later(expr.otherwise, frame, ground))
+        return Later(replace(expr, then=then, otherwise=otherwise), inner)
+
     def term(self, expr: ir.Expr, frame: Frame, naming: Naming) -> z3.ExprRef:
         """The term of an expression whose value is an element."""
         return naming.term(self.value(expr, frame, naming))
 
     def value(self, expr: ir.Expr, frame: Frame, naming: Naming) -> Value:
         """The value of an expression."""
+        while isinstance(expr, ir.LetIn) and naming.ground is not None:
+            frame = frame.bind(expr.name, self.later(expr.value, frame, naming.ground))
+            expr = expr.body
         expr, frame = frame.unfold(expr)
         match expr:
             case ir.Name(name=name):
@@ -513,8 +537,13 @@ class Formulas(Comparisons):
                 return Scalar(
                     type_, naming.after(x) if by == 1 else naming.before(x, universe.zero(type_))
                 )
-            case ir.ExtremumOver(type=SortType()):
+            case ir.ExtremumOver(type=SortType() | EnumType()):
                 return self._extreme(expr, frame, naming)
+            case ir.ExtremumOver() if not expr.has_order:
+                if whole := part_by_part(expr):
+                    return self.value(whole, frame, naming)
+                what = f"a {expr.type} of a member that `max`, `min` or `next` chooses"
+                self.refuse(expr, what, "let the action take the member as a parameter")
             case ir.Shift(type=SortType() as type_) if step := ring_step(expr):
                 return self._in_ring(step, type_, frame, naming)
             case ir.First():

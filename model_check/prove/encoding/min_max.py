@@ -7,13 +7,22 @@ Each gets a name, and a fact that only this element satisfies. So no query needs
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 import z3
 
 from ionian.model_check.prove.encoding.sorts import Universe, fold_not, fold_or, le, lt
 from ionian.spec.language import ir
-from ionian.spec.language.types import BOOL, SortType, Type, closure
+from ionian.spec.language.scope_bounds.conditions import choice
+from ionian.spec.language.types import (
+    BOOL,
+    OptionType,
+    RecordType,
+    SetType,
+    SortType,
+    Type,
+    closure,
+)
 
 FOUND = "extreme!"
 """The name of the result in `is_extreme`. No name of a spec has a `!`."""
@@ -69,9 +78,37 @@ def is_extreme(extremum: ir.ExtremumOver) -> ir.Expr:
     found = ir.Name(type=extremum.type, name=FOUND)
     bound = "<=" if extremum.operator == "max" else ">="
     equals = ir.Compare(type=BOOL, operator="==", left=extremum.body, right=found)
+    if not extremum.has_order:
+        return _over(extremum, "any", equals)
     within = ir.Compare(type=BOOL, operator=bound, left=extremum.body, right=found)
     both = (_over(extremum, "any", equals), _over(extremum, "all", within))
     return ir.Junction(type=BOOL, operator="and", operands=both)
+
+
+def part_by_part(common: ir.ExtremumOver) -> ir.Expr | None:
+    """The compound value that all iterations have, from its parts. None for a sequence or a map."""
+
+    def of(part: ir.Expr) -> ir.Expr:
+        if part.type == BOOL:
+            return _over(common, "any", part)
+        return replace(common, type=part.type, body=part)
+
+    whole = common.body
+    match type_ := common.type:
+        case OptionType():
+            some = ir.Some(type=type_, value=of(ir.Unwrap(type=type_.of, option=whole)))
+            return choice(
+                of(ir.IsNone(type=BOOL, option=whole)), ir.Const(type=type_, value=None), some
+            )
+        case RecordType():
+            fields = (ir.Field(type=t, record=whole, name=name) for name, t in type_.fields)
+            return ir.RecordExpr(type=type_, fields=tuple(map(of, fields)), place=common.place)
+        case SetType():
+            each = ir.Binder("member!", type_.of, ir.SetDomain(whole))
+            return ir.SetComprehension(
+                type=type_, element=each.as_name, binders=(*common.binders, each)
+            )
+    return None
 
 
 def _over(extremum: ir.ExtremumOver, operator: str, body: ir.Expr) -> ir.Expr:

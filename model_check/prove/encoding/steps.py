@@ -268,7 +268,7 @@ class Steps:
 
     def _argument(self, expr: ir.Expr, path: Path) -> Value | Later:
         if isinstance(expr.type, SetType | MapType) or expr.type in (BOOL, INT):
-            return Later(expr, path.frame)
+            return self.formulas.later(expr, path.frame, path.ground)
         naming = Naming(self.universe, path.ground)
         return self._with_names(self.formulas.value(expr, path.frame, naming), naming)
 

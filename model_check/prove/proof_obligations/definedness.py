@@ -18,7 +18,7 @@ from collections.abc import Callable, Sequence
 
 import z3
 
-from ionian.model_check.prove.encoding.environment import Frame, Ground, Later, Naming, State
+from ionian.model_check.prove.encoding.environment import Frame, Ground, Naming, State
 from ionian.model_check.prove.encoding.formulas import Formulas
 from ionian.model_check.prove.encoding.min_max import has_values
 from ionian.model_check.prove.encoding.sort_bounds import as_in_a_scope, equal_lengths, in_scope
@@ -77,10 +77,11 @@ class Definedness:
                 parts = [self.undefined(a, frame, ground) for a in arguments]
                 return fold_or([*parts, self.undefined(helper.body, inner, ground)])
             case ir.LetIn(name=name, value=value, body=body):
+                inner = frame.bind(name, self.formulas.later(value, frame, ground))
                 return fold_or(
                     [
                         self.undefined(value, frame, ground),
-                        self.undefined(body, frame.bind(name, Later(value, frame)), ground),
+                        self.undefined(body, inner, ground),
                     ]
                 )
             case _:

@@ -3,21 +3,26 @@
 from __future__ import annotations
 
 import functools
+import operator
 from typing import Any
 
+from ionian.spec.language.execution.ties import Tie
 from ionian.spec.language.rewriting.conversions import Conversion
 from ionian.spec.language.types import (
     IntType,
     MapType,
     OptionType,
+    RecordType,
     SeqType,
     SetType,
     SortType,
     TupleType,
     Type,
+    content_of,
 )
 from ionian.spec.language.values import Map, Ordered, Seq, Undefined, sort_key
 from ionian.spec.language.values.context import active
+from ionian.spec.language.values.records import field_values, record_of
 from ionian.spec.language.values.tuples import stored_tuple
 
 
@@ -59,9 +64,21 @@ def conversion_of_range(sort: SortType, includes_bound: bool) -> Conversion:
     return Conversion(f"__as range of {sort}, {includes_bound}__", elements)
 
 
+def with_elements(type_: Type, value: Any) -> Any:
+    """A record that was made outside the spec, with elements in place of its plain numbers."""
+    type_ = content_of(type_)
+    if isinstance(type_, SortType) and type_.ordered and type(value) is int and value >= 0:
+        return type_.cls(value)
+    if type(type_) is RecordType and isinstance(value, type_.cls):
+        fields = [with_elements(of, getattr(value, name)) for name, of in type_.fields]
+        if any(map(operator.is_not, fields, field_values(value))):
+            return record_of(type_.cls, fields)
+    return value
+
+
 def _converted(type_: Type, value: Any) -> Any:
-    if value is None:
-        return None
+    if value is None or isinstance(value, Tie):
+        return value
     match type_:
         case SortType(cls=sort) if issubclass(sort, Ordered):
             return _element(sort, value)
@@ -78,6 +95,8 @@ def _converted(type_: Type, value: Any) -> Any:
             return functools.reduce(Seq.append, value, Seq.empty(positions))
         case TupleType():
             return stored_tuple(*map(_converted, type_.parts, value))
+        case RecordType():
+            return with_elements(type_, value)
     return value
 
 

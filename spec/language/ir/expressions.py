@@ -7,7 +7,7 @@ from enum import Flag, auto
 from typing import TYPE_CHECKING, ClassVar, dataclass_transform
 
 from ionian.spec.language.errors import SpecError
-from ionian.spec.language.types import SortType, Type
+from ionian.spec.language.types import INT, SortType, Type, is_ordered
 
 
 @dataclass(frozen=True)
@@ -369,11 +369,20 @@ class Extremum(Expr, facts=Facts.NONE):
 
 
 class ExtremumOver(Expr, facts=Facts.MAY_BE_UNDEFINED):
-    """`min` or `max` of a body over its binders; undefined where there is no value."""
+    """`min` or `max` of a body over its binders; undefined where there is no value.
+
+    A body without an order has the same value in all iterations, because the parser puts a test of
+    that before it. So an engine may take any of them, and still treats all elements alike.
+    """
 
     operator: str
     binders: tuple[Binder, ...]
     body: Expr
+
+    @property
+    def has_order(self) -> bool:
+        """Whether the values of the body can be compared."""
+        return self.type == INT or is_ordered(self.type)
 
 
 class EmptySeq(Expr, facts=Facts.MAKES_COLLECTION):

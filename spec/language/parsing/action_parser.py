@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import dataclasses
 from dataclasses import replace
+from typing import Any
 
 from ionian.spec.language import ir
 from ionian.spec.language.declarations.captions import read_caption
@@ -18,6 +19,7 @@ from ionian.spec.language.parsing.statements.inherited import action_body, param
 from ionian.spec.language.parsing.statements.loops import refuse_members_beyond_scope
 from ionian.spec.language.parsing.tuples import is_name
 from ionian.spec.language.scope_bounds.flow import Change
+from ionian.spec.language.scope_bounds.inlining import Inliner, with_parts
 from ionian.spec.language.source import Source, docstring
 from ionian.spec.language.types import (
     KeyType,
@@ -61,10 +63,39 @@ def parse_action(definitions: Definitions, method: Definition) -> ir.Action:
             source.error(node, problem, _instead_of_parameter(name, type_, body))
         parameters.append(ir.Binder(name, type_, chosen))
     _check_shared_maps(definitions, body)
+    if method.kind == "init":
+        body = _without_reads(body, Inliner((), env.taken))
     doc, place = docstring(tree), source.place(tree)
     action = ir.Action(tree.name, tuple(parameters), tuple(body), doc, place, _caption(method))
     refuse_members_beyond_scope(action, definitions.loops_over_sets)
     return action
+
+
+def _without_reads(body: list[ir.Statement], inliner: Inliner) -> list[ir.Statement]:
+    """`init` has no state to read, so it computes the value of a variable again."""
+    values: dict[str, ir.Expr] = {}
+
+    def inlined(node: Any) -> Any:
+        node = with_parts(node, inlined)
+        if not isinstance(node, ir.Read) or node.variable not in values:
+            return node
+        value = inliner.copy(values[node.variable])
+        if not node.keys:
+            return replace(value, notes=(*value.notes, *node.notes))
+        if not isinstance(value, ir.MapComprehension) or ir.may_leave_scope(*body):
+            return node  # the key may be beyond the scope
+        keys = zip(value.binders, node.keys, strict=True)
+        lets = [ir.Let(name=binder.name, value=key) for binder, key in keys]
+        return replace(ir.below(lets, value.value), notes=node.notes)
+
+    statements = []
+    for line in body:
+        for variable in ir.written(line):
+            values.pop(variable, None)
+        statements.append(new := inlined(line))
+        if isinstance(new, ir.Store) and not new.keys:
+            values[new.variable] = new.value
+    return statements
 
 
 def _any_value(source: Source, node: ast.expr, name: str, type_: Type) -> ir.Domain:

@@ -27,6 +27,7 @@ from ionian.spec.language.parsing.expressions.maps import Maps
 from ionian.spec.language.parsing.expressions.names import Names
 from ionian.spec.language.parsing.expressions.operators import REFERENCE, Operators
 from ionian.spec.language.parsing.expressions.sequences import Sequences, empty_sequence
+from ionian.spec.language.parsing.expressions.ties import Ties
 from ionian.spec.language.parsing.idioms import closures, lists
 from ionian.spec.language.parsing.idioms.rewrites import simplified
 from ionian.spec.language.parsing.sharing import notes
@@ -56,7 +57,9 @@ class BodyParser(Parser):
         maps = Maps(self, fixed, binders)
         extrema = Extrema(self, binders, comparisons)
         self.calls = Calls(self, fixed, sequences, binders, arithmetic, maps, extrema)
-        self.local_names = LocalNames(self, binders)
+        self.ties = Ties(self, self._form)
+        self.presence = self.ties.presence
+        self.local_names = LocalNames(self, binders, self.ties)
         stores = Stores(self, self.local_names)
         self.inherited = Inherited(self)
         self.lines = Statements(self, binders, self.local_names, stores, self.inherited)
@@ -87,6 +90,11 @@ class BodyParser(Parser):
 
     def parse(self, node: ast.expr, expected: Type | None = None) -> ir.Expr:
         """The IR of an expression, with its place in the source."""
+        if read := self.ties.read(node, expected):
+            return read if expected is None else coerce(self, node, read, expected)
+        return self._form(node, expected)
+
+    def _form(self, node: ast.expr, expected: Type | None) -> ir.Expr:
         if inherited := self.inherited.part_of_result(node):
             return inherited if expected is None else coerce(self, node, inherited, expected)
         if (simpler := simplified(self, node)) is not node:
@@ -119,8 +127,11 @@ class BodyParser(Parser):
             case ast.Name(id=name) if name in self.env.closures and name not in self.env.locals:
                 return closures.called(self, node, self.env.closures[name])
         if name_after_super(node):
-            return self.inherited.result(node)
-        return self.inherited.inline_result(node) or self.calls.call(node, expected)
+            value = self.inherited.result(node)
+        else:
+            value = self.inherited.inline_result(node) or self.calls.call(node, expected)
+        self.ties.read_result(node, value)
+        return value
 
     def _with_notes(self, node: ast.expr, value: ir.Expr) -> ir.Expr:
         """The value with notes on whether Python makes a new collection here, and of what class."""

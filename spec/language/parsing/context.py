@@ -10,8 +10,10 @@ from __future__ import annotations
 import ast
 import builtins
 import inspect
+import sys
 from abc import ABC, abstractmethod
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any, NoReturn, dataclass_transform
 
@@ -23,7 +25,7 @@ from ionian.spec.language.parsing.environment import Environment
 from ionian.spec.language.parsing.sharing import notes
 from ionian.spec.language.parsing.signatures import arguments_given
 from ionian.spec.language.parsing.tuples import rebuilt, split
-from ionian.spec.language.rewriting.conversions import REPLACED, Site
+from ionian.spec.language.rewriting.conversions import READ, REPLACED, Site
 from ionian.spec.language.rewriting.desugaring import Branch, Parsed
 from ionian.spec.language.source import Source
 from ionian.spec.language.types import INT, MapType, OptionType, Type, is_undecided
@@ -62,6 +64,8 @@ class Parser(ABC):
 
     condition: Callable[[ast.expr], ir.Expr]
     """The IR of an expression whose truth Python tests."""
+    presence: Callable[[ast.expr], ir.Expr | None]
+    """For a choice that may be None: an Option to test in its place (`expressions/ties.py`)."""
     find_fixed: Callable[[ast.expr], Fixed | None]
     """The fixed value that an expression names. None for any other expression."""
     statements: Callable[[list[ast.stmt]], list[ir.Statement]]
@@ -127,10 +131,23 @@ class Parser(ABC):
 
     def trial(self, node: ast.expr) -> ir.Expr:
         """Parse an expression only to look at it. This uses up no name of the IR."""
-        taken = set(self.env.taken)
-        value = self.parse(node)
-        self.env.forget_names_except(taken)
+        elements = self.definitions.named_elements
+        with self.trying():
+            value, named = self.parse(node), list(elements)
+        elements[:] = named  # the digests of saved searches include these
         return value
+
+    @contextmanager
+    def trying(self) -> Iterator[None]:
+        """A block that parses only to look at the result, and leaves no trace in the IR."""
+        taken, edited = set(self.env.taken), set(self.source.edits)
+        elements = len(self.definitions.named_elements)
+        yield
+        for site in self.source.edits.keys() - edited:
+            if site.local == READ:  # the real read of a choice may be a longer one
+                del self.source.edits[site]
+        del self.definitions.named_elements[elements:]
+        self.env.forget_names_except(taken)
 
     def type_of(self, node: ast.expr) -> Type:
         """The type of an expression, or of an Option's content."""
@@ -153,6 +170,9 @@ class Parser(ABC):
             case ast.Name(id=name) if name not in self.env.locals and name not in self.env.states:
                 if name not in self.source.local:
                     return self.source.names.get(name, _BUILTINS.get(name))
+            case ast.Attribute() if inspect.ismodule(module := self.called(node.value)):
+                is_own = module.__name__.partition(".")[0] not in sys.stdlib_module_names
+                return self.called(node) if is_own and callable(self.called(node)) else None
             case ast.Attribute(value=ast.Name(id=owner)) if owner not in self.env.locals:
                 return self.definitions.attribute(node.attr) if owner in self.env.states else None
         return None

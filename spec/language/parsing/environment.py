@@ -18,7 +18,7 @@ from ionian.spec.language.parsing.tuples import is_split, rebuilt, split
 from ionian.spec.language.types import Type
 
 Known = frozenset[ir.Expr]
-"""Expressions of an Option type that are not None here."""
+"""Expressions of an Option type that are not None here, and listings that are up to date."""
 
 
 @dataclass(frozen=True)
@@ -28,6 +28,23 @@ class Closure:
     function: ast.FunctionDef | ast.Lambda
     locals: dict[str, tuple[str, Type]]
     types: list[Type] = field(default_factory=list)
+
+
+@dataclass(frozen=True)
+class Choice:
+    """What a name holds after `best = max(votes, key=...)`; see `expressions/ties.py`."""
+
+    members: ir.Expr
+    presence: ir.Expr | None
+    """If the name may be None: an Option that is None in the same cases."""
+
+
+@dataclass(frozen=True)
+class Listing:
+    """A list that no value of the IR can hold. Each use repeats the `for` that has built it."""
+
+    entries: ir.SetComprehension
+    written: ast.expr
 
 
 class Environment:
@@ -65,6 +82,8 @@ class Environment:
         """The expression that each local name was set to, by its unique form."""
         self.lengths: dict[str, ir.Expr] = {}
         """For a local name that holds only the set of a list's entries: the list's length."""
+        self.choices: dict[str, Choice] = {}
+        self.listings: dict[str, Listing] = {}
         self.sources: dict[str, ir.Expr] = {}
         """For the other names of the IR: their value, or the collection that it comes from."""
         self.without_none: set[ir.Expr] = set()
@@ -100,6 +119,11 @@ class Environment:
         assert self.method is not None
         return self.method.tree
 
+    def listing(self, node: ast.expr) -> Listing | None:
+        """The list that an expression names, if no value of the IR holds it."""
+        local = self.locals.get(node.id) if isinstance(node, ast.Name) else None
+        return self.listings.get(local[0]) if local else None
+
     def bind(self, name: str, type_: Type) -> str:
         """Bind a name; returns its unique form in the IR."""
         self.locals[name] = (self.unique(name), type_)
@@ -119,6 +143,8 @@ class Environment:
         for name in self.taken - kept:
             for notes in (self.entries, self.values, self.lengths, self.sources):
                 notes.pop(name, None)
+            self.choices.pop(name, None)
+            self.listings.pop(name, None)
         self.plain_sets &= kept
         self.taken &= kept
 

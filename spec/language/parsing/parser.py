@@ -35,6 +35,7 @@ from ionian.spec.language.parsing.body_parser import BodyParser
 from ionian.spec.language.parsing.checks import check_protocol
 from ionian.spec.language.parsing.definitions import Definitions
 from ionian.spec.language.parsing.environment import Environment
+from ionian.spec.language.parsing.expressions.ties import may_return_choice
 from ionian.spec.language.parsing.property_parser import (
     parse_property,
     parse_refinement,
@@ -75,6 +76,8 @@ def _parse_helper(
     if is_procedure:
         body = parser.statements(without_jumps(tree.body, ast.Return))
         return ir.Procedure(name, tuple(parameters), tuple(body), doc, place)
+    if receiver is None and may_return_choice(tree):
+        parser.ties.pass_results_on(tree.body)
     expression = parser.value_body(tree.body, read_value_type(source, tree.returns), tree)
     return ir.Helper(name, tuple(parameters), expression, doc, place)
 

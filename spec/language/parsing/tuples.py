@@ -90,6 +90,12 @@ def refuse_unstorable(nodes: tuple[object, ...]) -> None:
                 raise node.place.error(f"{problem}; {instead}")
 
 
+def is_storable(type_: Type) -> bool:
+    """Whether a set can hold the tuples within a type."""
+    tuples = (each for each in closure([type_]) if isinstance(each, TupleType))
+    return not any(_fits_no_record(part) for each in tuples for part in each.parts)
+
+
 def _fits_no_record(type_: Type) -> bool:
     if isinstance(type_, SetType):
         return not isinstance(type_.of, BoolType | EnumType | SortType)

@@ -13,7 +13,7 @@ import ast
 from collections.abc import Iterator
 from typing import NamedTuple
 
-from ionian.spec.language.rewriting.desugaring import used_as, without_jumps
+from ionian.spec.language.rewriting.desugaring import stored_names, used_as, without_jumps
 from ionian.spec.language.rewriting.origins import ORIGINS, Origin, copy_node, origin_of
 from ionian.spec.language.rewriting.templates import assignment, expression, names_in, union_of
 
@@ -36,13 +36,21 @@ def without_loop(
     `outer` has the local names, and `captured` those that a function within the method may read.
     """
     results: list[_Result] = []
-    for change, loops in _changes([loop], []):
+    stored = stored_names(loop)
+    own = {name for name in stored if stored.count(name) == 1} - outer - captured
+    for change, loops in _changes([loop], [], own):
         result = _accumulated(change, loops)
         if not result or not names_in(result.target) <= outer:
             result = _filled(change, loops)
             if not result or not (start := _emptying(above, result)):
                 return None
             above = [line for line in above if line is not start]
+            if isinstance(start, ast.AnnAssign) and isinstance(start.value, ast.Dict):
+                typed = ast.AnnAssign(
+                    start.target, start.annotation, result.iterations, start.simple
+                )
+                if isinstance(start.target, ast.Name):
+                    result = result._replace(statement=ast.copy_location(typed, result.statement))
         if outer & names_in(*(each.target for each in loops)):
             return None
         results.append(result)
@@ -58,20 +66,30 @@ def without_loop(
     return [*above, *(result.statement for result in results)]
 
 
-def _changes(body: list[ast.stmt], loops: Loops) -> Iterator[tuple[ast.stmt, Loops]]:
-    """The simple statements within some others, each with the `for` and `if` around it."""
+def _changes(body: list[ast.stmt], loops: Loops, own: set[str]) -> Iterator[tuple[ast.stmt, Loops]]:
+    """The simple statements within some others, each with the `for` and `if` around it.
+
+    `x = value` becomes `for x in [value]`, if x is among the loop's `own` names.
+    """
     for line in body:
         match line:
+            case ast.Assign([target], value) if (
+                names_in(target) <= own & set(stored_names(target)) and line is not body[-1]
+            ):
+                loops = [
+                    *loops,
+                    ast.comprehension(target, expression(value, "[V]", V=value), [], 0),
+                ]
             case ast.For(orelse=[]):
                 inner = [*loops, ast.comprehension(line.target, line.iter, [], 0)]
-                yield from _changes(without_jumps(line.body, ast.Continue), inner)
+                yield from _changes(without_jumps(line.body, ast.Continue), inner, own)
             case ast.If() if extremum := _as_extremum(line):
                 yield extremum, loops
             case ast.If(test=test, body=then, orelse=otherwise) if then or otherwise:
                 *around, last = loops
                 for branch, holds in ((then, test), (otherwise, expression(test, "not T", T=test))):
                     filtered = ast.comprehension(last.target, last.iter, [*last.ifs, holds], 0)
-                    yield from _changes(branch, [*around, filtered])
+                    yield from _changes(branch, [*around, filtered], own)
             case _:
                 yield line, loops
 
@@ -93,6 +111,8 @@ def _accumulated(change: ast.stmt, loops: Loops) -> _Result | None:
     """All iterations of a change of a local name."""
     parts: dict[str, ast.expr] = {}
     match change:
+        case ast.AugAssign(ast.Name() as name, ast.BitOr() | ast.BitAnd(), ast.Compare() as new):
+            text = "{0} | any(L)" if isinstance(change.op, ast.BitOr) else "{0} & all(L)"
         case ast.AugAssign(ast.Name() as name, ast.BitOr(), more):
             operand = copy_node(more)
             ORIGINS[operand] = origin_of(more)._replace(must_be_set=True)

@@ -50,6 +50,8 @@ Edits = Mapping[Site, Conversion | ast.stmt | ast.expr]
 """For an expression, its conversion. For a statement, the assignment that it means."""
 REPLACED = "="
 """As `Site.local` of an expression: the edit is the simpler expression that it means."""
+READ, PICK = "__read__", "__pick__"
+"""As `Site.local`: `best.value` becomes `conversion(lambda __pick__: __pick__(best).value)`."""
 
 
 @dataclass(frozen=True)
@@ -141,6 +143,7 @@ class _Editor(ast.NodeTransformer):
         edit = self.edits.get(Site.of(node))
         if isinstance(edit, ast.stmt):
             return self.generic_visit(copy_tree(edit))
+        pick, read = (self.edits.get(Site.of(node, kind)) for kind in (PICK, READ))
         if isinstance(simpler := self.edits.get(Site.of(node, REPLACED)), ast.expr):
             node = self.visit(copy_tree(simpler))
         else:
@@ -148,9 +151,14 @@ class _Editor(ast.NodeTransformer):
         if isinstance(node, ast.If):
             return [node, *self._after(node)]
         is_target = isinstance(getattr(node, "ctx", None), ast.Store)
-        if isinstance(edit, Conversion) and isinstance(node, ast.expr) and not is_target:
-            return _call(edit, node)
-        return node
+        if is_target or not isinstance(node, ast.expr):
+            return node
+        if isinstance(pick, Conversion):
+            node = _call(pick, node)
+        if isinstance(read, Conversion):
+            parameters = ast.arguments([], [ast.arg(PICK)], None, [], [], None, [])
+            node = _call(read, ast.copy_location(ast.Lambda(parameters, node), node))
+        return _call(edit, node) if isinstance(edit, Conversion) else node
 
     def _after(self, node: ast.If) -> list[ast.stmt]:
         """Converts the names to which the branches give values of different types."""

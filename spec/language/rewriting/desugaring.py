@@ -84,6 +84,14 @@ def used_as(node: ast.expr, context: ast.expr_context) -> ast.expr:
     return found
 
 
+def is_choice(node: ast.AST) -> bool:
+    """Whether a node looks like a call that picks a member: `max(s, key=f)`, or `next(...)`."""
+    match node:
+        case ast.Call(ast.Name("min" | "max" | "next" as name), _, options):
+            return name == "next" or any(option.arg == "key" for option in options)
+    return False
+
+
 def stored_names(node: ast.AST) -> list[str]:
     """The local names that a statement or a target sets. Those of comprehensions are not local."""
     if isinstance(node, ast.Name):

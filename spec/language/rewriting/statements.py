@@ -6,7 +6,7 @@ import ast
 import functools
 
 from ionian.spec.language.rewriting.accumulators import without_loop
-from ionian.spec.language.rewriting.desugaring import stored_names, used_as
+from ionian.spec.language.rewriting.desugaring import is_choice, stored_names, used_as
 from ionian.spec.language.rewriting.origins import copy_node, copy_tree
 from ionian.spec.language.rewriting.templates import assignment, expression, moved, names_in
 
@@ -27,6 +27,7 @@ class _Simplifier:
     def __init__(self, tree: ast.FunctionDef) -> None:
         self.parameters = [argument.arg for argument in tree.args.args]
         self.locals = set(stored_names(tree))
+        self.tree = tree
         inner = (node for line in tree.body for node in ast.walk(line))
         self.captured = names_in(*(n for n in inner if isinstance(n, ast.Lambda | ast.FunctionDef)))
 
@@ -63,6 +64,8 @@ class _Simplifier:
                 return _with_name_above(line)
             case ast.Expr(value=ast.Call(func=ast.Name(), args=[test])) if _leading_name(test):
                 return _with_name_above(line)
+            case ast.Assign([ast.Tuple(names)], value) if is_choice(value):
+                return self._unpacked_choice(line, names)
             case ast.Assign(value=value) if _is_idiom(line) and not _changes_state(value):
                 return self._assignments(line)
             case ast.Expr(
@@ -73,6 +76,17 @@ class _Simplifier:
                 change = ast.AugAssign(target, operator(), expression(line, text, X=x))
                 return [ast.copy_location(change, line)]
         return [line]
+
+    def _unpacked_choice(self, line: ast.Assign, names: list[ast.expr]) -> list[ast.stmt]:
+        """In `_, value = max(pairs, key=f)`, the pairs that tie may differ in an unused name."""
+        read = names_in(*(n for n in ast.walk(self.tree) if _is_read(n)))
+        used = {i: name for i, name in enumerate(names) if names_in(name) & read}
+        if len(used) == len(names) or not all(isinstance(name, ast.Name) for name in names):
+            return [line]
+        whole = used_as(expression(line, "chosen__"), ast.Store())
+        fits = ast.Assert(expression(line, f"len(chosen__) == {len(names)}"))
+        parts = (assignment(name, expression(name, f"chosen__[{i}]")) for i, name in used.items())
+        return [assignment(whole, line.value), ast.copy_location(fits, line), *parts]
 
     def _assignments(self, line: ast.Assign) -> list[ast.stmt]:
         targets, value = line.targets, line.value
@@ -91,6 +105,10 @@ class _Simplifier:
             return list(map(assignment, targets, values))
         both = ast.Assign([ast.Tuple(targets, ast.Store())], ast.Tuple(values, ast.Load()))
         return [ast.fix_missing_locations(ast.copy_location(both, line))]
+
+
+def _is_read(node: ast.AST) -> bool:
+    return isinstance(node, ast.AugAssign) or isinstance(getattr(node, "ctx", None), ast.Load)
 
 
 def _is_idiom(line: ast.Assign) -> bool:

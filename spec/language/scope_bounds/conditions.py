@@ -80,6 +80,11 @@ class Assertion(ir.Note):
     """This value is undefined if an `assert` fails, or if `.remove` finds no member."""
 
 
+@dataclass(frozen=True)
+class BestKey(ir.Note):
+    """This value is the key of the members that `max(..., key=...)` chooses from."""
+
+
 def assertion(condition: ir.Expr, place: ir.Place) -> ir.Expr:
     """A value that is true, or undefined if a condition does not hold."""
     return replace(defined_if(condition, TRUE, place), notes=(Assertion(),))

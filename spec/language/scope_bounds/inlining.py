@@ -36,6 +36,13 @@ def with_parts(node: N, change: Callable[[Any], Any]) -> N:
     return replace(whole, **changed) if changed else node
 
 
+def substituted(node: Any, name: str, value: ir.Expr) -> Any:
+    """A node or a tuple with a value in place of a name."""
+    if isinstance(node, ir.Name) and node.name == name:
+        return value
+    return with_parts(node, lambda part: substituted(part, name, value))
+
+
 @functools.cache
 def _names_of_parts(kind: Any) -> list[str]:
     return sorted((field.name for field in fields(kind)), key=lambda name: name != "binders")
@@ -76,6 +83,11 @@ class Inliner:
             found = f"{name}_{count}"
         self._taken.add(found)
         return found
+
+    def copy(self, node: N) -> N:
+        """An expression with new names for those that it binds."""
+        bound = (n.name for n in ir.walk(node, False) if isinstance(n, ir.Binder | ir.LetIn))
+        return cast(N, self._renamed(node, {name: self.fresh(name) for name in bound}, False))
 
     def call(self, call: ir.Call) -> ir.Expr:
         """The helper's body, below a local name for each argument."""
@@ -119,7 +131,7 @@ class Inliner:
     def _renamed(self, node: Any, names: Mapping[str, str], primed: bool) -> Any:
         node = with_parts(node, lambda part: self._renamed(part, names, primed))
         if isinstance(node, ir.Name | ir.Binder | ir.Let | ir.LetIn):
-            return replace(node, name=names[node.name])
+            return replace(node, name=names.get(node.name, node.name))
         if primed and isinstance(node, ir.Read | ir.Call):
             return replace(node, primed=True)
         return node

@@ -95,6 +95,7 @@ class Stamp:
     def key(self) -> tuple[Term, Term]: return self.term, self.round
     def beats(self, other: "Stamp", ties: bool = False) -> bool:
         return self.key > other.key or (ties and self == other)
+Zero = Stamp(0, 0)
 """
 
 
@@ -182,7 +183,7 @@ def _spec(chance, methods):
     parts = [
         *definitions([item] if has_items else []),
         MODULE,
-        STAMP if "Stamp" in own + methods else "",
+        STAMP if re.search("Stamp|Zero", own + methods) else "",
         *names.helpers,
         above,
         f"class Base:\n{indent(base, '    ')}",

@@ -19,8 +19,8 @@ from tests.spec_files import load
 BODIES = "bodies"
 BODIES_OF_A_SEED = 50
 _STATES, _FOLDED_STATES = 12, 2
-_ONLY_UNDEFINED_IN_IONIAN = re.compile("has no element|is below 0|beyond the")
-"""The manual says so of a negative element, and of a key or a range beyond the scope."""
+_ONLY_UNDEFINED_IN_IONIAN = re.compile("has no element|is below 0|beyond the| tie, ")
+"""The manual says so of a negative element, a key or a range beyond the scope, and a tie."""
 
 
 def compare_bodies(seed, folder, tally):

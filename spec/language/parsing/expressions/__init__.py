@@ -14,6 +14,7 @@ Each of these modules imports only those below it:
 The others translate a construct into simpler IR, so that no engine needs a case for it:
 
 - `fixed_values.py`: sets and tables that Python computes at import.
+- `ties.py`: the uses of a member that `max` with a `key` has chosen.
 - `enabled_actions.py`: `enabled`.
 
 `usage.py` says how to use a function, when a spec uses it in another form.

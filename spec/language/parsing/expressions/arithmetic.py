@@ -23,7 +23,14 @@ from ionian.spec.language.parsing.expressions.sequences import Sequences, empty_
 from ionian.spec.language.parsing.idioms import lists
 from ionian.spec.language.parsing.idioms.rewrites import simplified
 from ionian.spec.language.rewriting.origins import origin_of
-from ionian.spec.language.scope_bounds.conditions import choice, negated, where
+from ionian.spec.language.scope_bounds.conditions import (
+    all_of,
+    choice,
+    compare,
+    either,
+    negated,
+    where,
+)
 from ionian.spec.language.types import (
     BOOL,
     INT,
@@ -55,6 +62,9 @@ class Arithmetic(Part):
         """An operator between two numbers, elements, sets or sequences."""
         if isinstance(expected, SetType) or type(node.op) not in _ARITHMETIC:
             return self._set_operation(node, expected)
+        if isinstance(node.op, ast.Mult) and ast.List in (type(node.left), type(node.right)):
+            instead = "write out its entries, append one in each step, or use a Map[Index, T]"
+            self.source.refuse(node, "repeats a list, which a spec cannot do", instead)
         if isinstance(node.left, ast.List) and isinstance(node.op, ast.Add):
             rest = self.parser.parse(node.right, expected and content_of(expected))
             front = self.parser.parse(node.left, rest.type)
@@ -96,6 +106,8 @@ class Arithmetic(Part):
         operator = SET_OPERATORS.get(type(node.op))
         left = self.parser.parse(node.left, expected if isinstance(expected, SetType) else None)
         left = unwrap(left)
+        if left.type == BOOL and operator in ("|", "&", "^"):
+            return self._of_flags(left, operator, self.parser.parse(node.right, BOOL))
         if operator is None or not isinstance(left.type, SetType):
             self._refuse_operator(node, left.type)
         right = self.parser.parse(node.right, None if is_undecided(left.type) else left.type)
@@ -109,21 +121,20 @@ class Arithmetic(Part):
         only_right = replace(only_left, left=right, right=left)
         return replace(whole, operator="|", left=only_left, right=only_right)
 
+    def _of_flags(self, left: ir.Expr, operator: str, right: ir.Expr) -> ir.Expr:
+        """Unlike `or` and `and`, these operators always evaluate both sides."""
+        if operator == "^":
+            return compare(left, "!=", right)
+        both = either(left, right) if operator == "|" else all_of(left, right)
+        return self.parser.after_evaluating([right], both)
+
     def _refuse_operator(self, node: ast.BinOp, type_: Type) -> NoReturn:
         """Refuse an operator that values of a type lack, and name those that they have."""
-        a, b = node.left, node.right
-        of_bools = {
-            ast.BitOr: ast.BoolOp(ast.Or(), [a, b]),
-            ast.BitAnd: ast.BoolOp(ast.And(), [a, b]),
-            ast.BitXor: ast.Compare(a, [ast.NotEq()], [b]),
-        }
         instead = f"values of type {type_} have no such operator"
         if isinstance(type_, SetType):
             instead = "sets have only |, &, - and ^"
         elif type_ == INT or is_ordered(type_):
             instead = _NUMBER_OPERATORS
-        elif type_ == BOOL and type(node.op) in of_bools:
-            instead = f"write {ast.unparse(of_bools[type(node.op)])}"
         self.source.refuse(node, "is not allowed in a spec", instead)
 
     def unary(self, node: ast.UnaryOp, expected: Type | None) -> ir.Expr:

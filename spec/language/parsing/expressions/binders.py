@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import ast
+import inspect
 import itertools
 from dataclasses import dataclass, replace
 from typing import NamedTuple, NoReturn
@@ -10,7 +11,7 @@ from typing import NamedTuple, NoReturn
 from ionian.spec.language import ir, values
 from ionian.spec.language.declarations.annotations import read_type, type_of_class
 from ionian.spec.language.execution.plain_values import conversion_of_range
-from ionian.spec.language.parsing.context import Parser, Part
+from ionian.spec.language.parsing.context import Parser, Part, unwrap
 from ionian.spec.language.parsing.environment import Environment, is_known, shown
 from ionian.spec.language.parsing.expressions.coercions import as_number
 from ionian.spec.language.parsing.expressions.fixed_values import FixedValues
@@ -21,9 +22,17 @@ from ionian.spec.language.parsing.sharing.notes import Iterated, Listed, noted
 from ionian.spec.language.parsing.tuples import tuple_of
 from ionian.spec.language.rewriting.conversions import Site
 from ionian.spec.language.rewriting.origins import origin_of
-from ionian.spec.language.scope_bounds.conditions import TRUE, compare, defined_if, exists, where
+from ionian.spec.language.scope_bounds.conditions import (
+    TRUE,
+    compare,
+    defined_if,
+    exists,
+    where,
+)
+from ionian.spec.language.scope_bounds.inlining import Inliner
 from ionian.spec.language.source import text_as_owner
 from ionian.spec.language.types import (
+    BOOL,
     INT,
     MapType,
     NoneType,
@@ -85,7 +94,9 @@ class Binders(Part):
                 self.parser.convert(node, selection.type)
                 return selection
         members = ast.unparse(ast.SetComp(node.elt, node.generators))
-        instead = f"put it directly inside len or sum, or write {members} if a set will do"
+        if origin_of(node).made and self.env.listing(name := node.generators[0].iter):
+            members = f"set({ast.unparse(name)})"
+        instead = f"only count it or iterate over it, or write {members} if a set will do"
         self.source.error(node, "a spec cannot keep a list that may repeat values", instead)
 
     def refuse_as_sequence(self, node: ast.expr) -> NoReturn:
@@ -118,7 +129,13 @@ class Binders(Part):
         """Bind the variables of `for ... in ... if ...` in the environment's innermost block."""
         binders: list[ir.Binder] = []
         for generator in generators:
-            *outer, last = self._targets(generator.target, generator.iter)
+            match generator.iter:
+                case ast.List([only]) if binders:  # `for x in [value]` names a value
+                    value = self.parser.kept(only)
+                    self._bind_parts(generator.target, value)
+                    *outer, last = where((binders.pop(),), *self._evaluating(value))
+                case _:
+                    *outer, last = self._targets(generator.target, generator.iter)
             filters = list(last.filters)
             for test in generator.ifs:
                 filters.append(self.parser.condition(test))
@@ -135,10 +152,11 @@ class Binders(Part):
                 self.parser.replace(iterable, inner)
                 return self._targets(target, inner)
             case ast.Call() as call if iterations := iterations_of(self, call):
-                if not isinstance(target, ast.Tuple):
-                    self.source.error(target, "each value needs a name", "write a, b")
                 self._bind_parts(target, tuple_of(iterations.values))
                 return iterations.binders
+        if entries := self._entries(iterable):
+            self._bind_parts(target, entries.element)
+            return list(entries.binders)
         if isinstance(target, ast.Tuple) and (pairs := self.fixed.collection(iterable)):
             return self.fixed.binders(pairs, target)
         if self.parser.called_on_value(iterable) in ("items", "values"):
@@ -160,6 +178,50 @@ class Binders(Part):
         if not is_name:
             self._bind_parts(target, value)
         return [ir.Binder(name, type_, domain)]
+
+    def listed(self, node: ast.GeneratorExp | ast.ListComp) -> ir.SetComprehension:
+        """The iterations of a list with their entries, which may repeat, or be plain numbers."""
+        with self.env.inner():
+            binders, entry = self.bind(node.generators), self.parser.kept(node.elt)
+            return set_of(unwrap(entry) if is_known(entry, self.env.known) else entry, binders)
+
+    def evaluation_of(self, entries: ir.SetComprehension) -> ir.Expr:
+        """A condition that builds a whole list, and is then true."""
+        each = self.parser.after_evaluating([entries.element], TRUE)
+        whole = ir.Quantifier(type=BOOL, operator="all", binders=entries.binders, body=each)
+        return Inliner((), self.env.taken).copy(whole)
+
+    def _entries(self, node: ast.expr) -> ir.SetComprehension | None:
+        """The iterations of a list or a generator that is no set. None for all else."""
+        if listing := self.env.listing(node):
+            if listing.entries not in self.env.known:
+                problem = "is used within a `for`, or after a change of a variable that it lists"
+                self.source.refuse(node, problem, "compute what you need from it above that line")
+            return Inliner((), self.env.taken).copy(listing.entries)
+        if isinstance(node, ast.Call) and self.parser.called(node.func) in (map, filter):
+            node = simplified(self.parser, node)
+        if not isinstance(node, ast.GeneratorExp | ast.ListComp) or self.is_selection(node):
+            return None
+        entries = self.listed(node)
+        first, *others = where(entries.binders, *self._evaluating(entries.element))
+        if isinstance(node, ast.ListComp):  # Python builds it before the first iteration
+            built = self._evaluating(self.evaluation_of(entries))
+            first = replace(first, filters=(*built, *first.filters))
+        return replace(entries, binders=(first, *others))
+
+    def is_selection(self, node: ast.expr) -> bool:
+        """Whether an expression is a list that a set can replace."""
+        with self.parser.trying():
+            entries = self.listed(node) if isinstance(node, ast.ListComp) else None
+        match entries:
+            case ir.SetComprehension(element=ir.Unwrap(option=entry) | entry, binders=[only]):
+                return entry == only.as_name
+        return False
+
+    def _evaluating(self, value: ir.Expr) -> list[ir.Expr]:
+        """The filters that evaluate a value, as Python does even if nothing reads it."""
+        test = self.parser.after_evaluating([value], TRUE)
+        return [] if test is TRUE else [noted(test, OnlyEvaluates())]
 
     def _demand_set(self, node: ast.expr) -> None:
         value = self.parser.trial(node)
@@ -228,9 +290,6 @@ class Binders(Part):
             evaluated = self.parser.after_evaluating([value], TRUE)
             binders = where(binders, noted(evaluated, OnlyEvaluates()))
         if call.func.attr == "items":
-            if not isinstance(target, ast.Tuple) or (keys[1:] and ast.Name is type(target.elts[0])):
-                instead = f"write {'(k, l)' if keys[1:] else 'k'}, value"
-                self.source.error(target, "each key of `.items()` needs a name", instead)
             value = tuple_of([tuple_of(keys) if keys[1:] else keys[0], value])
         self._bind_parts(target, value)
         return list(binders)
@@ -240,7 +299,8 @@ class Binders(Part):
         if fixed := self.fixed.collection(node):
             return self.fixed.domain(fixed)
         named = self.parser.global_value(node)
-        if isinstance(node, ast.Name) and node.id in self.source.names and named is not None:
+        is_global = isinstance(node, ast.Name) and node.id in self.source.names
+        if named is not None and (is_global or inspect.isclass(self.parser.called(node))):
             type_ = type_of_class(self.source, node, named)
             if isinstance(type_, RecordType):
                 problem = f"`for ... in {type_}` would iterate over all possible records"

@@ -32,7 +32,7 @@ from ionian.spec.language.parsing.expressions.usage import (
     usage_of,
     usage_of_method,
 )
-from ionian.spec.language.parsing.idioms.defaults import Default
+from ionian.spec.language.parsing.idioms.defaults import Default, of_factory
 from ionian.spec.language.parsing.idioms.rewrites import simplified, with_defaults
 from ionian.spec.language.parsing.signatures import arguments_given
 from ionian.spec.language.rewriting.conversions import Site
@@ -105,6 +105,8 @@ class Calls(Part):
                 extreme = self.extrema.extremum(node, function.__name__)
                 self.parser.note_choice(node, Site.of(node), extreme.type)
                 return extreme
+            case None if self.parser.called(node.func) is next:
+                return self.extrema.next_member(node)
             case builtins.len:
                 return self.arithmetic.length(node)
             case builtins.sum:
@@ -148,13 +150,9 @@ class Calls(Part):
             "isinstance": "a set holds one kind of record: write an action for each kind",
             "pairwise": by_position,
             "reversed": by_position,
-            "next": (
-                "to choose an element, make it a parameter of the action: "
-                "`x: Node`, with require(x in self.s)"
-            ),
             "sorted": (
-                "a set has no order; use first(...), all(...) or any(...). For a median, take it "
-                "as a parameter, and count the values that reach it"
+                "it takes no `key`, and gives a list to index or to iterate over: "
+                "write sorted(x.term for x in s)[k], or max(s, key=...)"
             ),
         }
         called, known = ast.unparse(node.func), ", ".join(_CALLABLE)
@@ -461,6 +459,8 @@ def _defaults_of(record: type) -> dict[str, Default | None]:
     for field in dataclasses.fields(record):
         if (text := written.get(field.name)) and field.default is not dataclasses.MISSING:
             defaults[field.name] = Default(text, field.default)
+        elif text and field.default_factory is not dataclasses.MISSING:
+            defaults[field.name] = of_factory(text, field.default_factory)
     return defaults
 
 

@@ -108,7 +108,7 @@ class Comparisons(Part):
                 problem = f"`is` cannot compare values of type {type_}"
                 self.source.error(node, problem, "write == instead")
             return self.comparison(node, left, ast.Eq(), right)
-        option = self.parser.parse(left)
+        option = self.parser.presence(left) or self.parser.parse(left)
         if option.type == NoneType():
             return ir.Const(type=BOOL, value=True)
         if not isinstance(option.type, OptionType):
@@ -185,7 +185,7 @@ class Comparisons(Part):
             return self._among(left, right, place)
         if isinstance(self.parser.global_value(right), type):
             return self._of_sort(left, right, place)
-        if self.parser.called_on_value(right) in ("indices", "values"):
+        if self.parser.called_on_value(right) in ("indices", "values") or self.env.listing(right):
             return self._among_entries(left, right)
         try:
             members = self.parser.value(right)
@@ -194,6 +194,8 @@ class Comparisons(Part):
             parse = self.parser.parse
             if isinstance(right, ast.Set) and any(parse(e).type == INT for e in right.elts):
                 return self._among(left, right, place)
+            if isinstance(right, ast.ListComp):
+                return self._among_entries(left, right)
             raise
         if isinstance(members.type, SeqType | WindowType):
             return self._among_entries(left, right)

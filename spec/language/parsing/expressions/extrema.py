@@ -1,19 +1,48 @@
-"""Parses `min` and `max`: of some values or of a generator, with a default, and of tuples."""
+"""Parses `min` and `max`: of values or a generator, with a default or a key, and of tuples."""
 
 from __future__ import annotations
 
 import ast
 from dataclasses import replace
+from operator import attrgetter, itemgetter
 
 from ionian.spec.language import ir
-from ionian.spec.language.parsing.context import Part
-from ionian.spec.language.parsing.expressions.binders import Binders
+from ionian.spec.language.execution.ties import conversion_to_best
+from ionian.spec.language.parsing.context import Part, unwrap
+from ionian.spec.language.parsing.environment import is_known
+from ionian.spec.language.parsing.expressions.binders import Binders, set_of
 from ionian.spec.language.parsing.expressions.coercions import coerce, common_type
 from ionian.spec.language.parsing.expressions.comparisons import Comparisons, instead_of_order
-from ionian.spec.language.parsing.tuples import parts, tuple_of
+from ionian.spec.language.parsing.expressions.fixed_values import number
+from ionian.spec.language.parsing.expressions.ties import agreed, member_of
+from ionian.spec.language.parsing.sharing.notes import Listed, noted
+from ionian.spec.language.parsing.tuples import is_storable, parts, tuple_of
+from ionian.spec.language.rewriting.conversions import Site
 from ionian.spec.language.rewriting.desugaring import Parsed
-from ionian.spec.language.scope_bounds.conditions import choice, compare, exists, where
-from ionian.spec.language.types import BOOL, INT, TupleType, Type, content_of, is_ordered
+from ionian.spec.language.rewriting.templates import expression, moved
+from ionian.spec.language.scope_bounds.conditions import (
+    TRUE,
+    BestKey,
+    choice,
+    compare,
+    defined_if,
+    exists,
+    where,
+)
+from ionian.spec.language.scope_bounds.inlining import Inliner
+from ionian.spec.language.types import (
+    BOOL,
+    INT,
+    EnumType,
+    NoneType,
+    OptionType,
+    RecordType,
+    SortType,
+    TupleType,
+    Type,
+    content_of,
+    is_ordered,
+)
 
 
 class Extrema(Part):
@@ -26,8 +55,11 @@ class Extrema(Part):
         """A call of `min` or `max`, as `operator` says."""
         options = {keyword.arg: keyword.value for keyword in node.keywords}
         default = options.pop("default", None) if len(node.args) == 1 else None
-        if "key" in options and node.args:
-            self._refuse_key(node, operator, options["key"])
+        if list(options) == ["key"] and node.args:
+            given = ast.copy_location(ast.Tuple(node.args), node) if node.args[1:] else node.args[0]
+            if isinstance(given, ast.List | ast.Tuple) and given.elts[1:] and not default:
+                return self._of_values_by_key(node, operator, given.elts, options["key"])
+            return self._by_key(node, operator, given, options["key"], default)
         if options or not node.args:
             instead = f"write {operator}(a, b), or {operator}(self.term[n] for n in Node)"
             self.source.refuse(node, "is not allowed in a spec", instead)
@@ -38,15 +70,130 @@ class Extrema(Part):
                 return self._of_generator(node, operator, default)
         return self._of_values(node, operator, node.args)
 
-    def _refuse_key(self, node: ast.Call, operator: str, key: ast.expr) -> None:
-        name, value = "x", f"{ast.unparse(key)}(x)"
-        if isinstance(key, ast.Lambda) and key.args.args:
-            name, value = key.args.args[0].arg, ast.unparse(key.body)
-        members = ast.unparse(ast.Set(node.args) if node.args[1:] else node.args[0])
-        extreme = f"{operator}({value} for {name} in {members})"
-        guard = f"require({name} in {members} and {value} == {extreme})"
-        problem = f"`{operator}` with `key` would break ties by the order of the members"
-        self.source.error(node, problem, f"make `{name}` a parameter of the action, with {guard}")
+    def next_member(self, node: ast.Call) -> ir.Expr:
+        """`next(x for ...)` or `next(iter(s))`, with or without a default. All members tie."""
+        default = node.args[1] if len(node.args) == 2 else None
+        match node.args[:1] if default else node.args, node.keywords:
+            case [ast.GeneratorExp() as members], []:
+                return self._by_key(node, "max", members, None, default)
+            case [ast.Call(function, [given], [])], [] if self.parser.called(function) is iter:
+                return self._by_key(node, "max", given, None, default)
+        self.source.refuse(node, "is not allowed in a spec", "write next(x for x in s if ...)")
+
+    def _by_key(
+        self,
+        node: ast.Call,
+        operator: str,
+        given: ast.expr,
+        key: ast.expr | None,
+        default: ast.expr | None,
+    ) -> ir.Expr:
+        """The member with the best key. In a sequence, the first wins a tie; else see `ties.py`."""
+        pairs = expression(node, "[(each, K) for each in S]", S=given, K=key or ast.Constant(0))
+        assert isinstance(pairs, ast.ListComp)
+        assert isinstance(pairs.elt, ast.Tuple)
+        each = pairs.elt.elts[0]
+        with self.env.inner():
+            binders = self.binders.bind(pairs.generators)
+            member, rank = self.parser.parse(each), None
+            member = unwrap(member) if is_known(member, self.env.known) else member
+            if key:
+                pairs.elt.elts[1] = self._key_of(key, each)
+                rank = self._rank(node, operator, self.parser.parse(pairs.elt.elts[1]))
+        first_wins = self._has_order(given, binders)
+        if first_wins and not key and ir.may_lack_value(*binders[0].filters):
+            problem = "may stop before a value for which its condition is undefined"
+            self.source.refuse(node, problem, "find the position with first(i for i in ... if ...)")
+        run = expression(node, "(P, D)" if default else "(P,)", P=pairs, D=default or pairs)
+        self.parser.replace(node, run)
+        self.source.edits[Site.of(run)] = conversion_to_best(operator, first_wins)
+        place, has_members = self.source.place(node), exists(binders, TRUE)
+        lets: list[ir.Let] = []
+        if rank is None:
+            lets, _ = self.parser.evaluated_once(
+                "found", defined_if(has_members, TRUE, place), place
+            )
+        for part in rank or ():
+            top = Inliner((), self.env.taken).copy(self._over(operator, binders, part))
+            top = replace(top, place=place, notes=(BestKey(),))
+            naming, name = self.parser.evaluated_once(operator, top, place)
+            lets += naming
+            binders = where(binders, compare(part, "==", name, place))
+        best = ir.below(lets, self._one_of(binders, member, first_wins, place))
+        return self._with_default(node, has_members, best, default) if default else best
+
+    def _one_of(
+        self, binders: tuple[ir.Binder, ...], member: ir.Expr, first_wins: bool, place: ir.Place
+    ) -> ir.Expr:
+        if first_wins:
+            position = replace(self._over("min", binders, binders[0].as_name), place=place)
+            position = Inliner((), self.env.taken).copy(position)
+            return ir.below([ir.Let(name=binders[0].name, value=position, place=place)], member)
+        is_member = isinstance(member.type, RecordType | SortType | EnumType)
+        if not is_member or not is_storable(member.type):
+            return agreed(self.parser, binders, member, place)
+        ties = noted(set_of(member, binders), Listed())
+        lets, members = self.parser.evaluated_once("ties", ties, place)
+        return ir.below(lets, member_of(self.parser, members, place))
+
+    def _with_default(
+        self, node: ast.Call, has_members: ir.Expr, best: ir.Expr, default: ast.expr
+    ) -> ir.Expr:
+        type_ = best.type
+        is_plain = type_ == INT or isinstance(default, ast.List | ast.Tuple | ast.Set)
+        if not is_plain and isinstance(self.parser.trial(default).type, OptionType | NoneType):
+            type_ = OptionType(content_of(type_))
+        otherwise = self.parser.kept(default, type_)
+        chosen = choice(has_members, coerce(self.parser, node, best, type_), otherwise)
+        return self.parser.after_evaluating([otherwise], chosen)
+
+    def _has_order(self, given: ast.expr, binders: tuple[ir.Binder, ...]) -> bool:
+        """Whether Python visits the iterations in ascending order."""
+        while isinstance(given, ast.GeneratorExp | ast.ListComp):
+            given = given.generators[0].iter
+        inner = (part for part in ast.walk(given) if isinstance(part, ast.expr))
+        if binders[1:] or any(
+            self.env.listing(e) or self.parser.called(e) is sorted for e in inner
+        ):
+            return False
+        called = self.parser.called(given.func if isinstance(given, ast.Call) else given)
+        sort = binders[0].type
+        is_whole = isinstance(sort, SortType) and sort.ordered and called in (range, sort.cls)
+        return is_whole or isinstance(binders[0].domain, ir.IndexDomain)
+
+    def _key_of(self, key: ast.expr, member: ast.expr) -> ast.expr:
+        """The expression that a `key` computes for a member."""
+        text = "F(X)"
+        match key:
+            case ast.Call(function, [_, *_] as given, []):
+                names = [self.source.value_of(each) for each in given]
+                if self.parser.called(function) is itemgetter:
+                    text = ", ".join(f"X[{ast.unparse(each)}]" for each in given)
+                elif self.parser.called(function) is attrgetter and all(map(_is_path, names)):
+                    text = ", ".join(f"X.{name}" for name in names)
+        return expression(key, text, F=key, X=member)
+
+    def _rank(self, node: ast.Call, operator: str, key: ir.Expr) -> list[ir.Expr]:
+        """The values of a key, most significant first. The first is undefined if any is."""
+        key = unwrap(key)
+        if key.type == BOOL:
+            return [choice(key, number(1), number(0))]
+        if not isinstance(key.type, TupleType):
+            self._check_order(node, operator, key.type)
+            return [key]
+        first, *others = (each for part in parts(key) for each in self._rank(node, operator, part))
+        return [self.parser.after_evaluating(others, first), *others]
+
+    def _of_values_by_key(
+        self, node: ast.Call, operator: str, given: list[ast.expr], key: ast.expr
+    ) -> ir.Expr:
+        """`max(a, b, key=f)`, in which the first value wins a tie."""
+        best, wins = given[0], ">" if operator == "max" else "<"
+        for other in given[1:]:
+            old, new = (self._key_of(moved(key, x, "key"), x) for x in (best, other))
+            best = expression(other, f"B if L {wins} K else A", A=best, B=other, K=old, L=new)
+        self.parser.replace(node, best)
+        return self.parser.kept(best)
 
     def _of_values(self, node: ast.Call, operator: str, given: list[ast.expr]) -> ir.Expr:
         best, *others = (self.parser.value(each) for each in given)
@@ -111,3 +258,7 @@ class Extrema(Part):
         elif type_ != INT and not is_ordered(type_):
             problem = f"`{operator}` cannot compare values of type {type_}"
             self.source.error(node, problem, instead_of_order(type_))
+
+
+def _is_path(name: object) -> bool:
+    return isinstance(name, str) and all(part.isidentifier() for part in name.split("."))

@@ -19,6 +19,7 @@ from typing import Any, NoReturn
 from ionian.spec.language import ir
 from ionian.spec.language.declarations.annotations import type_of_class
 from ionian.spec.language.declarations.tables import Row, has_row, missing_key, value_of_row
+from ionian.spec.language.execution.plain_values import with_elements
 from ionian.spec.language.introspection.snapshots import contents, is_fixed, is_record
 from ionian.spec.language.parsing.context import Fixed, Part
 from ionian.spec.language.parsing.expressions.coercions import coerce
@@ -128,6 +129,11 @@ class FixedValues(Part):
             wrapper = "Map" if fixed.has(dict) else "Set"
             instead = f"use it with `in`, `for` or [key], or write {wrapper}({text})"
             self.source.error(fixed.node, f"`{text}` is not a value of the language", instead)
+        if not fixed.keys and is_record(written := fixed.rows[0][1]):
+            type_ = self._type_of(fixed, written)
+            if (typed := with_elements(type_, written)) is not written:
+                self.parser.convert(fixed.node, type_)
+                return self._constant(fixed, typed, type_)
         return self._selected(fixed, lambda value: value, expected)
 
     def as_set(self, fixed: Fixed, expected: Type | None = None) -> ir.Expr:

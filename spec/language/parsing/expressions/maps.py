@@ -11,7 +11,7 @@ from ionian.spec.language.parsing.expressions.binders import Binders, OnlyEvalua
 from ionian.spec.language.parsing.expressions.fixed_values import FixedValues, numbers
 from ionian.spec.language.parsing.expressions.names import map_keys
 from ionian.spec.language.parsing.tuples import written_parts
-from ionian.spec.language.types import KeyType, MapType, SetType, SortType, Type
+from ionian.spec.language.types import KeyType, MapType, SetType, SortType, TupleType, Type
 
 
 class Maps(Part):
@@ -49,6 +49,8 @@ class Maps(Part):
             value = self.parser.kept(comprehension.value, wanted)
             keys = written_parts(comprehension.key)
             used = [self.parser.parse(k) if isinstance(k, ast.Name) else None for k in keys]
+            if len(used) == 1 and isinstance(used[0], ir.RecordExpr):  # a name for a pair
+                used = list(used[0].fields) if isinstance(used[0].type, TupleType) else used
         filters = [test for binder in binders for test in binder.filters]
         if filters and all(OnlyEvaluates() in test.notes for test in filters):
             binders = tuple(replace(binder, filters=()) for binder in binders)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import enum
+import inspect
 from typing import NoReturn
 
 from ionian.spec.language import ir
@@ -94,18 +95,20 @@ class Names(Part):
 
     def attribute(self, node: ast.Attribute, expected: Type | None) -> ir.Expr:
         """A variable, a member of an enumeration, a field, or an end of a sequence."""
-        if isinstance(node.value, ast.Name) and node.value.id not in self.env.locals:
-            if node.value.id in self.env.states:
-                primed = self.env.states[node.value.id]
-                known = self._fixed_number(node) or property_value(self.parser, node, None)
-                return known or variable_read(self.parser, node, primed)
-            owner = self.parser.global_value(node.value)
-            if isinstance(owner, type) and issubclass(owner, enum.Enum):
-                type_ = type_of_class(self.source, node, owner)
-                assert isinstance(type_, EnumType)
-                if node.attr not in type_.members:
-                    refuse_unknown(self.source, node, type_, node.attr)
-                return ir.Const(type=type_, value=type_.members.index(node.attr))
+        name = node.value.id if isinstance(node.value, ast.Name) else ""
+        if name in self.env.states and name not in self.env.locals:
+            known = self._fixed_number(node) or property_value(self.parser, node, None)
+            return known or variable_read(self.parser, node, self.env.states[name])
+        owner = self.parser.called(node.value)
+        if isinstance(owner, type) and issubclass(owner, enum.Enum):
+            type_ = type_of_class(self.source, node, owner)
+            assert isinstance(type_, EnumType)
+            if node.attr not in type_.members:
+                refuse_unknown(self.source, node, type_, node.attr)
+            return ir.Const(type=type_, value=type_.members.index(node.attr))
+        if inspect.ismodule(owner):
+            instead = f"write `from {owner.__name__} import {node.attr}`, and use that name"
+            self.source.refuse(node, "is a value of another module", instead)
         whole = self.parser.value(node.value)
         if isinstance(whole.type, TupleType):
             instead = f"write {text_as_owner(node.value)}[0] for its first value"

@@ -15,6 +15,7 @@ from ionian.spec.language.parsing.idioms.rewrites import as_choice
 from ionian.spec.language.parsing.sharing import notes
 from ionian.spec.language.rewriting.conversions import Site
 from ionian.spec.language.rewriting.desugaring import Branch
+from ionian.spec.language.rewriting.templates import expression
 from ionian.spec.language.scope_bounds.conditions import choice, compare, negated
 from ionian.spec.language.types import (
     BOOL,
@@ -57,6 +58,11 @@ class Operators(Part):
         fixed = self.fixed.collection(node)
         if fixed and fixed.has(set, frozenset, tuple, list, dict):
             return replace(self.fixed.measured(fixed, bool), place=place)
+        if self.env.listing(node):
+            return self.parser.parse(expression(node, "any(True for each in S)", S=node))
+        presence = self.parser.presence(node)
+        if presence and _is_always_true(self.parser.type_of(node)):
+            return negated(ir.IsNone(type=BOOL, option=presence, place=place), place)
         value = self.parser.parse(node)
         if isinstance(value.type, OptionType) and _is_always_true(value.type.of):
             return negated(ir.IsNone(type=BOOL, option=value, place=place), place)
@@ -167,6 +173,8 @@ def is_untyped(parser: Parser, node: ast.expr) -> bool:
         node = node.value
     if isinstance(node, ast.Call):
         return parser.global_value(node.func) in (set, frozenset) and not node.args
+    if isinstance(node, ast.Set):
+        return all(parser.written_number(member) is not None for member in node.elts)
     if isinstance(node, ast.List):
         return True
     return isinstance(node, ast.Constant) and node.value is None

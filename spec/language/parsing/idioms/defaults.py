@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import ast
 import enum
+from collections.abc import Callable
 from typing import NamedTuple
 
 from ionian.spec.language.introspection.functions import ABSENT
@@ -24,8 +25,27 @@ class Default(NamedTuple):
     stored: object
 
 
+_EMPTY: dict[object, str] = {
+    set: "set()",
+    frozenset: "frozenset()",
+    list: "[]",
+    tuple: "()",
+    int: "0",
+}
+
+
+def of_factory(written: ast.expr, factory: Callable[[], object]) -> Default:
+    """The default of `field(default_factory=...)`, for the classes whose result is known."""
+    if factory not in _EMPTY:
+        return Default(written, ABSENT)
+    return Default(ast.parse(_EMPTY[factory], mode="eval").body, factory())
+
+
 def at_call(parser: Parser, call: ast.Call, name: str, default: Default) -> ast.expr:
     """An expression that has the value of a default at the place of a call."""
+    if default.stored is ABSENT:
+        problem = f"a spec cannot call the `default_factory` of `{name}`"
+        parser.source.error(call, problem, f"pass `{name}` in this call")
     if _gives(parser, default.written, default.stored):
         written = _Numbers(parser).visit(copy_tree(default.written))
         assert isinstance(written, ast.expr)

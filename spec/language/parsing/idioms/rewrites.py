@@ -85,6 +85,10 @@ def meaning_of(parser: Parser, node: ast.expr) -> ast.expr | None:
             return expression(node, "max(int(A), -int(A))", A=number)
         case ast.Call() if called in (min, max):
             return _extremum(parser, node)
+        case ast.Name() if parser.env.listing(node):
+            return expression(node, "[each for each in S]", S=moved(node, node, "listed"))
+        case ast.Subscript(owner, index) if not isinstance(index, ast.Slice):
+            return _by_rank(parser, node, owner, index)
         case ast.Dict([None, ast.expr() as key], [old, new]):
             return with_entry(parser, old, key, new)
     return without_operator(node)
@@ -112,6 +116,26 @@ def _extremum(parser: Parser, call: ast.Call) -> ast.expr | None:
     return expression(call, "F(A, F(S, default=B))", F=call.func, A=one, B=same, S=others)
 
 
+def sorted_values(parser: Parser, node: ast.expr) -> ast.expr | None:
+    """The s of `sorted(s)` or `sorted(s, reverse=True)`. None for any other expression."""
+    match node:
+        case ast.Call(function, [given], [] | [ast.keyword("reverse", ast.Constant(True))]):
+            return given if parser.called(function) is sorted else None
+    return None
+
+
+def _by_rank(parser: Parser, node: ast.expr, owner: ast.expr, index: ast.expr) -> ast.expr | None:
+    """`sorted(s)[k]` is the least value that more than k values do not exceed."""
+    listing = parser.env.listing(owner)
+    call = listing.written if listing else owner
+    if not isinstance(call, ast.Call) or not (given := sorted_values(parser, call)):
+        return None
+    best, order = ("max", ">=") if call.keywords else ("min", "<=")
+    rank = "int(K) + sum(1 for other in S) if int(K) < 0 else int(K)"
+    text = f"{best}(each for each in S if 0 <= ({rank}) < sum(other {order} each for other in S))"
+    return expression(node, text, S=owner if listing else given, K=index)
+
+
 def _is_never_empty(parser: Parser, values: ast.expr) -> bool:
     """Whether there is a value for each element of a sort."""
     if isinstance(values, ast.GeneratorExp | ast.ListComp):
@@ -126,6 +150,8 @@ def _adds_to_list(parser: Parser, node: ast.expr) -> bool:
     called = parser.called(node.func) if isinstance(node, ast.Call) else None
     method = parser.called_on_value(node)
     if isinstance(node, ast.List | ast.ListComp) or called in (list, sorted) or method == "indices":
+        return True
+    if parser.env.listing(node):
         return True
     if isinstance(node, ast.GeneratorExp) or called in (tuple, map, filter) or method == "values":
         return False
@@ -318,12 +344,14 @@ def _joined(parts: list[ast.expr], starred: str, single: str, both: str) -> ast.
 
 
 def as_choice(parser: Parser, node: ast.BoolOp) -> ast.expr | None:
-    """`x if x else y` for `x or y`, where x is an Option."""
+    """`x if x else y` for `x or y`, where x is an Option, a set or a sequence."""
     option, other, *more = node.values
-    is_read = isinstance(option, ast.Name | ast.Attribute | ast.Subscript)
+    is_read = isinstance(option, ast.Name | ast.Attribute | ast.Subscript | ast.SetComp)
     if more or isinstance(node.op, ast.And) or not is_read:
         return None
     type_ = parser.trial(option).type
+    if isinstance(type_, SetType | SeqType):
+        return expression(node, "V if X else Y", X=moved(option, option, "or"), V=option, Y=other)
     if not isinstance(type_, OptionType):
         return None
     test = "X is not None and X != 0" if is_ordered(type_.of) else "X is not None and X"

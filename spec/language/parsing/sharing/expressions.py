@@ -302,6 +302,8 @@ class Evaluator:
                     self.assume(test)
             results = [self.evaluate(part) for part in ir.children(e) if isinstance(part, ir.Expr)]
             entries = only_if(self.heap.facts, NOTHING.union(*(r.holdings for r in results)))
+        if isinstance(e, ir.ExtremumOver):  # its value is one of the objects, and no copy
+            return Value(self.unknown(), entries)
         if notes.Listed() not in e.notes:
             self.heap.read(entries)
             entries = NOTHING

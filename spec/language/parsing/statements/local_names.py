@@ -13,13 +13,15 @@ from dataclasses import replace
 
 from ionian.spec.language import ir
 from ionian.spec.language.declarations.annotations import read_value_type
+from ionian.spec.language.errors import SpecError
 from ionian.spec.language.parsing.context import Part, unwrap
-from ionian.spec.language.parsing.environment import after
+from ionian.spec.language.parsing.environment import Listing, after
 from ionian.spec.language.parsing.expressions.binders import Binders
 from ionian.spec.language.parsing.expressions.fixed_values import number
 from ionian.spec.language.parsing.expressions.names import unpacked
+from ionian.spec.language.parsing.expressions.ties import Ties
 from ionian.spec.language.parsing.idioms import lists
-from ionian.spec.language.parsing.idioms.rewrites import simplified
+from ionian.spec.language.parsing.idioms.rewrites import simplified, sorted_values
 from ionian.spec.language.parsing.sharing import notes
 from ionian.spec.language.parsing.tuples import is_split
 from ionian.spec.language.rewriting.conversions import Site
@@ -30,7 +32,18 @@ from ionian.spec.language.rewriting.desugaring import (
     written_out,
 )
 from ionian.spec.language.rewriting.origins import ORIGINS, Origin, copy_node, origin_of
-from ionian.spec.language.types import INT, MapType, SeqType, Type, closure, is_undecided
+from ionian.spec.language.rewriting.templates import names_in
+from ionian.spec.language.scope_bounds.conditions import TRUE
+from ionian.spec.language.types import (
+    INT,
+    MapType,
+    SeqType,
+    TupleType,
+    Type,
+    closure,
+    is_ordered,
+    is_undecided,
+)
 
 _CALLED_BY_NAME = ("all", "any", "max", "min", "len", "sum", "int")
 
@@ -142,6 +155,7 @@ class LocalNames(Part):
     """Turns assignments to local names into IR."""
 
     binders: Binders
+    ties: Ties
 
     def only_sets_names(self, node: ast.stmt) -> bool:
         """Whether a statement does nothing but set local names."""
@@ -156,10 +170,14 @@ class LocalNames(Part):
                 entries = simplified(self.parser, value)
                 if isinstance(entries, ast.ListComp) and (lets := self._list(node, name, entries)):
                     return lets
+                if lets := self._listing(node, name, entries):
+                    return lets
         node = _completed(node, set(self.env.locals))
         for change in (part for part in ast.walk(node) if isinstance(part, ast.AugAssign)):
             self.source.edits[Site.of(change)] = written_out(change)
         texts = {name: _value_of(name, node) for name in names_set_by(node)}
+        for text in texts.values():
+            self.ties.pass_on(text)
         values = {name: self.parser.named(text) for name, text in texts.items()}
         plain = [name for name in texts if self.parser.is_mutable_set(texts[name])]
         lets = [let for name, value in values.items() for let in self.let(node, name, value)]
@@ -172,6 +190,9 @@ class LocalNames(Part):
         uses = uses_of_list(name, tree)
         if "other" in uses or stored_names(tree).count(name) > 1:
             return []
+        with self.parser.trying():
+            if INT in closure([self.binders.listed(entries).type]):
+                return []
         members = self.binders.set_comprehension(entries, None)
         assert isinstance(members, ir.SetComprehension)
         lets = self.let(node, name, replace(members, place=place))
@@ -181,6 +202,24 @@ class LocalNames(Part):
             self.env.lengths[self.env.locals[name][0]] = length
             lets += counting
         return lets
+
+    def _listing(self, node: ast.stmt, name: str, written: ast.expr) -> list[ir.Let]:
+        """Name a list whose repetitions or order matter. Empty for any other value."""
+        values = sorted_values(self.parser, written)
+        is_list = isinstance(written, ast.ListComp) and not self.binders.is_selection(written)
+        if not values and not is_list:
+            return []
+        self._check_name(node, name)
+        entries = self.binders.listed(self.binders.generator_over(values or written))
+        type_ = entries.element.type
+        if values and not all(
+            t == INT or is_ordered(t) or type(t) is TupleType for t in closure([type_])
+        ):
+            self.source.refuse(written, f"sorts values of type {type_}", "keep them in a set")
+        self.env.listings[self.env.bind(name, entries.type)] = Listing(entries, written)
+        self.env.known |= {entries}
+        built = self.parser.after_evaluating([self.binders.evaluation_of(entries)], TRUE)
+        return self.parser.evaluated_once("listed", built, self.source.place(node))[0]
 
     def change_of_name(self, line: ast.AugAssign) -> notes.Changed:
         """The note for `s |= more` or `s.add(x)`, where s is a local name."""
@@ -211,8 +250,14 @@ class LocalNames(Part):
     def assigned(self, node: Assigned, expected: Type | None) -> ir.Expr:
         """The value that `a, b = pair` or `a: T = x` gives to one name."""
         if isinstance(node.statement, ast.AnnAssign):
-            declared = read_value_type(self.source, node.statement.annotation)
-            return lists.declared(self.parser.kept(node.value, declared))
+            self.ties.pass_on(node.value)
+            try:
+                declared = read_value_type(self.source, node.statement.annotation)
+                return lists.declared(self.parser.kept(node.value, declared))
+            except SpecError:
+                if not origin_of(node.statement).read_in_loop:
+                    raise
+                return self.parser.named(node.value)  # a map that a loop fills needs no type
         pairs = unpacked(self.source, node.statement.targets[0], self.parser.parse(node.value))
         *replaced, value = (part for name, part in pairs if ast.unparse(name) == node.name)
         return self.parser.after_evaluating(replaced, value)
@@ -235,6 +280,8 @@ class LocalNames(Part):
         """Give a value a name. None and an empty set get their types where the name is used."""
         self._check_name(node, name)
         place = self.source.place(node)
+        if lets := self.ties.named(name, value, place):
+            return lets
         if any(isinstance(t, MapType) and is_undecided(t.value) for t in closure([value.type])):
             instead = f"declare it: `{name}: Map[K, T] = ...`"
             self.source.error(node, f"the entries of `{name}` have no type", instead)
@@ -266,8 +313,11 @@ class LocalNames(Part):
 
     def _check_name(self, node: ast.stmt, name: str) -> None:
         if name in self.env.locals and self._is_parameter(name):
-            problem = f"`{name}` is a parameter, which cannot change"
-            self.source.error(node, problem, "choose another name")
+            # The caller would see a change in place, and `super()` must get the same arguments.
+            _, type_ = self.env.locals[name]
+            if notes.has_collection(type_) or "super" in names_in(self.env.tree):
+                problem = f"`{name}` is a parameter, which cannot change here"
+                self.source.error(node, problem, "choose another name")
         # A script may define any name below the class.
         is_first_parse = "__reading__" not in vars(self.definitions.members.cls)
         in_file = is_first_parse and name in self.source.names

@@ -43,13 +43,18 @@ def loop_binders(part: Binders, node: ast.For) -> tuple[ir.Binder, ...]:
     for name in stored_names(node):
         if name != "_" and name in env.locals:
             each = f"... for {ast.unparse(node.target)} in {ast.unparse(node.iter)} if ..."
-            instead = f"compute it directly: {name} = sum({each}), or the same with max, any or set"
+            instead = f"compute it directly: {name} = sum({each}), or the same with any or set"
+            instead += ", or with max(..., key=...)"
             if isinstance(env.locals[name][1], SeqType):
                 instead = ONE_PER_STEP
             problem = f"a `for` cannot change `{name}`, which is set above it"
             if stored_names(node).count(name) > 1:
                 problem += ", in more than one line"
             source.error(node, problem, instead)
+    called = part.parser.called(node.iter.func) if isinstance(node.iter, ast.Call) else None
+    if isinstance(node.iter, ast.GeneratorExp) or called in (map, filter):
+        instead = f"write list({ast.unparse(node.iter)})"
+        source.refuse(node.iter, "would see the changes of earlier iterations", instead)
     env.above_loop = set(env.locals)
     binders = part.bind([ast.comprehension(node.target, node.iter, [], 0)])
     if isinstance(binders[0].domain, ir.SetDomain) and not part.fixed.find(node.iter):
@@ -80,7 +85,7 @@ def parse_loop(part: Binders, node: ast.For) -> list[ir.Statement]:
 def _iterates_copy(parser: Parser, node: ast.For) -> bool:
     """Whether a `for` lists its values before the first iteration."""
     if not isinstance(node.iter, ast.Call):
-        return False
+        return isinstance(node.iter, ast.ListComp) or parser.env.listing(node.iter) is not None
     is_listed = parser.called(node.iter.func) in _LISTING
     return is_listed or parser.called_on_value(node.iter) == "indices"
 
@@ -115,7 +120,9 @@ def _through_sort(parser: Parser, loop: ir.ForEach) -> list[ir.Statement]:
         return [loop]
     element = ir.Name(type=binder.type, name=binder.name, place=place)
     domain = binder.domain
-    members = domain.set if isinstance(domain, ir.SetDomain) else set_of(element, (binder,))
+    members: ir.Expr = set_of(element, (binder,))
+    if isinstance(domain, ir.SetDomain) and not binder.filters:
+        members = domain.set
     before = []
     is_plain = isinstance(domain, ir.SetDomain) and not ir.may_lack_value(members)
     if not is_plain or ir.reads(members) & ir.written(loop):
