@@ -20,6 +20,7 @@ from ionian.model_check.prove.encoding.min_max import (
     FOUND,
     RingStep,
     follows_in_ring,
+    has_one_value,
     has_values,
     is_extreme,
     part_by_part,
@@ -571,8 +572,11 @@ class Formulas(Comparisons):
                 is_extreme(expr), frame.bind(FOUND, Scalar(expr.type, found)), True, None
             )
 
-        is_empty = self.holds(has_values(expr), frame, False, None)
-        return Scalar(expr.type, naming.the(self.universe.sort(expr.type), fits, is_empty))
+        # A bound name must denote one element, even if the members of a tie differ.
+        may_differ = not expr.has_order and naming.ground is None
+        defined = has_one_value(expr) if may_differ else has_values(expr)
+        undefined = self.holds(defined, frame, False, None)
+        return Scalar(expr.type, naming.the(self.universe.sort(expr.type), fits, undefined))
 
     def _made_set(self, expr: ir.Expr, type_: SetType, frame: Frame, naming: Naming) -> Members:
         if isinstance(expr, ir.SetExpr):

@@ -13,7 +13,7 @@ import z3
 
 from ionian.model_check.prove.encoding.sorts import Universe, fold_not, fold_or, le, lt
 from ionian.spec.language import ir
-from ionian.spec.language.scope_bounds.conditions import choice
+from ionian.spec.language.scope_bounds.conditions import choice, compare
 from ionian.spec.language.types import (
     BOOL,
     OptionType,
@@ -71,6 +71,14 @@ def wraps_in_ring(
 def has_values(extremum: ir.ExtremumOver) -> ir.Expr:
     """The condition that there is a value to choose from."""
     return _over(extremum, "any", ir.Const(type=BOOL, value=True))
+
+
+def has_one_value(extremum: ir.ExtremumOver) -> ir.Expr:
+    """The condition that there is a value, and no other."""
+    same = _over(
+        extremum, "all", compare(extremum.body, "==", ir.Name(type=extremum.type, name=FOUND))
+    )
+    return _over(extremum, "any", ir.LetIn(type=BOOL, name=FOUND, value=extremum.body, body=same))
 
 
 def is_extreme(extremum: ir.ExtremumOver) -> ir.Expr:

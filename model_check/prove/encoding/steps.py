@@ -216,7 +216,7 @@ class Steps:
     def _behind(self, statement: ir.Statement, frame: Frame, ground: Ground) -> Frame:
         """The frame after a statement within a loop."""
         if isinstance(statement, ir.Let):
-            return frame.bind(statement.name, Later(statement.value, frame))
+            return frame.bind(statement.name, self.formulas.later(statement.value, frame, ground))
         return replace(frame, state=self._merged((statement,), frame, ground))
 
     def effect(self, statement: ir.Statement, path: Path) -> list[Path]:

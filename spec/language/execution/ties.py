@@ -67,8 +67,7 @@ def _agreed(read: Callable[[Callable[[Any], Any]], Any]) -> Any:
         if value_for(other) != value:
             raise Undefined(
                 f"{show(members[0])} and {show(other)} tie, and this line depends on which one "
-                "Python picks; read only what they agree on, break the tie with a `key`, "
-                "or make the choice a parameter of the action"
+                "Python picks (to try both, make the member a parameter of the action)"
             )
     return value
 

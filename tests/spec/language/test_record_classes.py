@@ -146,7 +146,7 @@ def test_a_hash_by_identity_is_refused(member, load_spec):
     ("option", "parts", "line"),
     [
         ("kw_only=True", {"call": "Claim(t, t)"}, "c = "),
-        ("default_factory=int", {"call": "Claim(t)"}, "c = "),
+        ("default_factory=lambda: 1", {"call": "Claim(t)"}, "c = "),
         ("default=Term(0), init=False", {"call": "Claim(t, t)"}, "c = "),
         ("default=Term(0), init=False", {"call": "Claim(t, round=t)"}, "c = "),
         ("default=Term(0), init=False", {"call": "replace(Claim(t), round=t)"}, "c = "),

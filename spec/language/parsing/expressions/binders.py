@@ -95,7 +95,8 @@ class Binders(Part):
                 return selection
         members = ast.unparse(ast.SetComp(node.elt, node.generators))
         if origin_of(node).made and self.env.listing(name := node.generators[0].iter):
-            members = f"set({ast.unparse(name)})"
+            instead = f"only count it or iterate over it, or write set({ast.unparse(name)})"
+            self.source.refuse(name, "is a list that may repeat values", instead)
         instead = f"only count it or iterate over it, or write {members} if a set will do"
         self.source.error(node, "a spec cannot keep a list that may repeat values", instead)
 
@@ -149,6 +150,8 @@ class Binders(Part):
             self._demand_set(iterable)
         match iterable:
             case ast.Call(function, [inner], []) if self._only_lists(function, inner):
+                if isinstance(lazy := self._generated(inner), ast.GeneratorExp):
+                    inner = ast.copy_location(ast.ListComp(lazy.elt, lazy.generators), iterable)
                 self.parser.replace(iterable, inner)
                 return self._targets(target, inner)
             case ast.Call() as call if iterations := iterations_of(self, call):
@@ -198,8 +201,7 @@ class Binders(Part):
                 problem = "is used within a `for`, or after a change of a variable that it lists"
                 self.source.refuse(node, problem, "compute what you need from it above that line")
             return Inliner((), self.env.taken).copy(listing.entries)
-        if isinstance(node, ast.Call) and self.parser.called(node.func) in (map, filter):
-            node = simplified(self.parser, node)
+        node = self._generated(node)
         if not isinstance(node, ast.GeneratorExp | ast.ListComp) or self.is_selection(node):
             return None
         entries = self.listed(node)
@@ -208,6 +210,10 @@ class Binders(Part):
             built = self._evaluating(self.evaluation_of(entries))
             first = replace(first, filters=(*built, *first.filters))
         return replace(entries, binders=(first, *others))
+
+    def _generated(self, node: ast.expr) -> ast.expr:
+        is_lazy = isinstance(node, ast.Call) and self.parser.called(node.func) in (map, filter)
+        return simplified(self.parser, node) if is_lazy else node
 
     def is_selection(self, node: ast.expr) -> bool:
         """Whether an expression is a list that a set can replace."""

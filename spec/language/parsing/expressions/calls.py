@@ -150,10 +150,6 @@ class Calls(Part):
             "isinstance": "a set holds one kind of record: write an action for each kind",
             "pairwise": by_position,
             "reversed": by_position,
-            "sorted": (
-                "it takes no `key`, and gives a list to index or to iterate over: "
-                "write sorted(x.term for x in s)[k], or max(s, key=...)"
-            ),
         }
         called, known = ast.unparse(node.func), ", ".join(_CALLABLE)
         instead = nearest_or(called, _CALLABLE, f"call a method of the protocol, or {known}")

@@ -56,10 +56,10 @@ class Extrema(Part):
         options = {keyword.arg: keyword.value for keyword in node.keywords}
         default = options.pop("default", None) if len(node.args) == 1 else None
         if list(options) == ["key"] and node.args:
-            given = ast.copy_location(ast.Tuple(node.args), node) if node.args[1:] else node.args[0]
-            if isinstance(given, ast.List | ast.Tuple) and given.elts[1:] and not default:
-                return self._of_values_by_key(node, operator, given.elts, options["key"])
-            return self._by_key(node, operator, given, options["key"], default)
+            among = ast.Tuple(node.args) if node.args[1:] else node.args[0]
+            if isinstance(among, ast.List | ast.Tuple) and among.elts[1:] and not default:
+                return self._of_values_by_key(node, operator, among.elts, options["key"])
+            return self._by_key(node, operator, among, options["key"], default)
         if options or not node.args:
             instead = f"write {operator}(a, b), or {operator}(self.term[n] for n in Node)"
             self.source.refuse(node, "is not allowed in a spec", instead)
@@ -102,8 +102,8 @@ class Extrema(Part):
                 rank = self._rank(node, operator, self.parser.parse(pairs.elt.elts[1]))
         first_wins = self._has_order(given, binders)
         if first_wins and not key and ir.may_lack_value(*binders[0].filters):
-            problem = "may stop before a value for which its condition is undefined"
-            self.source.refuse(node, problem, "find the position with first(i for i in ... if ...)")
+            problem = "`next` may stop before a value for which its condition is undefined"
+            self.source.error(node, problem, "find the position with first(i for i in ... if ...)")
         run = expression(node, "(P, D)" if default else "(P,)", P=pairs, D=default or pairs)
         self.parser.replace(node, run)
         self.source.edits[Site.of(run)] = conversion_to_best(operator, first_wins)

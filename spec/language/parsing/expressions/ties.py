@@ -116,7 +116,8 @@ class Ties(Part):
             return whole
         self._compare_members(node, root)
         named = self._of_name(root)
-        lets, members = [], named.members if named else _members(whole)
+        lets: list[ir.Let] = []
+        members = named.members if named else _members(whole)
         if not named:
             lets, members = self.parser.evaluated_once("ties", members, place)
         each = _binder(self.parser, members)

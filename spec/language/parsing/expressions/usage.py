@@ -23,6 +23,7 @@ _FUNCTIONS = {
     "quorums": "use it in a `for`, as in any(... for q in quorums(Node))",
     "range": "use it in a `for`, as in {t for t in range(term)}",
     "require": "write it on a line of its own, in an action",
+    "sorted": "write sorted(x.term for x in s)[k], or max(s, key=...)",
     "subsets": "use it in a `for`, as in any(... for s in subsets(Node))",
     "zip": (
         "it joins two sequences in a `for`; "

@@ -44,7 +44,7 @@ def of_factory(written: ast.expr, factory: Callable[[], object]) -> Default:
 def at_call(parser: Parser, call: ast.Call, name: str, default: Default) -> ast.expr:
     """An expression that has the value of a default at the place of a call."""
     if default.stored is ABSENT:
-        problem = f"a spec cannot call the `default_factory` of `{name}`"
+        problem = f"a spec cannot call the `default_factory` of `{ast.unparse(call.func)}.{name}`"
         parser.source.error(call, problem, f"pass `{name}` in this call")
     if _gives(parser, default.written, default.stored):
         written = _Numbers(parser).visit(copy_tree(default.written))

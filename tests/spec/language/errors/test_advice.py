@@ -148,7 +148,8 @@ CASES = [
         "give the variable two keys",
         spec(
             "x: dict[«Node, dict[Node, bool]»tuple[Node, Node], bool»]\n"
-            f"@action\n{STEP}\n for k in Node: self.x[n«][», »k] = False",
+            f"@action\n{STEP}\n for k in Node: self.x[n«][», »k] = False; "
+            "self.x[n«][», »k] ^= True",
             init="self.x = {«a: {b: True for b in Node}»(a, b): True for b in Node» for a in Node}",
         ),
     ),
@@ -201,7 +202,11 @@ CASES = [
             "x = all(self.linked[a, b] for a, b in itertools.«combinations»permutations»(Node, 2))"
         ),
     ),
-    ("each value needs a name", doing("x = all(True for «p»a, b» in zip(self.log, self.log))")),
+    ("`from os import R_OK`", doing("x = «os.»»R_OK", above="«import os»from os import R_OK»")),
+    (
+        "cannot change here; choose another name",
+        spec("def more(self, s: set[Node]) -> None: «s»t» = s | self.votes"),
+    ),
     (
         "use `if` and `else`",
         in_action("«match self.log.head:\n case Message(k, t)»if self.log»: pass"),

@@ -42,7 +42,7 @@ MODULES = [
         PROTOCOL,
     ),
     (
-        "class P(Protocol):\n    x: bool\n    y: bool\n\n    def init(self) -> None:\n        self.x = False\n        self.y = «self.x\n\n    @action\n    def act(self) -> None:\n        self.x = True\n",
+        "class P(Protocol):\n    x: bool\n    y: bool\n\n    def init(self) -> None:\n        self.y = «self.x\n        self.x = False\n\n    @action\n    def act(self) -> None:\n        self.x = True\n",
         "`init` cannot read `self.x`; write the initial value itself",
         {"y = self.x": "y = False"},
     ),

@@ -64,15 +64,6 @@ CASES = [
         "x = self.votes | {n}",
     ),
     (
-        "x = «self.flag ^ True",
-        "`self.flag ^ True` is not allowed in a spec; write self.flag != True",
-    ),
-    (
-        "«self.flag |= True",
-        "`self.flag | True` is not allowed in a spec; write self.flag or True",
-        "self.flag = self.flag or True",
-    ),
-    (
         "x = «self.log[1] < self.log[2]",
         "values of type Message have no order; compare their fields: (x.term)",
         "x = self.log[1].term < self.log[2].term",
@@ -109,9 +100,29 @@ CASES = [
         "x = {(n, self.log.last)}",
     ),
     (
-        "x = «[m.term for m in self.sent]\ny = sum(x)",
-        "a spec cannot keep a list that may repeat values; put it directly inside len or sum, or write {m.term for m in self.sent} if a set will do",
-        "x = {m.term for m in self.sent}\ny = sum([m.term for m in self.sent])",
+        "x = [m.term for m in self.sent]\ny = «x == x",
+        "`x` is a list that may repeat values; only count it or iterate over it, or write set(x)",
+        "x = [m.term for m in self.sent]\ny = set(x) == set(x)",
+    ),
+    (
+        "x = [m.term for m in self.sent]\nself.sent = set()\ny = sum(«x)",
+        "`x` is used within a `for`, or after a change of a variable that it lists; compute what you need from it above that line",
+        "x = [m.term for m in self.sent]\ny = sum(x)\nself.sent = set()",
+    ),
+    (
+        "self.log += «[self.log[1]] * 2",
+        "`[self.log[1]] * 2` repeats a list, which a spec cannot do; write out its entries, append one in each step, or use a Map[Index, T]",
+        "self.log += [self.log[1], self.log[1]]",
+    ),
+    (
+        "for k in «(m.sender for m in self.sent): self.votes.add(k)",
+        "`(m.sender for m in self.sent)` would see the changes of earlier iterations; write list((m.sender for m in self.sent))",
+        "for k in list((m.sender for m in self.sent)): self.votes.add(k)",
+    ),
+    (
+        "x = «next(i for i in self.log.indices() if self.log[i].term > 0)",
+        "`next` may stop before a value for which its condition is undefined; find the position with first(i for i in ... if ...)",
+        "x = first(i for i in self.log.indices() if self.log[i].term > 0)",
     ),
     ("self.votes = «{}", "`{}` is a dictionary without keys; write set()"),
     (
@@ -161,22 +172,13 @@ CASES = [
     ),
     (
         "x = «sorted(self.sent)",
-        "a spec cannot call `sorted`; a set has no order; use first(...), all(...) or any(...). "
-        "For a median, take it as a parameter, and count the values that reach it",
-        "x = any(m.term > 0 for m in self.sent)",
+        "`sorted(self.sent)` sorts values of type Message; keep them in a set",
+        "x = set(self.sent)",
     ),
     (
         "for i, m in «enumerate(self.log): pass",
         "`enumerate(self.log)` is not a form of `enumerate` that a spec can use here; positions count from 1: write for i, entry in enumerate(log, 1)",
         "for i, m in enumerate(self.log, 1): require(self.log[i] == m)",
-    ),
-    (
-        "x = «max(self.sent, key=lambda m: m.term)",
-        "`max` with `key` would break ties by the order of the members; make `m` a parameter of the action, with require(m in self.sent and m.term == max(m.term for m in self.sent))",
-        {
-            "act(self,": "act(self, m: Message,",
-            "x = max(self.sent, key=lambda m: m.term)": "require(m in self.sent and m.term == max(m.term for m in self.sent))",
-        },
     ),
     (
         "x = «max()",
@@ -214,9 +216,9 @@ CASES = [
         },
     ),
     (
-        "«n = self.log[1].sender",
-        "`n` is a parameter, which cannot change; choose another name",
-        "k = self.log[1].sender",
+        "x = «sorted(self.sent, key=lambda m: m.term)[-1]",
+        "`sorted(self.sent, key=lambda m: m.term)` is not a form of `sorted` that a spec can use here; write sorted(x.term for x in s)[k], or max(s, key=...)",
+        "x = max(self.sent, key=lambda m: m.term)",
     ),
     (
         "«x: Node",
@@ -254,11 +256,6 @@ CASES = [
         "for t in self.term.values(): pass",
     ),
     ("for k in «set(): pass", "`set()` is always empty; remove the `for`", "pass"),
-    (
-        "for «k in self.term.items(): pass",
-        "each key of `.items()` needs a name; write k, value",
-        "for k, value in self.term.items(): pass",
-    ),
     (
         "for k in «self.votes.values(): pass",
         "a value of type Set[Node] has no `.values()`; write self.votes",

@@ -330,9 +330,9 @@ STATEMENTS = [
         },
     ),
     (
-        "x = «next(iter(self.votes))",
-        "a spec cannot call `next`; to choose an element, make it a parameter of the action: `x: Node`, with require(x in self.s)",
-        "require(n in self.votes)",
+        "x = «next(self.votes)",
+        "`next(self.votes)` is not allowed in a spec; write next(x for x in s if ...)",
+        "x = next(k for k in self.votes if k == n)",
     ),
     (
         "self.log = «self.log[1:]",

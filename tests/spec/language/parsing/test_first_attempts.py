@@ -333,11 +333,6 @@ REFUSED = {
         "write subsets(Node)",
         {"invariant": OVERLAP.format("subsets(Node)")},
     ),
-    "choose": (
-        Attempt("require(self.s != Set())\nself.c[next(iter(self.s))] = self.x"),
-        "make it a parameter",
-        {"act": "require(n in self.s)\nself.c[n] = self.x"},
-    ),
     "recursion": (
         Attempt("self.x = f(self.x)"),
         "min(...)",

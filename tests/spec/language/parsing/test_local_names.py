@@ -78,7 +78,7 @@ def test_the_engines_agree_with_cpython(load_spec):
     ("body", "error"),
     [
         ("if x > 0: y = x; z = x\nelse: y = self.at\nself.mark = z", "valid only within"),
-        ("if x > 0: y = x; x = None\nelse: y = x", "is a parameter"),
+        ("if x > 0: y = x; x = None\nelse: y = x\nself.at = x", "may be None"),
     ],
 )
 def test_what_stays_refused(body, error, load_spec):
