@@ -23,6 +23,7 @@ from ionian.model_check.explore.search.walks import time_share
 from ionian.model_check.shared.loading import spec_modules
 from ionian.platforms import forks, shell
 from tests import needs
+from tests.parts import PARTS, is_left_to_second_tier, part_of
 from tests.seeds import SEED
 from tests.spec_files import load
 from tests.tiers import is_all_in_later_tiers, is_in_second_tier, missing_marker
@@ -63,7 +64,7 @@ settings.load_profile("reproducible")
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
-    """How many runs each refinement test draws: hundreds for a look, thousands overnight."""
+    parser.addoption("--part", choices=list(PARTS), help="only the tests of this part of Ionian")
     parser.addoption(
         "--refinement-budget",
         type=int,
@@ -85,9 +86,13 @@ def _is_plain(config):
 
 
 def pytest_ignore_collect(collection_path, config):
-    if not collection_path.name.startswith("test_") or not _is_plain(config):
+    if not collection_path.match("test_*.py"):
         return None
-    return is_all_in_later_tiers(collection_path) or None
+    if config.option.part and config.option.part != part_of(collection_path):
+        return True
+    if not _is_plain(config):
+        return None
+    return is_left_to_second_tier(collection_path) or is_all_in_later_tiers(collection_path) or None
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -101,6 +106,8 @@ def pytest_make_collect_report(collector):
 
 
 def pytest_itemcollected(item):
+    if is_in_second_tier(item):
+        item.add_marker("second_tier")
     if reason := needs.why_skipped(n for mark in item.iter_markers("needs") for n in mark.args):
         item.add_marker(pytest.mark.skip(reason=reason))
 

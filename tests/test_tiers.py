@@ -5,9 +5,11 @@ from types import SimpleNamespace
 import pytest
 
 from tests.conformance.mutants.quoting import requoted
+from tests.parts import PARTS, QUICK_FILES, TESTS, is_left_to_second_tier, part_of
 from tests.tiers import (
     ROOT,
     is_all_in_later_tiers,
+    is_in_second_tier,
     knows_the_inside,
     looks_inside,
     may_depend_on_the_inside,
@@ -56,6 +58,32 @@ def test_such_a_test_must_have_the_marker_inside():
 def test_the_first_tier_imports_no_file_that_a_refactor_may_break():
     files = filter(knows_the_inside, ROOT.glob("tests/**/test_*.py"))
     assert [file for file in files if not is_all_in_later_tiers(file)] == []
+
+
+def test_each_folder_keeps_quick_tests_in_the_first_tier():
+    for folder, names in QUICK_FILES.items():
+        for file in (TESTS / folder / name for name in names):
+            assert file.is_file()
+            assert not is_all_in_later_tiers(file)
+            assert not is_left_to_second_tier(file)
+
+
+def test_what_the_first_tier_leaves_out_is_in_the_second_unless_it_is_long():
+    def is_in_second(file, *names):
+        markers = [SimpleNamespace(name=name) for name in names]
+        return is_in_second_tier(SimpleNamespace(path=TESTS / file, iter_markers=lambda: markers))
+
+    assert is_in_second("impl/runtime/test_clients.py")
+    assert not is_in_second("impl/runtime/test_clients.py", "long")
+    assert is_in_second("test_reference.py", "slow")
+    assert not is_in_second("test_reference.py")
+
+
+def test_the_longest_path_decides_the_part():
+    assert all((TESTS / path).exists() for paths in PARTS.values() for path in paths)
+    folders = ["spec", "spec/language", "impl/runtime/disk", "a_new_folder"]
+    parts = [part_of(TESTS / folder / "test_it.py") for folder in folders]
+    assert parts == ["reference", "engines", "runtime", "interfaces"]
 
 
 def test_a_quotation_follows_new_names_and_comments():

@@ -3,7 +3,8 @@
 A correct refactor of a core must pass a plain `pytest`. A test that plants a mistake cannot promise
 that, because it names a function or quotes a line. Nor can a test of a page that shows the code,
 or one that uses a name that no release has promised. Such a test has the marker `inside`, and one
-that merely takes seconds has `slow`. Either puts it into the second tier.
+that merely takes seconds has `slow`. Either puts it into the second tier, which also has most tests
+of the extras (`parts.py`).
 
 The regular expressions here check that no such test lacks its marker. They never read a core, so
 they find the same tests after a refactor.
@@ -16,6 +17,8 @@ from functools import cache
 from pathlib import Path
 
 import pytest
+
+from tests.parts import is_left_to_second_tier
 
 ROOT = Path(__file__).parents[1]
 
@@ -116,7 +119,10 @@ def missing_marker(item):
 
 
 def is_in_second_tier(item):
-    return any(item.get_closest_marker(name) for name in ("slow", "inside"))
+    markers = {marker.name for marker in item.iter_markers()}
+    if "long" in markers:
+        return False
+    return bool(markers & {"slow", "inside"}) or is_left_to_second_tier(item.path)
 
 
 def is_all_in_later_tiers(file):
