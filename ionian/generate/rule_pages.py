@@ -128,9 +128,7 @@ def _section(found: Card, heading: str, spec: str) -> Iterator[str]:
     for action, lemmas in found.breaks.items():
         links = ", ".join(_link_to_lemma(spec, lemma) for lemma in lemmas)
         yield _wrapped(f"**Proof:** without the rule, a step of `{action}` breaks {links}.")
-    assert found.run is not None, (
-        "a stored run is out of date; run python -m ionian.shipped_proofs.rules.runs"
-    )
+    assert found.run is not None, "a stored run is out of date; run python -m ionian.generate"
     steps = counted(len(found.run.steps), "step")
     yield f"**Run:** without the rule, {steps} violate `{found.run.violates}`."
     yield f"<details><summary>The run; <code>{found.command}</code> searches for one</summary>"

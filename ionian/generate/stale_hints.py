@@ -6,9 +6,11 @@ a counterexample if CPython no longer confirms it.
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 import click
 
-from ionian.generate.proof_hints import SEEDS, Search, all_links, steps_to_keep, worth_keeping
+from ionian.generate.proof_hints import PATIENCE, SEEDS, all_links, steps_to_keep, worth_keeping
 from ionian.model_check.prove.counterexamples.cti_records import (
     StoredCti,
     own_steps,
@@ -28,7 +30,7 @@ from ionian.model_check.prove.proof_obligations.obligations import (
     obligations_of,
     untouched,
 )
-from ionian.model_check.prove.solving.prover import Limits, Prover
+from ionian.model_check.prove.solving.prover import Discharge, Limits, Prover
 from ionian.model_check.shared.process.files import write_file
 from ionian.proofs import SHIPPED, shipped_proof
 
@@ -61,12 +63,7 @@ def renew(name: str, needs: Needs, doubtful: set[Obligation]) -> set[Obligation]
         return set()
     click.echo(f"{name}: renewing {len(stale)} hints and {len(failed)} counterexamples")
     for obligation in stale:
-        hints[obligation] = Search(prover, seeds=1).discharge(obligation, hints.get(obligation))
-        if not hints[obligation].discharged:
-            raise click.ClickException(
-                f"{obligation.label} is open in the proof of {name}, "
-                "so that property is false there, or needs a further lemma"
-            )
+        hints[obligation] = _hint_for(obligation, hints.get(obligation), prover, name)
     needs.outcomes = {o: hints[o] for o in wanted if o in hints}
     _renew_steps(Minimizer(needs, prover, lambda: False, SEEDS), stale, failed)
     outcomes = worth_keeping(proof, [*needs.outcomes.values()])
@@ -75,6 +72,21 @@ def renew(name: str, needs: Needs, doubtful: set[Obligation]) -> set[Obligation]
     if unused := {o.lemma for o in stale}.intersection(redundant(proof, needs.outcomes)):
         click.echo(f"{name}: no other lemma uses {', '.join(sorted(unused))}")
     return set(stale)
+
+
+def _hint_for(
+    obligation: Obligation, old: Discharge | None, prover: Prover, name: str
+) -> Discharge:
+    found = prover.discharge(obligation, old)
+    if not found.discharged:
+        raise click.ClickException(
+            f"{obligation.label} is open in the proof of {name}. Add a lemma that it needs. If it "
+            "is false in this spec, override it there, or list a lemma in `dropped_lemmas`."
+        )
+    if old is not None and old.support == found.support:
+        return old
+    paths = zip(prover.encoding.queries(obligation), found.support, strict=True)
+    return replace(found, support=tuple(prover.minimal(*path, PATIENCE) for path in paths))
 
 
 def _renew_steps(minimizer: Minimizer, stale: list[Obligation], failed: list[StoredCti]) -> None:

@@ -20,6 +20,7 @@ from ionian.model_check.explore.common.stages import Request
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.shared.process.time_limit import one_clock
 from ionian.model_check.shared.running.trace import Origin
+from ionian.model_check.shared.verdicts.precedence import preferred_to
 
 R = TypeVar("R", bound=Result)
 
@@ -33,6 +34,10 @@ def run_schedule(
     request = replace(request, protocol=with_saved_properties(whole, request.options))
     with one_clock():
         result = search(request)
+        others = preferred_to(result.property, request.protocol, request.options.properties)
+        if others and not request.options.save:
+            second = search(replace(request, options=replace(request.options, properties=others)))
+            result = result if second.trace is None else second
         if result:
             compare_with_text([Sample(request.protocol, result.sample)], result.checked)
         for part in then:

@@ -16,6 +16,9 @@ class AnyRaft(DeployedRaft):
     """DeployedRaft, plus the steps that other correct implementations take."""
 
     default_scope = Scope(node=3, term=2, index=1, value=1)
+    # A new invariant of Raft must not reject a correct implementation that differs from Figure 2.
+    # To inherit one, repeat it here: `name = DeployedRaft.name`.
+    __is_permissive__ = True
 
     @action("{n} sends AppendEntries after entry {prev}, up to {last}, commit index {commit}")
     def send_any_entries(self, n: Node, prev: Index, last: Index, commit: Index) -> None:

@@ -24,10 +24,10 @@ SMALLER = {
     **{f"-m benchmarks{name}": f"-m benchmarks{name} --quick" for name in QUICK},
     "-m benchmarks.mutation --again": "-m benchmarks.mutation --again --size 1 --seeds 1",
     "-m benchmarks.mutation.exhaustive raft": "-m benchmarks.mutation.exhaustive raft /quorum.",
+    "-m ionian.generate": "-m ionian.generate hints runs",  # test_recipes.py runs all stages
     "-m ionian.generate.proof_hints FILE": (
         "-m ionian.generate.proof_hints examples/protocols/fenced_lock_proof.py"
     ),
-    "-m ionian.shipped_proofs.rules.runs SPEC": "-m ionian.shipped_proofs.rules.runs voting",
     "-m ionian.generate.proof_hints raft": "-m ionian.generate.proof_hints paxos",
     "-m tests.conformance.mutants.catalogue --write": (
         "-m tests.conformance.mutants.catalogue --write 'one vote too few'"

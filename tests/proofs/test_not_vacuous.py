@@ -15,6 +15,7 @@ from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.proofs.paxos.proof import PaxosProof
 from ionian.proofs.raft.proof import RaftProof
 from ionian.spec.language import Protocol, Scope, ir, lemma
+from ionian.spec.language.introspection.reused_names import added_properties
 from tests.proofs.test_prove import proved
 from tests.seeds import in_turn
 
@@ -222,9 +223,14 @@ FOR_THE_CODE = "one_promise_per_ballot"
 """No lemma needs this one, but the proof of `impl/paxos` does."""
 
 
+def unused(protocol, hints):
+    """A new lemma may have no user yet. `python -m ionian.generate` says so."""
+    return [name for name in redundant(protocol, hints) if name not in added_properties(protocol)]
+
+
 @pytest.mark.parametrize("protocol", [PaxosProof, RaftProof])
 def test_every_lemma_is_a_property_or_is_used(protocol: type[Protocol]) -> None:
-    assert redundant(protocol, read_hints(protocol)) == (
+    assert unused(protocol, read_hints(protocol)) == (
         [FOR_THE_CODE] if protocol is PaxosProof else []
     )
 
@@ -251,7 +257,7 @@ SPARE = {
         (p, found.name)
         for p in (PaxosProof, RaftProof)
         for found in p.ir.of_kind("invariant")
-        if found.topic and found.name not in p.theorems
+        if found.topic and found.name not in (*p.theorems, *added_properties(p))
     ],
 )
 def test_without_a_lemma_an_obligation_is_open(
@@ -275,4 +281,4 @@ def test_a_lemma_that_nothing_uses_is_redundant() -> None:
         o: replace(h, support=tuple(tuple(n for n in s if n != "promises_bind") for s in h.support))
         for o, h in read_hints(PaxosProof).items()
     }
-    assert redundant(PaxosProof, hints) == ["promises_bind", FOR_THE_CODE]
+    assert unused(PaxosProof, hints) == ["promises_bind", FOR_THE_CODE]

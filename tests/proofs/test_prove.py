@@ -64,7 +64,7 @@ def test_they_go_through_with_other_seeds(spec: str, seed: int, tmp_path) -> Non
 
 @pytest.mark.parametrize("protocol", [PaxosProof, RaftProof])
 def test_the_hints_cover_every_obligation(protocol: type[Protocol]) -> None:
-    assert list(read_hints(protocol)) == obligations_of(protocol)
+    assert list(read_hints(protocol)) == obligations_of(protocol), "run: python -m ionian.generate"
 
 
 @pytest.mark.slow

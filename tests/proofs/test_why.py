@@ -136,7 +136,7 @@ def test_agreement_is_not_needed_by_a_promise(capsys):
 def test_every_lemma_has_a_step_that_goes_wrong_without_it(name):
     needs = Needs(shipped_proof(name))
     assert provable_part(lambda: needs.protocol) is needs.protocol, "--why relies on this"
-    assert is_complete(needs), f"run: python -m ionian.generate.proof_hints {name} --only-steps"
+    assert is_complete(needs), "run: python -m ionian.generate"
     needed = [
         lemma for lemma in needs.invariants if any(link.needed for link in needs.links_to(lemma))
     ]
@@ -144,7 +144,7 @@ def test_every_lemma_has_a_step_that_goes_wrong_without_it(name):
     assert [lemma for lemma in needed if needs.example(lemma).question.lost[0] != lemma] == []
     assert [
         step.question for step in own_steps(needs.protocol) if needs.step(step.question) is None
-    ] == []
+    ] == [], "run: python -m ionian.generate"
 
 
 @pytest.mark.parametrize(

@@ -3,10 +3,13 @@
 These tests pretend that some original properties are added ones.
 """
 
+from functools import partial
+
 import pytest
 
 from ionian import IonianError, Scope, check, prove
 from ionian.former.names.properties import ORIGINAL_PROPERTIES
+from ionian.model_check.bounded.bmc import bmc
 from ionian.model_check.explore.common.contract import Options, Save
 from ionian.model_check.explore.common.saved_options import PROPERTY_NAMES, asked_of
 from ionian.model_check.explore.common.saved_properties import unsaved_properties
@@ -14,6 +17,7 @@ from ionian.model_check.explore.search.storing.saved import Checkpoints
 from ionian.model_check.shared.verdicts.spec_caveats import spec_caveats
 from ionian.proofs.paxos.proof import PaxosProof
 from ionian.spec.paxos import Paxos
+from ionian.spec.raft_family.any_raft import AnyRaft
 from tests.released.test_subclasses import FORMS, USES, class_text, subclass
 
 pytestmark = pytest.mark.slow
@@ -111,3 +115,22 @@ def test_a_folder_without_names_has_the_original_properties(tmp_path):
     Checkpoints(Save(tmp_path), {}).close()
     unsaved = unsaved_properties(Paxos(), Options(save=Save(tmp_path, resume=True)))
     assert {"agreement", "a_value_is_chosen", "validity"} - set(unsaved) == {"validity"}
+
+
+@pytest.mark.parametrize("search", [partial(check, engine="interpreter"), partial(bmc, depth=9)])
+def test_a_removed_rule_shows_an_added_property_only_if_no_other_fails(search, monkeypatch):
+    monkeypatch.undo()
+    broken = PaxosProof(Scope(acceptor=1, ballot=1, value=2), without=("one value per ballot",))
+    early = "one_proposal_per_ballot"
+    assert search(broken).property == early
+    monkeypatch.setitem(ORIGINAL_PROPERTIES, "PaxosProof", frozenset())
+    assert search(broken).property == "agreement"
+    assert search(broken, properties=(early, "validity")).property == early
+
+
+def test_the_permissive_raft_names_what_it_does_not_inherit(load_spec, monkeypatch):
+    name, before = "commit_within_log", {p.name for p in AnyRaft().ir.properties}
+    monkeypatch.setitem(ORIGINAL_PROPERTIES, "Raft", ORIGINAL_PROPERTIES["Raft"] - {name})
+    protocol = subclass(load_spec, AnyRaft, "class Mine(Base): pass")()
+    assert before - {p.name for p in protocol.ir.properties} == {name}
+    assert any(name in c.names for c in spec_caveats(protocol) if c.kind == "switched_off")

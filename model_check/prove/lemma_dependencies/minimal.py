@@ -134,19 +134,21 @@ class Minimizer:
         self._searches = {key: search for key, search in self._searches.items() if key[1] != rule}
 
     def find_again(self, stale: StoredCti) -> None:
-        """Search the cluster of a step that no longer answers its question for another one."""
+        """Replace a step that no longer answers its question. Its own cluster is tried first."""
         question, needs = stale.question, self.needs
         rules = ("", *dict(needs.protocol.ir.rules))
         is_asked = question.obligation in needs.outcomes and question.rule in rules
         if not is_asked or set(question.lost) - needs.stated.keys() or needs.step(question):
             return
-        for search in self._each_search([dict(stale.sizes)], question.rule):
+        others = (sizes for sizes in self.scopes if sizes != stale.sizes)
+        for search in self._each_search([dict(stale.sizes), *others], question.rule):
             if question.rule:
                 found = next(search.broken(question.rule, [question.obligation]), None)
             else:
-                found = search.find(question, needs.assumed(question), True)
+                found = search.find(question, needs.assumed(question), plain=True)
             if found:
                 needs.add(self._shrunk(found))
+                return
 
     def _find(
         self, question: Question, scopes: list[dict[str, int]], plain: bool

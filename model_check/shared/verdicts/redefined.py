@@ -21,7 +21,7 @@ from ionian.spec.language.introspection.inline_names import is_inline, is_second
 from ionian.spec.language.introspection.lazy_parsing import is_unread
 from ionian.spec.language.introspection.marks import STEP_KINDS
 from ionian.spec.language.introspection.parse_record import reading_of, until_read_again
-from ionian.spec.language.introspection.reused_names import added_properties
+from ionian.spec.language.introspection.reused_names import added_properties, not_inherited
 
 _NO_CLAIMS = (*STEP_KINDS, "column", "lemma", "stage", "meanwhile", "witness", "constraint")
 
@@ -96,10 +96,10 @@ def replaced_methods(spec: type[Protocol]) -> tuple[Caveat, ...]:
     return naming("replaced", "replaced by a method of the same name", names)
 
 
-def reused_names(spec: type[Protocol]) -> tuple[Caveat, ...]:
-    """What has become of each added property whose name a user's class has too."""
+def of_added_properties(spec: type[Protocol]) -> tuple[Caveat, ...]:
+    """What has become of each added property that a class does not simply inherit."""
     methods, renamed, replaced = reading_of(spec).methods, [], []
-    for name in sorted(added_properties(spec)):
+    for name in sorted(added_properties(spec) - not_inherited(spec)):
         if INHERITED + name in methods:
             renamed.append(f"{name} is {INHERITED}{name}")
         # `changed_properties` names the other kinds.
@@ -108,6 +108,7 @@ def reused_names(spec: type[Protocol]) -> tuple[Caveat, ...]:
     return (
         *naming("replaced", "renamed, because a subclass uses the name", renamed, routine=True),
         *naming("replaced", "replaced by a method of the same name", replaced, routine=True),
+        *naming("switched_off", "not inherited", sorted(not_inherited(spec)), routine=True),
     )
 
 

@@ -9,10 +9,10 @@ from ionian.model_check.shared.verdicts.no_effect import unused_declarations
 from ionian.model_check.shared.verdicts.quorum_notes import quorum_caveats
 from ionian.model_check.shared.verdicts.redefined import (
     changed_properties,
+    of_added_properties,
     redefinitions,
     replaced_helpers,
     replaced_methods,
-    reused_names,
 )
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, naming
 from ionian.spec.language import Protocol, ir
@@ -40,7 +40,7 @@ def spec_caveats(protocol: Protocol) -> tuple[Caveat, ...]:
 def class_caveats(spec: type[Protocol], switched: ir.ProtocolIR) -> tuple[Caveat, ...]:
     """What a class leaves unused, replaces or omits, given its IR at some switches."""
     replaced = (*replaced_methods(spec), *replaced_helpers(spec), *changed_properties(spec))
-    replaced += reused_names(spec)
+    replaced += of_added_properties(spec)
     return (*_warnings(spec), *unused_declarations(spec, switched), *replaced, *_left_out(spec))
 
 

@@ -10,6 +10,6 @@
 - `reads.py`: no read is stale.
 - `drift.py`: how long a new leader must wait for old leases.
 
-After a change, run `python -m ionian.generate.proof_hints` for `deployed-raft`, then `any-raft`.
+After a change, run `python -m ionian.generate`.
 Keep the old hints: without them, the solver does not find the right lemmas for every obligation.
 """

@@ -10,6 +10,8 @@ member of its name that is not evidently an override:
 
 A subclass cannot be older than an original property (`former/names/properties.py`), so any method
 of that name overrides it. The same holds for a property of the user's own base class.
+
+A *permissive* spec, with which other people's code is compared, inherits no added property.
 """
 
 from __future__ import annotations
@@ -37,34 +39,41 @@ def added_properties(cls: type) -> set[str]:
     return names.difference(*(ORIGINAL_PROPERTIES.get(owner.__name__, ()) for owner in shipped))
 
 
+def not_inherited(cls: type) -> set[str]:
+    """The added properties that a permissive class lacks: those that it does not repeat."""
+    permissive = [owner for owner in cls.__mro__ if hasattr(owner, "__is_permissive__")]
+    if not permissive:
+        return set()
+    return added_properties(cls).difference(*map(vars, filter(_is_shipped, permissive)))
+
+
 class ReusedNames:
     """The members of a class and its bases that give way."""
 
     def __init__(self, cls: type) -> None:
         self._cls, self._owners = cls, cls.__mro__[:-1]
-        self._added = added_properties(cls)
+        added, self._lacking = added_properties(cls), not_inherited(cls)
         self._displaced = {
             (owner, name)
             for owner in self._owners
             for name, member in vars(owner).items()
-            if is_column(member) or (name in self._added and _is_shipped(owner))
-            if self._reusers(owner, name)
+            if is_column(member) or (name in added and _is_shipped(owner))
+            if name in self._lacking or self._reusers(owner, name)
         }
-        self.properties = sorted({name for _, name in self._displaced} & self._added)
-        """The written names of the properties among them."""
+        self._renamed = {name for _, name in self._displaced} & (added - self._lacking)
 
     def members(self, owner: type) -> Iterator[tuple[str, object]]:
         """The members that one of these classes gives to the spec, by their names in the spec."""
         for name, member in list(vars(owner).items()):
             if (owner, name) in self._displaced:
-                if name in self._added:
+                if name in self._renamed:
                     yield INHERITED + name, member
             elif name not in vars(owner).get("__aliases__", ()):
                 yield name, member
 
     def install(self) -> None:
         """Let Python find each member by its name in the spec."""
-        names = {name for _, name in self._displaced} | {INHERITED + p for p in self.properties}
+        names = {name for _, name in self._displaced} | {INHERITED + p for p in self._renamed}
         if not names:
             return
         meant = dict(item for owner in reversed(self._owners) for item in self.members(owner))
@@ -72,9 +81,12 @@ class ReusedNames:
         type.__setattr__(self._cls, "__aliases__", aliases)
         for name in aliases:
             type.__setattr__(self._cls, name, meant[name])
-        for name in self.properties:
+        for name in self._renamed:
             self._rename_in("theorems", name)
             self._rename_in("dropped_lemmas", name)
+        theorems = getattr(self._cls, "theorems", ())
+        if lost := self._lacking.intersection(theorems) - meant.keys():
+            type.__setattr__(self._cls, "theorems", tuple(t for t in theorems if t not in lost))
 
     def _rename_in(self, setting: str, name: str) -> None:
         """A shipped proof's lists mean its own lemma. A subclass lists its own after those."""

@@ -36,7 +36,9 @@ def printed(capsys, monkeypatch, *arguments, status=0):
 
 def test_each_rule_has_a_stored_run():
     wanted = [(name, rule) for name in runs.SPECS for rule in runs.own_rules(find_protocol(name))]
-    assert sorted((run.spec, run.rule) for run in runs.stored()) == sorted(wanted)
+    assert sorted((run.spec, run.rule) for run in runs.stored()) == sorted(wanted), (
+        "run: python -m ionian.generate"
+    )
 
 
 @pytest.mark.slow
@@ -50,7 +52,9 @@ def test_a_page_is_up_to_date(name):
 @pytest.mark.parametrize("stored", runs.stored(), ids=lambda run: f"{run.spec}: {run.rule}")
 def test_the_stored_lemmas_are_the_first_false_ones(stored):
     assert stored.broken_lemmas
-    assert replace(stored, breaking_action="", broken_lemmas=[]).with_lemmas() == stored
+    assert replace(stored, breaking_action="", broken_lemmas=[]).with_lemmas() == stored, (
+        "run: python -m ionian.generate"
+    )
 
 
 def test_a_run_that_no_longer_violates_is_not_shown():

@@ -291,7 +291,10 @@ def test_type_invariant_names_the_variable(monkeypatch):
 def test_depth_limit_and_constraints_are_bounds_of_the_verdict():
     result = check(paxos(without=(RULE,)), engine="interpreter", max_depth=3)
     assert (result.verdict, result.depth, result.bounds.max_depth) == ("holds", 3, 3)
-    assert "HOLDS  3 properties are true in every state within the bounds above" in text_of(result)
+    count = len(Paxos.ir.safety_properties)
+    assert f"HOLDS  {count} properties are true in every state within the bounds above" in text_of(
+        result
+    )
     assert "at most 3 steps deep" in text_of(result)
 
 
@@ -348,7 +351,8 @@ def test_collision_chance_is_calculated_for_fingerprints(monkeypatch):
         ({"engine": "quantum"}, "engine `quantum` is unknown; there is native, interpreter"),
         (
             {"properties": ("safety",)},
-            "property `safety` is unknown; there is type_invariant, agreement, validity, stability",
+            "property `safety` is unknown; there is type_invariant, "
+            + ", ".join(p.name for p in Paxos.ir.safety_properties),
         ),
         ({"constraints": ("few",)}, "constraint `few` is unknown; there is none"),
         ({"workers": 0}, "must be at least 1"),
@@ -387,7 +391,8 @@ def test_the_report_names_actions_and_witnesses_never_met():
     text = text_of(check(paxos(), engine="interpreter", max_depth=2))
     words = " ".join(text.split())
     assert "never taken: phase_2a, phase_2b" in words
-    assert " never reached: a_value_is_chosen, a_vote_is_adopted (raise --max-depth)" in words
+    (unreached,) = re.findall(r" never reached: ([\w, ]+) \(raise --max-depth\)", words)
+    assert {"a_value_is_chosen", "a_vote_is_adopted"} <= set(unreached.split(", "))
 
 
 def test_a_terminal_gets_colour_and_progress(violated):

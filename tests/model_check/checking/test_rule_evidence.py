@@ -231,7 +231,7 @@ def test_a_replay_skips_the_steps_that_a_variant_lacks(load_spec):
 @pytest.mark.slow
 @pytest.mark.parametrize("name", SPECS)
 def test_a_shipped_spec_has_a_stored_run_for_each_listed_scope(name):
-    assert not list(lacking(name)), "run python -m ionian.generate.scope_runs"
+    assert not list(lacking(name)), "run: python -m ionian.generate"
 
 
 @pytest.mark.slow

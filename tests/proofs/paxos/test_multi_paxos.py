@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from dataclasses import replace
 
 import pytest
@@ -16,6 +17,7 @@ from ionian.model_check.prove.hints.proof_hints import read_hints, redundant, us
 from ionian.model_check.prove.proof_obligations.obligations import Obligation, Query, obligations_of
 from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.proofs.paxos.multi_paxos.proof import MultiPaxosProof
+from ionian.spec.language.introspection.reused_names import added_properties
 from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 
 LEMMAS = [
@@ -67,7 +69,9 @@ def test_all_properties_and_the_refinement_are_proved(seed, tmp_path, capsys):
     assert (status, found["verdict"], found["not_checked"]) == (0, "proved", [])
     assert len(found["obligations"]) == len(obligations_of(MultiPaxosProof))
     out = " ".join(capsys.readouterr().out.split())
-    assert "checked: agreement, validity, stability, one_lease_holder, " in out
+    assert re.search(
+        "checked: .*agreement, .*validity, .*stability, .*one_lease_holder, ", out, re.S
+    )
     assert "no_stale_lease_read, refinement of ConsensusLog with and without: leases" in out
     assert "for any cluster size and number of ballots, slots, times, values and messages " in out
 
@@ -79,8 +83,8 @@ def test_the_listing_names_the_proof(capsys):
 
 def test_the_hints_cover_every_obligation_and_use_every_lemma():
     hints = read_hints(MultiPaxosProof)
-    assert list(hints) == obligations_of(MultiPaxosProof)
-    assert redundant(MultiPaxosProof, hints) == []
+    assert list(hints) == obligations_of(MultiPaxosProof), "run: python -m ionian.generate"
+    assert set(redundant(MultiPaxosProof, hints)) <= added_properties(MultiPaxosProof)
 
 
 @pytest.mark.slow

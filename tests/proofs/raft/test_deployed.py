@@ -48,7 +48,9 @@ def test_a_proof_adds_only_history_and_lemmas(proof, spec):
     # The parser checks an extension of an inline helper without a result like that of an action.
     helpers = {helper.name for helper in reading_of(spec).inline_steps}
     assert methods & set(dir(spec)) <= steps | helpers | set(map(second_name, helpers))
-    assert set(obligations_of(proof)) - untouched(proof) <= read_hints(proof).keys()
+    assert set(obligations_of(proof)) - untouched(proof) <= read_hints(proof).keys(), (
+        "run: python -m ionian.generate"
+    )
 
 
 def test_the_lemmas_hold_in_a_run_with_changes_and_a_deposed_reader():

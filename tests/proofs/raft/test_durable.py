@@ -22,6 +22,7 @@ from ionian.spec.language import ir
 from ionian.spec.language.errors import ForbiddenByRule
 from ionian.spec.language.introspection.inline_names import second_name
 from ionian.spec.language.introspection.parse_record import reading_of
+from ionian.spec.language.introspection.reused_names import added_properties
 from ionian.spec.raft import Node
 from ionian.spec.raft_family.durable_raft import DurableRaft
 from tests.spec.raft_family.durable_play import PREVENTED, Play
@@ -44,11 +45,14 @@ def test_the_proof_adds_only_history_and_lemmas():
     # The parser checks an extension of an inline helper without a result like that of an action.
     helpers = {helper.name for helper in reading_of(spec).inline_steps}
     assert methods & set(dir(spec)) <= steps | helpers | set(map(second_name, helpers))
-    assert set(obligations_of(proof)) - untouched(proof) <= read_hints(proof).keys()
+    assert set(obligations_of(proof)) - untouched(proof) <= read_hints(proof).keys(), (
+        "run: python -m ionian.generate"
+    )
 
 
 def test_only_the_facts_for_the_code_have_no_use_in_the_proof():
     unused = set(redundant(DurableRaftProof, read_hints(DurableRaftProof)))
+    unused -= added_properties(DurableRaftProof)  # a new lemma may have no user yet
     assert unused <= {fact.name for fact in FACTS} <= set(DurableRaftProof.theorems)
 
 

@@ -68,7 +68,7 @@ def test_five_nodes_need_few_boxes(tmp_path, capsys):
     assert run([*command.split(), str(tmp_path / "found.json")]) == 0
     found = json.loads((tmp_path / "found.json").read_text(encoding="utf-8"))
     assert (found["rounds"], found["certified"], found["distinct_states"]) == (True, True, 115)
-    assert len(found["certified_properties"]) == 11
+    assert len(found["certified_properties"]) == len(Raft.ir.safety_properties)
     assert None not in found["witnesses"].values()
     assert all(count["enabled"] for count in found["coverage"].values())
     assert "round by round" in " ".join(capsys.readouterr().out.split())
