@@ -177,7 +177,9 @@ def picture() -> str:
     protocol = PROOFS["raft"]
     graph = proof_graph(protocol, supports(protocol))
     names = Needs(protocol).stated
-    return to_svg(graph, {name: f"{page_of('raft').name}#{name}" for name in names})
+    text = to_svg(graph, {name: f"{page_of('raft').name}#{name}" for name in names})
+    # One new box moves all others, and a diff of their coordinates tells a reviewer nothing.
+    return " ".join(text.splitlines()) + "\n"
 
 
 def main() -> None:
