@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
+from types import EllipsisType
 
 from ionian.model_check.checking.default_reductions import reduced_if_needed
 from ionian.model_check.checking.rule_evidence import with_rule_evidence
@@ -44,7 +45,7 @@ def check(
     cover: bool | None = None,
     boxes: bool | None = None,
     rounds: bool | None = None,
-    diagrams: bool | None = False,
+    diagrams: bool | EllipsisType | None = ...,
     certify: bool = True,
     workers: int = 1,
     max_depth: int | None = None,
@@ -101,6 +102,7 @@ def check(
 
     - `engine` is "native" or "interpreter". `search` has no effect: all are breadth-first.
     - `diagrams` stores the states in decision diagrams; None does so once the search is large.
+      By default, they answer only beyond 200 million states.
     - With `walks`, as in the command, a long search shares its time with random walks. They find
       deep violations sooner, but their counterexample may not be the shortest.
     - `workers` is the number of cores to use: by threads, or by processes in a search by rounds.
@@ -122,7 +124,7 @@ def check(
         cover=bool(cover),
         boxes=bool(boxes),
         rounds=rounds,
-        diagrams=diagrams,
+        diagrams=False if diagrams is ... else diagrams,
         certify=certify,
         workers=workers,
         max_depth=max_depth,
@@ -142,7 +144,7 @@ def check(
         request = request_for(protocol, options)
         request = replace(request, on=on, start=start, prover=prover, walks=walks)
         if all(flag is None for flag in (symmetry, eager, cover, boxes)):
-            return reduced_if_needed(request, answer)
+            return reduced_if_needed(request, answer, may_use_diagrams=diagrams is ...)
         return answer(request)
 
 

@@ -4,6 +4,8 @@ The plain search is the better one wherever it ends: it checks deadlocks, counts
 finds a shortest counterexample. Its first levels seldom tell whether it will end. So only a scope
 that the spec lists as too large for it gets the spec's `default_reductions`. A variant may still
 fail early there, or have few states, so it gets a trial of the plain search first.
+
+A spec without reductions gets decision diagrams beyond its default scope, as in the command.
 """
 
 from __future__ import annotations
@@ -14,7 +16,11 @@ from dataclasses import replace
 
 from ionian.model_check.explore.common import effort
 from ionian.model_check.explore.common.estimate import estimate
-from ionian.model_check.explore.common.scope_lists import needs_reductions
+from ionian.model_check.explore.common.scope_lists import (
+    ScopeList,
+    needs_reductions,
+    small_scope_of,
+)
 from ionian.model_check.explore.common.stages import Cause, Request
 from ionian.model_check.explore.common.temporal import wanted
 from ionian.model_check.explore.confirm.result import Fallback, Result
@@ -31,11 +37,38 @@ MAX_STATES = 200_000_000
 _TOO_LARGE = Fallback("breadth-first", Cause.METHOD, "the scope needs the spec's reductions")
 
 
-def reduced_if_needed(request: Request, answer: Callable[[Request], Result]) -> Result:
+def reduced_if_needed(
+    request: Request, answer: Callable[[Request], Result], *, may_use_diagrams: bool
+) -> Result:
     """The answer to a request without reductions, or with them if it would not end otherwise."""
-    protocol = request.protocol
-    if not needs_reductions(protocol) or _is_for_plain_search(request):
+    protocol, spec = request.protocol, type(request.protocol)
+    if _is_for_plain_search(request):
         return answer(request)
+    if needs_reductions(protocol):
+        return _after_trial(request, answer)
+    small = small_scope_of(spec)
+    is_larger = small and not ScopeList(spec, ()).includes(small, protocol.scope)
+    if may_use_diagrams and is_larger and not spec.default_reductions:
+        return _with_diagrams_if_huge(request, answer)
+    return answer(request)
+
+
+def _with_diagrams_if_huge(request: Request, answer: Callable[[Request], Result]) -> Result:
+    """Diagrams count the states exactly, but give only bounds for depths, and less coverage."""
+    with one_clock():
+        found = answer(replace(request, options=replace(request.options, diagrams=None)))
+        is_affordable = found.distinct_states <= MAX_STATES and found.stopped != "interrupted"
+        return (
+            _unless_stopped(answer(request), found) if found.diagrams and is_affordable else found
+        )
+
+
+def _unless_stopped(plain: Result, other: Result) -> Result:
+    return plain if plain.stopped in ("", "interrupted") else other
+
+
+def _after_trial(request: Request, answer: Callable[[Request], Result]) -> Result:
+    protocol = request.protocol
     is_known = is_shipped(protocol.ir.place.file) and not protocol.without
     with one_clock():
         with effort.beside(effort.limit(_BRIEF_TRIAL_SECONDS if is_known else TRIAL_SECONDS)):
@@ -43,12 +76,13 @@ def reduced_if_needed(request: Request, answer: Callable[[Request], Result]) -> 
         if trial.stopped != effort.EFFORT_SPENT:
             return trial
         reduced = answer(_reduced(request))
+        lost = trial.total_seconds + reduced.abandoned_seconds
+        reduced = replace(
+            reduced, fallbacks=(_TOO_LARGE, *reduced.fallbacks), abandoned_seconds=lost
+        )
         if not reduced.stopped and _plain_states(trial.levels, reduced) <= MAX_STATES:
-            plain = answer(request)
-            if plain.stopped in ("", "interrupted"):
-                return plain
-    lost = trial.total_seconds + reduced.abandoned_seconds
-    return replace(reduced, fallbacks=(_TOO_LARGE, *reduced.fallbacks), abandoned_seconds=lost)
+            return _unless_stopped(answer(request), reduced)
+    return reduced
 
 
 def _is_for_plain_search(request: Request) -> bool:

@@ -8,6 +8,7 @@ import pytest
 from ionian import IonianError, Scope, action, assert_holds, check, require
 from ionian.model_check.checking import default_reductions
 from ionian.model_check.explore.common.scope_lists import needs_reductions
+from ionian.model_check.explore.search.decision_diagrams import handover
 from ionian.model_check.shared.running import python_advice
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Node, Raft
@@ -69,6 +70,17 @@ def test_a_caller_can_insist_on_the_plain_search(options):
 
     result = check(Raft(SMALL), progress=stop, **options)
     assert (result.stopped, result.eager, result.fallbacks) == ("interrupted", False, ())
+
+
+@pytest.mark.slow
+def test_diagrams_answer_only_a_huge_search(monkeypatch):
+    monkeypatch.setattr(handover._PausingExplorer, "_is_large", lambda _: True)
+    protocol = Paxos(Scope(acceptor=4, ballot=2, value=2))
+    plain = check(protocol, rule_evidence=False)
+    monkeypatch.setattr(default_reductions, "MAX_STATES", plain.distinct_states - 1)
+    huge = check(protocol, rule_evidence=False)
+    assert (plain.diagrams, huge.diagrams, figures(huge)) == (False, True, figures(plain))
+    assert not check(protocol, diagrams=False, rule_evidence=False).diagrams
 
 
 def test_a_failed_assertion_advises_arguments():
