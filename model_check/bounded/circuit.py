@@ -11,13 +11,13 @@ an asserted or assumed literal reach the solver, as clauses in DIMACS format.
 from __future__ import annotations
 
 import time
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import wait
+from contextvars import ContextVar
 from typing import Any, TypeAlias
 
 import z3
 
-from ionian.model_check.bounded.memory_limit import check_memory
 from ionian.model_check.shared.process.deadline import check_deadline
 from ionian.model_check.shared.process.threads import ThreadPool
 from ionian.model_check.shared.process.time_limit import poll
@@ -35,6 +35,9 @@ _GATES_PER_LOOK = 4096
 _CLAUSES_PER_TEXT = 500_000
 """Nothing interrupts Z3 while it reads a text, so a large formula goes to it in parts."""
 _LOOK_SECONDS = 0.05
+
+memory_check: ContextVar[Callable[[], None]] = ContextVar("memory check", default=lambda: None)
+"""It is called now and then, and raises at a limit (`memory_limit.py`)."""
 
 
 class Circuit:
@@ -60,7 +63,7 @@ class Circuit:
         check_deadline()
         self.count += 1
         if self.count % _GATES_PER_LOOK == 0:
-            check_memory()
+            memory_check.get()()
         return self.count
 
     def all_of(self, operands: Iterable[Literal]) -> Literal:
@@ -257,7 +260,7 @@ class Solver:
             try:
                 while not wait([answer], _LOOK_SECONDS).done:
                     poll()
-                    check_memory()
+                    memory_check.get()()
                 return answer.result()
             finally:
                 # An interrupt has no effect before the solver has begun, so repeat it until the
@@ -283,7 +286,7 @@ class QuerySolver(Solver):
 
 def _check_limits() -> None:
     check_deadline()
-    check_memory()
+    memory_check.get()()
 
 
 def _term(literal: Literal) -> z3.BoolRef:

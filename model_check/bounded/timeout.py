@@ -20,7 +20,7 @@ def within(timeout: float | None, search: Callable[[], R], nothing: R) -> R:
         with limit.running():
             found = search()
     except Stopped as reason:
-        found.stopped, found.seconds = str(reason), limit.seconds_so_far()
+        found.stopped, found.seconds = reason.args[0], limit.seconds_so_far()
     except KeyboardInterrupt:
         if not limit.has_interrupted:
             raise

@@ -43,6 +43,7 @@ from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.prove.on_demand import prover
 from ionian.model_check.shared.process.progress import display
+from ionian.model_check.shared.process.reasons import MemoryLimit
 from ionian.model_check.shared.running.evaluation import DEADLOCK
 from ionian.model_check.shared.verdicts.verdict import words_of_start
 from ionian.platforms.shell import joined
@@ -280,7 +281,7 @@ def _next(protocol: Protocol, result: Result, saved: Save | None) -> str:
 
 def _how_to_finish(result: Result, saved: Save | None) -> str:
     """The advice after a search has stopped at a limit."""
-    lacks_memory = result.stopped.startswith("memory")
+    lacks_memory = isinstance(result.stopped, MemoryLimit)
     if saved:
         more = "the same limit probably would stop it again, so raise --max-memory\n"
         return more * lacks_memory + resume_command(saved)
