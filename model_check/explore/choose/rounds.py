@@ -49,7 +49,12 @@ def why_no_rounds(prepared: Prepared, entry: Entry) -> Skipped | None:
     from ionian.model_check.explore.search.rounds import applicability, fallback  # noqa: PLC0415  # a small check need not wait for them
 
     try:
-        applicability.structure_of(entry.protocol(), options)
+        structure = applicability.structure_of(entry.protocol(), options)
+        # A plan is then unlikely, and plain boxes that gave way in vain would begin again.
+        if 2 * len(structure.hidden) > len(structure.messages) and not prepared.options.rounds:
+            from ionian.model_check.explore.search.rounds.planning import plan_for  # noqa: PLC0415  # it loads Z3
+
+            plan_for(structure)
     except Rejected as unmet:
         return Skipped(str(unmet), fallback.fix_for(unmet, prepared.protocol))
     return None

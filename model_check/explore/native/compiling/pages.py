@@ -109,6 +109,15 @@ def new_heap(kind: type[H], most: int) -> tuple[npt.NDArray[np.int64], H]:
     return words, heap
 
 
+def discard(unused: npt.NDArray[np.int64]) -> None:
+    """Return the large pages within a part of a heap to the system. Only Linux does so at once."""
+    page, address = 8 * _STEP, unused.ctypes.data
+    low, high = address + -address % page, address + unused.nbytes & -page
+    if sys.platform == "linux" and low < high:
+        size = ctypes.c_size_t(high - low)
+        ctypes.CDLL(None).madvise(ctypes.c_void_p(low), size, mmap.MADV_DONTNEED)
+
+
 def reserved(most: int, fixed: int) -> npt.NDArray[np.int64]:
     """An array that is committed as a whole, for released programs. See `new_heap`."""
     words = _addresses(most, fixed)

@@ -69,7 +69,7 @@ the same statistics and the same counterexample.
 - `search.py`: chooses the sweeps, and builds the outcome.
 - `abstraction_choice.py`: chooses what to over-approximate.
 - `alternation.py`: shares the effort between confirming a violation and the exact sweep.
-- `sweep.py`: one pass over all boxes, in rounds of tasks.
+- `sweep.py`, `frontier.py`: one pass over all boxes, in rounds of tasks.
 - `worker_pool.py`, `worker.py`, `journal.py`: assign tasks, run them, and save their results.
 - `path_confirmation.py`, `runs.py`: check that a path is not spurious, and turn it into a run.
 - `certificate.py`: what the checker gets from a finished search.

@@ -35,7 +35,7 @@ def certificate_of_boxes(search: BoxSearch) -> Certificate:
     program, worker = sweep.worker_pool.engine.program, sweep.worker_pool.own
     sweep.worker_pool.members.clear()  # their memory is no longer needed
     worker.renew(worker.heap.capacity)
-    rows = np.concatenate(sweep.kept)
+    rows = sweep.kept
     is_listed = rows[:, BoxRow.IS_COVERED] == 0
     rows = rows[is_listed]
     links = _Links(sweep, is_listed)
@@ -155,18 +155,23 @@ def _with_global_numbers(sweep: Sweep, is_listed: _Flags) -> tuple[Rows, _Flags]
 
     The flags say which links belong to a row that a task has received from another one.
     """
-    starts = np.cumsum([0, *map(len, sweep.kept)])
+    starts, listed = sweep.starts, np.flatnonzero(is_listed)
+    # A task numbers the listed boxes of its shared value first, and then its own.
+    by_value = np.sort(sweep.value_of_box[listed].astype(np.int64) << 32 | listed)
     parts, is_received = [], []
-    for tasks in sweep.tasks_of.values():
-        boxes = np.zeros(0, np.int64)
-        for task in tasks:
-            boxes = np.append(boxes[is_listed[boxes]], np.arange(starts[task], starts[task + 1]))
-            links = sweep.links.pop(task).copy()
-            links[:, Link.COVER] = boxes[links[:, Link.COVER]]
-            sources, parents = links[:, Link.SOURCE], links[:, Link.PARENT]
-            links[:, Link.PARENT] = np.where(sources < 0, -1, starts[sources] + parents)
-            parts.append(links)
-            is_received.append(sources != task)
+    while sweep.links:
+        batch = sweep.links.pop()
+        links, tasks = batch.rows.copy(), batch.first_task + np.arange(len(batch.values))
+        low = np.searchsorted(by_value, batch.values << 32)
+        earlier = np.searchsorted(by_value, batch.values << 32 | starts[tasks]) - low
+        tasks, low, earlier = (each.repeat(batch.counts) for each in (tasks, low, earlier))
+        covers = links[:, Link.COVER]
+        old = by_value.take(low + covers, mode="clip") & 0xFFFFFFFF
+        links[:, Link.COVER] = np.where(covers < earlier, old, starts[tasks] + covers - earlier)
+        sources, parents = links[:, Link.SOURCE], links[:, Link.PARENT]
+        links[:, Link.PARENT] = np.where(sources < 0, -1, starts[sources] + parents)
+        parts.append(links)
+        is_received.append(sources != tasks)
     return np.concatenate(parts), np.concatenate(is_received)
 
 

@@ -20,8 +20,8 @@ import numpy as np
 from ionian.model_check.explore.common.contract import Save
 from ionian.model_check.explore.common.saved_options import asked_of
 from ionian.model_check.explore.common.spec_digest import as_saved, spec_digest
-from ionian.model_check.explore.search.boxes.kernel.records import BoxRow
-from ionian.model_check.explore.search.boxes.store import BoxEngine
+from ionian.model_check.explore.search.boxes.kernel.records import BoxRow, Tally
+from ionian.model_check.explore.search.boxes.store import BoxEngine, Rows
 from ionian.model_check.explore.search.boxes.worker import Done, Page, Relaxation, Task
 from ionian.model_check.explore.search.breadth_first.delayed_duplicates import digest
 from ionian.model_check.explore.search.breadth_first.on_disk import asked_for
@@ -68,9 +68,16 @@ class Journal:
         self._sealed_at = time.monotonic()
 
     def take(self, tasks: Iterable[Task]) -> list[Done]:
-        """The saved results among some tasks."""
-        saved = (self._saved.pop((task.relaxation, task.number), None) for task in tasks)
-        return [done for done in saved if done is not None]
+        """The results of those batches of which each task is saved."""
+        found = []
+        for batch in tasks:
+            numbers = range(batch.number, batch.number + len(batch.sizes))
+            saved = [
+                done for n in numbers if (done := self._saved.pop((batch.relaxation, n), None))
+            ]
+            if len(saved) == len(numbers):
+                found.append(_joined(saved))
+        return found
 
     def add(self, page: Page, done: list[Done]) -> None:
         """Record some results, and the page that their rows need."""
@@ -91,7 +98,7 @@ class Journal:
         draft = Draft(self.checkpoints.begin()).extended(
             pages=(np.concatenate([[p.catalog_id, len(p.words)], p.words]) for p in pages),
             tasks=map(_figures, results),
-            boxes=(rows.ravel() for done in results for rows in (done.kept, done.sent)),
+            boxes=map(_rows_by_task, results),
         )
         self.checkpoints.seal(draft.finished(()), {"depth": depth, "seconds": seconds})
         self._sealed_at = time.monotonic()
@@ -112,12 +119,27 @@ class Journal:
             rows = np.fromfile(boxes.path, np.int32, boxes.count).reshape(-1, BoxRow.SETS + nodes)
             for words in np.fromfile(tasks.path, np.int64, tasks.count).reshape(-1, _TASK_WORDS):
                 number, kinds, permits, beam, offers, states, new, leaving = words[:8].tolist()
-                counts, first_box = np.split(words[8:], 2)
+                figures = np.array([[offers, states, new, leaving, 0]])
+                counts, first_box = words[8:].reshape(2, 1, 64)
                 kept, sent, rows = np.split(rows, [new, new + leaving])
                 relaxation = Relaxation(kinds, permits, beam)
-                yield Done(number, relaxation, offers, states, counts, first_box, kept, sent)
+                yield Done(number, relaxation, figures, counts, first_box, kept, sent)
+
+
+def _joined(results: list[Done]) -> Done:
+    tables = ((each.figures, each.counts, each.first_box, each.kept, each.sent) for each in results)
+    first = results[0]
+    return Done(first.number, first.relaxation, *map(np.concatenate, zip(*tables, strict=True)))
 
 
 def _figures(done: Done) -> Words:
-    head = [done.number, *astuple(done.relaxation), done.offers, done.states]
-    return np.concatenate([[*head, len(done.kept), len(done.sent)], done.counts, done.first_box])
+    heads = np.tile([done.number, *astuple(done.relaxation)], (len(done.figures), 1))
+    heads[:, 0] += np.arange(len(heads))
+    return np.hstack([heads, done.figures[:, : Tally.LINKS], done.counts, done.first_box]).ravel()
+
+
+def _rows_by_task(done: Done) -> Rows:
+    tasks = np.arange(len(done.figures))
+    owners = [tasks.repeat(done.figures[:, column]) for column in (Tally.KEPT, Tally.SENT)]
+    order = np.argsort(np.concatenate(owners), kind="stable")
+    return np.concatenate([done.kept, done.sent])[order].ravel()

@@ -20,7 +20,7 @@ from ionian.model_check.explore.native.compiling.compiler import (
     shared_loops,
 )
 from ionian.model_check.explore.native.compiling.kernel import Notes
-from ionian.model_check.explore.native.compiling.pages import new_heap
+from ionian.model_check.explore.native.compiling.pages import discard, new_heap
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import Items, List
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
@@ -110,6 +110,7 @@ class Heap:
         memory.nodes, memory.fixed = self.nodes, engine.layout.fixed_words
         memory.capacity, memory.width, memory.permits = capacity, 1, 1
         memory.box_size, memory.catalog_id = Box.SIZE + 2 * capacity, catalog_id
+        self._places_of_catalogs: dict[int, slice] = {}
         self._describe_rows()
         self._describe_tests()
         self.link()
@@ -141,6 +142,14 @@ class Heap:
             case Failure.MANY_MESSAGES:
                 raise NotLocal(f"there are more than {64 * MAX_WORDS:,} different messages")
         raise NotLocal("a box has too many local states")
+
+    def discard_old_copy(self, catalog_id: int) -> None:
+        """A catalog moves as it grows, and its old copies would take more memory than itself."""
+        catalog = self.memory.catalogs[catalog_id]
+        place = slice(catalog.start.address, catalog.start.address + catalog.room)
+        if (old := self._places_of_catalogs.get(catalog_id, place)) != place:
+            discard(self.words[old])
+        self._places_of_catalogs[catalog_id] = place
 
     def new_list(self, items: Sequence[Any] | Words) -> List[Any]:
         """A new list of numbers or records."""

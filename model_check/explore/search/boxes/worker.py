@@ -12,7 +12,7 @@ import numpy as np
 
 from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.search.boxes.kernel.commands import Command
-from ionian.model_check.explore.search.boxes.kernel.records import BoxRow, Link
+from ionian.model_check.explore.search.boxes.kernel.records import BoxRow, Link, Tally
 from ionian.model_check.explore.search.boxes.store import (
     FIRST_CAPACITY,
     BoxEngine,
@@ -49,27 +49,27 @@ EXACT = Relaxation()
 
 @dataclass(frozen=True)
 class Task:
-    """The search of one shared value. The first `earlier` rows are boxes that it already has."""
+    """A batch of tasks, from `number` on. Each is the search of one shared value."""
 
     number: int
     relaxation: Relaxation
     wanted: int
     """The flags of the witnesses that are still looked for."""
-    earlier: int
+    sizes: Words
+    """For each task: how many of its first rows are boxes that it already has, and all its rows."""
     rows: Rows
 
 
 @dataclass(frozen=True)
 class Done:
-    """The result of a task: its new boxes, and those that it sends to other shared values."""
+    """The result of a batch: its new boxes, and those that it sends to other shared values."""
 
     number: int
     relaxation: Relaxation
-    offers: int
-    states: int
-    """Roughly, the sum of the new boxes' sizes."""
+    figures: Words
+    """For each task: the columns of `Tally` before the flags, with its own numbers of rows."""
     counts: Words
-    """For each flag: how many new boxes have it. `first_box` has the first of them."""
+    """For each task and flag: how many new boxes have it. `first_box` has the first of them."""
     first_box: Words
     kept: Rows
     sent: Rows
@@ -120,7 +120,8 @@ class BoxWorker:
             if time.perf_counter() > end:
                 break
         task = self.heap.memory.task
-        boxes = max(0, int(task.boxes.count - task.earlier)) * self._has_begun
+        written = task.kept.count // (BoxRow.SETS + self.heap.nodes)
+        boxes = int(written + max(0, task.boxes.count - task.earlier)) * self._has_begun
         return Report(self.page(), done, boxes, memory.held(), [*self._messages_so_far()])
 
     def first_rows(self) -> Rows:
@@ -169,11 +170,13 @@ class BoxWorker:
             catalog.extend(len(page.words), 1)
             self.heap.vector(catalog)[catalog.count - len(page.words) :] = page.words
             self.heap.run(Command.ADD_PAGES, page.catalog_id, len(page.words))
+            self.heap.discard_old_copy(page.catalog_id)
 
     def page(self) -> Page:
         """What this worker has added to its catalog since the last page."""
         words = self.catalog(self.catalog_id)[self._published :].copy()
         self._published += len(words)
+        self.heap.discard_old_copy(self.catalog_id)
         return Page(self.catalog_id, words)
 
     def _messages_so_far(self) -> set[int]:
@@ -183,17 +186,24 @@ class BoxWorker:
     def _advance(self) -> int:
         task = self.waiting[0]
         if not self._has_begun:
-            self.begin(task.relaxation, task.wanted, task.number, task.earlier)
+            self.begin(task.relaxation, task.wanted, task.number, task.sizes.item(0))
+            batch = self.heap.memory.batch
+            batch.count = task.sizes.size
+            as_array(batch, batch.count)[:] = task.sizes.ravel()
             self._has_begun = True
-        return self.heap.run(Command.WORK, _BOXES_PER_CALL, rows=task.rows)
+        return self.heap.run(Command.WORK, _BOXES_PER_CALL, task.wanted, rows=task.rows)
 
     def _result(self, task: Task) -> Done:
         heap, self._has_begun = self.heap, False
         ended = heap.memory.task
         kept, sent = heap.rows(ended.kept), heap.rows(ended.sent)
-        sent = sent[np.argsort(sent[:, BoxRow.SHARED], kind="stable")]
         links = heap.vector(ended.links).reshape(-1, Link.SIZE)
         recorded = links.astype(np.int32) if self.engine.options.certify else None
-        counts, first_box = as_array(ended.counts, 64).copy(), as_array(ended.first_box, 64).copy()
-        figures = int(ended.offers), int(ended.states), counts, first_box
-        return Done(task.number, task.relaxation, *figures, kept, sent, recorded)
+        tallies = as_array(ended.tallies.start, len(task.sizes) * Tally.SIZE).reshape(
+            -1, Tally.SIZE
+        )
+        figures, flags = tallies[:, : Tally.FLAGS].copy(), tallies[:, Tally.FLAGS :]
+        figures[1:, Tally.KEPT :] -= tallies[:-1, Tally.KEPT : Tally.FLAGS]
+        flags = flags.astype(np.min_scalar_type(flags.max()))  # a round keeps those of all tasks
+        counts, first_box = flags[:, :64], flags[:, 64:]
+        return Done(task.number, task.relaxation, figures, counts, first_box, kept, sent, recorded)

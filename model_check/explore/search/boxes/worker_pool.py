@@ -177,7 +177,16 @@ class WorkerPool:
 
     def _unseen(self, member: _Member) -> list[Page]:
         pages, member.pages_seen = self.pages[member.pages_seen :], len(self.pages)
+        if not self.start_workers and len(self.members) == self._max_threads:
+            self._drop_read_pages()
         return [page for page in pages if page.catalog_id != member.catalog_id]
+
+    def _drop_read_pages(self) -> None:
+        """Each worker has its own copy, and no further worker will need one."""
+        read = min(member.pages_seen for member in self.members)
+        del self.pages[:read]
+        for member in self.members:
+            member.pages_seen -= read
 
     def _note(self, page: Page, done: list[Done]) -> None:
         if len(page.words) and (self.start_workers or self.engine.options.workers > 1):

@@ -47,7 +47,7 @@ def run(
     if command == Command.BEGIN:
         begin(H, first, second, third)
     elif command == Command.WORK:
-        return work(H, rows, first)
+        return work(H, rows, first, second)
     elif command == Command.RELAX:
         relax(H, first, second)
     elif command == Command.ADD_PAGES:

@@ -299,11 +299,32 @@ class Box(Record):
     messages: Bits = inline()
 
 
+class Tally(Record):
+    """The figures of a finished task. `kept`, `sent` and `links` are where its rows end."""
+
+    offers: Word
+    states: Word
+    kept: Word
+    sent: Word
+    links: Word
+    flags: Words = inline(128)
+    """`Task.counts`, and then `Task.first_box`."""
+
+    OFFERS, STATES, KEPT, SENT, LINKS, FLAGS = range(6)
+
+
 class Task(Record):
     """The current task. It begins with zeros, and lies just before `Memory.per_task`."""
 
-    words: Words = inline()
+    # These fields last for a whole batch of tasks.
+    kept: Vector[Words] = inline()
+    links: Vector[Words] = inline()
+    sent: Vector[Words] = inline()
+    tallies: Vector[Packed[Tally]] = inline()
     number: Word
+    first_row: Word
+
+    words: Words = inline()
     earlier: Word
     cursor: Word
     offers: Word
@@ -314,9 +335,6 @@ class Task(Record):
     boxes: Vector[Items[Box]] = inline()
     blocks: Vector[Items[Words]] = inline()
     superblocks: Vector[Items[Words]] = inline()
-    kept: Vector[Words] = inline()
-    links: Vector[Words] = inline()
-    sent: Vector[Words] = inline()
     closures: Memo[Cell[Closure]] = inline()
     tested: Memo[Cell[Word]] = inline()
     candidates: Memo[Cell[Word]] = inline()
@@ -433,6 +451,8 @@ class Memory(Store):
     successors: Words = inline(_LONG)
     offsets: Words = inline(_LONG)
     flags: List[Word] = inline(_LONG)
+    batch: List[Word] = inline(_LONG)
+    """For each task of the batch, two numbers: that of its earlier boxes, and of all its rows."""
     catalogs: Packed[Vector[Words]] = inline(_LONG)
     zeros: List[Word] = inline(_LONG)
     whole: Words = inline(_LONG)

@@ -9,7 +9,7 @@ from __future__ import annotations
 from ionian.model_check.explore.native.compiling.runtime import numbers_in
 from ionian.model_check.explore.native.kernel_types import Array, Int32, Word
 from ionian.model_check.explore.native.records import NULL, copy_items
-from ionian.model_check.explore.search.storing.heap import clear
+from ionian.model_check.explore.search.storing.heap import Words, clear
 
 from .catalog import message_set_of, read_row, write_row
 from .closure import saturate
@@ -17,7 +17,7 @@ from .cover import is_covered, keep, rename_box
 from .joint import list_joint_steps, new_move
 from .message_masks import fill_cover_mask
 from .properties import flags_of
-from .records import MAX_NODES, UNDECIDED, VIOLATION, Box, BoxRow, Link, Memory, Move, Task
+from .records import MAX_NODES, UNDECIDED, VIOLATION, Box, BoxRow, Link, Memory, Move, Tally, Task
 from .steps import turn_to
 from .values import add_bit, orders_of
 
@@ -27,30 +27,52 @@ _MAX_QUESTIONS = 100_000
 
 
 def begin(H: Memory, number: Word, earlier: Word, wanted: Word) -> None:
-    """Begin a task. The first `earlier` rows are boxes that earlier tasks have kept."""
+    """Begin a batch. The first `earlier` rows are boxes that earlier tasks have kept."""
     H.per_task.next = H.per_task.start
-    clear(H.task.words, Task.SIZE)
-    H.task.number, H.task.earlier = number, earlier
+    clear(Words(H, H.task.address), Task.SIZE)
+    H.task.number = number
+    begin_task(H, earlier, wanted)
+
+
+def begin_task(H: Memory, earlier: Word, wanted: Word) -> None:
+    """Forget all but the results of the batch's earlier tasks."""
+    clear(H.task.words, H.per_task.start - H.task.words.address)
+    H.task.earlier = earlier
     H.open, H.shared, H.violated = wanted | VIOLATION | UNDECIDED, NULL, NULL
 
 
-def work(H: Memory, rows: Array[Int32], limit: Word) -> bool:
-    """Continue the task for a limited number of boxes. Returns whether it has finished."""
-    given, earlier = rows.size // (BoxRow.SIZE + H.nodes), H.task.earlier
+def end_task(H: Memory, given: Word) -> None:
+    """Add the task's new boxes and its figures to the results of the batch."""
+    task, size = H.task, BoxRow.SIZE + H.nodes
+    for box in task.boxes.start[task.earlier : task.boxes.count]:
+        write_row(H, task.kept, box)
+    tally = Tally(H, task.tallies.extend(1, Tally.SIZE))
+    tally.offers, tally.states = task.offers, task.states
+    tally.kept, tally.sent = task.kept.count // size, task.sent.count // size
+    tally.links = task.links.count // Link.SIZE
+    copy_items(tally.flags, task.counts, 128)
+    task.number += 1
+    task.first_row += given
+
+
+def work(H: Memory, rows: Array[Int32], limit: Word, wanted: Word) -> bool:
+    """Continue the batch for a limited number of boxes. Returns whether it has finished."""
     enough = H.questions + _MAX_QUESTIONS
     for _ in range(limit):
         if H.questions > enough:
             break
-        at, new = H.task.cursor, max(0, H.task.boxes.count - earlier)
+        given = H.batch[2 * H.task.tallies.count + 1]
+        at, new = H.task.cursor, max(0, H.task.boxes.count - H.task.earlier)
         H.task.cursor += 1
         if H.failure:
             return True
         if H.task.flags & (VIOLATION | UNDECIDED) != 0 or at == given + 2 * new:
-            for box in H.task.boxes.start[earlier : earlier + new]:
-                write_row(H, H.task.kept, box)
-            return True
+            end_task(H, given)
+            if 2 * H.task.tallies.count == H.batch.count:
+                return True
+            begin_task(H, H.batch[2 * H.task.tallies.count], wanted)
         # The cursor passes the rows once, and then the new boxes twice.
-        if at < given:
+        elif at < given:
             enter(H, rows, at)
         elif at < given + new:
             expand(H, at - given, False)
@@ -61,7 +83,7 @@ def work(H: Memory, rows: Array[Int32], limit: Word) -> bool:
 
 def enter(H: Memory, rows: Array[Int32], number: Word) -> None:
     """Take a given row."""
-    read_row(H, rows, number)
+    read_row(H, rows, H.task.first_row + number)
     turn_to(H, H.offer.shared)
     if number < H.task.earlier:
         keep(H, H.offer)

@@ -341,16 +341,31 @@ def shared_image(H: Memory, shared: Shared, order: Word) -> Shared:
 def orders_of(H: Memory, shared: Shared) -> List[Word]:
     """The orders that turn a shared value into its least renaming."""
     if not shared.orders:
-        shared.least, H.listed.count = shared, 0
+        # Only the least renaming is stored. The others would fill most of the heap.
+        least, H.listed.count = shared.hash, 0
         for order in range(H.orders.count):
-            image = shared_image(H, shared, order)
-            if image.hash < shared.least.hash:
-                shared.least, H.listed.count = image, 0
-            if image == shared.least:
+            image = hash_of_image(H, shared, order) if order != 0 else shared.hash
+            if image < least:
+                least, H.listed.count = image, 0
+            if image == least:
                 H.listed.append(order)
-        shared.orders = List[Word](H, H.permanent.new_list(List.HEADER, H.listed.count))
-        copy_items(shared.orders, H.listed, H.listed.count)
+        shared.least, count = shared_image(H, shared, H.listed[0]), 1
+        for order in H.listed[1:]:
+            if shared_image(H, shared, order) == shared.least:
+                H.listed[count] = order
+                count += 1
+        shared.orders = List[Word](H, H.permanent.new_list(List.HEADER, count))
+        copy_items(shared.orders, H.listed, count)
     return shared.orders
+
+
+def hash_of_image(H: Memory, shared: Shared, order: Word) -> Word:
+    """The hash that `shared_image` would have."""
+    ask(H, Question.RENAME, shared.address, 0, order)
+    found = 0
+    for j in range(H.fixed):
+        found = hashed(found, H.renamed[j] & H.shared_mask[j])
+    return hashed(found, 0)
 
 
 def view_of(H: Memory, local: Local, view: Word) -> Local:

@@ -236,8 +236,8 @@ class Truth:
 def cores_in_boxes(search):
     """All states of the boxes, in all renamings, without messages."""
     heap, cores = search.worker_pool.own.begin(EXACT, 0), set()
-    for shared in search.sweep.tasks_of:
-        for row in itertools.chain(*search.sweep.uncovered(shared)):
+    for shared in search.sweep.values:
+        for row in search.sweep.uncovered(shared):
             heap.run(Command.READ_ROW, rows=row)
             box = heap.memory.offer
             cores.update(itertools.product([box.shared], *heap.sets(box)))

@@ -53,7 +53,7 @@ LOSING = {
     ),
     "an exit sends nothing": ("election", task.take_exit, "label[1:]", "label[2:]"),
     "rows with other sets count as sent": ("finish", task.send, "2 + H.nodes", "2"),
-    "rows are not delivered": ("election", sweep.Sweep.round, "done.sent", "done.sent[:0]"),
+    "rows are not delivered": ("election", sweep.Sweep.round, "len(done.sent)", "False"),
     "steps of no node are left out": (
         "no owner",
         joint.list_joint_steps,

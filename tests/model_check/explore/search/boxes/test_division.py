@@ -12,7 +12,7 @@ import pytest
 from ionian import check
 from ionian.cli.main import run
 from ionian.model_check.explore.common.contract import Options, Save, WorkerLost
-from ionian.model_check.explore.search.boxes import journal, search, worker, worker_pool
+from ionian.model_check.explore.search.boxes import frontier, journal, search, worker, worker_pool
 from ionian.model_check.explore.search.boxes.search import BoxSearch
 from ionian.model_check.explore.search.distributed.boxes import BoxPart, explore_boxes
 from ionian.spec.language import IonianError, Scope
@@ -69,6 +69,18 @@ def test_a_search_continues_after_each_stop(protocol, tmp_path, monkeypatch):
             break
     assert stops > 1
     assert found == whole
+
+
+@pytest.mark.parametrize("protocol", [Raft(SCOPE), BROKEN])
+def test_a_saved_search_continues_with_other_batches(protocol, tmp_path, monkeypatch):
+    monkeypatch.setattr(frontier, "LEAST_BATCHES", 1)
+    monkeypatch.setattr(frontier, "OFFERS_PER_BATCH", 0)
+    single = searched(protocol)
+    monkeypatch.setattr(frontier, "OFFERS_PER_BATCH", 10**9)
+    assert searched(protocol, save=Save(tmp_path)) == single
+    monkeypatch.setattr(frontier, "LEAST_BATCHES", 2)
+    monkeypatch.delattr(worker.BoxWorker, "_advance")  # each result must come from the folder
+    assert searched(protocol, save=Save(tmp_path, resume=True)) == single
 
 
 def test_a_folder_with_another_search_or_a_damaged_file(tmp_path, monkeypatch):
