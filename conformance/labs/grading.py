@@ -13,6 +13,8 @@ from ionian.conformance.labs.raft_node import Node
 from ionian.conformance.labs.raft_runs import RaftLabCluster
 from ionian.conformance.labs.raft_spec import LabRaft
 from ionian.conformance.labs.runs import SIZES, LabRuns
+from ionian.conformance.labs.search.paxos import PaxosModel
+from ionian.conformance.labs.search.raft import RaftModel
 from ionian.conformance.labs.solution import Solution
 from ionian.conformance.labs.stages import Stage
 from ionian.conformance.own_raft.cleanup import one_run_at_a_time
@@ -46,9 +48,11 @@ def run_stage(solution: Solution, stage: Stage, seed: int) -> Campaign:
     settings: dict[str, object] = {"stage": stage}
     if stage.lab == "raft":
         settings["make_node"] = reference_to(partial(Node, solution.module.Node))
-        runs = LabRuns(RaftLabCluster, LabRaft, lambda _: {**settings}, {}, {})
+        raft = partial(RaftModel, stage, solution.module.Node)
+        runs = LabRuns(RaftLabCluster, LabRaft, lambda _: {**settings}, {}, {}, model=raft)
     else:
-        runs = LabRuns(PaxosLabCluster, Paxos, lambda _: {**settings}, {}, {})
+        paxos = partial(PaxosModel, stage)
+        runs = LabRuns(PaxosLabCluster, Paxos, lambda _: {**settings}, {}, {}, model=paxos)
     campaign = _LabCampaign(runs)
     campaign.go(range(seed * len(SIZES), (seed + 1) * len(SIZES)))
     return campaign

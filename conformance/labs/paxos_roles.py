@@ -117,6 +117,19 @@ def _run(machine: object, own: object, handler: Any, *arguments: object) -> None
     handler(*arguments)
 
 
+@contextmanager
+def late_fields_kept(machine: Any, own: Any) -> Iterator[None]:
+    """Outside the proof, the machine also keeps the fields that a handler creates."""
+    known = [*vars(own)]
+    if not hasattr(machine, "late_fields"):  # its first event; a crash replaces the machine
+        machine.late_fields = {}
+        if isinstance(machine, paxos.Learner):
+            own.votes = getattr(vars(paxos.Learner)["_student_class"](), "votes", own.votes)
+    vars(own).update(machine.late_fields)
+    yield
+    machine.late_fields = {name: value for name, value in vars(own).items() if name not in known}
+
+
 def _attach(own: Any, machine: object) -> None:
     own._ionian_machine = machine
 

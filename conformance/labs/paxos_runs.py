@@ -8,9 +8,10 @@ from random import Random
 from random import seed as seed_random
 from typing import Any, ClassVar
 
+from ionian.conformance.labs.paxos_roles import late_fields_kept
 from ionian.conformance.labs.runs import LabCluster
-from ionian.conformance.labs.stages import ACCEPTOR, LEARNER, PROOF, PROPOSER, Stage
-from ionian.conformance.labs.value_types import NATURAL, Expected, WrongValue, demand_fields
+from ionian.conformance.labs.stages import ACCEPTOR, LEARNER, PROPOSER, Stage
+from ionian.conformance.labs.value_types import NATURAL, Expected, demand_fields
 from ionian.conformance.oracles.describe import describe_ballot, describe_message, node_names
 from ionian.conformance.oracles.liveness import Stuck, World
 from ionian.conformance.oracles.violation import RefinementViolation
@@ -153,21 +154,12 @@ class PaxosLabCluster(LabCluster, PaxosCluster):
         self._handler, self._own = handler, own
         self._proposed_before = getattr(own, "proposed", None)
         seed_random(self.calls)  # a student may draw the next round
-        known = [*vars(own)]
-        if not hasattr(machine, "late_fields"):  # its first event; a crash replaces the machine
-            machine.late_fields = {}
-            if stage is LEARNER:
-                own.votes = getattr(machine._student_class(), "votes", own.votes)
-        vars(own).update(machine.late_fields)
-        type(machine)._run(machine, own, handler, *given)
-        late = {name: value for name, value in vars(own).items() if name not in known}
-        for name in sorted(late.keys() - machine.late_fields.keys()):
-            if PROOF in self.stages:
-                fix = "the proof needs it to be created in an `__init__(self)`"
-                raise WrongValue(f"self.{name} is a new field of {stage.owner}; {fix}")
+        known, earlier = [*vars(own)], getattr(machine, "late_fields", {})
+        with late_fields_kept(machine, own):
+            type(machine)._run(machine, own, handler, *given)
+        for name in sorted(machine.late_fields.keys() - earlier.keys()):
             if question := nearest_or(name, known, ""):
                 self._similar_field = f"the skeleton has no self.{name} ({question})"
-        machine.late_fields = late
         _CHECKS[stage](own)
 
     # --- Runs
@@ -184,6 +176,10 @@ class PaxosLabCluster(LabCluster, PaxosCluster):
         if number % 3 == 0:
             minority = random.sample(self.ids, (len(self.ids) - 1) // 2 if number else 0)
             self.recover(World(down=tuple(sorted(minority))))
+
+    def expire(self, n: int) -> None:
+        """Each tick is a timeout."""
+        self.tick(n)
 
     def _begin_ballot(self, n: int, value: bytes = b"w") -> None:
         if self.hosts[n].node.proposer.phase is not Phase.IDLE:

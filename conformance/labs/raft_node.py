@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from enum import Enum
 from typing import Any
 
 from ionian.conformance.labs.value_types import NATURAL, Expected, WrongValue, demand_fields, one_of
@@ -18,8 +19,25 @@ KINDS = {
 """The skeleton's classes, and their names in a trace."""
 
 
+_ROLES = ("follower", "candidate", "leader")
+
+
+def _as_pair(entry: Any) -> Any:
+    """An entry may have any class with these two fields, and further fields."""
+    try:
+        return entry.term, entry.command
+    except AttributeError:
+        return entry
+
+
+def _role_name(role: Any) -> Any:
+    if isinstance(role, Enum):
+        return role.value if role.value in _ROLES else role.name.lower()
+    return role
+
+
 def _is_entry(entry: object) -> bool:
-    match entry:
+    match _as_pair(entry):
         case (int(term), str() | None):
             return term > 0
     return False
@@ -38,7 +56,10 @@ _MESSAGE = Expected(f"one of {', '.join(KINDS)}", lambda m: type(m).__name__ in 
 _IN_MESSAGES = {"vote_granted": _FLAG, "success": _FLAG, "entries": _ENTRIES}
 _FIELDS = {
     "current_term": NATURAL,
-    "role": one_of("follower", "candidate", "leader"),
+    "role": Expected(
+        f"{one_of(*_ROLES).words}, or a member of an Enum with such a name",
+        lambda role: _role_name(role) in _ROLES,
+    ),
     "log": _ENTRIES,
     "commit_index": NATURAL,
     "applied": _COMMANDS,
@@ -60,6 +81,16 @@ class Node:
         if has_saved:
             self._call("restore")
         self._read_state()
+
+    def resume(self, student: Any) -> None:
+        """Continue from another state, whose types are checked already."""
+        self.student = student
+        self.term: int = student.current_term
+        self.voted_for: str | None = student.voted_for
+        self.role: str = _role_name(student.role)
+        self.commit_index: int = student.commit_index
+        self.log: Sequence[Sequence[Any]] = [*map(_as_pair, student.log)]
+        self.applied: list[str | None] = student.applied
 
     def tick(self) -> list[Message]:
         """A unit of time passes."""
@@ -98,21 +129,23 @@ class Node:
     def _finish(self) -> list[Message]:
         # The checker explains a commit beyond the log better than an IndexError would.
         self._read_state()
-        if self.log and self.commit_index <= len(self.log):
-            self.student.apply_committed()
+        if self.commit_index <= len(self.log):
+            self._apply_committed()
             self._read_state()
         sent, self.student.outbox = self.student.outbox, []
         return [self._translated(to, m) for to, m in sent]
 
+    def _apply_committed(self) -> None:
+        try:
+            self.student.apply_committed()
+        except Exception:
+            # The first stage does not need this handler, so it may be missing or half written.
+            if self.log:
+                raise
+
     def _read_state(self) -> None:
-        student = self.student
-        demand_fields("self", student, self._fields)
-        self.term: int = student.current_term
-        self.voted_for: str | None = student.voted_for
-        self.role: str = student.role
-        self.commit_index: int = student.commit_index
-        self.log: Sequence[Sequence[Any]] = student.log
-        self.applied: list[str | None] = student.applied
+        demand_fields("self", self.student, self._fields)
+        self.resume(self.student)
 
     def _translated(self, to: object, m: Any) -> Message:
         self._peer.demand("the first argument of self.send", to)
@@ -124,4 +157,7 @@ class Node:
             del types["match_index"]
             shown["match_index"] = 0
         demand_fields(type(m).__name__, m, types)
-        return shown | {name: getattr(m, name) for name in types}
+        shown |= {name: getattr(m, name) for name in types}
+        if kind == "append_entries":
+            shown["entries"] = [*map(_as_pair, m.entries)]
+        return shown

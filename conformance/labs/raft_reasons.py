@@ -40,12 +40,12 @@ class State(NamedTuple):
     voted_for: str | None
     role: str
     commit_index: int
-    log_terms: list[int]
+    log_terms: tuple[int, ...]
 
     @classmethod
     def of(cls, node: Node) -> State:
         """The present state."""
-        terms = [term for term, _ in node.log]
+        terms = tuple(term for term, _ in node.log)
         return cls(node.term, node.voted_for, node.role, node.commit_index, terms)
 
 
@@ -69,7 +69,8 @@ def skipped_rule(before: State, m: Any, after: State, sent: Sequence[Any]) -> Re
         why = f"{name} granted its vote to n{m.sender}, but its voted_for is {after.voted_for}"
         return Reason(why, VOTE_ONCE.cited)
     if acks and m.shown.kind == "append_entries":
-        return _of_an_acknowledgement(before.log_terms, m, after.log_terms, acks[0].match_index)
+        old, new = [*before.log_terms], [*after.log_terms]
+        return _of_an_acknowledgement(old, m, new, acks[0].match_index)
     has_rejected = any(not getattr(reply, "success", True) for reply in sent)
     if has_rejected and after.commit_index > before.commit_index:
         why = f"{name} rejected this AppendEntries, but committed entry {after.commit_index}"

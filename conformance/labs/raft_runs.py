@@ -23,7 +23,7 @@ from ionian.conformance.own_raft.values import unpacked
 from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
 from ionian.impl.host import events
 from ionian.model_check.traces.ionian.lines import MESSAGES
-from ionian.spec.rules.raft import COMMIT_OWN_TERM
+from ionian.spec.rules.raft import COMMIT_OWN_TERM, CONSISTENCY_CHECK
 
 ELECTS = "A majority of nodes that can talk elects a leader (Raft, section 5.2)."
 KEEPS_ITS_LEADER = (
@@ -44,7 +44,7 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
     """Commands arrive from the second stage on, and nodes crash from the third on."""
 
     checker_class = LabChecker
-    _omission = _stale_match = ""
+    _omission = _stale_match = _unchecked = ""
 
     def propose(self, n: int, command: bytes | None = None) -> bool:
         """A client's command arrives."""
@@ -78,6 +78,9 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
                 self._note_stale_match(event.host)
         if node and isinstance(event, events.Deliver):
             self._omission = omission(before, event.message, node) or self._omission
+            skipped = skipped_rule(before, event.message, State.of(node), self.produced)
+            if skipped and skipped.rule == CONSISTENCY_CHECK.cited:
+                self._unchecked = f"earlier, in on_append_entries, {skipped.why}"
 
     def _note_stale_match(self, n: int) -> None:
         node = self.hosts[n].own
@@ -91,23 +94,17 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
     # --- Runs
 
     def exercise(self, number: int, random: Random) -> None:
-        """Make the events of a run."""
+        """The scripts need more nodes or longer logs than the search has."""
         minority = tuple(sorted(random.sample(self.ids, (len(self.ids) - 1) // 2)))
         if number == 0:
             self.recover(World())
-        elif number == 1:
-            self._figure_8()
         elif number == 2:
             self._late_replies()
             minority = ()  # the slow follower must be repaired too
         elif number == 3:
             self._late_votes()
-        elif number == 4 and len(self.ids) == 3:
-            self._longer_but_older_log()
-        elif number == 5:
-            self._stale_tail()
         elif number == 7:
-            self._stale_tail(further=_LONG_BATCH)
+            self._stale_tail()
         elif number % 8 == 0:
             RandomEvents(self, random).events(200)
         else:
@@ -115,6 +112,11 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
                 self._random_term(random)
         if number < 3 or number % 3 == 0:
             self.recover(World(down=() if number % 2 else minority, brief=True))
+
+    def expire(self, n: int) -> None:
+        """The node's clock ticks until a handler runs."""
+        self.tick(n)
+        self.tick_until(n, lambda: self.handler_of(n))
 
     def _campaign(self, n: int) -> None:
         if self.role(n) == "leader":  # it must first hear of a later term
@@ -145,20 +147,6 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
             self.tick(n)
             self._exchange(n, peers, are_heard)
 
-    def _figure_8(self) -> None:
-        """Parts (a) to (d): an old entry reaches a majority, and is then overwritten."""
-        first, *middle, last = self.ids
-        holders = middle[: len(self.ids) // 2 - 1]
-        for leader, reached in ((first, holders), (last, [])):
-            self._elect(leader, middle)
-            self.propose(leader)
-            self._lead(leader, reached, 2)
-            self.reboot(leader)
-        for leader in (first, last):
-            self._elect(leader, middle)
-            self._lead(leader, middle, 3)
-            self.reboot(leader)
-
     def _late_replies(self) -> None:
         """The replies to a leader arrive in its next term, when its entries were replaced."""
         first, slow, *rest = self.ids
@@ -186,23 +174,14 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
             for peer in peers:
                 self._repeat_all(peer, n)
 
-    def _longer_but_older_log(self) -> None:
-        """Two of three nodes remain, so the longer log must vote for the one with a later term."""
-        older, voter, newer = self.ids
-        for leader, commands in ((older, 3), (newer, 1)):
-            self._elect(leader, [voter])
-            self.propose_many(leader, commands)
-        self._elect(older, [newer])  # it cannot win, but it deposes the leader
-        self.recover(World(down=(voter,), brief=True))
-
-    def _stale_tail(self, further: int = 0) -> None:
+    def _stale_tail(self) -> None:
         """A request with a high commit index ends before the entries that a follower must lose.
 
-        A leader that sends longer batches needs `further` common entries for that.
+        The search's logs are too short for that if the leader sends longer batches.
         """
         stale, *rest = self.ids
         self._commit_among(stale, rest)
-        for _ in range(further // 2):
+        for _ in range(_LONG_BATCH // 2):
             self.propose_many(stale, 2)
             self._lead(stale, rest, 1)
         self.propose_many(stale, 2)
@@ -210,7 +189,7 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
             self._commit_among(leader, self.others(stale, leader))
         waiting = self.links[leader, stale]
         self._lead(leader, [stale], 1)
-        for _ in range(8 + further):  # the copies of a rejection make the leader back off too far
+        for _ in range(8 + _LONG_BATCH):  # repeated rejections make the leader back off too far
             self.redeliver(stale, leader, max(0, len(self.history[stale, leader]) - 1))
         earlier = len(waiting)
         self.tick(leader)
@@ -307,7 +286,9 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
 
     def remark(self, rule: str) -> str:
         """What a node has left undone earlier in the run."""
-        return self._omission if rule in (ELECTS, KEEPS_ITS_LEADER) else self._stale_match
+        if rule in (ELECTS, KEEPS_ITS_LEADER):
+            return self._omission
+        return self._stale_match or self._unchecked
 
     def state_of(self, n: int) -> dict[str, str]:
         """The fields of Figure 2. A log is shown by its terms."""
@@ -333,10 +314,13 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
 
     def describe(self, message: Any) -> str:
         """A message, without the fields that are 0 or empty."""
-        own = unpacked(message.data)["own"]
-        fields = {name: getattr(own, name) for name in ("term", *MESSAGES[message.shown.kind])}
+        sent = unpacked(message.data)
+        own = sent["own"]
+        names = (*getattr(own, "__match_args__", ()), *getattr(own, "__dict__", ()))
+        names = ("term", *MESSAGES[message.shown.kind], *names)
+        fields = {name: getattr(own, name, None) for name in names}
         shown = [
-            f"{name}={_terms(value) if name == 'entries' else value}"
+            f"{name}={_terms(sent[name]) if name == 'entries' and name in sent else value}"
             for name, value in fields.items()
             if value or value is False or name == "term"
         ]
@@ -344,4 +328,4 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
 
 
 def _terms(entries: Sequence[Any]) -> str:
-    return shown_log([entry[0] if isinstance(entry, tuple | list) else "?" for entry in entries])
+    return shown_log([term for term, _ in entries])

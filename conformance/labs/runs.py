@@ -5,23 +5,31 @@ from __future__ import annotations
 from abc import ABC, abstractmethod
 from collections import Counter
 from collections.abc import Callable, Iterator
-from dataclasses import replace
-from itertools import count
+from dataclasses import dataclass, field, replace
+from functools import partial
+from itertools import chain
+from operator import methodcaller
+from ionian.conformance.labs.search.snapshots import Uncopyable
 from random import Random
 from typing import Any, ClassVar
 
+from ionian.conformance.labs.search.frontier import ProposedRun, Search
+from ionian.conformance.labs.search.steps import NODES, Local, Model
 from ionian.conformance.labs.stages import Stage
+from ionian.conformance.oracles.liveness import World
 from ionian.conformance.own_raft.output import Transcript
 from ionian.conformance.scenarios.cluster import ScriptedCluster
-from ionian.conformance.scenarios.execution import execute
+from ionian.conformance.scenarios.execution import Scenario, execute
 from ionian.conformance.scenarios.outcome import Outcome
 from ionian.conformance.scenarios.runs import Planned, Runs
 
 SIZES = (3, 5, 4)
 """Only an even number of nodes shows that half of them are no majority."""
 POSTPONED = "runs that ended at a rule of a later stage"
-"""Counted in `Outcome.covered`."""
-_EVENTS = {3: 6_000, 5: 5_000, 4: 2_000}
+SEARCHED = "states of the search"
+"""Both are counted in `Outcome.covered`."""
+_EFFORT = {"raft": 160_000, "paxos": 50_000}
+_EVENTS = {3: 3_000, 5: 5_000, 4: 2_000}
 _FEWEST_RUNS = 8
 """For each size. Beyond them, a solution that sends more messages gets fewer runs."""
 
@@ -50,6 +58,10 @@ class LabCluster(ScriptedCluster, ABC):
         """Make the events of a run. The first runs are the simplest."""
 
     @abstractmethod
+    def expire(self, n: int) -> None:
+        """The node has its next timeout."""
+
+    @abstractmethod
     def state_of(self, n: int) -> dict[str, str]:
         """The fields of a node by the skeleton's names; none while it is down."""
 
@@ -65,6 +77,28 @@ class LabCluster(ScriptedCluster, ABC):
     def remark(self, rule: str) -> str:
         """A fact of this run that helps with a broken rule, or "". It changes no verdict."""
 
+    def follow(self, run: ProposedRun) -> None:
+        """Make the events of a run of the search, as far as these nodes send its messages."""
+        real: dict[object, Any] = {}
+        for step in run.steps:
+            earlier = len(self.sent)
+            if step.event is Local.TIMEOUT:
+                self.expire(step.node)
+            elif step.event is Local.RESTART:
+                self.reboot(step.node)
+            elif isinstance(step.event, bytes):
+                self.propose(step.node, step.event)
+            elif m := real.get(step.event):
+                self.redeliver(m.sender, m.receiver, self.history[m.sender, m.receiver].index(m))
+            for n in self.ids:
+                expected = [m for m in step.sent if m.receiver == n]
+                sent = [m for m in self.sent[earlier:] if m.receiver == n]
+                real.update(zip(expected, sent, strict=False))
+        if run.cut_off is not None:
+            for n in self.ids:  # a delayed message could end the situation
+                self.mute(n)
+            self.recover(World(down=(run.cut_off,), brief=True))
+
     def repeat_old_messages(self, n: int, random: Random) -> None:
         """Copies of some earlier messages arrive at a node, mostly of recent ones."""
         for sender in random.choices(self.ids, k=len(self.ids)):
@@ -73,24 +107,47 @@ class LabCluster(ScriptedCluster, ABC):
                 self.redeliver(sender, n, sent - 1 - age)
 
 
+@dataclass(frozen=True)
 class LabRuns(Runs):
     """The runs of a stage. They count events, so each machine gives the same grade."""
+
+    model: Callable[[], Model[Any]] | None = field(default=None, kw_only=True)
 
     def outcomes(
         self, seed: int, nodes: int, make: Callable[[Planned], Outcome | None]
     ) -> Iterator[Outcome]:
         """The outcome of each run, up to the first that fails."""
-        events = 0
-        for number in count():
-            outcome = self._run(number, nodes, Random(f"run {number} of {seed}"))
+        searched = self._searched() if nodes == len(NODES) else ()
+        for outcome in chain(self._sampled(seed, nodes), searched):
             yield outcome
-            events += outcome.events
-            if outcome.failure or (number + 1 >= _FEWEST_RUNS and events >= _EVENTS[nodes]):
+            if outcome.failure:
                 return
 
-    def _run(self, number: int, nodes: int, random: Random) -> Outcome:
+    def _sampled(self, seed: int, nodes: int) -> Iterator[Outcome]:
+        events = number = 0
+        while number < _FEWEST_RUNS or events < _EVENTS[nodes]:
+            random = Random(f"run {number} of {seed}")
+            outcome = self._run(nodes, random, methodcaller("exercise", number, random))
+            yield outcome
+            events += outcome.events
+            number += 1
+
+    def _searched(self) -> Iterator[Outcome]:
+        """These runs are the same for all seeds."""
+        if self.model is None:
+            return
+        model, random = self.model(), Random(0)
+        try:
+            search = Search(model.start(), _EFFORT[model.stages[0].lab])
+        except Uncopyable:
+            return  # the report says that the nodes cannot be copied
+        for run in search.proposals():
+            yield self._run(len(NODES), random, partial(LabCluster.follow, run=run))
+        yield Outcome(0, 0, runs=0, covered=Counter({SEARCHED: len(search.states)}))
+
+    def _run(self, nodes: int, random: Random, scenario: Scenario) -> Outcome:
         start = self._start(nodes, random.randrange(1000), self.draw_settings(random))
-        outcome = execute(start, lambda cluster: cluster.exercise(number, random), Counter())
+        outcome = execute(start, scenario, Counter())
         if outcome.failure and isinstance(outcome.failure.error, LaterRule):
             return replace(outcome, failure=None, covered=Counter([POSTPONED]))
         return outcome

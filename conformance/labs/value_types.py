@@ -8,6 +8,8 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from typing import Any, NamedTuple
 
+_MISSING = object()
+
 
 class WrongValue(Exception):
     """A value does not have the type that the skeleton declares."""
@@ -40,6 +42,8 @@ def one_of(*values: object) -> Expected:
 def demand_fields(owner: str, record: object, fields: Mapping[str, Expected]) -> None:
     """Raises WrongValue."""
     for name, expected in fields.items():
-        if not hasattr(record, name):
+        value = getattr(record, name, _MISSING)
+        if value is _MISSING:
             raise WrongValue(f"{owner}.{name} is missing, but the grader reads it")
-        expected.demand(f"{owner}.{name}", getattr(record, name))
+        if not expected.fits(value):  # most values fit, and need no name
+            expected.demand(f"{owner}.{name}", value)
