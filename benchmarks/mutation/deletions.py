@@ -6,6 +6,7 @@ import ast
 import gc
 from collections import Counter
 from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from types import CodeType, FunctionType
@@ -71,6 +72,12 @@ class Deletion:
 
     def code(self) -> CodeType:
         """The changed function."""
+        with self.applied():
+            return self.function.compiled(self.function.tree)
+
+    @contextmanager
+    def applied(self) -> Iterator[None]:
+        """In this context, the function's tree has the change."""
         whole = getattr(self.owner, self.part)
         if isinstance(self.owner, ast.BoolOp):
             # A BoolOp needs two operands, so a single one follows the neutral element.
@@ -84,7 +91,7 @@ class Deletion:
             rest = [nothing if statement is self.deleted else statement for statement in whole]
         setattr(self.owner, self.part, rest)
         try:
-            return self.function.compiled(self.function.tree)
+            yield
         finally:
             setattr(self.owner, self.part, whole)
 
@@ -95,10 +102,11 @@ def loaded_functions() -> dict[Place, FunctionType]:
     return {Place.of(f.__code__): f for f in gc.get_objects() if type(f) is FunctionType}
 
 
-def deletions_of(file: Path) -> Iterator[Deletion]:
+def deletions_of(file: Path, module: ast.Module | None = None) -> Iterator[Deletion]:
     """The mutants of a file. `file` must be the path from which it is imported."""
     seen = Counter[str]()
-    for name, tree in _functions(ast.parse(file.read_text(encoding="utf-8")).body):
+    module = module or ast.parse(file.read_text(encoding="utf-8"))
+    for name, tree in _functions(module.body):
         function = Function(file, name, tree)
         for owner, part, deleted in _deletable(tree):
             word = f"{type(owner.op).__name__.lower()} " if isinstance(owner, ast.BoolOp) else ""

@@ -156,6 +156,11 @@ def has_added_fields() -> bool:
     return hasattr(_BASE, "_added")
 
 
+def added_fields_of(role: str) -> tuple[str, ...]:
+    """Those of an installed class, such as `Proposer`."""
+    return getattr(getattr(paxos, role, None), "_added", ())
+
+
 _ADAPTERS: dict[str, dict[str, object]] = {
     "Acceptor": {"_handle": _acceptor_handles},
     "Proposer": {"_handle": _proposer_handles, "_phase_1a": _start_ballot},

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from functools import partial
 from random import Random
 from random import seed as seed_random
 from typing import Any, ClassVar
 
+from ionian.conformance.counterexamples.reason import reason_of
 from ionian.conformance.labs.paxos_roles import late_fields_kept
 from ionian.conformance.labs.runs import LabCluster
 from ionian.conformance.labs.stages import ACCEPTOR, LEARNER, PROPOSER, Stage
@@ -122,7 +124,7 @@ class PaxosLabCluster(LabCluster, PaxosCluster):
 
     def _handle(self, event: events.Event) -> None:
         n, host = event.host, self.hosts[event.host]
-        self._handler = None
+        self._handler = self._own = None
         for stage in _CHECKS if host.node is not None else ():
             machine = getattr(host.node, stage.name)
             machine._run = partial(self._run, stage, machine)
@@ -138,6 +140,8 @@ class PaxosLabCluster(LabCluster, PaxosCluster):
             super()._observe(event)
         except RefinementViolation as violation:
             violation.reason = self._vote_above_promise(event.host) or violation.reason
+            if isinstance(event, events.Deliver) and isinstance(event.message, Accepted):
+                violation.reason = violation.reason or Reason(reason_of(violation), LEARNS)
             raise
 
     def _vote_above_promise(self, n: int) -> Reason | None:
@@ -158,6 +162,7 @@ class PaxosLabCluster(LabCluster, PaxosCluster):
         with late_fields_kept(machine, own):
             type(machine)._run(machine, own, handler, *given)
         for name in sorted(machine.late_fields.keys() - earlier.keys()):
+            self._settings.get("late_fields", set()).add(name)
             if question := nearest_or(name, known, ""):
                 self._similar_field = f"the skeleton has no self.{name} ({question})"
         _CHECKS[stage](own)
@@ -268,6 +273,10 @@ class PaxosLabCluster(LabCluster, PaxosCluster):
     def remark(self, rule: str) -> str:
         """The value that the proposer had to keep or adopt, or a field that may be misspelled."""
         is_false = "b'' is a value, but it is false in an `if`; compare with None"
+        prepares = Counter(m for m in self.sent if type(m) is Prepare)
+        reused = [_shown(m.ballot) for m, times in prepares.items() if times > 1]
+        if rule == cited(ONE_VALUE) and reused:
+            return f"the Prepare of {reused[0]} was sent twice; `start_ballot` needs a new ballot"
         if rule == cited(ONE_VALUE) and self._proposed_before == b"":
             return f"the first proposal {is_false}"
         if rule == cited(ADOPT_THE_VALUE):
@@ -291,6 +300,10 @@ class PaxosLabCluster(LabCluster, PaxosCluster):
         if LEARNER in self.stages:
             fields["chosen"] = node.learner.chosen
         return {name: _shown(value) for name, value in fields.items()}
+
+    def object_of(self, n: int) -> object:
+        """Each event has a new one."""
+        return self._own
 
     def handler_of(self, n: int) -> object:
         """The student's method that has handled the last event, or None."""

@@ -95,6 +95,19 @@ def omission(before: State, m: Any, node: Node) -> str:
     return ""
 
 
+def skipped_part(before: State, m: Any, after: State, sent: Sequence[Any]) -> str:
+    """What a follower has left undone for a request that it has acknowledged."""
+    if m.shown.kind != "append_entries" or not any(getattr(r, "success", False) for r in sent):
+        return ""
+    if reason := skipped_rule(before, m, after, sent):
+        return f"in on_append_entries, {reason.why}"
+    due = min(m.leader_commit, m.prev_log_index + len(m.entries.terms))
+    if after.commit_index < due:
+        heard = f"n{m.receiver} acknowledged a request that commits entry {due}"
+        return f"in on_append_entries, {heard}, but its commit_index stayed {after.commit_index}"
+    return ""
+
+
 def shown_log(terms: Sequence[object]) -> str:
     """Such as `[t1 t3]`."""
     return f"[{' '.join(abridged([f't{term}' for term in terms], _SHOWN_ENTRIES))}]"

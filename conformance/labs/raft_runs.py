@@ -11,6 +11,7 @@ from ionian.conformance.labs.raft_reasons import (
     State,
     omission,
     shown_log,
+    skipped_part,
     skipped_rule,
 )
 from ionian.conformance.labs.runs import LabCluster, LaterRule
@@ -23,7 +24,7 @@ from ionian.conformance.own_raft.values import unpacked
 from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
 from ionian.impl.host import events
 from ionian.model_check.traces.ionian.lines import MESSAGES
-from ionian.spec.rules.raft import COMMIT_OWN_TERM, CONSISTENCY_CHECK
+from ionian.spec.rules.raft import COMMIT_OWN_TERM
 
 ELECTS = "A majority of nodes that can talk elects a leader (Raft, section 5.2)."
 KEEPS_ITS_LEADER = (
@@ -78,9 +79,8 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
                 self._note_stale_match(event.host)
         if node and isinstance(event, events.Deliver):
             self._omission = omission(before, event.message, node) or self._omission
-            skipped = skipped_rule(before, event.message, State.of(node), self.produced)
-            if skipped and skipped.rule == CONSISTENCY_CHECK.cited:
-                self._unchecked = f"earlier, in on_append_entries, {skipped.why}"
+            step = before, event.message, State.of(node), self.produced
+            self._unchecked = skipped_part(*step) or self._unchecked
 
     def _note_stale_match(self, n: int) -> None:
         node = self.hosts[n].own
@@ -288,7 +288,7 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
         """What a node has left undone earlier in the run."""
         if rule in (ELECTS, KEEPS_ITS_LEADER):
             return self._omission
-        return self._stale_match or self._unchecked
+        return self._stale_match or (self._unchecked if rule == COMMITS else "")
 
     def state_of(self, n: int) -> dict[str, str]:
         """The fields of Figure 2. A log is shown by its terms."""
@@ -307,6 +307,10 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
         elif node.role == "leader":
             fields |= {k: getattr(node.student, k, None) for k in ("next_index", "match_index")}
         return {name: str(value).replace("'", "") for name, value in fields.items()}
+
+    def object_of(self, n: int) -> object:
+        """The student's node."""
+        return self.hosts[n].own.student
 
     def handler_of(self, n: int) -> object:
         """The student's method that has handled the node's last event, or None."""

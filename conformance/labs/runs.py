@@ -6,14 +6,13 @@ from abc import ABC, abstractmethod
 from collections import Counter
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
-from functools import partial
 from itertools import chain
 from operator import methodcaller
-from ionian.conformance.labs.search.snapshots import Uncopyable
 from random import Random
 from typing import Any, ClassVar
 
 from ionian.conformance.labs.search.frontier import ProposedRun, Search
+from ionian.conformance.labs.search.snapshots import Uncopyable
 from ionian.conformance.labs.search.steps import NODES, Local, Model
 from ionian.conformance.labs.stages import Stage
 from ionian.conformance.oracles.liveness import World
@@ -41,7 +40,7 @@ class LaterRule(Exception):
 class LabCluster(ScriptedCluster, ABC):
     """A cluster of a student's nodes. It has only the events of the stage in its settings."""
 
-    needed: ClassVar[Any] = ("make_node", "stage")
+    needed: ClassVar[Any] = ("make_node", "stage", "late_fields")
     cost = 100
     transcript: Transcript
 
@@ -64,6 +63,10 @@ class LabCluster(ScriptedCluster, ABC):
     @abstractmethod
     def state_of(self, n: int) -> dict[str, str]:
         """The fields of a node by the skeleton's names; none while it is down."""
+
+    @abstractmethod
+    def object_of(self, n: int) -> object:
+        """The student's object whose handler runs now at a node."""
 
     @abstractmethod
     def handler_of(self, n: int) -> object:
@@ -117,7 +120,8 @@ class LabRuns(Runs):
         self, seed: int, nodes: int, make: Callable[[Planned], Outcome | None]
     ) -> Iterator[Outcome]:
         """The outcome of each run, up to the first that fails."""
-        searched = self._searched() if nodes == len(NODES) else ()
+        # The search comes last, because the other runs find most mistakes sooner.
+        searched = self._searched() if nodes == SIZES[-1] else ()
         for outcome in chain(self._sampled(seed, nodes), searched):
             yield outcome
             if outcome.failure:
@@ -142,7 +146,7 @@ class LabRuns(Runs):
         except Uncopyable:
             return  # the report says that the nodes cannot be copied
         for run in search.proposals():
-            yield self._run(len(NODES), random, partial(LabCluster.follow, run=run))
+            yield self._run(len(NODES), random, methodcaller("follow", run))
         yield Outcome(0, 0, runs=0, covered=Counter({SEARCHED: len(search.states)}))
 
     def _run(self, nodes: int, random: Random, scenario: Scenario) -> Outcome:

@@ -4,16 +4,20 @@ from __future__ import annotations
 
 import ast
 import inspect
+import re
+import reprlib
 import sys
 import traceback
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from contextlib import contextmanager
 from pathlib import Path
-from types import ModuleType
+from types import FrameType, FunctionType, ModuleType
 
+from ionian.conformance.labs.helper_modules import HelperModules
 from ionian.conformance.labs.stages import FIRST_STAGES, Stage
 from ionian.conformance.own_raft.limits import limits_refused
 from ionian.conformance.own_raft.output import NodeOutput, Transcript
+from ionian.model_check.shared.words.wording import listed
 from ionian.spec.language.errors import IonianError, short_path, shown_place
 from ionian.spec.language.source import read_text
 
@@ -28,6 +32,10 @@ class Solution:
         self.name = short_path(self.file)
         self.module = ModuleType(_MODULE)
         self.module.__file__ = self.file
+        self._helpers = HelperModules(path.absolute().parent)
+        self.late_fields: set[str] = set()
+        """The fields of Paxos roles that a handler has created in some run."""
+        self._first_values: dict[str, str] = {}
         try:
             path.read_bytes()
             self.tree = ast.parse(read_text(self.file), self.file)
@@ -37,15 +45,19 @@ class Solution:
             raise IonianError(f"{self.name} cannot be read: {error.strerror}; {fix}") from None
         except SyntaxError as error:
             raise IonianError(f"{self.name}:{error.lineno or 1}: {error.msg}") from None
+        except (ValueError, RecursionError) as error:
+            raise IonianError(f"{self.name} is not a Python program: {error}") from None
 
     @contextmanager
     def imported(self) -> Iterator[None]:
         """Dataclasses and pickle look the module up by its name. Raises IonianError."""
         sys.modules[_MODULE] = self.module
         try:
-            with self.errors_reported():
-                exec(self._code, vars(self.module))
-            yield
+            with self._helpers.importable():
+                with self.errors_reported():
+                    exec(self._code, vars(self.module))
+                self._first_values = self._shared_values()
+                yield
         finally:
             del sys.modules[_MODULE]
 
@@ -56,14 +68,66 @@ class Solution:
             try:
                 yield
             except Exception as error:
-                frames = self.frames_of(error)
-                place = f"{self.name}:{frames[-1].lineno}" if frames else self.name
-                raise IonianError(f"{place}: {type(error).__name__}: {error}") from None
+                raise self.described(error) from None
 
-    def frames_of(self, error: Exception) -> list[traceback.FrameSummary]:
+    def described(self, error: BaseException) -> IonianError:
+        """An error of the student's code, with its line."""
+        frames = self.frames_of(error)
+        place = shown_place(frames[-1].filename, frames[-1].lineno or 1) if frames else self.name
+        return IonianError(f"{place}: {type(error).__name__}: {error}")
+
+    @property
+    def files(self) -> list[str]:
+        """This file, and the student's other files that it has imported."""
+        helpers = (getattr(each, "__file__", None) for each in self._helpers.modules().values())
+        return [self.file, *filter(None, helpers)]
+
+    def frames_of(self, error: BaseException) -> list[traceback.FrameSummary]:
         """The student's part of a traceback."""
-        frames = traceback.extract_tb(error.__traceback__)
-        return [frame for frame in frames if frame.filename == self.file]
+        frames, files = traceback.extract_tb(error.__traceback__), self.files
+        return [frame for frame in frames if frame.filename in files]
+
+    def place_in(self, innermost: FrameType) -> str:
+        """The student's line that a stack is executing."""
+        files = self.files
+        for frame, line in traceback.walk_stack(innermost):
+            if frame.f_code.co_filename in files:
+                return shown_place(frame.f_code.co_filename, line or frame.f_code.co_firstlineno)
+        return self.name
+
+    def uses_of(self, fields: Collection[str], access: type[ast.expr_context]) -> dict[str, str]:
+        """The first line that reads, or writes, each of some fields."""
+        found: dict[str, str] = {}
+        for file in (file for file in self.files if file.endswith(".py")):
+            tree = ast.parse(read_text(file))
+            uses = [node for node in ast.walk(tree) if isinstance(node, ast.Attribute)]
+            for use in sorted(uses, key=lambda use: use.lineno):
+                if use.attr in fields and isinstance(use.ctx, access):
+                    found.setdefault(use.attr, shown_place(file, use.lineno))
+        return found
+
+    def shared_state(self) -> str:
+        """A sentence about the values outside the nodes that the runs have changed, or ""."""
+        now = self._shared_values()
+        changed = [name for name in now if now[name] != self._first_values.get(name)]
+        fix = "create a node's own state in the body of `__init__`"
+        return f"all nodes share {listed(changed)}, which they change; {fix}" if changed else ""
+
+    def _shared_values(self) -> dict[str, str]:
+        found: dict[str, object] = {}
+        for module in (self.module, *self._helpers.modules().values()):
+            for name, value in vars(module).items():
+                found[f"`{name}`"] = value
+                if isinstance(value, type) and value.__module__ == module.__name__:
+                    found |= {f"`{name}.{field}`": each for field, each in vars(value).items()}
+        for name, value in [*found.items()]:
+            if isinstance(value, FunctionType):
+                found[f"a default argument of {name}"] = [value.__defaults__]
+        return {
+            name: reprlib.repr(value)
+            for name, value in found.items()
+            if isinstance(value, list | dict | set | int) and not re.fullmatch("`.*__`", name)
+        }
 
     def demand_handlers(self, stage: Stage) -> None:
         """Raise IonianError for the first handler that a stage needs, and that is not written."""

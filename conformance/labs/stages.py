@@ -46,13 +46,17 @@ PAGES = {"raft": "proofs/labs/raft.md", "paxos": "proofs/labs/paxos.md"}
 SKELETONS = {"raft": "examples/labs/my_raft.py", "paxos": "examples/labs/my_paxos.py"}
 
 
+def stages_of(lab: str) -> list[Stage]:
+    """In the order in which a student takes them."""
+    return [stage for stage in STAGES if stage.lab == lab]
+
+
 def stage_named(name: str) -> Stage:
     """Raises IonianError."""
     for stage in STAGES:
         if stage.name == name:
             return stage
     choices = [
-        f"{lab} has {', '.join(each.name for each in STAGES if each.lab == lab)}"
-        for lab in FIRST_STAGES
+        f"{lab} has {', '.join(each.name for each in stages_of(lab))}" for lab in FIRST_STAGES
     ]
     raise IonianError(f"there is no stage {name!r}; {'; '.join(choices)}")

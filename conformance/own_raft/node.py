@@ -33,6 +33,11 @@ class Disk(shelve.Shelf[Any]):
         self._place: tempfile.TemporaryDirectory[str] | None = None
         super().__init__(self._values)
 
+    def __getitem__(self, key: str) -> Any:
+        if key not in self:
+            raise KeyError(key)  # a shelf would show the key as bytes
+        return super().__getitem__(key)
+
     @property
     def folder(self) -> Path:
         """A folder that survives crashes, too, for nodes that write files."""

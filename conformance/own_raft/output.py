@@ -6,7 +6,7 @@ import gc
 import logging
 import sys
 from collections import deque
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from threading import local
 from typing import TextIO
@@ -31,6 +31,12 @@ _present = _Present()
 def present_event() -> int | None:
     """The number of the event in which a node runs now; None between events."""
     return None if _present.output is None else _present.events
+
+
+def event_of_this_thread() -> Callable[[], int | None]:
+    """A function that gives another thread the `present_event` of this one."""
+    fields = vars(_present)
+    return lambda: fields.get("events") if fields.get("output") else None
 
 
 class Transcript(deque[str]):

@@ -17,7 +17,16 @@ from ionian.impl.paxos import Config
 _LARGEST = 8
 """No term or index of the search is larger, and no log is longer."""
 _LOCKS = (type(threading.Lock()), type(threading.RLock()))
-_SHARED = (type, FunctionType, ModuleType, GeneratorType, io.IOBase, logging.Logger, Config, *_LOCKS)
+_SHARED = (
+    type,
+    FunctionType,
+    ModuleType,
+    GeneratorType,
+    io.IOBase,
+    logging.Logger,
+    Config,
+    *_LOCKS,
+)
 """All copies use the same object, because it never changes, or because pickle refuses it."""
 
 

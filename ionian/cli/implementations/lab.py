@@ -2,22 +2,41 @@
 
 from __future__ import annotations
 
+import os
 from pathlib import Path
 
 import click
 
+from ionian.cli.shared.error_message import report_error
+from ionian.cli.shared.files import html_option, json_option, output_option, write_json
 from ionian.cli.shared.help_with_pages import GroupedCommandWithPages
+from ionian.cli.shared.search_options import workers_option
+from ionian.cli.shared.seconds import Seconds
+from ionian.cli.shared.short_help import CommandGroup
 from ionian.conformance.labs.solution import Solution
 from ionian.conformance.labs.stages import FIRST_STAGES, PAGES, SKELETONS, STAGES, stage_named
+from ionian.model_check.shared.process.files import write_file
+from ionian.model_check.shared.process.progress import live_line
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.page_paths import with_paths
 from ionian.platforms.shell import quoted
+from ionian.report.labs.class_table import as_csv, as_json, print_grades
 from ionian.report.labs.grade import Request, grade
+from ionian.report.labs.submissions import grade_all, submissions_in
 from ionian.report.shared.printing import console, print_next
 from ionian.spec.language.errors import IonianError
 
+_seed_option = click.option(
+    "--seed",
+    type=click.IntRange(min=0),
+    default=0,
+    show_default=True,
+    metavar="N",
+    help="Random seed. Selects the runs.",
+)
 
-@click.group()
+
+@click.group(cls=CommandGroup)
 def lab() -> None:
     """Write Raft or Paxos yourself, and have it graded."""
 
@@ -49,16 +68,12 @@ def copy_lab(name: str, folder: Path) -> int:
 @lab.command("grade", cls=GroupedCommandWithPages)
 @click.argument("file", type=click.Path(path_type=Path))
 @click.argument("stage")
-@click.option(
-    "--seed",
-    type=click.IntRange(min=0),
-    default=0,
-    show_default=True,
-    metavar="N",
-    help="Random seed. Selects the runs.",
-)
+@_seed_option
 @click.option("--full", is_flag=True, help="Show more detail. Lists all messages and prints.")
-def grade_stage(file: Path, stage: str, seed: int, full: bool) -> int:
+@html_option
+def grade_stage(
+    file: Path, stage: str, seed: int, full: bool, html_file: Path | None = None
+) -> int:
     """Grade one stage of your solution.
 
     For Raft, STAGE is elections, replication, crashes or figure-8 (proofs/labs/raft.md). For Paxos,
@@ -71,4 +86,61 @@ def grade_stage(file: Path, stage: str, seed: int, full: bool) -> int:
     if str(file) in names and stage not in names:
         raise IonianError(f"the file comes before the stage; swap {file} and {stage}")
     found = stage_named(stage)
-    return EXIT_STATUS[grade(console(), Request(Solution(file), found, seed, full))]
+    if html_file is not None and html_file.resolve() == file.resolve():
+        raise IonianError(f"the page would replace your solution {file}; give it another name")
+    request = Request(Solution(file), found, seed, full, html_file=html_file, give_up=_exit_with)
+    return EXIT_STATUS[grade(console(), request)]
+
+
+def _exit_with(error: IonianError) -> None:
+    """Another thread calls this while a handler blocks the main one."""
+    console(stderr=True).show_cursor()
+    os._exit(report_error(str(error)))
+
+
+@lab.command("grade-all", cls=GroupedCommandWithPages)
+@click.argument("name", type=click.Choice([*FIRST_STAGES]), metavar="NAME")
+@click.argument("folder", type=click.Path(exists=True, file_okay=False, path_type=Path))
+@_seed_option
+@workers_option
+@click.option(
+    "--max-time",
+    type=Seconds(),
+    default=600,
+    show_default=True,
+    metavar="SECONDS",
+    help="Stop after this time. Counts the processor time of each submission.",
+)
+@json_option
+@output_option("--csv", "csv_file", help_text="Write the table as CSV.")
+def grade_class(
+    *,
+    name: str,
+    folder: Path,
+    seed: int,
+    workers: int,
+    max_time: float,
+    json_file: Path | None,
+    csv_file: Path | None,
+) -> int:
+    """Grade all stages for a whole class.
+
+    NAME is raft or paxos. For each student, FOLDER has a Python file, or a subfolder with
+    my_raft.py or my_paxos.py. The code runs without a sandbox (proofs/labs/teachers.md).
+
+    Exit status: 0 all pass every stage, 1 some do not, 2 usage error, 3 interrupted.
+    """
+    submissions = submissions_in(folder, name)
+    try:
+        with live_line(console(stderr=True), "grading") as progress:
+            grade_all(submissions, seed=seed, workers=workers, seconds=max_time, progress=progress)
+        status = int(any(each.first_failure for each in submissions))
+    except KeyboardInterrupt:
+        for each in submissions:
+            each.end("inconclusive", "interrupted")
+        status = EXIT_STATUS["inconclusive"]
+    write_json(json_file, as_json(submissions, seed))
+    if csv_file is not None:
+        write_file(csv_file, as_csv(submissions))
+    print_grades(console(), submissions, seed)
+    return status

@@ -13,10 +13,10 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple, cast
 
 from ionian.model_check.explore.confirm.refinement import refused_images
-from ionian.model_check.shared.explaining.columns import Diagram, diagram, for_ever
+from ionian.model_check.shared.explaining.columns import Diagram, Row, diagram, for_ever
 from ionian.model_check.shared.explaining.explain import Explanation
 from ionian.model_check.shared.running.itf import Json
 from ionian.model_check.shared.running.trace import Trace
@@ -46,7 +46,15 @@ def write_page(protocol: Protocol, trace: Trace, *, reason: Json = None) -> str:
     return _page(_data(protocol, trace, shown), shown, reason)
 
 
-def write_recording(recording: Recording) -> str:
+class RefusedStep(NamedTuple):
+    """An event of an implementation that no step of its spec matches."""
+
+    column: str
+    caption: str
+    details: tuple[str, ...]
+
+
+def write_recording(recording: Recording, refused: RefusedStep | None = None) -> str:
     """The HTML page of an implementation's run.
 
     It shows the events beside the steps of the spec, and then the divergence.
@@ -68,7 +76,20 @@ def write_recording(recording: Recording) -> str:
         (_data(recording.protocol, recording.trace, shown), shown), recording.names
     )
     shown = replace(shown, answers=answers_in_recording(recording))
+    if refused is not None:
+        row = {"caption": refused.caption, "changes": [], "is_refused": True}
+        data["rows"] = [*cast("list[Json]", data["rows"]), cast("Json", row)]
+        shown = _with_refused_step(shown, refused)
     return _page(data, shown, reason, recording.beside())
+
+
+def _with_refused_step(shown: Diagram, step: RefusedStep) -> Diagram:
+    """The spec has no state after it, so the node's cell only gets a mark."""
+    acting = shown.columns.index(step.column) if step.column in shown.columns else None
+    cells = tuple("✗" if at == acting else cell for at, cell in enumerate(shown.rows[-1].cells))
+    row = Row(len(shown.rows), step.caption, cells, acting, changes=step.details)
+    answers = tuple(replace(each, cells=(*each.cells, "")) for each in shown.answers)
+    return replace(shown, rows=(*shown.rows, row), answers=answers)
 
 
 def _page(data: dict[str, Json], shown: Diagram, reason: Json, beside: Sequence[str] = ()) -> str:

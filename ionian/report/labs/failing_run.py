@@ -2,20 +2,28 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any, cast
 
+from ionian.conformance.counterexamples.line_trace import Line, LineTrace
 from ionian.conformance.labs.runs import LabCluster
 from ionian.conformance.labs.solution import place_of_function
 from ionian.conformance.oracles.describe import node_names
 from ionian.conformance.oracles.driven_cluster import Move
 from ionian.conformance.oracles.liveness import Stuck
+from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.scenarios.outcome import Failure
+from ionian.conformance.scenarios.replay import Play
+from ionian.model_check.shared.words.wording import listed
 from ionian.report.labs.rules import reason_for
 
 _TIMERS = {"on_election_timeout": "election timeout", "on_heartbeat_timeout": "heartbeat timeout"}
+_OUTBOXES = {
+    "raft": ("outbox",),
+    "paxos": ("promises_to_send", "votes_to_send", "prepares_to_send", "accepts_to_send"),
+}
 
 
 @dataclass
@@ -25,6 +33,9 @@ class Event:
     summary: str
     sent: list[str]
     printed: list[str]
+    node: int = field(default=0, kw_only=True)
+    call: int = field(default=0, kw_only=True)
+    """Its position among the cluster's calls, from 1 on."""
 
 
 @dataclass
@@ -36,15 +47,18 @@ class FailingRun:
     handler: str = ""
     """The handler of the last event, with its place."""
     remark: str = ""
+    places: list[str] = field(default_factory=list, kw_only=True)
+    """The student's lines that have changed a field or sent a message in the last event."""
 
 
-def repeated(failure: Failure) -> FailingRun:
-    """Lost messages and idle ticks are left out."""
+def repeated(failure: Failure, files: Collection[str] = ()) -> FailingRun:
+    """Lost messages and idle ticks are left out. `files` are those of the student."""
     run, error = FailingRun(), failure.error
     if not failure.play.moves:
         return run  # the nodes do not start
     cluster = cast("LabCluster", failure.play.cluster())
-    for move in error.calls if isinstance(error, Stuck) else failure.play.moves:
+    changes: dict[str, str] = {}
+    for call, move in enumerate(error.calls if isinstance(error, Stuck) else failure.play.moves, 1):
         n = move[2] if move[0] in ("deliver", "redeliver") else move[1]
         before, message = cluster.state_of(n), None
         cluster.produced.clear()
@@ -60,14 +74,39 @@ def repeated(failure: Failure) -> FailingRun:
         what = f"n{n} {_action(cluster, move, message, name)}"
         summary = f"{what} -> {_fields(changes)}" if changes else what
         printed = [f"prints: {line.partition(': ')[2]}" for line in cluster.transcript]
-        run.events.append(Event(summary, [*_sent(cluster)], printed))
+        run.events.append(Event(summary, [*_sent(cluster)], printed, node=n, call=call))
         run.states = [f"n{n} before that event: {_fields(before)}"] if before else []
         run.handler = f"{place_of_function(handler)}, in {name}" if handler and before else ""
     if isinstance(error, Stuck):
         run.states = [f"n{n}: {_fields(cluster.state_of(n)) or 'down'}" for n in cluster.ids]
         run.handler = ""
     run.remark = cluster.remark(reason_for(error).rule)
+    if run.handler and isinstance(error, RefinementViolation):
+        lists = _OUTBOXES[cluster.stages[0].lab] if run.events[-1].sent else ()
+        run.places = _places(failure.play, files, run.events[-1].node, [*changes, *lists])
     return run
+
+
+def _places(play: Play, files: Collection[str], n: int, names: list[str]) -> list[str]:
+    facts: dict[str, list[str]] = {}
+    for name in names:
+        if line := _last_change(play, files, n, name):
+            is_sent = any(name in lists for lists in _OUTBOXES.values())
+            # The skeleton's own `send` appends the message.
+            place = str(line.caller or line if is_sent else line)
+            facts.setdefault(place, []).append("sent the message" if is_sent else f"set {name}")
+    return [f"{place}, {listed(done)}" for place, done in facts.items()]
+
+
+def _last_change(play: Play, files: Collection[str], n: int, name: str) -> Line | None:
+    """Repeat the run, and trace a field in its last event."""
+    cluster = cast("LabCluster", play.cluster())
+    with suppress(Exception):  # the nodes may act differently now
+        cluster.call(play.moves[:-1])
+    recording = LineTrace(files).recording(lambda: getattr(cluster.object_of(n), name))
+    with recording as execution, suppress(Exception):  # the expected failure
+        cluster.call(play.moves[-1:])
+    return execution.change
 
 
 def _action(cluster: LabCluster, move: Move, message: Any, handler: str) -> str:
@@ -78,6 +117,8 @@ def _action(cluster: LabCluster, move: Move, message: Any, handler: str) -> str:
             return f"has its {_TIMERS.get(handler, 'timeout')}"
         case "propose", _, *given:
             request = given[0] if given else f"command {cluster.requests}"
+            if given and cluster.stages[0].lab == "raft":
+                request = given[0].decode()
             return f"gets {request!r} from a client"
         case "crash", *_:
             return "crashes"

@@ -4,19 +4,21 @@ from __future__ import annotations
 
 import io
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from functools import partial
+from pathlib import Path
 
 from rich.console import Console
 
 from ionian.conformance.campaign import Campaign
-from ionian.conformance.labs.grading import loaded, run_stage
-from ionian.conformance.labs.runs import POSTPONED, SIZES
+from ionian.conformance.labs.grading import Grade, loaded, run_stage
+from ionian.conformance.labs.runs import POSTPONED, SEARCHED, SIZES
 from ionian.conformance.labs.solution import Solution
 from ionian.conformance.labs.stages import FIGURE_8, PROOF, Stage
 from ionian.conformance.oracles.describe import capitalized
 from ionian.conformance.oracles.liveness import Stuck
 from ionian.conformance.scenarios.outcome import Failure
+from ionian.model_check.shared.process.files import write_file
 from ionian.model_check.shared.process.progress import live_line
 from ionian.model_check.shared.words.wording import counted
 from ionian.page_paths import with_paths
@@ -24,8 +26,10 @@ from ionian.platforms.engine_lock import exclusive
 from ionian.platforms.shell import joined
 from ionian.report.implementations.conformance import SCREEN
 from ionian.report.labs.failing_run import Event, FailingRun, repeated
+from ionian.report.labs.page import page_of
 from ionian.report.labs.rules import page_for, reason_for
 from ionian.report.shared.printing import console, print_next, print_verdict, put
+from ionian.spec.language.errors import IonianError, shown_place
 
 _FRAMES = _PRINTED = 2
 _MAX_EVENTS = 200
@@ -39,6 +43,9 @@ class Request:
     stage: Stage
     seed: int
     full: bool
+    html_file: Path | None = field(default=None, kw_only=True)
+    give_up: Callable[[IonianError], object] | None = field(default=None, kw_only=True)
+    """What to do about a handler that cannot be stopped; see `loaded`."""
 
     @property
     def subject(self) -> str:
@@ -51,44 +58,65 @@ class Request:
         return joined(["ionian", "lab", "grade", self.solution.name, stage.name, *seed])
 
 
-@exclusive
 def grade(out: Console, request: Request) -> str:
     """Print the report, and return the verdict. Raises IonianError if the file cannot run."""
+    return graded(out, request).verdict
+
+
+@exclusive
+def graded(out: Console, request: Request) -> Grade:
+    """The same, with the reason for the verdict."""
     solution, stage = request.solution, request.stage
-    with loaded(solution, stage):
+    with loaded(solution, stage, request.give_up):
         with live_line(console(stderr=True), "running your nodes"):
             campaign = run_stage(solution, stage, request.seed)
         if campaign.stopped:
             raise KeyboardInterrupt
-        if campaign.failure is not None:
-            _print_failure(out, request, campaign.failure)
-        elif not campaign:
+        failure = campaign.failure
+        run = repeated(failure, solution.files) if failure else FailingRun()
+        if request.html_file and failure and run.events:
+            write_file(request.html_file, page_of(failure, run, request.subject))
+        elif request.html_file:
+            put(console(stderr=True), f"no failing run: {request.html_file} is not written", 0)
+        if failure is not None:
+            _print_failure(out, request, failure, run)
+            return Grade(campaign.verdict, reason_for(failure.error).why)
+        if not campaign:
             print_verdict(out, campaign.verdict, campaign.objection)
         elif stage is PROOF:  # only after the runs, because a proof accepts idle handlers
-            from ionian.report.labs.proof import prove_handlers  # noqa: PLC0415  # a stage needs no solver
+            from ionian.report.labs.proof import grade_proof  # noqa: PLC0415  # a stage needs no solver
 
-            return prove_handlers(out, solution, request.seed)
+            return grade_proof(out, solution, request.seed)
         else:
             _print_success(out, request, campaign)
-        return campaign.verdict
+        return Grade(campaign.verdict, campaign.objection)
 
 
 def _print_success(out: Console, request: Request, campaign: Campaign) -> None:
-    print_verdict(out, campaign.verdict, request.subject)
+    print_verdict(out, campaign.verdict, f"{request.subject}: all runs pass")
     runs = f"{counted(campaign.runs, 'run')} of {min(SIZES)} to {max(SIZES)} nodes"
-    put(out, f"covered: {runs}, {counted(campaign.events, 'event')}", 0)
+    checked = [f"{runs}, {counted(campaign.events, 'event')}"]
+    gaps = ["other runs, because this is a test, and no proof"]
+    if states := campaign.covered[SEARCHED]:
+        checked.append(
+            f"a search of {counted(states, 'state')} of 3 nodes chose some of these runs"
+        )
+    else:
+        gaps.append("the search, because pickle cannot copy a field of your nodes")
     if postponed := campaign.covered[POSTPONED]:
-        rest = f"the rest of {counted(postponed, 'run')}"
-        put(out, f"not covered: {rest}, after a leader committed an entry of an earlier term", 0)
-        put(out, f"This is expected until stage {FIGURE_8.name}, which adds the rule for it.", 2)
-    put(out, "These runs are a sample, and no proof. Each seed has other runs.", 0)
-    for stage in request.stage.later[:1]:
-        print_next(out, f"next: {request.command(stage)}")
+        gaps.append(
+            f"the rest of {counted(postponed, 'run')}, after a leader committed an entry of an "
+            f"earlier term, which is expected until stage {FIGURE_8.name}"
+        )
+    put(out, f"checked: {'; '.join(checked)}", 0)
+    put(out, f"not covered: {'; '.join(gaps)}", 0)
+    later = request.stage.later
+    other_seed = replace(request, seed=request.seed + 1).command(request.stage)
+    print_next(out, f"next: {request.command(later[0]) if later else other_seed}")
 
 
-def _print_failure(out: Console, request: Request, failure: Failure) -> None:
+def _print_failure(out: Console, request: Request, failure: Failure, run: FailingRun) -> None:
     """Without `full`, show as many of the last events as fit a small terminal."""
-    run = repeated(failure)
     report = partial(_print_run, request, failure, run)
     shown = min(len(run.events), _MAX_EVENTS if request.full else SCREEN)
     while not request.full and shown > 1 and _height(partial(report, shown), out.width) > SCREEN:
@@ -119,16 +147,19 @@ def _print_run(
     out.print()
     frames = request.solution.frames_of(failure.error)[-_FRAMES:]
     for frame in frames:
-        put(out, f"{request.solution.name}:{frame.lineno}, in {frame.name}: {frame.line}", 0)
+        place = shown_place(frame.filename, frame.lineno or 1)
+        put(out, f"{place}, in {frame.name}: {frame.line}", 0)
     if run.handler and not frames:
         put(out, f"The last event began at {run.handler}.", 0)
+    for place in run.places:
+        put(out, place, 2)
     reason = reason_for(failure.error)
     put(out, f"{capitalized(reason.why)}.", 0, style="bold")
-    if run.remark:
-        put(out, f"{capitalized(run.remark)}.", 0)
+    for remark in filter(None, [run.remark, request.solution.shared_state()]):
+        put(out, f"{capitalized(remark)}.", 0)
     put(out, f"Rule: {reason.rule}", 0)
     out.print(f"Read: {with_paths(page_for(failure.error, request.stage))}", soft_wrap=True)
-    print_verdict(out, "diverges", request.subject)
+    print_verdict(out, "diverges", f"{request.subject}: a run breaks this rule")
     if run.events and not request.full:
         print_next(out, f"next: {request.command(request.stage)} --full")
 

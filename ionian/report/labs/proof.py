@@ -2,21 +2,27 @@
 
 from __future__ import annotations
 
+import ast
+from dataclasses import replace
+
 from rich.console import Console
 
 from ionian.conformance.code_proofs import prove_code
-from ionian.conformance.labs.paxos_roles import has_added_fields
+from ionian.conformance.labs.grading import Grade
+from ionian.conformance.labs.paxos_roles import added_fields_of, has_added_fields
 from ionian.conformance.labs.paxos_votes import FORMS, votes_translated
-from ionian.conformance.labs.solution import Solution
+from ionian.conformance.labs.solution import Solution, place_of_function
+from ionian.conformance.labs.stages import PAGES
 from ionian.model_check.shared.process.progress import live
 from ionian.model_check.shared.words.wording import counted
 from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, SIZES, Settings
-from ionian.model_check.symbolic.proving.results import CodeProof, Doubt
+from ionian.model_check.symbolic.proving.results import CodeProof, Counterexample, Doubt
 from ionian.page_paths import with_paths
 from ionian.report.implementations.code_proof import bars, count_of
-from ionian.report.shared.printing import console, print_verdict, put
+from ionian.report.shared.printing import console, print_next, print_verdict, put
 
 _MAX_DOUBTS = 3
+_SIMPLER = "use simpler Python: no prints, no libraries, and only the skeleton's fields"
 _SHOWN = ("state", "call", "after", "raises")
 PICKS_A_VALUE = (
     "votes = [p.highest_vote for p in self.promises.values() if p.highest_vote]",
@@ -24,22 +30,38 @@ PICKS_A_VALUE = (
 )
 
 
+class _Obstacle(Exception):
+    """An obligation stays open, so the student need not wait for the others."""
+
+    def __init__(self, proof: CodeProof) -> None:
+        self.proof = proof
+
+
 def prove_handlers(out: Console, solution: Solution, seed: int) -> str:
-    """Within `loaded`: prove any size of cluster, or else each small one. Returns the verdict."""
+    """The verdict of `grade_proof`."""
+    return grade_proof(out, solution, seed).verdict
+
+
+def grade_proof(out: Console, solution: Solution, seed: int) -> Grade:
+    """Within `loaded`, after the runs: prove any size of cluster, or else each small one."""
+    for name in sorted(solution.late_fields):
+        place = solution.uses_of([name], ast.Store).get(name, solution.name)
+        fix = "the proof needs it to be created in an `__init__(self)`"
+        return _inconclusive(out, solution, [Doubt(f"self.{name} is a new field", fix, place)])
     translated = votes_translated(solution)
     if translated is None:
-        put(out, f"The proof needs `votes` to be {FORMS}.", 0)
-        print_verdict(out, "inconclusive", f"{solution.name}: the learner has another form")
-        return "inconclusive"
+        place = place_of_function(solution.module.Learner.on_accepted)
+        fix = f"the proof needs `votes` to be {FORMS}"
+        return _inconclusive(out, solution, [Doubt("the learner has another form", fix, place)])
     with translated:
         return _prove_and_report(out, solution, seed)
 
 
-def _prove_and_report(out: Console, solution: Solution, seed: int) -> str:
+def _prove_and_report(out: Console, solution: Solution, seed: int) -> Grade:
     proof = _prove(ANY_SIZE, seed)
     proofs, sizes = [proof], "any number of nodes"
     obstacles = [doubt for outcome in proof.outcomes for doubt in outcome.doubts]
-    if obstacles and not proof.refuted:
+    if obstacles and not proof.refuted and all(map(_is_only_for_any_size, obstacles)):
         sizes = f"{SIZES[0]} to {SIZES[-1]} nodes"
         put(out, "The proof for any size cannot take this code:", 0)
         put(out, _described(obstacles[0]), 2)
@@ -52,12 +74,31 @@ def _prove_and_report(out: Console, solution: Solution, seed: int) -> str:
     if proof:
         print_verdict(out, proof.verdict, f"{solution.name} follows Paxos, for {sizes}")
         _print_scope(out, proofs)
-    else:
-        _print_obstacles(out, proof)
-        out.print(f"Read: {with_paths('proofs/labs/paxos.md')}", soft_wrap=True)
-        where = proof.refuted.name if proof.refuted else proof.objection
-        print_verdict(out, proof.verdict, f"{solution.name}: {where}")
-    return proof.verdict
+        return Grade(proof.verdict)
+    doubts = _of_added_fields(solution, proof)
+    if proof.refuted and proof.refuted.counterexample and not doubts:
+        return _refuted(out, f"{solution.name}: {proof.refuted.name}", proof.refuted.counterexample)
+    doubts = doubts or [replace(each, advice=_advice_for(each, proof)) for each in proof.doubts]
+    return _inconclusive(out, solution, doubts or [Doubt(proof.objection, _SIMPLER)])
+
+
+def _is_only_for_any_size(doubt: Doubt) -> bool:
+    return doubt.needs_a_size or "--nodes" in doubt.advice
+
+
+def _of_added_fields(solution: Solution, proof: CodeProof) -> list[Doubt]:
+    """The added fields that a role with a failed claim reads.
+
+    No invariant relates them to the other fields, so the claim may fail in an impossible state.
+    """
+    failed = [each for each in proof.outcomes if each.counterexample or each.failed_claim]
+    roles = [each.name.partition(",")[0].title() for each in failed]
+    added = [name for role in roles for name in added_fields_of(role)]
+    reason = "the proof does not know the meaning of the fields that you have added"
+    return [
+        Doubt(reason, f"compute self.{name} from the skeleton's fields where you need it", place)
+        for name, place in solution.uses_of(added, ast.Load).items()
+    ]
 
 
 def _prove_each_size(out: Console, seed: int) -> list[CodeProof]:
@@ -80,8 +121,18 @@ def _prove_each_size(out: Console, seed: int) -> list[CodeProof]:
 def _prove(nodes: int, seed: int) -> CodeProof:
     errors = console(stderr=True)
     with live(errors, bars if errors.is_terminal else count_of, "reading the code") as progress:
-        # Only this process has the student's handlers, so there are no workers.
-        proof = prove_code("paxos", nodes, Settings(seed=seed, jobs=0), progress)
+
+        def look(proof: CodeProof) -> None:
+            progress(proof)
+            # For a changing field, the engine starts again by itself.
+            if proof.doubts and not any(doubt.changing_field for doubt in proof.doubts):
+                raise _Obstacle(proof)
+
+        try:
+            # Only this process has the student's handlers, so there are no workers.
+            proof = prove_code("paxos", nodes, Settings(seed=seed, jobs=0), look)
+        except _Obstacle as obstacle:
+            return obstacle.proof
     if proof.stopped:
         raise KeyboardInterrupt
     return proof
@@ -95,34 +146,42 @@ def _print_scope(out: Console, proofs: list[CodeProof]) -> None:
     last = proofs[-1]
     paths = sum(outcome.paths for proof in proofs for outcome in proof.outcomes)
     runs = sum(proof.real_runs.runs for proof in proofs if proof.real_runs)
-    put(out, f"covered: {last.subject.covers}", 0)
+    put(out, f"checked: {last.subject.covers}", 0)
     put(out, f"{counted(paths, 'path')}, compared with {counted(runs, 'real run')}", 2)
     put(out, "assumed:" if last.is_for_any_size else "assumed, here for the largest size:", 0)
     for caveat in last.caveats:
         if caveat.kind == "assumed":
             put(out, str(caveat), 2)
     put(out, f"not covered: {'; '.join(last.leaves_out)}", 0)
+    print_next(out, f"next: ionian prove {last.subject.spec}")
 
 
-def _print_obstacles(out: Console, proof: CodeProof) -> None:
-    if proof.refuted and (example := proof.refuted.counterexample):
-        for label, text in example.lines:
-            if label in _SHOWN:
-                put(out, f"{label}: {text}", 0)
-        put(out, f"This claim fails: {example.claim.sentence}", 0, style="bold")
-        if example.claim.rule:
-            put(out, f"Rule: {example.claim.rule}", 0)
-        put(out, "The first state may be unreachable, if your fields have other meanings.", 0)
-        return
-    for doubt in [*proof.doubts][:_MAX_DOUBTS]:
+def _refuted(out: Console, where: str, example: Counterexample) -> Grade:
+    for label, text in example.lines:
+        if label in _SHOWN:
+            put(out, f"{label}: {text}", 0)
+    put(out, f"This claim fails: {example.claim.sentence}", 0, style="bold")
+    if example.claim.rule:
+        put(out, f"Rule: {example.claim.rule}", 0)
+    put(out, "The first state may be unreachable, if your fields have other meanings.", 0)
+    out.print(f"Read: {with_paths(PAGES['paxos'])}", soft_wrap=True)
+    print_verdict(out, "refuted", where)
+    return Grade("refuted", f"this claim fails: {example.claim.sentence}")
+
+
+def _inconclusive(out: Console, solution: Solution, doubts: list[Doubt]) -> Grade:
+    for doubt in doubts[:_MAX_DOUBTS]:
         put(out, _described(doubt), 0, style="bold")
-        put(out, f"to do: {_advice_for(doubt, proof)}", 2)
-    if has_added_fields():
+        put(out, f"to do: {doubt.advice}", 2)
+    if has_added_fields() and not doubts[0].place:
         put(out, "The proof does not know the meaning of the fields that you have added.", 0)
+    out.print(f"Read: {with_paths(PAGES['paxos'])}", soft_wrap=True)
+    print_verdict(out, "inconclusive", f"{solution.name} passes the runs, but is not proved")
+    return Grade("inconclusive", _described(doubts[0]))
 
 
 def _advice_for(doubt: Doubt, proof: CodeProof) -> str:
     """The engine's own advice is for a maintainer, who may edit the proof."""
     if doubt in proof.gaps:
         return "remove the needless condition or code"
-    return "use simpler Python: no prints, no libraries, and only the skeleton's fields"
+    return _SIMPLER

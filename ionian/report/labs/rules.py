@@ -106,7 +106,7 @@ def _rule_of(violation: RefinementViolation) -> str:
         return named.get(rule_of(refusal), REMEMBERS_ITS_BALLOT)  # that of phase 1b has no name
     if violation.differences:
         return _OF_VARIABLES.get(violation.differences[0].variable, FOLLOWS_THE_PAPER)
-    return LEARNS if "as chosen" in violation.note else FOLLOWS_THE_PAPER
+    return FOLLOWS_THE_PAPER
 
 
 def page_for(error: Exception, stage: Stage) -> str:
@@ -115,6 +115,7 @@ def page_for(error: Exception, stage: Stage) -> str:
         return PAGES[stage.lab]
     rule = reason_for(error).rule
     if stage.lab == "paxos":
-        return PAGES["paxos"] if rule == MEANS_PROMISED else "proofs/chapters/5-paxos.md"
+        is_of_the_lab = rule in (MEANS_PROMISED, LEARNS)  # the spec has no learner
+        return PAGES["paxos"] if is_of_the_lab else "proofs/chapters/5-paxos.md"
     usual = _ELECTIONS if stage is ELECTIONS else "proofs/chapters/2-log-matching.md"
     return next((page for page, rules in _CHAPTERS.items() if rule in rules), usual)

@@ -99,6 +99,16 @@ RAFT_STYLES = {
         "self.advance()": "pass",
         "while self.last_": "if self.role == 'leader': self.advance()\n        while self.last_",
     },
+    "entries of a dataclass, and roles of an Enum": {
+        "class Entry(NamedTuple):": "@dataclass\nclass Entry:",
+        "  # None is a no-op": "\n    index: int = 0  #",
+        **{f'"{role}"': f"R.{role.upper()}" for role in ("follower", "candidate", "leader")},
+        "import random": "import enum, random\nR = enum.Enum('R', 'FOLLOWER CANDIDATE LEADER')",
+    },
+    "saves after each handler": {
+        "self.save()": "pass",
+        "while self.last_": "self.save()\n        while self.last_",
+    },
     "saves its state machine": {
         SAVES: f"{SAVES}; self.disk['applied'] = self.last_applied, self.applied",
         **then(RESTORES, "self.last_applied, self.applied = self.disk['applied']"),
@@ -313,6 +323,14 @@ _BY_STAGE = {
             COMMITS,
             {"self.is_majority(copies)": "copies == len(self.nodes)"},
         ),
+        "acknowledges each heartbeat": (
+            COMMITS,
+            {
+                "prev = m.prev_log_index": """if not m.entries:
+            return self.send(sender, AppendReply(m.term, True))
+        prev = m.prev_log_index"""
+            },
+        ),
         "never backs off": (COMMITS, {BACKS_OFF: "self.next_index[sender]"}),
         "appends as a follower": (
             raft_rules.LOG_FROM_LEADER,
@@ -401,9 +419,10 @@ _BY_STAGE = {
 }
 DETAILS = {
     "stays candidate": r"stayed candidate after n\d's AppendEntries",
-    "demands a later and longer log": "refused n3, whose log was at least as up to date",
+    "demands a later and longer log": "refused n2, whose log was at least as up to date",
     "never backs off below an old match": r"with match_index\[n2\] = 1, but",
     "counts an old match": r"with match_index\[n\d\] = [1-9]",
+    "acknowledges each heartbeat": "in on_append_entries",
     "always truncates": r"log must now be \[t\d",
     "proposes its own value": r"the highest ballot is b'\w?' in .* Rule: A proposer",
     "takes b'' for no value": "false in an `if`",
@@ -416,3 +435,41 @@ MISTAKES = {
     for stage, mistakes in _BY_STAGE.items()
     for name, (rule, edits) in mistakes.items()
 }
+
+SEARCHED_MISTAKES = {
+    "never retries an election": Mistake(
+        "elections",
+        ELECTS,
+        {"n_timeout(self):": "n_timeout(self):\n        if self.role == 'candidate': return"},
+    ),
+    "counts its rounds in a field that a crash resets": Mistake(
+        "proposer",
+        cited(paxos.ONE_VALUE),
+        PAXOS_STYLES["counts its ballots"] | {"self.ballot.round + 1": "self.attempts"},
+    ),
+    "keeps a conflicting entry of a later term": Mistake(
+        "replication", raft.TRUNCATE.cited, {"(index) != entry.term": "(index) < entry.term"}
+    ),
+    "commits its whole log, and backs off by terms": Mistake(
+        "replication",
+        raft.CLAMP_COMMIT.cited,
+        {
+            **ONE_AT_A_TIME,
+            "min(m.leader_commit, last)": "min(m.leader_commit, len(self.log))",
+            "(m.term, False)": "(m.term, False, self.term_at(min(prev - 1, len(self.log))))",
+            BACKS_OFF: "1 + sum(e.term <= m.match_index for e in self.log[: max(0, old - 2)])",
+            "if m.success:": "old = self.next_index[sender]\n        if m.success:",
+        },
+    ),
+    "trusts a match from before its candidacy": Mistake(
+        "replication",
+        raft.CONSISTENCY_CHECK.cited,
+        {
+            **then("self.votes = set()", "self.matched = 0"),
+            **then("self.current_term = term", "self.matched = 0"),
+            **then("last = prev + len(m.entries)", "self.matched = max(self.matched, last)"),
+            "or self.term_at(prev) !=": "or prev > self.matched and self.term_at(prev) !=",
+        },
+    ),
+}
+"""The search must find these alone."""

@@ -4,8 +4,16 @@ import ast
 from pathlib import Path
 from typing import NamedTuple
 
+import pytest
+
+import ionian
+
 HERE = Path(__file__).parent
 SKELETONS = HERE.parents[2] / "examples" / "labs"
+SOLUTIONS = {
+    "raft": ("raft", "raft_batches", "raft_pipeline"),
+    "paxos": ("paxos", "paxos_best_vote", "paxos_loops"),
+}
 
 
 class Mistake(NamedTuple):
@@ -43,3 +51,9 @@ def write(folder, lab, edits=None, handlers=None):
     file = folder / f"my_{lab}.py"
     file.write_text(text, encoding="utf-8")
     return file
+
+
+def report_on(file, stage, seed=0):
+    with pytest.raises(AssertionError) as failed:
+        ionian.assert_stage(file, stage, seed=seed)
+    return " ".join(str(failed.value).split())

@@ -2,7 +2,9 @@
 
 import io
 import re
+import sys
 from pathlib import Path
+from types import ModuleType
 from unittest.mock import Mock
 
 import pytest
@@ -14,7 +16,7 @@ from ionian.impl import paxos
 from ionian.report.labs import proof
 from ionian.report.shared.printing import console
 from tests.conformance.labs.lab_edits import MISTAKES, PAXOS_STYLES, PICKS, VOTES, then
-from tests.conformance.labs.lab_files import write
+from tests.conformance.labs.lab_files import report_on, write
 from tests.docs.pages import assert_shown, text_of, transcripts
 
 pytestmark = [pytest.mark.slow, pytest.mark.inside]
@@ -61,7 +63,9 @@ def test_a_report_has_the_run_the_rule_and_the_chapter(grade):
 
 
 def test_the_test_of_a_teacher_grades_the_file(grade):
-    (program,) = re.findall(r"```python\n(.*?)```", text_of("../proofs/labs/raft.md"), re.DOTALL)
+    (program,) = re.findall(
+        r"```python\n(.*?)```", text_of("../proofs/labs/teachers.md"), re.DOTALL
+    )
     exec(program, names := {})
     write(Path(), "raft", MISTAKES["does not vote for itself"].edits)
     with pytest.raises(AssertionError, match="stage crashes, seed 7"):
@@ -83,6 +87,9 @@ def test_the_test_of_a_teacher_grades_the_file(grade):
         ("raft", {"self.term_at(last)))": "None))"}, 1, "RequestVote.last_log_term is None"),
         ("raft", {"in self.peers:": "in self.nodes:"}, 1, "must be one of self.peers"),
         ("raft", {"self.send(sender, VoteReply": "return (VoteReply"}, 1, "pass it to self.send"),
+        ("raft", {CAMPAIGNS: "self.disk['term']"}, 1, "KeyError: 'term'"),
+        ("raft", {CAMPAIGNS: "raise GeneratorExit"}, 2, r"my_raft.py:\d+: GeneratorExit"),
+        ("raft", {"import random": "\0"}, 2, "my_raft.py"),
         ("paxos", {PROMISES: "self.promised = m.ballot.round"}, 1, "self.promised is 1, but must"),
         ("paxos", {PROMISES: "self.promise = m.ballot"}, 1, "did you mean `promised`"),
         ("paxos", {"self.promised is None or ": ""}, 1, "in on_prepare: .* TypeError"),
@@ -93,6 +100,56 @@ def test_a_slip_gets_a_clear_report(lab, edits, status, words, grade):
     found, report = grade(lab, edits)
     assert found == status, report
     assert re.search(words, " ".join(report.split())), report
+
+
+def test_a_report_names_the_lines_of_the_wrong_step_and_added_fields(grade):
+    hint = {"vote_granted: bool": "vote_granted: bool\n    hint: int = 7"}
+    _, report = grade("raft", MISTAKES["votes twice"].edits | hint)
+    lines = Path("my_raft.py").read_text(encoding="utf-8").splitlines()
+    named = re.findall(r"my_raft.py:(\d+), in Node.on_request_vote, (.*)", report)
+    assert {fact: lines[int(number) - 1].strip() for number, fact in named} == {
+        "set voted_for": "self.voted_for = sender",
+        "sent the message": "self.send(sender, VoteReply(self.current_term, granted))",
+    }
+    assert "vote_granted=True, hint=7" in report
+
+
+@pytest.mark.parametrize(
+    ("edits", "shared"),
+    [
+        ({"self.log = []": "pass", "class Node:": "class Node:\n    log = []"}, "`Node.log`"),
+        ({"self.log = []": "self.log = log", "disk):": "disk, log=[]):"}, "a default argument"),
+    ],
+)
+def test_state_that_nodes_share_is_named(edits, shared, grade):
+    status, report = grade("raft", edits, "replication")
+    assert status in (1, 2)
+    assert f"nodes share {shared}" in " ".join(report.split())
+
+
+def test_each_solution_gets_the_module_beside_it(grade, monkeypatch, few_runs):
+    monkeypatch.setitem(sys.modules, "util", teachers := ModuleType("util"))
+    edits = {
+        "from ionian": "import util\nfrom ionian",
+        "m.ballot >= self.promised": "util.f(m, self)",
+    }
+    for body, words in (("m.ballot >= a.promised", "CONFORMS"), ("1 / 0", "util.py:1, in f")):
+        Path("util.py").write_text(f"def f(m, a): return {body}")
+        assert words in grade("paxos", edits)[1]
+    assert sys.modules["util"] is teachers
+
+
+def test_the_proof_names_the_line_that_it_cannot_take(grade, few_runs):
+    status, report = grade("paxos", {"  # promises": "; __import__('random').random()"}, "proof")
+    assert status == 3
+    assert report.startswith("my_paxos.py:29: ")
+    assert "Trying" not in report
+
+
+@pytest.mark.long
+def test_an_impossible_value_of_an_added_field_refutes_nothing(tmp_path, few_runs):
+    report = report_on(write(tmp_path, "paxos", handlers="paxos_best_vote"), "proof")
+    assert re.search(r"py:\d+: .* compute self.best .* INCONCLUSIVE", report), report
 
 
 def test_mixed_up_arguments_are_named(grade, capsys):

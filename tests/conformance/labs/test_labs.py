@@ -6,11 +6,10 @@ import pytest
 
 from ionian import assert_stage
 from ionian.cli.main import run
-from ionian.conformance.campaign import Campaign
-from ionian.conformance.labs import raft_spec, runs
+from ionian.conformance.labs import raft_spec
 from ionian.conformance.labs.stages import PROOF, STAGES, stage_named
 from tests.conformance.labs.lab_edits import DETAILS, MISTAKES, PAXOS_STYLES, RAFT_STYLES
-from tests.conformance.labs.lab_files import SKELETONS, write
+from tests.conformance.labs.lab_files import SKELETONS, report_on, write
 from tests.seeds import shifted
 
 pytestmark = [pytest.mark.slow, pytest.mark.inside]
@@ -21,25 +20,8 @@ with_each_style = pytest.mark.parametrize(
 )
 
 
-@pytest.fixture
-def unshortened(monkeypatch):
-    monkeypatch.setattr(Campaign, "shorten_failure", lambda _: None)
-
-
-@pytest.fixture
-def few_runs(monkeypatch):
-    """Only the first runs of each size, which include the scripted ones."""
-    monkeypatch.setattr(runs, "_EVENTS", dict.fromkeys(runs.SIZES, 0))
-
-
 def stages_of(lab):
     return [stage.name for stage in STAGES if stage.lab == lab and stage is not PROOF]
-
-
-def report_on(file, stage, seed=0):
-    with pytest.raises(AssertionError) as failed:
-        assert_stage(file, stage, seed=seed)
-    return " ".join(str(failed.value).split())
 
 
 @pytest.mark.parametrize("lab", ["raft", "paxos"])
@@ -71,8 +53,8 @@ def test_a_mistake_fails_under_its_rule(name, tmp_path, unshortened):
 @pytest.mark.parametrize(
     ("style", "words"),
     [
-        ("creates a field in a handler", "the proof needs it to be created"),
-        ("tallies in lists", "The proof needs `votes` to be .* INCONCLUSIVE"),
+        ("creates a field in a handler", r"py:\d+: .* needs it to be created .* INCONCLUSIVE"),
+        ("tallies in lists", r"py:\d+: .* the proof needs `votes` to be .* INCONCLUSIVE"),
     ],
 )
 def test_the_proof_refuses_fields_that_it_cannot_see(style, words, tmp_path, unshortened, few_runs):

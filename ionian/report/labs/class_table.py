@@ -1,0 +1,80 @@
+"""The grades of a class, for a terminal, a spreadsheet and a program."""
+
+from __future__ import annotations
+
+import csv
+import io
+from collections.abc import Sequence
+from dataclasses import asdict
+
+from rich.console import Console
+from rich.table import Table
+from rich.text import Text
+
+from ionian.model_check.shared.words.wording import counted
+from ionian.platforms.shell import joined
+from ionian.report.labs.submissions import Submission
+from ionian.report.shared.printing import print_next, put
+from ionian.report.shared.terminal import visible
+
+_BYTE_ORDER_MARK = "\ufeff"
+"""Without it, Excel does not read names as UTF-8."""
+
+
+def print_grades(out: Console, submissions: Sequence[Submission], seed: int) -> None:
+    """The table, and the reason for each submission's first failure."""
+    table = Table(box=None, pad_edge=False)
+    table.add_column("submission", overflow="fold")
+    for stage in submissions[0].stages:
+        table.add_column(stage.name, no_wrap=True)
+    for each in submissions:
+        cells = [Text(r.verdict.upper(), "green" if r.passed else "red") for r in each.results]
+        table.add_row(Text(_one_line(each.name)), *cells)
+    out.print(table)
+    out.print()
+    failed = [(each, failure) for each in submissions if (failure := each.first_failure)]
+    for each, failure in failed:
+        put(out, _one_line(f"{each.name}, {failure.stage}: {failure.message}"), 0)
+    total, passed = counted(len(submissions), "submission"), len(submissions) - len(failed)
+    put(out, f"checked: {total} with seed {seed}, of which {passed} passed all stages", 0)
+    put(out, "not covered: other runs; CONFORMS is a test, and no proof", 0)
+    for each, failure in [(each, failure) for each, failure in failed if failure.report][:1]:
+        words = [str(each.file), failure.stage, *(["--seed", str(seed)] if seed else [])]
+        print_next(out, f"next: ionian lab grade {joined(words)}")
+
+
+def as_json(submissions: Sequence[Submission], seed: int) -> dict[str, object]:
+    """All results, with their reports."""
+    rows = [
+        {
+            "name": each.name,
+            "file": str(each.file),
+            "stages": [asdict(result) | {"passed": result.passed} for result in each.results],
+        }
+        for each in submissions
+    ]
+    return {"lab": submissions[0].stages[0].lab, "seed": seed, "submissions": rows}
+
+
+def as_csv(submissions: Sequence[Submission]) -> str:
+    """One row for each submission."""
+    text = io.StringIO()
+    writer = csv.writer(text, lineterminator="\n", quoting=csv.QUOTE_NONNUMERIC)
+    stages = [stage.name for stage in submissions[0].stages]
+    writer.writerow(["submission", *stages, "stages passed", "first failure"])
+    for each in submissions:
+        verdicts = [result.verdict for result in each.results]
+        passed = sum(result.passed for result in each.results)
+        message = each.first_failure.message if each.first_failure else ""
+        writer.writerow([_text_cell(each.name), *verdicts, passed, _text_cell(message)])
+    return _BYTE_ORDER_MARK + text.getvalue()
+
+
+def _one_line(text: str) -> str:
+    """A file's name need not be valid Unicode."""
+    return visible(" ".join(text.splitlines())).encode(errors="backslashreplace").decode()
+
+
+def _text_cell(text: str) -> str:
+    """A spreadsheet would evaluate a cell that begins like a formula."""
+    return f"'{_one_line(text)}" if text.lstrip().startswith(tuple("=+-@")) else _one_line(text)

@@ -1,0 +1,187 @@
+"""Grades the submissions of a class, each in a process of its own."""
+
+from __future__ import annotations
+
+import io
+import os
+import tempfile
+import time
+from collections import deque
+from collections.abc import Callable, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field
+from functools import partial
+from multiprocessing.connection import Connection, wait
+from pathlib import Path
+
+import psutil
+
+from ionian.conformance.labs.solution import Solution
+from ionian.conformance.labs.stages import Stage, stages_of
+from ionian.model_check.shared.process.children import Child, start_method
+from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
+from ionian.report.labs.grade import Request, graded
+from ionian.report.shared.printing import console
+from ionian.spec.language.errors import IonianError
+
+ERROR = "error"
+"""In place of a verdict, if the file cannot run."""
+_LOOK_EVERY = 0.2
+_SLOWEST_MACHINE = 20
+"""A process that only waits is ended after this multiple of the limit, in real time."""
+_UNWRAPPED = 1_000
+
+
+@dataclass(frozen=True)
+class StageResult:
+    """The grade of one stage, with a short reason, and the report that the student would get."""
+
+    stage: str
+    verdict: str
+    message: str
+    report: str = ""
+
+    @property
+    def passed(self) -> bool:
+        """Whether the verdict is CONFORMS or PROVED."""
+        return EXIT_STATUS.get(self.verdict) == 0
+
+
+@dataclass
+class Submission:
+    """The work of one student."""
+
+    name: str
+    file: Path
+    stages: Sequence[Stage]
+    results: list[StageResult] = field(default_factory=list)
+
+    @property
+    def remaining(self) -> Sequence[Stage]:
+        """The stages without a result."""
+        return self.stages[len(self.results) :]
+
+    @property
+    def first_failure(self) -> StageResult | None:
+        """None if all stages have passed."""
+        return next((result for result in self.results if not result.passed), None)
+
+    def end(self, verdict: str, message: str) -> None:
+        """Give the remaining stages one result."""
+        self.results += [StageResult(stage.name, verdict, message) for stage in self.remaining]
+
+
+def submissions_in(folder: Path, lab: str) -> list[Submission]:
+    """One for each Python file and each subfolder. Raises IonianError if none has a file."""
+    found, wanted = [], f"my_{lab}.py"
+    for path in sorted(filter(_is_visible, folder.iterdir())):
+        submission = Submission(path.name, path, stages_of(lab))
+        if path.is_dir():
+            files = [file for file in path.rglob(wanted) if _is_students(file.relative_to(path))]
+            if len(files) == 1:
+                submission.file = files[0]
+            else:
+                submission.end(ERROR, f"the folder has {len(files)} files named {wanted}, not one")
+        if path.is_dir() or path.suffix == ".py":
+            found.append(submission)
+    if not any(each.remaining for each in found):
+        fix = f"give each student a Python file there, or a subfolder with {wanted}"
+        raise IonianError(f"{folder} has no submission; {fix}")
+    return found
+
+
+def _is_visible(path: Path) -> bool:
+    return not path.name.startswith((".", "__"))
+
+
+def _is_students(file: Path) -> bool:
+    """A virtual environment with Ionian has the skeleton too."""
+    return all(map(_is_visible, file.parents)) and "site-packages" not in file.parts
+
+
+def grade_all(
+    submissions: Sequence[Submission],
+    *,
+    seed: int,
+    workers: int,
+    seconds: float,
+    progress: Callable[[str], None],
+) -> None:
+    """Fill in the results. `seconds` limits the processor time of each submission."""
+    waiting = deque(each for each in submissions if each.remaining)
+    running: list[_Grading] = []
+    try:
+        while waiting or running:
+            while waiting and len(running) < workers:
+                running.append(_Grading(waiting.popleft(), seed))
+            done = len(submissions) - len(waiting) - len(running)
+            progress(f"{done} of {len(submissions)} submissions graded")
+            wait([each.child.pipe for each in running], _LOOK_EVERY)
+            for each in [*running]:
+                each.collect(seconds)
+                if not each.submission.remaining:
+                    each.stop()
+                    running.remove(each)
+    finally:
+        for each in running:
+            each.stop()
+
+
+class _Grading:
+    """A process. It has an empty working folder, because two students may write the same file."""
+
+    def __init__(self, submission: Submission, seed: int) -> None:
+        self.submission, self._began = submission, time.monotonic()
+        self._folder = tempfile.TemporaryDirectory(ignore_cleanup_errors=True)
+        file, lab = submission.file.absolute(), submission.stages[0].lab
+        self.child = Child(partial(_work, file, lab, seed, self._folder.name), start_method())
+
+    def collect(self, limit: float) -> None:
+        submission, pipe = self.submission, self.child.pipe
+        try:
+            while submission.remaining and pipe.poll():
+                result = pipe.recv()
+                if isinstance(result, StageResult):
+                    submission.results.append(result)
+                else:
+                    submission.end(ERROR, str(result))
+        except (EOFError, OSError):
+            submission.end(ERROR, "the process has ended without a verdict")
+        used = (time.monotonic() - self._began) / _SLOWEST_MACHINE
+        with suppress(psutil.Error):
+            times = psutil.Process(self.child.process.pid).cpu_times()
+            used = max(used, times.user + times.system)
+        if used > limit:
+            submission.end("inconclusive", f"stopped at the time limit of {limit:g} s")
+
+    def stop(self) -> None:
+        self.child.stop()
+        self._folder.cleanup()
+
+
+def _work(file: Path, lab: str, seed: int, folder: str, pipe: Connection) -> None:
+    """Send a result for each stage, or the error of a handler that cannot be stopped."""
+    os.chdir(folder)
+    nowhere = os.open(os.devnull, os.O_RDWR)
+    for stream in (0, 1, 2):
+        os.dup2(nowhere, stream)
+
+    def as_at_home(text: object) -> str:
+        for prefix in (f"{file.parent}{os.sep}", f"{file.parent.as_posix()}/"):
+            text = str(text).replace(prefix, "")
+        return str(text)
+
+    def give_up(error: IonianError) -> None:
+        pipe.send(IonianError(as_at_home(error)))
+
+    for stage in stages_of(lab):
+        report = io.StringIO()
+        try:
+            request = Request(Solution(file), stage, seed, full=False, give_up=give_up)
+            verdict, message = graded(console(report, width=_UNWRAPPED), request)
+        except IonianError as error:
+            verdict, message = ERROR, str(error)
+        except Exception as error:  # the other stages may still get a grade
+            verdict, message = "inconclusive", f"the grader has failed: {error!r}"
+        texts = as_at_home(message), as_at_home(report.getvalue())
+        pipe.send(StageResult(stage.name, verdict, *texts))

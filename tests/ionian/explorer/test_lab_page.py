@@ -1,0 +1,30 @@
+"""The page of `ionian lab grade --html`, in a browser."""
+
+import pytest
+
+from ionian.cli.main import run
+from tests.conformance.labs.lab_edits import MISTAKES
+from tests.conformance.labs.lab_files import write
+from tests.ionian.explorer.browser import look
+
+pytestmark = [pytest.mark.slow, pytest.mark.inside]
+
+
+@pytest.mark.parametrize(
+    ("lab", "mistake", "words", "picture"),
+    [
+        ("raft", "counts old votes", "in Node.on_vote_reply, set role", "lab"),
+        ("paxos", "hides its vote", "in Acceptor.on_prepare, sent the message", ""),
+    ],
+)
+def test_the_last_row_is_the_wrong_step(lab, mistake, words, picture, page, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    stage, rule, edits = MISTAKES[mistake]
+    assert run(["lab", "grade", write(tmp_path, lab, edits).name, stage, "--html", "run.html"]) == 1
+    page.goto((tmp_path / "run.html").as_uri())
+    last = page.locator(".columns tbody tr").last.inner_text()
+    assert "✗" in last
+    assert words in last
+    assert rule in page.locator("header").inner_text()
+    assert "The spec has no such step" in page.locator("#state").inner_text()
+    look(page, picture, height=600)
