@@ -93,7 +93,7 @@ class PaxosModel(Model[_View]):
     def kind_of(self, before: _View, step: Step[_View]) -> Hashable:
         """The event, how its ballot compares with those of the role, and what the role does."""
         m, after = step.event, step.after.view
-        found: list[Hashable] = [m if isinstance(m, Local) else type(m), *map(type, step.sent[:1])]
+        found: list[Any] = [m if isinstance(m, Local) else type(m), *map(type, step.sent[:1])]
         if isinstance(m, Prepare | Accept):
             for acceptor in (before.acceptor, after.acceptor):
                 found.append(compared(m.ballot, acceptor.promised))

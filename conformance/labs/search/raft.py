@@ -106,7 +106,7 @@ class RaftModel(Model[_View]):
         commits = new.commit_index > old.commit_index
         committed_term = new.log_terms[new.commit_index - 1 : new.commit_index]
         return (
-            event if isinstance(event, Local) else type(event),
+            event if isinstance(event, Local) else type(event).__name__,
             new.role if new.role == old.role else (old.role, new.role),
             compared(new.term, old.term),
             new.term == old.term and old.voted_for not in (None, new.voted_for),

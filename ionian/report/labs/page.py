@@ -29,4 +29,7 @@ def page_of(failure: Failure, run: FailingRun, subject: str) -> str:
         refused = RefusedStep(f"n{last.node}", last.summary, (*last.sent, *run.places))
     beside = tuple(map(events.get, recording.trace.lines, recording.events))
     divergence = Divergence(end, f"{capitalized(reason.why)}. Rule: {reason.rule}", reason.rule)
-    return write_recording(replace(recording, events=beside, divergence=divergence), refused)
+    origin = replace(recording.trace.origin, spec=type(recording.protocol).__name__)
+    trace = replace(recording.trace, origin=origin)
+    recording = replace(recording, trace=trace, events=beside, divergence=divergence)
+    return write_recording(recording, refused)

@@ -422,7 +422,7 @@ DETAILS = {
     "demands a later and longer log": "refused n2, whose log was at least as up to date",
     "never backs off below an old match": r"with match_index\[n2\] = 1, but",
     "counts an old match": r"with match_index\[n\d\] = [1-9]",
-    "acknowledges each heartbeat": "in on_append_entries",
+    "acknowledges each heartbeat": "In on_append_entries, .* commit_index stayed 0",
     "always truncates": r"log must now be \[t\d",
     "proposes its own value": r"the highest ballot is b'\w?' in .* Rule: A proposer",
     "takes b'' for no value": "false in an `if`",
