@@ -42,7 +42,7 @@ def coerce(parser: Parser, node: ast.expr, given: ir.Expr, expected: Type) -> ir
     if isinstance(given.type, OptionType) and given.type.of == expected:
         content = ir.Unwrap(type=expected, option=given, place=given.place)
         if not is_known(given, parser.env.known) and content not in parser.env.known:
-            _refuse_none(parser, node, expected)
+            _refuse_none(parser, node, given, expected)
         return content
     value = _converted(parser, node, given, content_of(expected))
     if value is None:
@@ -112,12 +112,16 @@ def _as_test(node: ast.expr, type_: Type) -> str:
     return f"`{ast.unparse(node)} != 0`" if is_number and not isinstance(node, ast.Constant) else ""
 
 
-def _refuse_none(parser: Parser, node: ast.expr, needed: Type) -> NoReturn:
+def _refuse_none(parser: Parser, node: ast.expr, given: ir.Expr, needed: Type) -> NoReturn:
     text = ast.unparse(node)
     if text in parser.env.refused:
         raise parser.env.refused[text]
     problem = f"`{text}` may be None, but a value of type {needed} is needed here"
-    parser.source.error(node, problem, f"first check that `{text} is not None`")
+    instead = f"first check that `{text} is not None`"
+    if any(isinstance(part, ir.ExtremumOver) for part in ir.walk(given, False)):
+        # A second `max` binds other names, so a test of the first would say nothing about it.
+        instead = "give it a name, and first check that the name is not None"
+    parser.source.error(node, problem, instead)
 
 
 def as_number(parser: Parser, node: ast.expr, value: ir.Expr) -> ir.Expr:

@@ -1,6 +1,6 @@
 """Rewrites an idiom as simpler Python. The parser reads the result, and CPython runs it.
 
-The idioms are calls such as `x.copy()` and `filter(f, x)`, operators such as `{*a, b}` and
+The idioms are calls such as `x.copy()` and `sorted(s)[k]`, operators such as `{*a, b}` and
 `x or 0`, and changes in place such as `x[a][b] = v` and `x.pop()`.
 """
 

@@ -145,6 +145,13 @@ CASES = [
     ("for k in Node", doing("x = {k for k in «self.term.keys()»Node»}")),
     ("on a line of its own", doing("«»entry = self.log.pop(); »x = «self.log.pop()»entry».term")),
     (
+        "give it a name, and first check",
+        doing(
+            "«self.votes.add(»k = (»max(self.votes, key=self.term.get, default=None))"
+            "«»; require(k is not None); self.votes.add(k)»"
+        ),
+    ),
+    (
         "give the variable two keys",
         spec(
             "x: dict[«Node, dict[Node, bool]»tuple[Node, Node], bool»]\n"
