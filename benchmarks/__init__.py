@@ -18,6 +18,7 @@ Targets and comparisons with an earlier release are only printed:
 - `certificates.py`: `check` with and without certification.
 - `rounds.py`: large scopes of Raft, round by round.
 - `workers.py`: how that method uses several workers, and that small checks do not pay for it.
+- `many_shared_values.py`: boxes of `durable-raft`, and that Raft does not pay for their speed.
 - `owed_messages.py`: one part of that method alone, beside plain boxes.
 - `edit_loop.py`: `check` on small clusters, with an empty cache and after an edit.
 - `walks.py`, with the spec `deep_violation.py`: the random walks during a long `check`.
@@ -26,6 +27,7 @@ Targets and comparisons with an earlier release are only printed:
 - `second_runs.py`: proofs after an edit, with the cache.
 - `refactors/`: `prove impl raft`, and `--against` for ten edits in a row.
 - `spec_proofs.py`: the proofs of specs, with and without their hints.
+- `quick_test.py`: `refine impl --quick`, the full test, and the report of a rare bug.
 - `shortening.py`: the report of a failing refinement test.
 - `timeouts.py`: `linearize` with and without timeouts that nobody reads.
 

@@ -10,12 +10,11 @@ from __future__ import annotations
 import os
 import sys
 import time
-from collections import Counter
+from collections import Counter, deque
 from collections.abc import Callable, Collection, Generator, Iterable, Iterator, Sequence
 from contextlib import closing
 from dataclasses import dataclass, field, replace
-from itertools import islice
-from typing import Final, TypeVar
+from typing import Final, NamedTuple, TypeVar
 
 from ionian.conformance.cores import variant_for
 from ionian.conformance.counterexamples.places import places_of
@@ -33,9 +32,10 @@ from ionian.conformance.runs_by_core import RunsByCore
 from ionian.conformance.scenarios.global_state import GlobalState
 from ionian.conformance.scenarios.limits import fixed_numbers, prepare_limits
 from ionian.conformance.scenarios.option_values import unvaried
-from ionian.conformance.scenarios.outcome import Failure, Outcome
+from ionian.conformance.scenarios.outcome import Failure, Outcome, States
+from ionian.conformance.scenarios.quick_runs import Order
 from ionian.conformance.scenarios.replay import Play
-from ionian.conformance.scenarios.runs import OFF_COURSE, UNDECIDED, WITHOUT_DEMANDS, Runs
+from ionian.conformance.scenarios.runs import OFF_COURSE, UNDECIDED, WITHOUT_DEMANDS, Planned, Runs
 from ionian.folders import path_of
 from ionian.impl.options import Option
 from ionian.model_check.shared.process.progress import doing, verdict_is_known
@@ -86,6 +86,7 @@ MIX = (3, 5, 3, 1, 4, 3, 2, 5, 3, 7)
 """The cluster size of each seed, unless one is given. Some bugs need a particular size."""
 
 UNSEEN_BY_MONITOR = "not checked"
+BEYOND_QUICK = "the other runs of the full test"
 NEVER_VARIED = "never varied"
 PROOF_NOT_RUN = "the spec is proved separately by"
 _MAY_HAVE_NO_PROOF = "the variant's spec is only assumed to be safe; to prove it"
@@ -118,6 +119,13 @@ class _SeedResult:
     """Whether the runs have changed a value outside the nodes."""
 
 
+class Part(NamedTuple):
+    """The short test of some seeds, or their other runs."""
+
+    runs: Runs
+    seeds: Sequence[int]
+
+
 @dataclass
 class Campaign(BaseResult):
     """Runs an implementation until a run fails. It is true only if all runs so far conform."""
@@ -145,15 +153,32 @@ class Campaign(BaseResult):
     """The other promises that runs have broken, by name, in the order in which they did."""
     on_broken: Callable[[BrokenPromise], None] | None = field(default=None, repr=False)
     """Called when a promise is first broken, while the runs continue."""
+    quick: bool = field(default=False, kw_only=True)
+    """Whether only the runs of the short test are made. Otherwise they come first."""
 
     def __post_init__(self) -> None:
+        if self.quick and not self.system.quick_runs:
+            raise IonianError("--quick is only for the code in impl/; use --seeds 2 instead")
+        self.is_in_short_test = False
+        self._quick_states: dict[int, list[States]] = {}
         given = [self.waive] if isinstance(self.waive, str) else self.waive
         self.waive = waivers(self.system.cluster.protocol, [*given, *self.system.waived])
 
     @property
     def tolerant_runs(self) -> Runs:
         """The runs as they are made: none ends at a broken promise."""
-        return replace(self.system, waived=promises_of(self.system.cluster.protocol))
+        order = Order.ONLY_QUICK if self.quick else Order.QUICK_FIRST
+        return replace(self.system, waived=promises_of(self.system.cluster.protocol), order=order)
+
+    def parts(self, seeds: Sequence[int]) -> Iterator[Part]:
+        """The short test, and then the rest. `count` all outcomes of one before taking the next."""
+        runs, self._quick_states = self.tolerant_runs, {}
+        with_quick_runs = [seed for seed in seeds if seed in runs.quick_runs]
+        self.is_in_short_test = True
+        yield Part(replace(runs, order=Order.ONLY_QUICK), with_quick_runs)
+        self.is_in_short_test = False
+        if not (self.quick or self.stopped):
+            yield Part(replace(runs, quick_states=self._quick_states), seeds)
 
     @property
     def has_ended_early(self) -> bool:
@@ -275,6 +300,8 @@ class Campaign(BaseResult):
 
     def _gaps(self) -> Iterator[Caveat]:
         system = self.system
+        if self.quick:
+            yield from not_covered("skipped", BEYOND_QUICK)
         yield from not_covered("switched_off", *(f"the waived promise {n}" for n in self.waive))
         yield from not_covered("skipped", *(f"other values of {name}" for name in system.fixed))
         if undrawn := system.undrawn:
@@ -314,7 +341,9 @@ class Campaign(BaseResult):
     def count(self, outcome: Outcome, seed: int) -> None:
         """Add the outcome of a seed's runs to the totals."""
         self.seed, self.failure = seed, outcome.failure
-        self.sizes[self.nodes_of(seed)] += outcome.runs
+        self.sizes += Counter({self.nodes_of(seed): outcome.runs})
+        if outcome.quick_states:
+            self._quick_states.setdefault(seed, []).extend(outcome.quick_states)
         self.events += outcome.events
         self.steps += outcome.steps
         self.covered += outcome.covered
@@ -346,7 +375,7 @@ class Campaign(BaseResult):
         name = self.failure.check.name
         others = tuple(other for other in self.tolerant_runs.waived if other != name)
         with doing(f"repeating the run that breaks {name}"):
-            runs = replace(self.system, waived=others)
+            runs = replace(self.tolerant_runs, waived=others)
             self.failure = self.run_here(self.seed, self.failure, runs).failure
 
     @exclusive
@@ -408,31 +437,47 @@ class Campaign(BaseResult):
         own = (self.system.cluster.package(), "ionian.impl.host", "ionian.impl.paxos")
         return GlobalState([name for name in [*sys.modules] if name.startswith(own)])
 
-    def _repeat(self, result: _SeedResult) -> Outcome:
+    def _repeat(self, result: _SeedResult, runs: Runs) -> Outcome:
         """A worker's outcome, with the live objects of its failure.
 
         The failing run alone is enough, unless it may depend on earlier runs of its seed.
         """
-        seed, outcome, runs = result.seed, result.outcome, self.tolerant_runs
+        seed, outcome, plan = result.seed, result.outcome, list[Planned]()
+
+        def note(planned: Planned) -> Outcome:
+            plan.append(planned)
+            return Outcome(0, 0)
+
         if not result.shares_state:
-            plan = runs.plan(seed, self.nodes_of(seed))
-            failure = runs.make(next(islice(plan, outcome.runs - 1, None))).failure
+            deque(runs.outcomes(seed, self.nodes_of(seed), note))
+            failure = runs.make(plan[outcome.runs - 1]).failure
             # A run that continues from a rare state is another one without the earlier runs.
             if failure is not None and failure.play == result.play:
                 return replace(outcome, failure=failure)
-        return self.run_here(seed, outcome.failure)
+        return self.run_here(seed, outcome.failure, runs)
 
     def _run(self, seeds: Iterable[int], start: float) -> None:
+        if self.workers is not None:
+            seeds = [*seeds]
+        # An iterator may never end, so each of its seeds is finished before the next one.
+        if not isinstance(seeds, Sequence) or len(seeds) == 1:
+            self._run_part(self.tolerant_runs, seeds, start, is_local=True)
+            return
+        for part in self.parts(seeds):
+            self._run_part(part.runs, part.seeds, start, is_local=self.workers is None)
+            if part.seeds and self.failure is not None:
+                return
+
+    def _run_part(self, runs: Runs, seeds: Iterable[int], start: float, *, is_local: bool) -> None:
         def work(seed: int) -> _SeedResult:
-            outcome = self.tolerant_runs.run(seed, self.nodes_of(seed))
+            outcome = runs.run(seed, self.nodes_of(seed))
             if (failure := outcome.failure) is None:
                 return _SeedResult(seed, outcome.portable())
             finding, shares_state = finding_of(failure.error), bool(state.changed())
             return _SeedResult(seed, outcome.portable(), finding, failure.play, shares_state)
 
         state = self._global_state()
-        is_local = self.workers is None or len(seeds := [*seeds]) == 1
-        local = (_SeedResult(seed, self.run_here(seed)) for seed in seeds)
+        local = (_SeedResult(seed, self.run_here(seed, None, runs)) for seed in seeds)
         with closing(local if is_local else self.in_workers(work, [*seeds])) as results:
             for result in results:
                 seed, outcome = result.seed, result.outcome
@@ -440,7 +485,7 @@ class Campaign(BaseResult):
                     results.close()  # this stops the workers, and ends the loop
                     if not is_local:
                         self._announce(seed, result.finding)
-                        outcome = self._repeat(result)
+                        outcome = self._repeat(result, runs)
                 self.count(outcome, seed)
                 self.seconds = time.perf_counter() - start
                 if self.progress is not None:
@@ -455,6 +500,7 @@ class Campaign(BaseResult):
             "proof": self.system.proof or None,
             "variant": self.system.variant or None,
             "verdict": self.verdict,
+            "quick": self.quick,
             "nodes": {str(nodes): runs for nodes, runs in sorted(self.sizes.items())},
             "runs": self.runs,
             "events": self.events,

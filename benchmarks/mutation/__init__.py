@@ -18,4 +18,7 @@ Run `python -m benchmarks.mutation`, after `pip install -e ".[mutation]"`.
 - `harmless.toml`: the survivors by class, each with its reason. They are model-labelled.
 
 `python -m benchmarks.mutation.places` counts the reports that name the mutated function.
+
+`python -m benchmarks.mutation.labs paxos` measures the grader of a lab. `lab_mutants.py` makes its
+mutants, and `lab_survivors.toml` has a model-labelled reason for each survivor.
 """

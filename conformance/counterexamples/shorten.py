@@ -230,6 +230,8 @@ class _Search:
 
     def _fails(self, cluster: ScriptedCluster, go: Callable[[], None]) -> bool:
         fails = False
+        # No promise can end a run that must fail for safety. `_confirmed` lists the broken ones.
+        cluster.promises.are_watched = self._failure.check.kind is not Kind.SAFETY
         try:
             with limits_restored(), brief_searches(0) if self._trusts_hints else nullcontext():
                 go()

@@ -109,7 +109,8 @@ class Checker(PaxosChecker):
                 self.arrived.update(forwarded.commands)
         if self._leases is not None:
             self._leases.follow(event, self._chosen)
-        self._follow_timer(event)
+        if self.promises.are_watched:
+            self._follow_timer(event)
 
     def count_commands(self, event: events.Event) -> None:
         """Follow the commands that clients send and nodes forward."""

@@ -58,6 +58,19 @@ def clocks_stop_after_an_election(c: MultiPaxosCluster) -> None:
 
 
 @with_settings(**_BRISK)
+def candidate_votes_for_a_leader(c: MultiPaxosCluster) -> None:
+    """A candidate first hears of a higher ballot by an Accept. Then its late promise arrives."""
+    _stand(c, 1)
+    c.tell(1, 2)
+    c.lead(3, 2)
+    c.cut(3, 1)
+    c.propose(3)
+    c.tell(3, 1)
+    c.tell(2, 1)
+    c.submit(1)
+
+
+@with_settings(**_BRISK)
 def candidate_right_after_an_election(c: MultiPaxosCluster) -> None:
     """A follower has had a tick only under an earlier ballot. It must still keep its leader."""
     c.lead(1, 2)
@@ -155,6 +168,7 @@ ELECTION_SCENARIOS = (
     only_candidates_tick,
     clocks_stop_after_an_election,
     candidate_right_after_an_election,
+    candidate_votes_for_a_leader,
     leader_that_cannot_receive,
     busy_leader_hears_only_votes,
     far_lower_ballot,

@@ -17,6 +17,7 @@ from ionian.conformance.oracles.checks import (
 )
 from ionian.conformance.oracles.elections import RESTARTS
 from ionian.conformance.oracles.liveness import World
+from ionian.conformance.scenarios import quick_runs
 from ionian.conformance.scenarios.contract import CONTRACT_RUNS, demand_backpressure
 from ionian.conformance.scenarios.first_attempt import DEADLINE, FIRST_ATTEMPTS, applied_by, within
 from ionian.conformance.scenarios.random_runs.situations import SITUATIONS
@@ -352,5 +353,6 @@ RUNS = Runs(
     optional_checks={RESTARTS: f"{RESTARTS}, which no node showed in `_elapsed`"},
     clock_bound="max_clock_error",
     runs_with_ids=3,
+    quick_runs=quick_runs.MULTI_PAXOS,
 )
 """How `impl/multi_paxos` is run."""

@@ -8,6 +8,7 @@ The promises, by what they cover:
   `retry-ticks`, `outbids`, `has-ready`
 - when a node starts an election: `no-early-election`, `no-late-election`, `random-timeouts`,
   `election-causes`, `only-voters-campaign`
+- how long a refused proposer waits: `backoff-doubles`
 - which candidates a node supports: `ignore-candidates`, `ignore-non-members`, `pre-vote`
 - when a leader steps down: `stable-leader`, `check-quorum`, `removed-leader`
 - the steps of a transfer or a membership change: `transfer-target`, `transfer-ends`, `catch-up`,
@@ -42,6 +43,8 @@ class Promises:
 
     def __init__(self) -> None:
         self.waived: Collection[str] = ()
+        self.are_watched = True
+        """If false, a checker may save the time of following them."""
         self.broken: dict[str, BrokenPromise] = {}
         """By name."""
         self.calls: Sized = ()

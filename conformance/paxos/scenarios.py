@@ -12,11 +12,13 @@ from random import Random
 from typing import Any
 
 from ionian.conformance.oracles.checks import (
+    promise,
     safety,
     time_bound,
 )
 from ionian.conformance.oracles.liveness import World
 from ionian.conformance.paxos.cluster import PaxosCluster
+from ionian.conformance.scenarios import quick_runs
 from ionian.conformance.scenarios.duel import demand_end_of_duel
 from ionian.conformance.scenarios.runs import Runs, with_settings
 from ionian.impl.options import draw_tested
@@ -30,6 +32,15 @@ _RETRIES = time_bound("retry-ticks", "A proposer repeats after retry_ticks.")
 _OUTBIDS = time_bound(
     "outbids", "After a first refusal, a proposer outbids that ballot within backoff_ticks."
 )
+_DOUBLES = promise(
+    "backoff-doubles", "The limit of a proposer's random wait doubles with each refusal in a row."
+)
+_BACKOFF_TICKS = 4
+_CHECKED_REFUSALS = 4
+"""Code may cap the limit after this many refusals."""
+_MANY_REFUSALS = 9
+_TRIALS = 30
+"""Each has an even chance of a wait in the upper half of its range."""
 _SIZES = safety("quorum-sizes", "The quorums of the two phases have a common member.")
 
 
@@ -117,6 +128,48 @@ def one_retry_is_enough(c: PaxosCluster) -> None:
     c.demand_by_now(outbids, "n1's second ballot is late or too low", _OUTBIDS, tick)
 
 
+@with_settings(retry_ticks=1, backoff_ticks=_BACKOFF_TICKS)
+def refusals_in_a_row(c: PaxosCluster) -> None:
+    """A proposer is refused again and again. Some of its waits must exceed the previous limit."""
+    unexceeded = {k: _BACKOFF_TICKS << (k - 2) for k in range(2, _CHECKED_REFUSALS + 1)}
+    for trial in range(_TRIALS):
+        c.reboot(1)
+        c.mute(1)
+        c.submit(1)
+        # The first trial goes on, to reach code that caps the limit.
+        for refusal in range(1, (_CHECKED_REFUSALS if trial else _MANY_REFUSALS) + 1):
+            wait = _wait_after_a_refusal(c, _BACKOFF_TICKS << refusal)
+            if wait is None:
+                return  # other checks are for a proposer that is late
+            if refusal in unexceeded and wait > unexceeded[refusal]:
+                del unexceeded[refusal]
+        if not unexceeded:
+            return
+    refusal, limit = min(unexceeded.items())
+    wrong = f"after {refusal} refusals in a row, n1 never waited over {limit} ticks"
+    c.demand(False, f"{wrong} in {_TRIALS} trials; its limit should be {2 * limit}", _DOUBLES)
+
+
+def _wait_after_a_refusal(c: PaxosCluster, most: int) -> int | None:
+    """n3 outbids n1 at n2. Returns the ticks until n1's next ballot; None if it starts none."""
+    if not c.links[1, 2]:
+        return None
+    ballot = c.links[1, 2][-1].ballot
+    for _ in range(2):  # n3 ignores the replies, and each restart takes it one round further
+        c.reboot(3)
+        c.submit(3)
+        c.mute(3, but=[2])
+        c.receive(3, 2)
+        c.cut(2, 3)
+    for ticks in range(1, most + 1):
+        ask(c, 1, 2)
+        c.tick(1)
+        c.work(1)
+        if any(m.ballot > ballot for m in c.links[1, 2]):
+            return ticks
+    return None
+
+
 @with_settings()
 def proposers_duel(c: PaxosCluster) -> None:
     """Each of two proposers starts phase 2 just before the other one hears of its refusal."""
@@ -144,6 +197,7 @@ SCENARIOS = {
         one_retry_is_enough,
         proposers_duel,
         unsafe_sizes,
+        refusals_in_a_row,
     )
 }
 """The scenarios, by the number of nodes."""
@@ -166,5 +220,6 @@ RUNS = Runs(
     has_lax_callers=True,
     proof="paxos",
     runs_with_ids=6,
+    quick_runs=quick_runs.PAXOS,
 )
 """How `impl/paxos` is run."""

@@ -13,7 +13,7 @@ from ionian.conformance.refactor_check.coverage.probes import ProbeHits
 from ionian.conformance.refactor_check.differential.behaviour import Behaviour, Example
 from ionian.conformance.refactor_check.versions import Versions
 from ionian.conformance.scenarios.outcome import Outcome
-from ionian.conformance.scenarios.runs import Planned
+from ionian.conformance.scenarios.runs import Planned, Runs
 
 
 class Origin(StrEnum):
@@ -55,6 +55,10 @@ class Runner:
         is_paired = not versions.runs_the_old_code()
         self._behaviour = Behaviour(versions.old_code, self.probes, is_paired=is_paired)
         self.watched = self._behaviour.watching(self._runs)
+
+    def watch(self, runs: Runs) -> None:
+        """Continue with a part of the runs."""
+        self.watched = self._behaviour.watching(runs)
 
     def results_of_seed(
         self, seed: int, nodes: int, result_of: Callable[[Planned], RunResult]

@@ -1,6 +1,7 @@
 """Generates runs. Each event is a method call on a cluster, so every run can be replayed.
 
 - `runs.py` plans the runs of a seed, `execution.py` executes one, and `outcome.py` has the result.
+- `quick_runs.py` lists the runs of the short test.
 - `consequences.py` continues a run from a broken promise, to see whether the cluster gets stuck.
 - `option_values.py` draws the options of features, and records the values of all options.
 - `cluster.py` is the cluster, and `replay.py` replays and prints its calls.
@@ -10,6 +11,7 @@
   fault, and traffic and memory.
 - `duel.py` is a scripted run for both kinds of Paxos.
 - `worst_case_caller.py` has callers and storages that do all that their contracts permit.
+- `enabled_logging.py` turns all logging on, in some runs of code that logs.
 - `compared_machine.py` checks a user's state machine in a run, and `narration.py` describes it.
 - `limits.py` lowers limits in the code, such as a batch size. `large_numbers.py` finds them.
 - `two_clusters.py` provokes bugs with state outside the nodes, and `global_state.py` detects it.

@@ -5,9 +5,10 @@ So a failing run can be printed as Python, shrunk and repeated.
 
 from __future__ import annotations
 
+import logging
 import os
 from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from contextvars import ContextVar
 from dataclasses import replace
 from itertools import product
@@ -31,6 +32,7 @@ from ionian.conformance.oracles.long_wait import LongWait, longest_wait
 from ionian.conformance.oracles.promises import waivers
 from ionian.conformance.oracles.search import is_brief
 from ionian.conformance.oracles.violation import ContractViolation
+from ionian.conformance.scenarios.enabled_logging import all_logging, logging_names
 from ionian.conformance.scenarios.limits import set_limit
 from ionian.conformance.scenarios.replay import Play
 from ionian.conformance.scenarios.worst_case_caller import Advance, LaxCaller, relaxed
@@ -58,6 +60,7 @@ class ScriptedCluster(AdaptableCluster):
         variant: a file with a variant of the spec, and with its mapping.
         settings: options of the implementation's Config. `lax` selects the callers of
             `worst_case_caller.py`, and `ids` gives the nodes other ids than 1..nodes.
+            `logged` enables all logging.
     """
 
     protocol: ClassVar[str]
@@ -103,9 +106,11 @@ class ScriptedCluster(AdaptableCluster):
         self.hurried = self.hurried or _is_hurrying.get()
         config = dict(settings)
         self._is_lax: bool = config.pop("lax", False)
-        hosts = self._make_hosts(nodes, seed, config)
-        if self._is_lax:
-            hosts = relaxed(hosts, seed)
+        # A node may ask for the log level only once, when it starts.
+        with self._enable_logging() if config.pop("logged", False) else nullcontext():
+            hosts = self._make_hosts(nodes, seed, config)
+            if self._is_lax:
+                hosts = relaxed(hosts, seed)
         if self.hurried:
             super().__init__(hosts, lambda _: None, PATIENCE // 5)
         else:
@@ -119,6 +124,12 @@ class ScriptedCluster(AdaptableCluster):
         """Whether `moves` is known to be the whole run. A user's script may also call a node."""
         if counts := getattr(self.checker, "command_counts", None):
             counts.has_missed_commands = self._has_missed_commands
+
+    def _enable_logging(self) -> AbstractContextManager[None]:
+        """Enable it in each event, at no cost to other clusters. Returns the same context."""
+        loggers = [v for v in logging_names(self.package()) if isinstance(v, logging.Logger)]
+        vars(self)["_handle"] = all_logging(loggers)(self._handle)
+        return all_logging(loggers)
 
     def _has_missed_commands(self) -> bool:
         """No event shows `hosts[n].node.propose(...)`. A fault of the node recurs without it."""

@@ -32,7 +32,7 @@ _DESCRIPTORS = (types.MemberDescriptorType, types.GetSetDescriptorType, _FIELD_O
 _ACCESSORS = (*_DESCRIPTORS, attrgetter, itemgetter)
 _DECLARATIONS = (types.GenericAlias, types.UnionType)
 _STATELESS = (*_IMMUTABLE, *_ACCESSORS, *_DECLARATIONS, types.ModuleType)
-_STATELESS_MODULES = ("typing", "__future__", "_abc", "dataclasses")
+_STATELESS_MODULES = ("typing", "__future__", "_abc", "dataclasses", "logging")
 
 _CONTAINERS = (tuple, list, set, frozenset, deque, dict, defaultdict, OrderedDict, Counter)
 _WRAPPERS = (property, cached_property, staticmethod, classmethod, partial, types.MappingProxyType)

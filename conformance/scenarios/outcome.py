@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Hashable, Mapping
 from dataclasses import dataclass, field, replace
+from typing import TypeAlias
 
 from ionian.conformance.oracles.checks import (
     Check,
@@ -13,6 +14,8 @@ from ionian.conformance.oracles.failed_check import check_of
 from ionian.conformance.oracles.promises import BrokenPromise
 from ionian.conformance.scenarios.random_runs.generator import Schedule
 from ionian.conformance.scenarios.replay import Play
+
+States: TypeAlias = Mapping[Hashable, Schedule]
 
 
 @dataclass(frozen=True)
@@ -57,6 +60,7 @@ class Outcome:
         covered: How often each kind of event, each situation and each kind of step happened.
         states: For a single run: the schedule that leads to each of its abstract states.
         broken: The waived promises that the runs have broken, once for each run.
+        quick_states: The `states` of each run, if these are only the runs of the short test.
     """
 
     events: int
@@ -64,8 +68,9 @@ class Outcome:
     failure: Failure | None = None
     runs: int = 1
     covered: Counter[str] = field(default_factory=Counter)
-    states: Mapping[Hashable, Schedule] = field(default_factory=dict, repr=False)
+    states: States = field(default_factory=dict, repr=False)
     broken: tuple[BrokenPromise, ...] = ()
+    quick_states: tuple[States, ...] = field(default=(), repr=False, kw_only=True)
 
     def portable(self) -> Outcome:
         """A copy for another process, which must repeat a failure to get its live objects."""
@@ -84,4 +89,5 @@ class Outcome:
             self.runs + other.runs,
             covered,
             broken=self.broken + other.broken,
+            quick_states=self.quick_states + other.quick_states,
         )

@@ -5,20 +5,23 @@ from __future__ import annotations
 import gc
 import typing
 from collections import Counter
-from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, nullcontext
 from copy import deepcopy
 from dataclasses import dataclass, field, replace
 from functools import cached_property, partial
+from itertools import count
 from random import Random
 from typing import Any, TypeAlias
 
 from ionian.conformance.oracles.describe import place_of
 from ionian.conformance.oracles.violation import ContractViolation
 from ionian.conformance.scenarios.cluster import ScriptedCluster
+from ionian.conformance.scenarios.enabled_logging import logging_names
 from ionian.conformance.scenarios.execution import SCRIPTED, Scenario, execute
 from ionian.conformance.scenarios.option_values import with_feature_options
-from ionian.conformance.scenarios.outcome import Outcome
+from ionian.conformance.scenarios.outcome import Outcome, States
+from ionian.conformance.scenarios.quick_runs import Order
 from ionian.conformance.scenarios.random_runs.actions import (
     ACTIONS,
     ActionKind,
@@ -77,6 +80,10 @@ _WITH_IDS = Focus("elect", 1, (8,), (1, 3), (LivenessCheck.ALL_NODES,), features
 Planned: TypeAlias = "partial[Outcome]"
 """A method of `Runs` with its arguments, which determine the run."""
 _own_settings: dict[Scenario, Mapping[str, Any]] = {}
+
+
+class _Variation(partial[Outcome]):
+    """A run that continues from a state of the seed's earlier runs, so it cannot come first."""
 
 
 def with_settings(**settings: Any) -> Callable[[Scenario], Scenario]:
@@ -162,6 +169,9 @@ class Runs:
         variant: The file of `spec`, if that is a user's variant.
         has_sizes: Whether the implementation accepts a quorum size for each phase.
         runs_with_ids: The number of runs of a seed with ids from the whole allowed range.
+        quick_runs: The unscripted runs of the short test, as in `quick_runs.py`.
+        order: Whether those and the scripted runs come first, or alone.
+        quick_states: For each seed whose short test is over: `Outcome.quick_states`.
         workload, guided_runs, full_seeds: Only programs for earlier releases use these.
     """
 
@@ -198,6 +208,9 @@ class Runs:
     variant: str = ""
     has_sizes: bool = False
     runs_with_ids: int = 0
+    quick_runs: Mapping[int, Collection[int]] = field(default_factory=dict, kw_only=True)
+    order: Order = field(default=Order.AS_PLANNED, kw_only=True)
+    quick_states: Mapping[int, Sequence[States]] = field(default_factory=dict, kw_only=True)
 
     @property
     def name(self) -> str:
@@ -218,6 +231,10 @@ class Runs:
             return ()
         return ("quorums",) if self.spec.ir.quorum_kinds else ("phase_1_quorum", "phase_2_quorum")
 
+    @cached_property
+    def _has_logging(self) -> bool:
+        return bool(logging_names(self.cluster.package()))
+
     def surroundings(self) -> AbstractContextManager[None]:
         """The context in which runs are executed and replayed."""
         return nullcontext()
@@ -233,8 +250,8 @@ class Runs:
         self, seed: int, nodes: int, make: Callable[[Planned], Outcome | None]
     ) -> Iterator[Outcome]:
         """The outcome of each of these runs. `make` gives it, or None to end the seed early."""
-        corpus = Corpus()
-        for planned in self.plan(seed, nodes, corpus):
+        reached = [*self.quick_states.get(seed, ())]
+        for planned in self._in_order(seed, nodes, reached):
             outcome = make(planned)
             # A finished run is a cycle of garbage, and is cheapest to free while it is young.
             gc.collect(0)
@@ -242,15 +259,47 @@ class Runs:
                 yield outcome
             if outcome is None or outcome.failure is not None:
                 return
-            corpus.add(outcome.states)
+            reached.append(outcome.states)
+
+    def _in_order(self, seed: int, nodes: int, reached: list[States]) -> Iterator[Planned]:
+        """The runs to make. The caller appends the states of each to `reached`.
+
+        The corpus gets them in the order of the plan, so the runs are the same in any order.
+        """
+        has_quick_runs = self.order is not Order.AS_PLANNED and seed in self.quick_runs
+        if has_quick_runs and seed not in self.quick_states:
+            yield from filter(self._quick_filter(seed), self.plan(seed, nodes))
+        if self.order is Order.ONLY_QUICK:
+            return
+        corpus, is_quick = Corpus(), self._quick_filter(seed)
+        for planned in self.plan(seed, nodes, corpus):
+            if has_quick_runs and is_quick(planned):
+                corpus.add(reached.pop(0))
+            else:
+                yield planned
+                corpus.add(reached.pop())
+
+    def _quick_filter(self, seed: int) -> Callable[[Planned], bool]:
+        """Call it with each run of the seed's plan in turn."""
+        positions = count()
+
+        def is_quick(planned: Planned) -> bool:
+            if getattr(planned, "func", None) == self.scenario:
+                return True
+            return next(positions) in self.quick_runs[seed] and not isinstance(planned, _Variation)
+
+        return is_quick
 
     def make(self, planned: Callable[[], Outcome]) -> Outcome:
         """One run of `plan`."""
         try:
-            return planned()
+            outcome = planned()
         except SystemExit as ended:  # its status could be 0
             problem = "a node exits the process; raise an error instead"
             raise IonianError(f"{place_of(ended)}: {problem}") from None
+        if self.order is Order.ONLY_QUICK:
+            return replace(outcome, quick_states=(outcome.states,))
+        return outcome
 
     # --- Planning
 
@@ -259,6 +308,8 @@ class Runs:
         for happens in self.scenarios.get(nodes, ()) if seed < _SCENARIO_SEEDS else ():
             if not any(map(_own_settings.get(happens, {}).get, self.undrawn)):
                 yield partial(self.scenario, happens, nodes)
+                if self._has_logging:
+                    yield partial(self.scenario, happens, nodes, logged=True)
         if not self.make_node:  # a user's Raft has no settings
             yield partial(self.beside_another_cluster, seed, nodes)
         random = Random(f"plan of {seed}")
@@ -276,7 +327,7 @@ class Runs:
         yield from random.sample(planned[first:], len(planned[first:]))
         for ending in _VARIATIONS:
             start = (corpus and corpus.rare(random)) or self.draw_start(random, nodes)
-            yield partial(self.generated, self._continued(random, start, ending))
+            yield _Variation(self.generated, self._continued(random, start, ending))
         if self.one_way_losses is not None and nodes >= 3:
             for number in range(3 if seed < _SCENARIO_SEEDS else 1):
                 yield partial(self.after_one_way_losses, number, seed, nodes)
@@ -368,6 +419,8 @@ class Runs:
             )
         settings = self._completed(random, settings)
         seed = random.randrange(1000)
+        if self._has_logging and seed % 2:
+            settings |= {"logged": True}
         return Schedule(nodes, seed, self._with_sizes(settings, nodes, seed) | self._caller(random))
 
     def _with_sizes(self, settings: dict[str, Any], nodes: int, seed: int) -> dict[str, Any]:
@@ -407,10 +460,11 @@ class Runs:
     def _start(self, nodes: int, seed: int, settings: dict[str, Any]) -> Play:
         return Play(self.cluster, nodes, seed, settings, waived=self.waived, variant=self.variant)
 
-    def scenario(self, happens: Scenario, nodes: int) -> Outcome:
+    def scenario(self, happens: Scenario, nodes: int, *, logged: bool = False) -> Outcome:
         """A scripted run. Its own demands hold only for the settings that it was written for."""
         own = _own_settings.get(happens, self.scenario_settings)
-        start = self._start(nodes, 0, with_fixed(self.cluster.protocol, own, self.fixed))
+        settings = with_fixed(self.cluster.protocol, own, self.fixed)
+        start = self._start(nodes, 0, settings | ({"logged": True} if logged else {}))
         options = options_of(CONFIGS[self.cluster.protocol]) if self.fixed else {}
         if all(own.get(name, options[name].default) == value for name, value in self.fixed.items()):
             outcome = execute(start, happens, Counter([SCRIPTED]), needs_scenario=ContractViolation)
@@ -470,11 +524,11 @@ class Runs:
             player, spec = Player(cluster, self.actions, schedule.seed), cluster.checker.run
             player.chaos.happened = covered
             prologue(cluster)
-            for count, action in enumerate(schedule.actions, 1):
+            for played, action in enumerate(schedule.actions, 1):
                 before = spec.length
                 player.play(action)
                 if spec.length > before and cluster.calls + cluster.requests < _LONGEST_PREFIX:
-                    prefix = replace(schedule, actions=schedule.actions[:count])
+                    prefix = replace(schedule, actions=schedule.actions[:played])
                     states.setdefault((spec.actions[-1], abstract_state(cluster)), prefix)
             covered[UNDECIDED] += not schedule.ending.check(cluster, player.random)
 

@@ -6,6 +6,7 @@ network. With the setting `lax`, these are added:
 
 - The caller sends `messages_after_write`, and takes further events before it calls `advance`.
 - The caller reuses its list of commands after `propose_batch`.
+- The caller passes no state to a machine of Paxos or Multi-Paxos that has stored nothing yet.
 - The storage lacks its snapshot at any call, also at a start.
 - The storage cannot be read where it is being written.
 - The storage keeps the columns that it has returned.
@@ -148,6 +149,13 @@ class LaxPaxosCaller(LaxCaller, PaxosHost):
 
     _unconfirmed: list[Acceptor | Proposer]
 
+    def restart(self) -> None:
+        """A role that has stored nothing starts without a state."""
+        states = {role: getattr(self.disk.storage, role) for role in ("acceptor", "proposer")}
+        given = {role: None if state == type(state)() else state for role, state in states.items()}
+        with _showing(self.disk, SimpleNamespace(**given)):
+            super().restart()
+
     def finish_write(self) -> list[Message]:
         """End the write, and often leave `advance` for later."""
         if self.chance.random() < 0.5:
@@ -216,7 +224,8 @@ class LaxMultiPaxosCaller(LaxLogCaller, MultiPaxosHost):
         true = self.disk.storage
         if true.log.commit_index and self.chance.random() < 0.5:
             true.log.commit_index = self.chance.randrange(true.log.commit_index)
-        with _showing(self.disk, _SizedStorage(true)):
+        is_empty = true.max_bal is None and not true.log.votes_from(1)
+        with _showing(self.disk, None if is_empty else _SizedStorage(true)):
             if self.applied_index and self.chance.random() < 0.5:
                 self.resume()
             else:

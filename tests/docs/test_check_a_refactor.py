@@ -117,16 +117,15 @@ def test_the_correct_refactor_is_compared_proved_and_reached(tmp_path):
 def test_the_correct_refactor_passes(ionian):
     """With fewer seeds than shown.
 
-    So the figures and the rarest situations differ, and nothing else.
+    So the figures differ, and nothing else.
     """
     arguments, shown = CONFORMS
     status, printed = ionian(CORRECT, f"{arguments} --seeds 1")
     assert status == 0
     proof = "the spec is proved separately by: ionian prove deployed-raft"
     for start in (
-        "covered: impl/raft against deployed_raft.py, ",
+        "checked: impl/raft against deployed_raft.py, ",
         "  runs:",
-        "  least covered situations:",
         proof,
         "not covered: ",
     ):

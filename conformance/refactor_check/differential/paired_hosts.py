@@ -110,6 +110,7 @@ class OldCode:
         if isinstance(quorums := settings.get("quorums"), Weighted):
             settings["quorums"] = quorums.made_by(self._paxos)
         settings.pop("traced", None)  # a tracer must change no output
+        settings.pop("logged", None)
         is_lax = settings.pop("lax", False)
         with_ids = type("WithIds", (self._simulated,), {"ids": ids})
         found = create_hosts(with_ids, play.make.protocol, len(ids), play.seed, settings)

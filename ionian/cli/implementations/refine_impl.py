@@ -6,6 +6,7 @@ The two are compared event by event, in many seeded runs.
 from __future__ import annotations
 
 import gc
+import logging
 import sys
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
@@ -78,6 +79,11 @@ class _Command(GroupedCommandWithPages):
 
 @click.command("impl", cls=_Command)
 @click.argument("name", type=_Name(list(IMPLEMENTATIONS)), metavar="NAME")
+@click.option(
+    "--quick",
+    is_flag=True,
+    help="The short test: only the runs that have found known bugs, and no proof.",
+)
 @click.option(
     "--against",
     metavar="REV",
@@ -152,6 +158,7 @@ class _Command(GroupedCommandWithPages):
 def refine_impl(
     *,
     name: str,
+    quick: bool = False,
     against: str | None,
     same: bool,
     keep_proof: bool,
@@ -183,6 +190,7 @@ def refine_impl(
     differs, the proof, and the changed lines that nothing has reached.
 
     \b
+    ionian refine impl raft --quick                  the short test, after each edit
     ionian refine impl raft --against HEAD           checks uncommitted changes
     ionian refine impl raft                          the full test
     ionian refine impl raft --seeds 1000 --nodes 5   more runs, all with 5 nodes
@@ -199,7 +207,11 @@ def refine_impl(
     if workers is None and ":" not in name:  # the nodes of a user's Raft may share files
         workers = default_workers()
     runs = _runs(name, liveness, variant, assignments)
-    campaign = Campaign(runs, nodes, workers=workers, waive=waive)
+    campaign = Campaign(runs, nodes, workers=workers, waive=waive, quick=quick)
+    if quick and seed is not None and seed not in runs.quick_runs:
+        raise click.UsageError(f"the short test has no run of seed {seed}; leave --quick out")
+    if not runs.make_node:
+        _hide_warnings_of_nodes()
     output = Output(**output_options)
     chosen = range(seeds) if seed is None else [seed]
     line = partial(progress_line, len(chosen), first=seed or 0)
@@ -306,6 +318,13 @@ def _collect_garbage_rarely() -> None:
     """Raise the threshold for this command: by default, collection takes a sixth of the time."""
     click.get_current_context().call_on_close(partial(gc.set_threshold, *gc.get_threshold()))
     gc.set_threshold(100_000)
+
+
+def _hide_warnings_of_nodes() -> None:
+    """Without any handler, Python would print each warning that a core logs in any run."""
+    handler = logging.NullHandler()
+    logging.root.addHandler(handler)
+    click.get_current_context().call_on_close(partial(logging.root.removeHandler, handler))
 
 
 def _print_answers(campaign: Campaign) -> None:

@@ -22,6 +22,7 @@ from ionian.conformance.counterexamples.reason import check_line, decisive_refus
 from ionian.conformance.oracles.checker import REFINEMENT
 from ionian.conformance.oracles.checks import (
     Check,
+    Kind,
 )
 from ionian.conformance.oracles.describe import capitalized, is_users, name_nodes
 from ionian.conformance.oracles.failed_check import check_of
@@ -161,6 +162,8 @@ def print_failure(
         most_events = min(most_events, _FEWEST_EVENTS)
     has_traceback = not isinstance(error, (RefinementViolation, *REJECTIONS))
     places = constructor_without_field(failure) if has_traceback else places_of(failure)
+    if failure.check.kind is Kind.PROMISE and not full:
+        del places[1:]  # the advice on waiving it needs the room
     if full:
         _print_code(out, failure)
     elif failure.play.moves:

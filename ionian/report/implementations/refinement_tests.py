@@ -10,6 +10,7 @@ from rich.console import Console
 from rich.text import Text
 
 from ionian.conformance.campaign import (
+    BEYOND_QUICK,
     NEVER_VARIED,
     UNSEEN_BY_MONITOR,
     Campaign,
@@ -34,7 +35,7 @@ from ionian.report.implementations.variants import variant_option
 from ionian.report.shared.caveats import uncovered
 from ionian.report.shared.printing import console, print_findings, print_next, put, verdict_line
 
-_MORE = 10
+MORE_SEEDS = 10
 """The next command suggests this many times the number of seeds."""
 _RAREST = 3
 """The report names this many of the rarest situations."""
@@ -43,8 +44,9 @@ _RAREST = 3
 def progress_line(seeds: int, now: Campaign, first: int = 0) -> Text:
     """The counts so far, while the tests run. `first` is the seed with which they began."""
     rate = now.events / now.seconds if now.seconds else 0
+    part = "short test: " if now.is_in_short_test else ""
     return Text(
-        f"seed {number(now.seed - first + 1)} of {number(seeds)}  {number(now.runs)} runs  "
+        f"{part}seed {number(now.seed - first + 1)} of {number(seeds)}  {number(now.runs)} runs  "
         f"{number(now.events)} events checked  {number(round(rate))} events/s"
     )
 
@@ -66,11 +68,11 @@ def print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
         out.print(verdict_line(campaign.verdict, campaign.objection))
     else:
         matching = f"{runs} match{'es' if campaign.runs == 1 else ''} the spec"
-        out.print(verdict_line(campaign.verdict, matching))
+        out.print(verdict_line(campaign.verdict, matching + _in_which_test(campaign)))
     print_untried_options(out, campaign.caveats)
     put(
         out,
-        f"covered: {campaign.system.place} against {Path(campaign.spec_file).name}, "
+        f"checked: {campaign.system.place} against {Path(campaign.spec_file).name}, "
         f"{counted(campaign.events, 'event')}, {duration(campaign.seconds)}",
         0,
     )
@@ -80,19 +82,16 @@ def print_conformance(out: Console, campaign: Campaign, asked: int) -> None:
     ]
     if sizes:
         put(out, f"runs: {', '.join(sizes)}", 2)
-    if any(campaign.situations.values()):
-        rarest = sorted(campaign.situations.items(), key=lambda item: item[1])[:_RAREST]
-        counts = ", ".join(f"{_words(name)} ({times})" for name, times in rarest)
-        put(out, f"least covered situations: {counts}", 2)
-    if kinds := [
-        counted(campaign.covered[kind], kind.replace("runs", "run"), kind)
-        for kind in (SCRIPTED, MODEL_BASED, WITH_OUTAGE)
-        if campaign.covered[kind]
-    ]:
-        put(out, f"including {listed(kinds)}", 2)
     _print_caveats(out, campaign.caveats)
-    seeds = asked if campaign.stopped else _MORE * asked
+    if campaign.quick:
+        print_next(out, f"next: {command_for(campaign)} (the full test)", style="")
+        return
+    seeds = asked if campaign.stopped else MORE_SEEDS * asked
     print_next(out, f"next: {command_for(campaign)} --seeds {seeds}", style="")
+
+
+def _in_which_test(campaign: Campaign) -> str:
+    return " in the short test" if campaign.quick else ""
 
 
 def print_untried_options(out: Console, caveats: Sequence[Caveat]) -> None:
@@ -127,6 +126,16 @@ def print_counts(out: Console, campaign: Campaign) -> None:
         f"{counted(campaign.steps, 'step')} of the spec{rate}",
         0,
     )
+    if any(campaign.situations.values()):
+        rarest = sorted(campaign.situations.items(), key=lambda item: item[1])[:_RAREST]
+        counts = ", ".join(f"{_words(name)} ({times})" for name, times in rarest)
+        put(out, f"least covered situations: {counts}", 0)
+    if kinds := [
+        counted(campaign.covered[kind], kind.replace("runs", "run"), kind)
+        for kind in (SCRIPTED, MODEL_BASED, WITH_OUTAGE)
+        if campaign.covered[kind]
+    ]:
+        put(out, f"the runs include {listed(kinds)}", 0)
     if held := campaign.covered[HELD]:
         invariant = f"the invariant of `ionian prove impl {campaign.system.name}`"
         put(out, f"{invariant} held in {counted(held, 'sampled run')}", 0)
@@ -206,6 +215,8 @@ def print_promises(out: Console, campaign: Campaign) -> None:
     put(out, f"if that is intended, add {options}", 2)
     # The verdict says that the runs match the spec. These gaps are not those of every test.
     gaps = [f"the remaining runs ({campaign.stopped})"] if campaign.stopped else []
+    if campaign.quick:
+        gaps.append(BEYOND_QUICK)
     if campaign.waive:
         gaps.append(f"the waived {listed(campaign.waive)}")
     gaps += [f"other values of {name}" for name in campaign.system.fixed]

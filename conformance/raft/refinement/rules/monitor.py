@@ -84,17 +84,20 @@ class NodeMonitor:
         n, rules = event.host, self._rules
         before, self._view = self._view, view
         message = event.message if type(event) is events.Deliver else None
+        watches_promises = rules.promises.are_watched
         if message is not None:
             rules.beliefs.receive(message, view)
             self._answers.receive(message)
         if type(event) not in _WRITES:
             self._follow_options(event, message, before, appended)
-            self._candidates.observe(event, before, view, self._change.members)
+            if watches_promises:
+                self._candidates.observe(event, before, view, self._change.members)
         if self._config.dynamic_members:
             self._follow_members(event, before, appended)
         if self._config.lease_ticks and event.now is not None:
             self._lease.observe(event.now, before, view)
-        self.timer.observe(event)
+        if watches_promises:
+            self.timer.observe(event)
         campaigns = view.current_term > before.current_term and view.role is Role.CANDIDATE
         if campaigns and self._config.pre_vote and type(message) is not TimeoutNow:
             rules.beliefs.check_pre_votes(n, view.current_term, self._change.members)
@@ -112,15 +115,18 @@ class NodeMonitor:
 
     def hands_out(self, ready: Ready) -> None:
         """Check a Ready, after `observe` has seen its event."""
-        self._answers.hands_out(ready)
+        watches_promises = self._rules.promises.are_watched
+        if watches_promises:
+            self._answers.hands_out(ready)
         self.options.hands_out(ready)
-        self._candidates.hands_out(ready)
-        check_sizes(self._config, ready, self._rules.promises)
+        if watches_promises:
+            self._candidates.hands_out(ready)
+            check_sizes(self._config, ready, self._rules.promises)
         if self._config.dynamic_members:
             for m in ready.messages + ready.messages_after_write:
                 if type(m) is ReadReply and m.context == REMOVAL_ANSWER:
                     self._rules.changes.check_removal(m, self._view.commit_index)
-        if self._view.role is Role.LEADER:
+        if watches_promises and self._view.role is Role.LEADER:
             sent, term = ready.messages + ready.messages_after_write, self._view.current_term
             asked = [m.receiver for m in sent if type(m) is TimeoutNow and m.term == term]
             self._transfers.hands_out(asked)
@@ -150,6 +156,8 @@ class NodeMonitor:
             self.flow.receive(m)
             if m.success and m.term == self._view.current_term:
                 self._acknowledgements.note(m.sender, m.match_index)
+        elif not self._rules.promises.are_watched:
+            return
         elif type(event) is events.Tick:
             self.flow.tick()
             self._transfers.tick()

@@ -1,0 +1,68 @@
+"""The runs of `refine impl --quick`, which the full test makes first.
+
+They are all scripted runs, and these others: for each seed, by their positions among its
+unscripted runs. For Raft and Multi-Paxos, each has found a mutant that is recorded in
+`benchmarks/mutation/finders.json`, and a test checks that none is missing. Runs of Paxos are so
+short that it takes whole seeds, with 3, 5, 1 and 4 nodes.
+"""
+
+from __future__ import annotations
+
+from enum import Enum, auto
+
+
+class Order(Enum):
+    """Which runs of a seed are made, and when."""
+
+    AS_PLANNED = auto()
+    QUICK_FIRST = auto()
+    ONLY_QUICK = auto()
+
+
+RAFT = {
+    0: (
+        *(0, 1, 2, 7, 8, 9, 11, 14, 15, 29, 31, 32, 33, 34, 38, 39, 50, 53),
+        *(57, 65, 66, 72, 82, 95, 96, 101, 105, 117, 145, 164, 175),
+    ),
+    1: (21, 27, 28, 30, 44, 57, 61, 87, 115, 119),
+    2: (29, 42, 50),
+    3: (9, 10),
+    4: (18,),
+    7: (52,),
+    8: (17, 60),
+    9: (12, 39, 68, 78),
+    10: (42,),
+    11: (49, 65),
+    12: (0,),
+    13: (0,),
+    14: (26, 57),
+    15: (17, 56, 58),
+    16: (25,),
+    17: (15, 29),
+    18: (27,),
+    19: (17, 40),
+    21: (38, 63, 79),
+    23: (0, 9, 16),
+    24: (56,),
+    25: (21, 53),
+    27: (22, 62),
+}
+MULTI_PAXOS = {
+    0: (0, 2, 9, 11, 12, 14, 21, 36, 59),
+    1: (31, 80),
+    2: (33,),
+    3: (3, 4, 6),
+    4: (16, 31),
+    6: (0, 19, 23),
+    8: (15,),
+    9: (0, 10, 40),
+    10: (18,),
+    11: (16, 18),
+    13: (0, 2, 3),
+    14: (15,),
+    15: (0,),
+    17: (0,),
+    18: (40,),
+    24: (15,),
+}
+PAXOS = dict.fromkeys((0, 1, 13, 14), range(100))
