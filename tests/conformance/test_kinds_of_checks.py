@@ -103,7 +103,8 @@ def test_a_name_has_one_kind_and_a_place(protocol):
 def test_the_list_that_the_manual_links_to_has_each_promise():
     source = (ROOT / "conformance/oracles/promises.py").read_text(encoding="utf-8")
     names = source.partition("The promises, by what")[2].partition('"""')[0]
-    declared = {name for p in ("raft", "multi-paxos", "paxos") for name in promises_of(p)}
+    protocols = [runs.cluster.protocol for runs in IMPLEMENTATIONS.values()]  # this imports them
+    declared = {name for p in protocols for name in promises_of(p)}
     assert {*re.findall(r"`([\w-]+)`", names)} == declared
 
 

@@ -128,8 +128,8 @@ def print_counts(out: Console, campaign: Campaign) -> None:
     )
     if any(campaign.situations.values()):
         rarest = sorted(campaign.situations.items(), key=lambda item: item[1])[:_RAREST]
-        counts = ", ".join(f"{_words(name)} ({times})" for name, times in rarest)
-        put(out, f"least covered situations: {counts}", 0)
+        names = ", ".join(f"{_words(name)} ({times})" for name, times in rarest)
+        put(out, f"least covered situations: {names}", 0)
     if kinds := [
         counted(campaign.covered[kind], kind.replace("runs", "run"), kind)
         for kind in (SCRIPTED, MODEL_BASED, WITH_OUTAGE)
