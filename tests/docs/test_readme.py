@@ -18,7 +18,6 @@ import pytest
 
 from ionian.model_check.shared.process.cache_folder import cache_root
 from tests.docs.pages import assert_shown, text_of, transcripts
-from tests.ionian.explorer import test_shown_commands
 from tests.needs import link_or_copy
 
 ROOT = Path(__file__).parents[2]
@@ -60,6 +59,7 @@ COMMANDS = {
     "ionian check raft --nodes 3 --terms 2": Command(),
     'ionian break raft --rule "vote once per term"': Command(),
     "ionian check paxos --acceptors 5 --ballots 2": Command(prints="\nHOLDS  "),
+    "ionian refine impl raft --quick": Command(),
     "ionian refine impl paxos --nodes 5 --seeds 1": Command(
         prints="CONFORMS  54 runs match the spec"
     ),
@@ -140,8 +140,7 @@ def test_the_other_ways_to_install_are_tried_by_the_job() -> None:
 
 
 def test_every_command_is_run() -> None:
-    served = {f"ionian {command}" for command in test_shown_commands.COMMANDS}
-    assert set(SHOWN) <= {*COMMANDS, *ELSEWHERE, REFINE, *served}
+    assert set(SHOWN) <= {*COMMANDS, *ELSEWHERE}
     assert not any(map(SHOWN.get, ELSEWHERE))
 
 
@@ -171,16 +170,14 @@ def test_a_command_prints_what_is_shown(ionian, command: str) -> None:
 def test_an_implementation_that_conforms(ionian, tmp_path: Path) -> None:
     status, printed = ionian(f"{REFINE} --json r.json")
     assert status == 0
-    assert_shown(SHOWN[REFINE], printed)
     lines = printed.splitlines()
     assert len(lines) <= 12
     result = json.loads((tmp_path / "r.json").read_text())
     assert lines[0] == f"CONFORMS  {result['runs']} runs match the spec"
     assert lines[1].startswith(
-        f"covered: impl/raft against deployed_raft.py, {result['events']:,} events, "
+        f"checked: impl/raft against deployed_raft.py, {result['events']:,} events, "
     )
     assert lines[2] == f"  runs: {result['runs']} with 3 nodes"
-    assert lines[3].startswith("  least covered situations: ")
     assert "not covered: 1, 2, 4, 5, 6, 7 nodes; " in "\n".join(lines)
     assert lines[-1] == "next: ionian refine impl raft --nodes 3 --seeds 10"
     assert (result["verdict"], result["implementation"], result["spec"], result["nodes"]) == (

@@ -13,7 +13,7 @@ EXAMPLES = {
     "explore": "raft --nodes 3",
     "play": "raft",
     "list": "raft",
-    "refine impl": "raft --against HEAD",
+    "refine impl": "raft --quick --against HEAD",
     "prove impl": "paxos",
     "run": "raft --runs 100",
     "why": '"Leader Completeness"',

@@ -9,7 +9,7 @@ from ionian.cli import main
 from ionian.generate.commands import commands
 
 COMMANDS = dict(commands())
-GROUPS = ["trace", "export"]
+GROUPS = ["lab", "trace", "export"]
 WITH_ARGUMENTS = ["check paxos", "check --liveness", "simulate raft", "check --json"]
 
 
