@@ -16,8 +16,8 @@ _RESERVED = sys.stdlib_module_names | {"ionian", "__main__"}
 class HelperModules:
     """An import hook. In `sys.path`, a student's `queue.py` would replace that of the grader."""
 
-    def __init__(self, folder: Path) -> None:
-        self._folder = folder
+    def __init__(self, file: Path, solution: ModuleType) -> None:
+        self._folder, self._stem, self._solution = file.parent, file.stem, solution
         self._names: set[str] = set()
 
     def find_spec(
@@ -42,6 +42,9 @@ class HelperModules:
         """Meanwhile, they hide the single modules of the same names that a teacher has imported."""
         names = ({file.stem for file in self._folder.glob("*.py")} & {*sys.modules}) - _RESERVED
         hidden = {n: sys.modules.pop(n) for n in names if not hasattr(sys.modules[n], "__path__")}
+        if self._stem.isidentifier() and self._stem not in {*sys.modules, *_RESERVED}:
+            self._names.add(self._stem)
+            sys.modules[self._stem] = self._solution  # a helper may import its classes
         sys.path_importer_cache.pop(str(self._folder), None)
         sys.meta_path.insert(0, self)
         try:

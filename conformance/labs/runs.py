@@ -27,7 +27,7 @@ SIZES = (3, 5, 4)
 POSTPONED = "runs that ended at a rule of a later stage"
 SEARCHED = "states of the search"
 """Both are counted in `Outcome.covered`."""
-_EFFORT = {"raft": 160_000, "paxos": 50_000}
+_EFFORT = {"raft": 145_000, "paxos": 50_000}
 _EVENTS = {3: 3_000, 5: 5_000, 4: 2_000}
 _FEWEST_RUNS = 8
 """For each size. Beyond them, a solution that sends more messages gets fewer runs."""

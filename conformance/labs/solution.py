@@ -32,7 +32,7 @@ class Solution:
         self.name = short_path(self.file)
         self.module = ModuleType(_MODULE)
         self.module.__file__ = self.file
-        self._helpers = HelperModules(path.absolute().parent)
+        self._helpers = HelperModules(path.absolute(), self.module)
         self.late_fields: set[str] = set()
         """The fields of Paxos roles that a handler has created in some run."""
         self._first_values: dict[str, str] = {}
@@ -80,7 +80,7 @@ class Solution:
     def files(self) -> list[str]:
         """This file, and the student's other files that it has imported."""
         helpers = (getattr(each, "__file__", None) for each in self._helpers.modules().values())
-        return [self.file, *filter(None, helpers)]
+        return [*dict.fromkeys([self.file, *filter(None, helpers)])]
 
     def frames_of(self, error: BaseException) -> list[traceback.FrameSummary]:
         """The student's part of a traceback."""

@@ -16,6 +16,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
+from itertools import count
 from types import FrameType
 from typing import Any, NoReturn
 from unittest.mock import patch
@@ -109,24 +110,32 @@ class Watchdog:
         return IonianError(f"{self._solution.place_in(frame)}: {fault}")
 
     def _watch(self) -> None:
-        event, position, began, idle, attempts = None, None, 0.0, 0, 0
+        if (error := self._first_endless_event()) is None:
+            return
+        self._error = error
+        for attempt in count():
+            if self._event() is not None:
+                self._interrupt()
+            if self._ended.wait(_LOOK_EVERY):
+                return
+            if attempt == _LOOKS:
+                self._give_up(error)
+
+    def _first_endless_event(self) -> IonianError | None:
+        event, position, began, idle = None, None, 0.0, 0
         while not self._ended.wait(_LOOK_EVERY):
             frame = sys._current_frames()[self._thread]
             if event is None or event != self._event():
-                event, began, idle, attempts = self._event(), time.process_time(), 0, 0
+                event, began, idle = self._event(), time.process_time(), 0
             idle += position == (frame.f_code, frame.f_lasti)
             position = frame.f_code, frame.f_lasti
+            if idle > _LOOKS:
+                return self._error_at(frame, f"this line does not end; {_RETURN}")
+            # Where it can, the timer of `events_bounded` comes first.
             if time.process_time() - began > 2 * self._seconds:
                 fault = f"a node has run for {self._seconds} s in one event; let this loop end"
-            elif idle > _LOOKS:
-                fault = f"this line does not end; {_RETURN}"
-            else:
-                continue
-            self._error = self._error_at(frame, fault)
-            attempts += 1
-            if attempts == _LOOKS // 2:
-                self._give_up(self._error)
-            self._interrupt()
+                return self._error_at(frame, fault)
+        return None
 
     def _interrupt(self) -> None:
         thread, error = ctypes.c_ulong(self._thread), ctypes.py_object(_Stopped)

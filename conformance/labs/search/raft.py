@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 
 from ionian.conformance.labs.raft_node import Node
 from ionian.conformance.labs.raft_reasons import State, skipped_rule
+from ionian.conformance.labs.search.snapshots import LARGEST
 from ionian.conformance.labs.search.steps import NODES, Local, Model, Run, Situation, Step, compared
 from ionian.conformance.labs.stages import CRASHES, REPLICATION, Stage
 from ionian.conformance.own_raft.node import Disk
@@ -41,7 +42,7 @@ class _View(NamedTuple):
     state: State
     has_applied_its_commits: bool
     fields: Hashable
-    added_fields: Hashable
+    added_fields: tuple[Hashable, ...]
     progress: tuple[Hashable, ...]
     """A leader's indexes for each node."""
 
@@ -63,6 +64,16 @@ class RaftModel(Model[_View]):
         if n not in self._readers:
             self._readers[n] = Reader(adapter, _HEADER, n - 1)
         return _Machine(adapter.student, disk)
+
+    def start(self) -> Run[_View]:
+        """A leader first repeats its requests many times, which exposes the fields that count."""
+        run, (n, peer, _) = super().start(), NODES
+        requests = _campaign(run, n, 1)
+        for _ in range(LARGEST + 1):
+            run.ask(requests, peer)
+            if run[n].state.role == "leader":
+                _heartbeat(run, n, peer)
+        return super().start()
 
     def handle(self, n: int, node: _Machine, event: Any) -> Sequence[Sent]:
         """A timer expires without the ticks before it."""
@@ -92,7 +103,11 @@ class RaftModel(Model[_View]):
         adapter, own = self._adapters[n], vars(node.student)
         left_out = _LEFT_OUT[adapter.role]
         fields = self.fingerprints.of({k: v for k, v in own.items() if k not in left_out})
-        added = tuple(value for name, value in fields.items() if name not in _OF_THE_SKELETON)
+        added = tuple(
+            (name, "a node" if value in _NAMES.values() else value)
+            for name, value in fields.items()
+            if name not in _OF_THE_SKELETON
+        )
         committed = [command for _, command in adapter.log[: adapter.commit_index] if command]
         has_applied = committed == [*filter(None, adapter.applied)]
         tables = [own[name] for name in _OF_LEADERS if isinstance(own.get(name), dict)]
@@ -153,13 +168,16 @@ class RaftModel(Model[_View]):
         found: list[Hashable] = [(last_term, *sorted(logs)), (last_term, *sorted(roles.values()))]
         leader = next((n for n in NODES if roles[n] == "leader"), None)
         if leader is None:
-            return found + [(last_term, v.state.log_terms, v.added_fields) for v in views.values()]
+            for view in views.values():
+                found += [(last_term, view.state.log_terms, each) for each in view.added_fields]
+            return found
         own, has_led_before = views.pop(leader), _has_led_before(run, leader)
+        found += [(last_term, own.state.log_terms, "leads", each) for each in own.added_fields]
         for n, view in views.items():
             pair = last_term, own.state.log_terms, view.state.log_terms
-            found.append((pair, roles[n], own.added_fields, view.added_fields))
             known = own.progress[n - 1], own.state.commit_index, has_led_before
-            found.append((pair, bool(roles[n]), known))
+            found += [(pair, roles[n]), (pair, bool(roles[n]), known)]
+            found += [(pair, roles[n], each) for each in view.added_fields]
         return found
 
     def suspicion(self, run: Run[_View]) -> str:

@@ -14,7 +14,7 @@ from typing import Any
 
 from ionian.impl.paxos import Config
 
-_LARGEST = 8
+LARGEST = 8
 """No term or index of the search is larger, and no log is longer."""
 _LOCKS = (type(threading.Lock()), type(threading.RLock()))
 _SHARED = (
@@ -104,11 +104,11 @@ def _frozen(value: Any, depth: int) -> Hashable:
     if value is None or isinstance(value, (str, bytes)):
         return value
     if isinstance(value, (int, float)):
-        if abs(value) > _LARGEST:
+        if abs(value) > LARGEST:
             raise _Unbounded
         return value
     if isinstance(value, (tuple, list, dict, set, frozenset, deque)):
-        if len(value) > _LARGEST or depth > _LARGEST:
+        if len(value) > LARGEST or depth > LARGEST:
             raise _Unbounded
         if isinstance(value, dict):
             return frozenset([(key, _frozen(item, depth + 1)) for key, item in value.items()])

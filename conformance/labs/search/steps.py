@@ -95,7 +95,9 @@ class Model(ABC, Generic[View]):
         """What may hinder a recovery from the last state."""
 
     def start(self) -> Run[View]:
-        """The run without steps."""
+        """The run without steps. All earlier steps are forgotten."""
+        self._states.clear()
+        self.kinds.clear()
         random.seed(0)
         with self._output, limits_refused():
             return Run(self, {n: self._state_of(n, self.new_node(n)) for n in NODES}, [])

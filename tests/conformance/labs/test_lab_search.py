@@ -19,6 +19,7 @@ CLUTTER = {
         "self.lock, self.counts = threading.Lock(), collections.defaultdict(lambda: 0)",
     ),
     **then("self.see(m.term)", "self.counts['messages'] += 1; self.heard_at = time.time()"),
+    "  # yields": "; self.leader_id = sender",
 }
 
 
