@@ -77,7 +77,7 @@ def test_the_bare_check_has_one_display_that_names_each_scope(load_spec, monkeyp
     displays, lines = [], []
     display, checked = command.display, command.run_check
 
-    def recorded(out, line):
+    def recorded(out, line, **_):
         displays.append(line)
         return display(out, line)
 
