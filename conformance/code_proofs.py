@@ -14,12 +14,14 @@ from typing import Final, NoReturn
 
 from ionian.conformance.cores import core_of, variant_for
 from ionian.conformance.mappings.variants import last_read
+from ionian.conformance.proof_sources import sources_of
 from ionian.model_check.symbolic.code.loaded_code import Program
 from ionian.model_check.symbolic.paths.replay import Inputs
 from ionian.model_check.symbolic.proving.changed_constants import has_changed, is_changed_by
 from ionian.model_check.symbolic.proving.changing_fields import (
     prove_until_shapes_fit,
 )
+from ionian.model_check.symbolic.proving.edits import digests_of, edits_of
 from ionian.model_check.symbolic.proving.obligations import (
     ANY_NODE,
     ANY_SIZE,
@@ -37,6 +39,7 @@ from ionian.model_check.symbolic.values.ratios import rank_of
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.platforms.engine_lock import exclusive
 from ionian.spec.language import IonianError
+from ionian.spec.language.errors import short_path
 
 PROVABLE: Final = ("raft", "paxos")
 """Each has its obligations in the folder of `proofs/code/` with its name."""
@@ -124,7 +127,9 @@ def prove_code(
     imported = [each for each in [*sys.modules] if each.startswith(folders)]
     found = None if variant is None else variant_for(name, variant)
     load = partial(subject_of, name, nodes, members, found.file if found else "")
+    digests = digests_of(first.package, sources_of(name))  # the user may edit during the proof
     proof = prove_until_shapes_fit(load, lambda each: prove_all(each, settings, progress))
+    proof.edits = edits_of(name, digests, short_path(found.file) if found else "")
     if found and len(proof.proved) == len(proof.selected) and not (settings.calls or proof.gaps):
         import_module(_OF_VARIANTS).prove_spec(found, proof, progress)
     if proof:

@@ -80,7 +80,7 @@ mapping functions (`mapped.py`) choose further steps, and add clauses to point 2
 point 4. Point 6 holds only if its actions change just their own node's variables, and only add to
 shared sets. The loader checks that, and `variant_checks.py` that it keeps the properties. The
 values of all options, also of new ones, come from `options.py`, and the sets of a clause from
-`node_sets.py`.
+`node_sets.py`. `config_caches.py` says why a Config may have a lazy cache.
 
 **The two proofs compose** only if they are about the same spec (`same_spec.py`), and if the code
 meets what the spec's proof assumes (`spec_assumptions.py`). The verdict repeats anything else.

@@ -2,18 +2,22 @@
 
 from __future__ import annotations
 
+from dataclasses import fields
+
 from ionian.impl.options import options_of
-from ionian.model_check.symbolic.shapes import FLAG, SHARE, AtLeast, Shape, Table
+from ionian.model_check.symbolic.proving.scope import shape_of_a_float
+from ionian.model_check.symbolic.shapes import FLAG, AtLeast, Shape, Table
 
 
 def declared_shapes(config: type) -> Table:
     """The values that each field declares. An option that declares none is left out."""
     shapes: dict[str, Shape] = {}
+    floats = [each.name for each in fields(config) if each.type == "float"]
     for name, option in options_of(config).items():
         if isinstance(option.default, bool):
             shapes[name] = FLAG
-        elif option.is_share:
-            shapes[name] = SHARE
+        elif name in floats and type(option.default) in (int, float):
+            shapes[name] = shape_of_a_float(option.default, option.is_share)
         elif option.least is not None:
             shapes[name] = AtLeast(option.least)
     return shapes

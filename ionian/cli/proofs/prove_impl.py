@@ -104,6 +104,7 @@ class _Name(click.Choice[str]):
     is_flag=True,
     help="Show more detail. Lists lemmas, unreached lines and open problems.",
 )
+@click.option("--stats", cls=NewerOption, is_flag=True, help="Also show detailed statistics.")
 @json_option
 def prove_impl(
     *,
@@ -117,6 +118,7 @@ def prove_impl(
     timeout: float,
     seed: int,
     full: bool,
+    stats: bool,
     json_file: Path | None,
 ) -> int:
     """Prove that an implementation follows its spec.
@@ -142,5 +144,5 @@ def prove_impl(
             name, nodes or DEFAULT_NODES, settings, progress, members=members, variant=variant
         )
     write_json(json_file, CodeProofResult(proof).to_json())
-    print_code_proof(console(), proof, full=full)
+    print_code_proof(console(), proof, full=full, stats=stats)
     return EXIT_STATUS[proof.verdict]

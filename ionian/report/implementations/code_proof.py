@@ -14,6 +14,7 @@ from rich.text import Text
 from ionian.conformance.code_proofs import DEFAULT_NODES, reproduction
 from ionian.folders import path_of
 from ionian.model_check.shared.words.wording import abridged, counted, duration, number
+from ionian.model_check.symbolic.proving.edits import Edits
 from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
 from ionian.model_check.symbolic.proving.results import CodeProof, Doubt, Outcome
 from ionian.page_paths import with_paths
@@ -27,6 +28,8 @@ _MAX_ALIKE = 2
 """A counterexample shows at most this many lines with the same label."""
 _LABEL = 9
 _SCREEN = 23
+_MAX_PYTHON = 8
+"""A reproduction with more lines would push the states off the screen."""
 _CUT = "... (--full shows all)"
 _FEW_IDS = 4
 """Enough to replace one member of three."""
@@ -55,10 +58,14 @@ def _running(proof: CodeProof) -> str:
     return names and f"\nrunning: {names}"
 
 
-def print_code_proof(out: Console, proof: CodeProof, *, full: bool = False) -> None:
+def print_code_proof(
+    out: Console, proof: CodeProof, *, full: bool = False, stats: bool = False
+) -> None:
     """Print the result. Without `full`, it fits a small terminal."""
     for note in proof.subject.view_notes:
         put(out, f"view: {note}", 2, first=0)
+    if stats:
+        _print_stats(out, proof)
     if proof.refuted is not None:
         _print_counterexample(out, proof, proof.refuted, full)
     elif proof:
@@ -95,72 +102,96 @@ def _whole_command(proof: CodeProof) -> str:
 
 
 def _print_scope(out: Console, proof: CodeProof, full: bool) -> None:
-    subject, outcomes = proof.subject, proof.outcomes
+    subject = proof.subject
+    if full:
+        put(out, f"lemmas of the spec: {', '.join(proof.lemmas)}", 0)
+        _print_unreached(out, proof)
     special = {ANY_SIZE: "any number of nodes", 1: "a cluster of 1 node"}
     who = special.get(subject.nodes, f"each of {subject.nodes} nodes")
     if subject.has_changes:
         who = "any number of ids" if subject.nodes == ANY_SIZE else counted(subject.nodes, "id")
     out.print(verdict_line(proof.verdict, f"{_place(proof)} follows {subject.spec}, for {who}"))
-    if subject.has_changes:
-        put(out, "with membership changes and leases, under the assumptions below", 0)
-    put(out, f"covered: {subject.covers}", 0)
-    if subject.nodes == 1:
+    _print_edits(out, proof.edits, full)
+    _print_checked(out, proof)
+    put(out, "assumed:", 0)
+    for caveat in proof.caveats:
+        if caveat.kind == "assumed" and caveat.routine:
+            put(out, str(caveat), 2)
+    put(out, f"not covered: {'; '.join(proof.leaves_out)}", 0)
+    if proof.unreached:
+        put(out, _about_unreached(proof), 2)
+    if proof.unreached and not (full or proof.edits):
+        print_next(out, f"next: {_command(proof)} --full (lists these lines)")
+    else:
+        _print_next_test(out, proof)
+
+
+def _print_edits(out: Console, edits: Edits, full: bool) -> None:
+    if edits:
+        files = list(edits.caveat.names)
+        named = ", ".join(files if full else abridged(files, 1))
+        put(out, f"{edits.caveat.what}: {named}", 0, style="yellow")
+    if review := edits.to_review(full):
+        put(out, f"review by eye: {review}", 0, style="yellow")
+
+
+def _print_checked(out: Console, proof: CodeProof) -> None:
+    put(out, f"checked: {proof.subject.covers}", 0)
+    if proof.subject.has_changes:
+        put(out, "with membership changes and leases, under the assumptions below", 2)
+    if proof.subject.nodes == 1:
         put(out, "a single node exchanges no message, so this says little about a cluster", 2)
-    paths = counted(sum(outcome.paths for outcome in outcomes), "path")
-    put(out, f"{counted(len(outcomes), 'obligation')}, {paths}, {duration(proof.seconds)}", 2)
-    if reused := sum(outcome.is_reused for outcome in outcomes):
-        put(
-            out,
-            f"{reused} from an earlier run: no change affects them (--no-cache repeats them)",
-            2,
-        )
-    replays = counted(sum(outcome.replays for outcome in outcomes), "path")
-    compared = number(sum(outcome.compared for outcome in outcomes))
-    put(out, f"CPython replayed {replays}, and compared the results of {compared}", 2)
-    if subject.has_changes:  # a node's path has summaries, and its replay the real classes
-        put(out, "none of those compared is a call at a node; --nodes 3 compares such calls", 2)
-    if real := proof.real_runs:
-        states = counted(real.states, "state")
-        put(out, f"{counted(real.runs, 'real run')} were safe; the proof covers their {states}", 2)
-    assumed = [caveat for caveat in proof.caveats if caveat.kind == "assumed"]
     if proof.is_spec_proved:
         lemmas = counted(len(proof.lemmas), "lemma")
-        put(out, f"also proved: the safety of that spec, and the {lemmas} that the code needs", 0)
-        if proof.spec_reused:
-            put(out, f"{counted(proof.spec_reused, 'obligation')} of the spec from the cache", 2)
-    else:
-        put(out, "assumed:", 0)
-        put(out, str(assumed.pop(0)), 2)
-    if full:
-        put(out, ", ".join(proof.lemmas), 4)
-    if proof.is_spec_proved:
-        put(out, "assumed:", 0)
-    for assumption in assumed:
-        put(out, str(assumption), 2)
-    for caveat in proof.caveats:
-        if caveat.kind == "skipped":
-            put(out, f"{caveat.what}: {'; '.join(caveat.names)}", 0)
-    _print_unreached(out, proof, full)
+        put(out, f"also proved: the safety of that spec, and the {lemmas} that the code needs", 2)
+    if reused := sum(outcome.is_reused for outcome in proof.outcomes):
+        earlier = f"calls: {reused} from an earlier run"
+        put(out, f"{earlier}; no change affects them (--no-cache repeats them)", 2)
+    if proof.spec_reused:
+        put(out, f"{counted(proof.spec_reused, 'obligation')} of the spec from the cache", 2)
 
 
-def _print_unreached(out: Console, proof: CodeProof, full: bool) -> None:
-    counts = {file: len(lines) for file, lines in proof.unreached.items()}
-    total = sum(counts.values()) + sum(map(len, proof.reached.values()))
-    head = f"no path reaches {number(sum(counts.values()))} of {counted(total, 'line')}"
-    if not counts:
-        put(out, f"some path reaches each of the {counted(total, 'line')}", 0)
-    elif proof.excluded is None:
-        put(out, f"{head}; full coverage is not required in this scope", 0)
-    else:
-        put(out, f"{head}; each belongs to a limit above", 0)
-    if full:
-        for words, files in (proof.excluded or {"": proof.unreached}).items():
-            if words:
-                put(out, words, 2)
-            for file, lines in files.items():
-                put(out, f"{file}: {line_ranges(lines)}", 4 if words else 2)
-    elif counts:
-        print_next(out, f"next: {_command(proof)} --full (lists these lines)")
+def _print_stats(out: Console, proof: CodeProof) -> None:
+    outcomes = proof.outcomes
+    paths = counted(sum(outcome.paths for outcome in outcomes), "path")
+    put(out, f"{counted(len(outcomes), 'obligation')}, {paths}, {duration(proof.seconds)}", 0)
+    replays = counted(sum(outcome.replays for outcome in outcomes), "path")
+    compared = number(sum(outcome.compared for outcome in outcomes))
+    put(out, f"CPython replayed {replays}, and compared the results of {compared}", 0)
+    if proof and proof.subject.has_changes:  # a path has summaries, and its replay the classes
+        put(out, "none of those compared is a call at a node; --nodes 3 compares such calls", 2)
+    if proof and (real := proof.real_runs):
+        states = counted(real.states, "state")
+        put(out, f"{counted(real.runs, 'real run')} were safe; the proof covers their {states}", 0)
+
+
+def _print_next_test(out: Console, proof: CodeProof) -> None:
+    tested = proof.subject.name + variant_option(proof.subject.variant)
+    print_next(out, f"next: ionian refine impl {tested} (looks for a failing run)")
+
+
+def _print_progress(out: Console, proof: CodeProof) -> None:
+    """What an unfinished proof has shown."""
+    proved, count = len(proof.proved), len(proof.subject.obligations)
+    size = counted(proof.subject.nodes, "node") if proof.subject.nodes else "any number of nodes"
+    put(out, f"checked: {proved} of {counted(count, 'obligation')}, for {size}", 0)
+    put(out, "not covered: safety, which only a complete proof establishes", 0)
+
+
+def _about_unreached(proof: CodeProof) -> str:
+    unreached = sum(map(len, proof.unreached.values()))
+    total = unreached + sum(map(len, proof.reached.values()))
+    head = f"no path reaches {number(unreached)} of {counted(total, 'line')}"
+    if proof.excluded is None:
+        return f"{head}; full coverage is not required in this scope"
+    return f"{head}; each belongs to a limit above"
+
+
+def _print_unreached(out: Console, proof: CodeProof) -> None:
+    for words, files in (proof.excluded or {"": proof.unreached}).items():
+        put(out, f"unreached lines: {words}".rstrip(), 0)
+        for file, lines in files.items():
+            put(out, f"{file}: {line_ranges(lines)}", 2)
 
 
 def line_ranges(lines: list[int]) -> str:
@@ -178,6 +209,7 @@ def _print_calls(out: Console, proof: CodeProof) -> None:
         put(out, f"proved: {outcome.name} ({effort})", 2, first=0)
     put(out, "These calls assume an invariant that only the whole proof establishes.", 0)
     out.print(verdict_line(proof.verdict, f"{_place(proof)}: {proof.objection}"))
+    _print_progress(out, proof)
     print_next(out, f"next: {_whole_command(proof)} (the whole proof)")
 
 
@@ -187,10 +219,14 @@ def _print_calls(out: Console, proof: CodeProof) -> None:
 def _print_counterexample(out: Console, proof: CodeProof, outcome: Outcome, full: bool) -> None:
     example = outcome.counterexample
     assert example is not None, "it is refuted"
-    put(out, "This Python code reproduces the call:", 0, style="bold")
-    for line in reproduction(proof).splitlines():
-        out.print(line, soft_wrap=True)
-    out.print()
+    python = reproduction(proof).splitlines()
+    if full or len(python) <= _MAX_PYTHON:
+        put(out, "This Python code reproduces the call:", 0, style="bold")
+        for line in python:
+            out.print(line, soft_wrap=True)
+        out.print()
+    else:
+        _print_labelled(out, "Python", f"that reproduces the call: {_CUT}")
     if not full and len(_story_as_text(proof, outcome, out.width).splitlines()) > _SCREEN:
         # The values that the claim reads take the most room, and mostly repeat the two states.
         lines = [(label, _CUT if label == "fields" else text) for label, text in example.lines]
@@ -220,13 +256,13 @@ def _print_story(out: Console, proof: CodeProof, outcome: Outcome, full: bool) -
     rule = f'the spec\'s rule "{claim.rule}"' if claim.rule else ""
     if rule or claim.place:
         put(out, ", ".join(filter(None, [rule, claim.place])), 2)
-    put(out, "The first state satisfies the invariant, but it may be unreachable.", 0)
     _print_view_lines(out, proof)
     print_new_actions(out, proof.subject.new_actions.values())
     where = f"node {outcome.refuted_node} of {proof.nodes}: {outcome.name}"
     out.print(verdict_line(proof.verdict, f"{_place(proof)} at {where}"))
-    tested = proof.subject.name + variant_option(proof.subject.variant)
-    print_next(out, f"next: ionian refine impl {tested} (looks for a failing run)")
+    put(out, f"checked: this call fails in CPython too, with {counted(proof.nodes, 'node')}", 0)
+    put(out, "not covered: the first state satisfies the invariant, but it may be unreachable", 0)
+    _print_next_test(out, proof)
 
 
 def _print_view_lines(out: Console, proof: CodeProof) -> None:
@@ -275,9 +311,12 @@ def _print_doubts(out: Console, proof: CodeProof, full: bool) -> None:
         _print_view_lines(out, proof)
         print_new_actions(out, proof.subject.new_actions.values())
     out.print(verdict_line(proof.verdict, f"{_place(proof)}: {proof.objection}"))
+    _print_progress(out, proof)
     if proof.stopped:
         print_next(out, f"next: {_command(proof)} (continues with the open obligations)")
     elif any(doubt.needs_a_size for doubt in proof.doubts):
         changes = " --membership-changes" if proof.subject.has_changes else ""
         command = f"{_command(proof)}{changes} --nodes {_FEW_IDS}"
         print_next(out, f"next: {command} (a weaker claim: only {_FEW_IDS} ids)")
+    else:
+        _print_next_test(out, proof)

@@ -14,7 +14,7 @@ import inspect
 import logging
 import sys
 import typing
-from collections import deque
+from collections import Counter, deque
 from types import FunctionType, ModuleType
 
 from ionian.former.names.positions import ON_SUBCLASS
@@ -32,7 +32,8 @@ _EQUALITY = ("__eq__", "__ne__", "__hash__")
 _OF_SEQUENCES = ("__contains__", "__getitem__", "__iter__", "__len__")
 _WRITE_METHODS = {"collections", "dataclasses", "enum", "reprlib", "typing"}
 """The modules of Python that may add special methods to a class."""
-_FACTORIES = (dataclasses.MISSING, list, dict, set, frozenset, tuple, deque)
+FACTORIES = (list, dict, set, frozenset, tuple, deque, Counter, int, bool)
+"""The default factories of Python's own that have a model."""
 WITHOUT_CONTENT = {
     "_Feature", "_MISSING_TYPE", "_HAS_DEFAULT_FACTORY_CLASS", "_SpecialForm", "_abc_data",
     "_tuplegetter", "TypeVar", "getset_descriptor", "member_descriptor", "object", "ellipsis",
@@ -77,20 +78,40 @@ def is_added_hook(member: object) -> bool:
     return member is ON_SUBCLASS
 
 
+class Fault(typing.NamedTuple):
+    """A part of a class that is not modelled."""
+
+    what: str
+    advice: str
+    member: str = ""
+
+
 def fault_of_class(cls: type) -> str:
-    """The part of a class that is not modelled; empty if there is none."""
+    """Only the name of that part; empty if there is none."""
+    fault = first_fault(cls)
+    return fault.what if fault else ""
+
+
+def first_fault(cls: type) -> Fault | None:
+    """The first such part."""
     if type(cls) not in _METACLASSES or issubclass(cls, type):
-        return "the metaclass"
+        return Fault("the metaclass", "write a plain class or a dataclass")
     for base in cls.__bases__:
         is_record = base is tuple and hasattr(cls, "_fields")
         is_error = issubclass(base, BaseException) and base.__module__ == "builtins"
         if is_python(base.__module__) and not (base in _BASES or is_record or is_error):
-            return f"the base class `{base.__name__}`"
-    if not all(factory in _FACTORIES or _returns_at_once(factory) for factory in factories_of(cls)):
-        return "a default factory"
+            return Fault(f"the base class `{base.__name__}`", "keep such an object in a field")
+    for field in dataclasses.fields(cls) if dataclasses.is_dataclass(cls) else ():
+        factory: object = field.default_factory
+        if factory not in (dataclasses.MISSING, *FACTORIES) and not _returns_at_once(factory):
+            advice = "write `default_factory=lambda: ...`"
+            return Fault(f"the default factory for `{field.name}`", advice, field.name)
     refused = [name for name, value in vars(cls).items() if not _may_hold(cls, name, value)]
     refused += [name for name in (*_ORDERS, *_EQUALITY, *_OF_SEQUENCES) if _misleads(cls, name)]
-    return f"`{refused[0]}`" if refused else ""
+    for name in refused:
+        advice = "write a method with a plain name; `@dataclass(order=True)` gives an order"
+        return Fault(f"`{name}`", advice, name)
+    return None
 
 
 def _misleads(cls: type, name: str) -> bool:

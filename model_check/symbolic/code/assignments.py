@@ -13,6 +13,8 @@ from pathlib import Path
 from types import CodeType, FunctionType
 from typing import NamedTuple
 
+from ionian.model_check.symbolic.code.annotations import type_in
+from ionian.model_check.symbolic.code.syntax import assigned
 from ionian.spec.language.errors import short_path
 
 
@@ -86,7 +88,7 @@ def declared_type(cls: type, field: str) -> object:
             if type(method) is FunctionType and field in method.__code__.co_names:
                 written = written or _annotation_in(method.__code__, field)
         if written is not None:
-            return _evaluated(written, base.__module__)
+            return type_in(base.__module__, written)
     return None
 
 
@@ -98,7 +100,7 @@ def type_of_parameter(cls: type, field: str) -> object:
     for statement in _statements_in(method.__code__.co_filename).get(field, {}).values():
         value = _value_for(field, statement)
         if isinstance(value, ast.Name) and _has_line(method.__code__, statement.lineno):
-            return _evaluated(method.__annotations__.get(value.id), method.__module__)
+            return type_in(method.__module__, method.__annotations__.get(value.id))
     return None
 
 
@@ -115,6 +117,24 @@ def place_of_field(cls: type, field: str) -> str:
     """The first line that sets a field in the bases of a class or in the class; else the class."""
     file, line, _ = position_of_field(cls, field)
     return f"{file}:{line}" if file else ""
+
+
+def place_of_name(module: str, name: str) -> str:
+    """The line that defines a global or a member, such as `Config.size`; else its nearest owner."""
+    file = getattr(sys.modules.get(module), "__file__", None) or ""
+    line = 1
+    with suppress(OSError, SyntaxError, ValueError):
+        body = ast.parse(Path(file).read_bytes()).body
+        for part in name.split("."):
+            found = [x for x in body if part == getattr(x, "name", "") or _assigns(x, part)]
+            if not found:
+                break
+            line, body = found[0].lineno, getattr(found[0], "body", [])
+    return file and f"{short_path(file)}:{line}"
+
+
+def _assigns(statement: ast.stmt, name: str) -> bool:
+    return not isinstance(statement, ast.ClassDef) and name in assigned(statement)
 
 
 def position_of_field(cls: type, field: str) -> tuple[str, int, int]:
@@ -143,20 +163,6 @@ def _annotation_in(code: CodeType, field: str) -> str | None:
 
 def _has_line(code: CodeType, number: int) -> bool:
     return code.co_firstlineno <= number and any(line == number for _, _, line in code.co_lines())
-
-
-@lru_cache(maxsize=256)
-def _compiled(annotation: str) -> CodeType:
-    return compile(annotation, "<annotation>", "eval")
-
-
-def _evaluated(annotation: object, module: str) -> object:
-    try:
-        while isinstance(annotation, str):
-            annotation = eval(_compiled(annotation), vars(sys.modules[module]))
-    except (NameError, AttributeError, TypeError, SyntaxError):  # only a type checker can read it
-        return None
-    return annotation
 
 
 def _counts(statement: ast.stmt) -> bool:

@@ -19,6 +19,7 @@ from types import MethodType, UnionType
 from typing import Any, cast, get_args
 
 from ionian.model_check.symbolic.code.allowed_classes import is_special
+from ionian.model_check.symbolic.code.alternatives import instead_of
 from ionian.model_check.symbolic.code.attributes import Trusted, attribute, looked_up
 from ionian.model_check.symbolic.code.loops import sum_of_generator
 from ionian.model_check.symbolic.code.per_node_calls import (
@@ -389,7 +390,7 @@ def _deque(values: object = (), maxlen: object = None) -> Deque:
 
 def _default_dict(factory: object, /) -> object:
     if factory is not int:
-        raise Undecided("only `defaultdict(int)` is modelled")
+        raise Undecided("only `defaultdict(int)` is modelled", instead_of(defaultdict))
     return counts(defaultdict)
 
 
@@ -495,6 +496,8 @@ _PLAIN_MODELS: list[tuple[object, Callable[..., Any]]] = [
     (int, _int),
     (float, _float),
     (abs, lambda value: abs(resolve(value))),
+    (pow, operator.pow),
+    (divmod, lambda a, b: (as_int(a) // as_int(b), as_int(a) % as_int(b))),
     (str, lambda value: text_of(value, str)),
     (repr, lambda value: text_of(value, repr)),
     (bytes, _natively(bytes)),

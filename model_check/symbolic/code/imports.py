@@ -15,6 +15,7 @@ from typing import NamedTuple
 
 from ionian.folders import path_of
 from ionian.model_check.symbolic.code.allowed_classes import is_python, varies
+from ionian.model_check.symbolic.code.log_levels import level_stored_by
 
 _ALWAYS_ALIKE = {
     "abc", "bisect", "collections", "dataclasses", "enum", "functools", "heapq", "itertools",
@@ -41,12 +42,17 @@ class _Part(NamedTuple):
     uses: list[Use]
 
 
-def read_from_outside(files: Iterable[str], package: str) -> Use | None:
-    """What the import of some modules uses. A call counts for each definition with its name."""
+def read_from_outside(
+    files: Iterable[str], package: str, levels: frozenset[str] = frozenset()
+) -> Use | None:
+    """What the import of some modules uses. A call counts for each definition with its name.
+
+    The import may store the `levels` of loggers, but not read them (`log_levels.py`).
+    """
     parts = []
     for file in files:
         with suppress(OSError, SyntaxError, ValueError):  # its functions are then refused
-            parts += _parts_in(Path(file).read_bytes(), file, package)
+            parts += _parts_in(Path(file).read_bytes(), file, package, levels)
     called = {""}
     while more := {name for part in parts if part.name in called for name in part.calls} - called:
         called |= more
@@ -59,9 +65,13 @@ def may_read_from_outside(text: bytes, package: str) -> bool:
 
 
 @lru_cache(maxsize=256)
-def _parts_in(text: bytes, file: str, package: str) -> list[_Part]:
+def _parts_in(
+    text: bytes, file: str, package: str, levels: frozenset[str] = frozenset()
+) -> list[_Part]:
     tree = ast.parse(text)
-    foreign, parts = set(_BUILT_IN), []
+    stores = [each for each in tree.body if level_stored_by(each) in levels]
+    stored = {node for each in stores for node in ast.walk(each)}
+    foreign, parts = {*_BUILT_IN, *levels}, []
     bodies = [("", _evaluated_with(tree))]
     for node in ast.walk(tree):
         if isinstance(node, ast.FunctionDef | ast.ClassDef):
@@ -81,7 +91,7 @@ def _parts_in(text: bytes, file: str, package: str) -> list[_Part]:
                 case ast.Name(used, ast.Load()) if used in foreign:
                     part.uses.append(Use(used, file, node.lineno))
                 case ast.Attribute(_, used, ast.Load()) if (
-                    used in _OF_LOGGERS and b"logging" in text
+                    used in _OF_LOGGERS and b"logging" in text and node not in stored
                 ):
                     part.uses.append(Use(used, file, node.lineno))
                 case ast.Call(ast.Name(callee) | ast.Attribute(_, callee)):

@@ -1,4 +1,4 @@
-"""Models of functions from `copy`, `heapq`, `itertools` and `operator`."""
+"""Models of functions from `copy`, `heapq`, `itertools`, `operator` and `typing`."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from collections import deque
 from collections.abc import Callable
 from dataclasses import fields
 from functools import partial, reduce
-from typing import Any
+from typing import Any, cast
 
 from ionian.model_check.symbolic.code.attributes import Trusted, attribute, looked_up
 from ionian.model_check.symbolic.code.calls import with_keywords
@@ -26,6 +26,11 @@ from ionian.model_check.symbolic.values.streams import Derived, Stream
 from ionian.model_check.symbolic.values.terms import KINDS, greatest
 
 Callee = Callable[[Any], Any]
+_OPERATORS = (
+    operator.add, operator.sub, operator.mul, operator.floordiv, operator.neg, operator.and_,
+    operator.or_, operator.lt, operator.le, operator.gt, operator.ge,
+)  # fmt: skip
+"""Rewritten code leaves their syntax to Python, too. So each is its own model."""
 
 
 def getter(function: Any) -> Callable[[object], object]:
@@ -137,6 +142,8 @@ def _copy(callee: Callee, given: object, /) -> object:
 def models(callee: Callee) -> dict[int, Callable[..., Any]]:
     """The model of each function, by its id."""
     found: dict[object, Callable[..., Any]] = {
+        **{each: cast("Callable[..., Any]", each) for each in _OPERATORS},
+        cast: lambda _, value: value,
         copy.copy: partial(_copy, callee),
         heapq.nlargest: partial(_first_sorted, callee, True),
         heapq.nsmallest: partial(_first_sorted, callee, False),

@@ -27,19 +27,23 @@ from types import (
     ModuleType,
     SimpleNamespace,
 )
-from typing import Any, TypeGuard, get_args, get_origin, get_type_hints
+from typing import Any, TypeGuard, get_args, get_origin
 
 from ionian.folders import path_of
 from ionian.model_check.symbolic.code import allowed_classes, hooks
 from ionian.model_check.symbolic.code.allowed_classes import is_own, is_python, is_special
+from ionian.model_check.symbolic.code.alternatives import instead_of
+from ionian.model_check.symbolic.code.annotations import type_hints
 from ionian.model_check.symbolic.code.assignments import (
     assignments_to,
     declared_type,
+    place_of_name,
     type_of_parameter,
 )
 from ionian.model_check.symbolic.code.blocks import Marked
 from ionian.model_check.symbolic.code.identity import watching_identities
 from ionian.model_check.symbolic.code.imports import read_from_outside
+from ionian.model_check.symbolic.code.log_levels import any_levels, stored_levels
 from ionian.model_check.symbolic.code.sources import Rewritten, Source, codes_in, digest_of
 from ionian.model_check.symbolic.code.top_level import digest_of_top_level
 from ionian.model_check.symbolic.values.signals import Undecided
@@ -100,12 +104,14 @@ def _held_by(thing: Any) -> Iterable[object] | None:
     return (origin, *get_args(thing)) if origin else None
 
 
-def _declarations_of(cls: type) -> str:
+def _declarations_of(cls: type, may_import: bool) -> str:
     """The types and the dataclass options of a class. Shapes, claims and models read them."""
     written = inspect.get_annotations(cls)
-    meant = [declared_type(cls, name) for name in written]  # an alias may change
-    with suppress(Exception):  # then no shape can read them either
-        meant.append(get_type_hints(cls))  # the aliases in a named tuple, or within quotes
+    meant: list[object] = []
+    if may_import:  # a type may need a module that only type checkers import
+        meant = [declared_type(cls, name) for name in written]  # an alias may change
+        with suppress(Exception):  # then no shape can read them either
+            meant.append(type_hints(cls))  # the aliases in a named tuple, or within quotes
     options = [vars(cls).get(name) for name in ("__dataclass_fields__", "__dataclass_params__")]
     return _ADDRESS.sub("", repr((written, meant, options)))
 
@@ -118,6 +124,17 @@ def _overrides_in(cls: type) -> str:
             if not is_special(name):  # the outline has each special member
                 owners[name].append(base.__qualname__)
     return repr(sorted((name, bases) for name, bases in owners.items() if len(bases) > 1))
+
+
+def _place_of(name: str) -> str:
+    """Where a constant is defined, given its full name. Its class may come from another module."""
+    owner, _, member = name.rpartition(".")
+    with suppress(ImportError, AttributeError, ValueError):
+        found = pkgutil.resolve_name(name if ":" in member else owner)
+        if isinstance(found, ModuleType):
+            return place_of_name(found.__name__, member)
+        return place_of_name(found.__module__, f"{found.__qualname__}.{member}")
+    return owner and _place_of(owner)
 
 
 def _virtual_bases(own: Iterable[type]) -> str:
@@ -135,6 +152,7 @@ class Program(hooks.Program):
         """With `only`, it reads these modules, and imports no other."""
         super().__init__()
         self.package = package
+        self._may_import = not only
         self.digests: dict[str, str] = {}
         """The digest of each function, by name. `.name` covers all functions with that name."""
         self.obstacle: Undecided | None = None
@@ -159,10 +177,19 @@ class Program(hooks.Program):
             self._visit(module, name)  # after all imports, since each adds a name to its package
         for name, value in vars(root).items():
             if isinstance(value, type) and hooks.would_catch_the_proof(value):
-                self._refuse(f"the error `{name}` is Python's own {value.__name__}")
-        if used := read_from_outside(self._modules, path_of(package).partition("/")[0]):
+                reason = f"the error `{name}` is Python's own {value.__name__}"
+                self._refuse(reason, "define a class for it", place_of_name(package, name))
+        self._levels = [
+            (module, name)
+            for module, _ in self._seen.values()
+            if type(module) is ModuleType and not is_python(module.__name__)
+            for name in stored_levels(vars(module).get("__file__") or "", self._modules)
+        ]
+        folder, levels = path_of(package).partition("/")[0], [name for _, name in self._levels]
+        if used := read_from_outside(self._modules, folder, frozenset(levels)):
             reason = f"the import uses `{used.name}`, so a constant may differ in another process"
-            self._refuse(reason, f"{short_path(used.file)}:{used.line}")
+            advice = "make that value an option of `Config`, or compute it where it is used"
+            self._refuse(reason, advice, f"{short_path(used.file)}:{used.line}")
         self._imported_classes = list(self._classes)
         self._outline.update(_virtual_bases(self._classes).encode())
         self.constants = self._outline.hexdigest() + repr(self.digests)
@@ -209,8 +236,8 @@ class Program(hooks.Program):
             self._visit(value, part)
         return note("the end of", name)  # otherwise `[[1], 2]` would look like `[[1, 2]]`
 
-    def _refuse(self, reason: str, place: str = "") -> None:
-        self.obstacle = self.obstacle or Undecided(reason, place=place)
+    def _refuse(self, reason: str, advice: str, place: str) -> None:
+        self.obstacle = self.obstacle or Undecided(reason, advice, place)
 
     def _parts(self, thing: Any, name: str) -> list[tuple[str, object]]:
         kind = type(thing)
@@ -230,19 +257,21 @@ class Program(hooks.Program):
         if parts is not None:
             return [(name, part) for part in parts]
         if isinstance(thing, Iterator):
-            self._refuse(f"the global `{name}` is an iterator")
+            self._refuse(f"the global `{name}` is an iterator", "make it a tuple", _place_of(name))
         if not allowed_classes.may_be_constant(thing):
-            self._refuse(f"`{name}` holds a {kind.__name__}, which is not modelled")
+            reason = f"`{name}` holds a {kind.__name__}, which is not modelled"
+            self._refuse(reason, instead_of(thing), _place_of(name))
         self.is_transparent &= kind.__name__ in allowed_classes.WITHOUT_CONTENT
         return [(name, getattr(thing, "name" if kind is logging.Logger else "func", None))]
 
     def _class(self, cls: type, name: str) -> list[tuple[str, object]]:
         self._classes.add(cls)
-        if fault := allowed_classes.fault_of_class(cls):
-            file = getattr(sys.modules.get(cls.__module__), "__file__", "")
-            self._refuse(f"{fault} of {cls.__name__} is not modelled", short_path(file))
+        if fault := allowed_classes.first_fault(cls):
+            place = place_of_name(cls.__module__, f"{cls.__qualname__}.{fault.member}")
+            self._refuse(f"{fault.what} of {cls.__name__} is not modelled", fault.advice, place)
         others = [(name, part) for part in (*cls.__bases__, *allowed_classes.factories_of(cls))]
-        others += [(name, _declarations_of(cls)), (name, _overrides_in(cls))]
+        declared = _declarations_of(cls, self._may_import)
+        others += [(name, declared), (name, _overrides_in(cls))]
         return [*self._members(name, cls), *others]
 
     def _members(self, owner: str, holder: type | ModuleType) -> list[tuple[str, object]]:
@@ -285,7 +314,8 @@ class Program(hooks.Program):
             if type(module) is ModuleType and is_python(module.__name__):
                 for part in sorted(n for n in used if allowed_classes.varies(module, n)):
                     place = f"{short_path(code.co_filename)}:{code.co_firstlineno}"
-                    self._refuse(f"`{module.__name__}.{part}` is not modelled", place)
+                    advice = "make that value an option of `Config`"
+                    self._refuse(f"`{module.__name__}.{part}` is not modelled", advice, place)
         return name
 
     def _globals(self, module: ModuleType) -> list[tuple[str, object]]:
@@ -327,7 +357,7 @@ class Program(hooks.Program):
         try:
             for function in [*self._names, *self._rewritten]:
                 self._swap(function)
-            with watching_identities(self._classes):
+            with watching_identities(self._classes), any_levels(self._levels):
                 yield
         finally:
             hooks.program = before
@@ -377,7 +407,8 @@ class Program(hooks.Program):
         if id(function.__code__) in self._rewritten_codes:
             return
         if is_python(function.__globals__.get("__name__")):
-            raise Undecided(f"`{function.__module__}.{function.__qualname__}` is not modelled")
+            reason = f"`{function.__module__}.{function.__qualname__}` is not modelled"
+            raise Undecided(reason, instead_of(function))
         if is_own(function):
             self._swap(function)
 
@@ -392,4 +423,5 @@ class Program(hooks.Program):
     def prepare_class(self, cls: type) -> None:
         """Check that a class is part of the code. Its methods are rewritten then."""
         if cls not in self._classes:
-            raise Undecided(f"`{cls.__module__}.{cls.__qualname__}` is not modelled")
+            reason = f"`{cls.__module__}.{cls.__qualname__}` is not modelled"
+            raise Undecided(reason, instead_of(cls))

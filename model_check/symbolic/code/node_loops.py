@@ -7,7 +7,7 @@ from collections.abc import Collection
 from dataclasses import dataclass
 
 from ionian.model_check.symbolic.code.blocks import copied
-from ionian.model_check.symbolic.code.syntax import assigned, has, needs_its_frame
+from ionian.model_check.symbolic.code.syntax import assigned, has, load, needs_its_frame, yields
 
 _METHODS = {"append": "list", "add": "set"}
 _NO_PART_OF_AN_ITEM = (
@@ -95,6 +95,21 @@ def _is_an_effect(node: ast.AST) -> bool:
     if isinstance(node, ast.Attribute | ast.Subscript):
         return not isinstance(node.ctx, ast.Load)
     return isinstance(node, ast.Expr) and isinstance(node.value, ast.Call)
+
+
+def yielding(function: ast.FunctionDef) -> Filling | None:
+    """For a generator that yields only at the ends of its last loop's iterations: that loop."""
+    *before, last = function.body
+    if not isinstance(last, ast.For) or not yields([last]) or yields([*before, last.iter]):
+        return None
+    loop, items = copied(last), Target("the yielded items", "list")
+    for node in ast.walk(loop):
+        match node:
+            case ast.Expr(ast.Yield(ast.expr() as item)):
+                append = ast.Attribute(load(items.name), "append", ast.Load())
+                node.value = ast.Call(append, [item], [])
+    found = Filling(loop)
+    return found if found.targets == [items] and not yields(found.body) else None
 
 
 class Extend(ast.operator):

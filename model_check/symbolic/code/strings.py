@@ -11,6 +11,7 @@ from contextlib import suppress
 from typing import Any, NoReturn, cast
 
 from ionian.model_check.symbolic.code.allowed_classes import is_own
+from ionian.model_check.symbolic.code.log_levels import is_logged
 from ionian.model_check.symbolic.values.choices import Choice, as_int, cases_of, resolve, type_of
 from ionian.model_check.symbolic.values.containers import iterated
 from ionian.model_check.symbolic.values.counts import Counts
@@ -21,7 +22,7 @@ from ionian.model_check.symbolic.values.reals import Quantity
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided, Unmergeable
 from ionian.model_check.symbolic.values.tables import Dict, Table, entries_of
-from ionian.model_check.symbolic.values.terms import KINDS, Symbolic, Term, Text, flag
+from ionian.model_check.symbolic.values.terms import KINDS, Symbolic, Term, Text
 
 _FOR_INTEGERS = re.compile(r"(.?[<>=^])?[-+ #\d,_]*[bdoxX]?")
 _WITH_PERCENT = re.compile(r"([^%]|%[-+ #\d.]*[dirsx%])*")
@@ -216,9 +217,7 @@ def _log(level: object, /, *arguments: object, **options: Any) -> None:
 
 def _is_enabled(level: int, /) -> bool:
     _log(level, "")
-    found = flag("a level is logged")
-    now.run.approximate()
-    return found
+    return is_logged()
 
 
 class UnknownLogger(logging.Logger):

@@ -49,6 +49,8 @@ class Replay(Run):
         self.lines: list[tuple[str, str]] = []
         self.steps: tuple[str, ...] = ()
         """The actions of the spec that it has taken, in order."""
+        self.begun: Counter[str] = Counter()
+        """How often it has got to each claim, by its sentence."""
         self.observed: list[object] = []
         self.guesses: dict[Guess, None] = {}
         """The guesses that the run has depended on so far, in their order."""
@@ -91,6 +93,11 @@ class Replay(Run):
             fact.assume()
         elif not fact:
             raise PathEnd
+
+    def claim(self, claim: Claim | str, goal: bool | Fact) -> None:
+        """Count a claim, and check it."""
+        self.begun[claim if isinstance(claim, str) else claim.sentence] += 1
+        super().claim(claim, goal)
 
     def demand(self, claim: Claim, goal: bool) -> None:
         """Check a claim."""

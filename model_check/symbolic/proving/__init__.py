@@ -5,6 +5,7 @@
 - `runner.py`: runs all obligations. `prover.py`: explores all paths of one obligation.
 - `changing_fields.py`: repeats a proof that has taken a changing field for a constant.
 - `changed_constants.py`: notices if samples or imports change what the paths take for constants.
+- `edits.py`: what differs from the shipped code, and so deserves a review.
 - `selection.py`: the obligations that `--call` names.
 - `replays.py`: cross-checks paths against CPython.
 - `clause_fields.py`: the fields that a broken clause reads.

@@ -3,6 +3,9 @@
 Only one line assigns `Attempt.number`, so it first counts as a constant. If a call then stores
 `Attempt(number + 1)`, that obligation stays open, and names the field. The next proof gives the
 field any value of its type. It is a whole proof of its own, and takes no success from the first.
+
+Likewise, a field without an annotation that begins as None first counts as an optional integer. If
+a call stores a Ballot there, the next proof gives it any Ballot.
 """
 
 from __future__ import annotations

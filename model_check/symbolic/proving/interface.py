@@ -1,18 +1,36 @@
-"""What a caller can use of a package, and whether a new part of that needs an obligation."""
+"""What a caller can use of a package, and whether a new part of that needs an obligation.
+
+The proof is an induction over the calls of a run, so it must know each call that a caller can make.
+If a refactor adds `Acceptor.reset()`, or lets `propose` take a `bytearray`, all obligations still
+pass, because none makes that call. Therefore `interface_of` names each way to use the package:
+
+| name                         | what a caller can do                                     |
+|------------------------------|----------------------------------------------------------|
+| `majority`, `Raft.tick`      | call it, or read it                                      |
+| `Config.id`                  | pass or read a field of a record                         |
+| `Raft.quorum=`               | assign to a property                                     |
+| `Raft(clock)`                | pass an argument that an obligation could leave out      |
+| `Raft.step(message:Message)` | pass values of more classes than an obligation may try   |
+
+`scope.py` demands that each name is proved or excluded. So a name too many only leaves the proof
+open, and this module yields one whenever it is in doubt, as for a type that it cannot resolve.
+
+A new name needs no obligation if using it changes no node, because it then adds no step to a run
+(`is_harmless`, `only_builds_itself`). That is read off the source, by the names of what it calls,
+and not proved. So the verdict lists each such function as an assumption.
+"""
 
 from __future__ import annotations
 
-import ast
 import dataclasses
 import importlib
 import inspect
-import re
 import sys
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from pathlib import Path
-from types import FunctionType, NoneType
-from typing import Any, NewType, get_args, get_origin
+from types import FunctionType, NoneType, UnionType
+from typing import Any, NewType, Union, get_args, get_origin
 
 from ionian.model_check.symbolic.code import hooks
 from ionian.model_check.symbolic.code.allowed_classes import (
@@ -21,27 +39,28 @@ from ionian.model_check.symbolic.code.allowed_classes import (
     is_python,
     is_special,
 )
+from ionian.model_check.symbolic.code.annotations import type_in
+from ionian.model_check.symbolic.code.blocks import Marked
 from ionian.model_check.symbolic.code.identity import is_watcher
 from ionian.model_check.symbolic.code.loaded_code import Program
 from ionian.model_check.symbolic.coverage.errors import Errors
 from ionian.model_check.symbolic.coverage.names import Names, is_a_property, path_of
+from ionian.model_check.symbolic.proving.trusted_files import imports_in
 from ionian.spec.language.errors import short_path
 
-_OF_SEVERAL_CLASSES = re.compile(r"\||\b(object|Any|(?!list|Callable)\w+(?=\[))\b")
 _PASSED = (bool, bytes, float, int, list, Callable, NoneType)
+"""The classes of Python of which the obligations pass any value."""
 _OF_READING_OPERATORS = {
     "__bool__", "__contains__", "__eq__", "__ge__", "__getitem__", "__gt__", "__hash__",
     "__iter__", "__le__", "__len__", "__lt__", "__repr__", "__str__",
 }  # fmt: skip
+"""A getter may run these without naming them."""
 _NO_CALLS = {"__init__", "__post_init__", "__repr__", "__str__", "__annotate_func__"}
+"""These run as a part of a constructor, of printing or of the import."""
 
 
 def interface_of(package: str) -> Iterator[tuple[str, object]]:
-    """What a caller can use: `f`, `f(keyword)`, `Class.member`, and `Class.member=` for a setter.
-
-    An argument without a default needs no name, because an obligation cannot leave it out. But one
-    that takes several classes is named with them, as `f(x:int|None)`. So is an unusual one.
-    """
+    """Each such name, with its function or its class."""
     module = importlib.import_module(package)
     for name, value in vars(module).items():
         if name.startswith("_"):
@@ -74,53 +93,35 @@ def _members_of(name: str, cls: type) -> Iterator[tuple[str, object]]:
 
 def _with_keywords(name: str, function: Callable[..., object]) -> Iterator[tuple[str, object]]:
     yield name, function
+    module = getattr(function, "__globals__", {}).get("__name__", "")
     for each in inspect.signature(function, follow_wrapped=False).parameters.values():
         if each.default is not each.empty or each.kind in (each.VAR_POSITIONAL, each.VAR_KEYWORD):
             yield f"{name}({each.name})", function
-        if _needs_its_type(each, getattr(function, "__globals__", {})):
+        if _needs_its_type(each, module):
             yield f"{name}({each.name}:{each.annotation})".replace(" ", ""), function
 
 
-def _needs_its_type(parameter: inspect.Parameter, names: Mapping[str, object]) -> bool:
-    written = str(parameter.annotation)
-    if parameter.default is None:
-        written = written.removesuffix(" | None")
+def _needs_its_type(parameter: inspect.Parameter, module: str) -> bool:
     if parameter.annotation is parameter.empty:
         return False
-    if _OF_SEVERAL_CLASSES.search(written):
-        return True
-    type_ = written if isinstance(parameter.annotation, str) else parameter.annotation
-    try:
-        return not _is_passed(type_, _with_names_for_checkers(names))
-    except Exception:  # only a type checker can read it, so it may mean anything
-        return True
+    type_ = type_in(module, parameter.annotation)
+    options = get_args(type_) if get_origin(type_) in (Union, UnionType) else [type_]
+    if parameter.default is None:  # to pass None is to leave it out, which has a name of its own
+        options = [each for each in options if each is not NoneType]
+    return len(options) > 1 or not all(_is_passed(each, module) for each in options)
 
 
-def _with_names_for_checkers(names: Mapping[str, object]) -> dict[str, object]:
-    """A copy of a module's names, with those that it defines under `if TYPE_CHECKING`."""
-    found = dict(names)
-    if "TYPE_CHECKING" in names or "typing" in names:
-        for each in ast.parse(Path(str(names["__file__"])).read_bytes()).body:
-            if isinstance(each, ast.If) and ast.unparse(each.test).endswith("TYPE_CHECKING"):
-                for statement in each.body:
-                    with suppress(Exception):  # a type that needs this name is then unknown
-                        exec(ast.unparse(statement), found)
-    return found
-
-
-def _is_passed(type_: Any, names: dict[str, object]) -> bool:
-    """Whether the obligations pass such values. They pass no union, and no mutable buffer."""
-    if isinstance(type_, str):
-        return _is_passed(eval(type_, names), names)
+def _is_passed(written: object, module: str) -> bool:
+    """Whether a type means one class that the obligations pass. An unknown type does not."""
+    type_: Any = type_in(module, written)
     if isinstance(type_, NewType):
-        return _is_passed(type_.__supertype__, names)
-    if type(type_).__name__ == "TypeAliasType":  # since Python 3.12
-        return _is_passed(type_.__value__, names)
+        return _is_passed(type_.__supertype__, module)
+    if type(type_).__name__ == "TypeAliasType":  # since Python 3.12; it is evaluated only now
+        with suppress(NameError, RecursionError):
+            return _is_passed(type_.__value__, module)
     if get_origin(type_) in (list, Callable):  # the caller supplies the items, or the results
-        return all(_is_passed(each, names) for each in get_args(type_)[-1:])
-    if isinstance(type_, type):
-        return type_ in _PASSED or not is_python(type_.__module__)
-    return type_ is None
+        return all(each is None or _is_passed(each, module) for each in get_args(type_)[-1:])
+    return isinstance(type_, type) and (type_ in _PASSED or not is_python(type_.__module__))
 
 
 def place_of(source: Any) -> str:
@@ -136,12 +137,9 @@ def is_harmless(source: object, inner_class: str) -> bool:
     if not isinstance(source, FunctionType) or not isinstance(hooks.program, Program):
         return False
     names = Names(hooks.program.sources())
-    found = [each for each in names.functions if each.name.rstrip("'") == full_name(source)]
-    found = [each for each in found if not path_of(each)[-1].endswith("=")]
-    if len(found) != 1 or len(path_of(found[0])) > 2 or is_special(source.__name__):
-        return False  # it may be wrapped
-    (function,) = found
-    # An operator calls its method without naming it.
+    function = _source_of(source, names)
+    if function is None or is_special(source.__name__):
+        return False
     errors = Errors(names)
     operators = [tree for name in sorted(_OF_READING_OPERATORS) for tree in errors.run_by(name)]
     if all(map(errors.changes_nothing, [function.tree, *operators])):
@@ -156,19 +154,31 @@ def only_builds_itself(cls: object) -> bool:
     if hook is None or not isinstance(hooks.program, Program):
         return hook is None
     names = Names(hooks.program.sources())
-    found = [each.tree for each in names.functions if each.name.rstrip("'") == full_name(hook)]
-    return len(found) == 1 and Errors(names).has_no_effect(found[0], is_constructor=True)
+    function = _source_of(hook, names)
+    return function is not None and Errors(names).has_no_effect(function.tree, is_constructor=True)
+
+
+def _source_of(function: FunctionType, names: Names) -> Marked | None:
+    """None if a decorator may have wrapped it, because its source then says too little."""
+    with_its_name = [x for x in names.functions if x.name.rstrip("'") == full_name(function)]
+    match [each for each in with_its_name if not path_of(each)[-1].endswith("=")]:  # no setter
+        case [only] if len(path_of(only)) <= 2:  # a function or a method, and no closure
+            return only
+    return None
 
 
 def imported_elsewhere(package: str) -> Iterator[FunctionType]:
-    """The functions that the neighbours of a package import. It may have no use for them itself."""
+    """The functions that the neighbours of a package import. It may have no use for them itself.
+
+    They may stay unreached if they have no effect. To miss one only leaves the proof open.
+    """
     folder = Path(importlib.import_module(package).__path__[0])
-    statement = re.compile(rf"^from ({re.escape(package)}\.[\w.]+) import (\([^)]*\)|.*)", re.M)
     for file in (each for each in folder.parent.rglob("*.py") if folder not in each.parents):
-        for module, names in statement.findall(file.read_text("utf-8", errors="replace")):
-            owner = sys.modules.get(module)
-            found = (getattr(owner, name, None) for name in re.findall(r"\w+", names))
-            yield from (each for each in found if isinstance(each, FunctionType))
+        for module, name in imports_in(file):
+            is_inner = module.startswith(f"{package}.")
+            found = getattr(sys.modules.get(module), name, None) if is_inner else None
+            if isinstance(found, FunctionType):
+                yield found
 
 
 def is_a_records_method(owner: object, source: object) -> bool:

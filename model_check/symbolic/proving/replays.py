@@ -14,6 +14,7 @@ from types import FrameType, FunctionType, MethodType
 from typing import Any, cast
 
 from ionian.model_check.symbolic.code.hooks import Trusted
+from ionian.model_check.symbolic.code.log_levels import IS_LOGGED, levels_from_inputs
 from ionian.model_check.symbolic.paths.replay import Inputs, Replay
 from ionian.model_check.symbolic.proving.clause_fields import ReportedReplay
 from ionian.model_check.symbolic.proving.obligations import Obligation
@@ -108,7 +109,9 @@ def replay(
     run = (ReportedReplay if is_reported else Replay)(inputs, without)
     faults: list[Impossible | None] = []
     run.inspect = lambda thing: faults.append(impossible_in(thing))
-    with running(run), _with_few_lines(owns) if owns else nullcontext():
+    logs = any(value for name, value in inputs.items() if name.startswith(IS_LOGGED))
+    levels = levels_from_inputs() if logs else nullcontext()
+    with running(run), levels, _with_few_lines(owns) if owns else nullcontext():
         try:
             obligation.prepare()()
         except Violation as violation:
@@ -174,9 +177,15 @@ def explained(
             found = _with_shorter(name, again, found)
     inputs = found.run.used
     if not claim.rule:
-        excuses = [rule for rule in rules if again(inputs, rule).broken != claim]
-        claim = replace(claim, rule=excuses[0] if excuses else "")
+        causes = (rule for rule in rules if _gets_past(claim, found, again(inputs, rule)))
+        claim = replace(claim, rule=next(causes, ""))
     return Counterexample(claim, inputs, again(inputs, is_reported=True).run.lines)
+
+
+def _gets_past(claim: Claim, failed: Replayed, other: Replayed) -> bool:
+    """Without an unrelated rule, a replay may only fail sooner."""
+    gets_there = other.run.begun[claim.sentence] >= failed.run.begun[claim.sentence] > 0
+    return other.has_passed or (gets_there and other.broken != claim)
 
 
 def _with_shorter(name: str, again: Callable[..., Replayed], found: Replayed) -> Replayed:

@@ -17,7 +17,7 @@ from functools import partial
 from types import FunctionType
 from typing import Any, TypeVar, cast, get_args
 
-from ionian.model_check.symbolic.code.assignments import declared_type
+from ionian.model_check.symbolic.code.assignments import declared_type, place_of_field
 from ionian.model_check.symbolic.code.loaded_code import EVERYTHING
 from ionian.model_check.symbolic.coverage.exclusions import Excluded
 from ionian.model_check.symbolic.proving.interface import (
@@ -42,6 +42,7 @@ from ionian.model_check.symbolic.proving.obligations import (
 from ionian.model_check.symbolic.shapes import FLAG, NUMBER, SHARE, OneOf, Shape, Table, TupleOf
 from ionian.model_check.symbolic.shapes.constants import alike
 from ionian.model_check.symbolic.shapes.ids import WATCHED, any_ids
+from ionian.model_check.symbolic.shapes.kinds import FloatOption
 from ionian.model_check.symbolic.values.choices import resolve, same
 from ionian.model_check.symbolic.values.clusters import is_unseen
 from ionian.model_check.symbolic.values.lists import holds_item
@@ -58,7 +59,7 @@ Body = Callable[[int], None]
 _IDS = "tuple[int, ...]"
 _OPTIONS: dict[object, Shape] = {"int": NUMBER, "bool": FLAG, "float": SHARE}
 _NO_SHARES = OneOf(-1.0, math.nextafter(0, -1), 1.0, 2.0, math.inf, math.nan)
-"""No other float has a model. A range that is wider than [0, 1) has one of these."""
+"""A range that is wider than [0, 1) has one of these."""
 _A_PLAIN_TYPE = "declare it as int, bool or float"
 
 
@@ -158,6 +159,7 @@ class Scope:
             ],
             covers=self.covers,
             assumptions=(*[limit.words for limit in self.assumptions], *self._about_new_calls()),
+            limits=self.assumptions,
             leaves_out=tuple(limit.words for limit in self.exclusions),
             coverage=Coverage(frozenset(bodies), excluded, self.file) if is_large else None,
             joins=True,
@@ -325,15 +327,15 @@ def any_accepted(
         elif shapes and name in shapes:
             if declared_type(cls, name) != int | None or field.default is not None:
                 reason = f"the option `{name}` has another type or default than the proof passes"
-                raise Unanswered(reason, "declare it as `int | None = None`")
+                raise Unanswered(
+                    reason, "declare it as `int | None = None`", place_of_field(cls, name)
+                )
             given[name] = shapes[name].any(name)
         elif field.init:
             if field.type not in _OPTIONS and not (name in kept and field.default is None):
-                raise Undecided(f"the type of the option `{name}` has no shape", _A_PLAIN_TYPE)
-            _check_the_default(field)
-            given[name] = _OPTIONS.get(field.type, OneOf(None)).any(name)
-            if field.type == "float" and flag(f"{name} is no share"):
-                given[name] = resolve(_NO_SHARES.any(name))
+                reason = f"the type of the option `{name}` has no shape"
+                raise Undecided(reason, _A_PLAIN_TYPE, place_of_field(cls, name))
+            given[name] = _any_option(cls, field)
     for ids in clusters.values():
         now.run.assume(not_(is_unseen(ids, cast("int", given["id"]))))
     keywords = {each.name: given[each.name] for each in fields if each.init and each.kw_only}
@@ -354,20 +356,28 @@ def any_accepted(
     return found, given
 
 
-def _check_the_default(option: dataclasses.Field[object]) -> None:
-    """Each path passes a value of the declared type. So that type must include the default."""
-    factory = option.default_factory
+def shape_of_a_float(default: float, is_share: bool) -> Shape:
+    """Config accepts its default. If a shape lacked that, Config might refuse all of its values."""
+    return FloatOption(float(default)) if not is_share or not SHARE.fits(default) else SHARE
+
+
+def _any_option(cls: type, option: dataclasses.Field[Any]) -> object:
+    """Any value of the declared type, which must include the default."""
+    name, factory = option.name, option.default_factory
     with running(None):  # it has no inputs, so it needs no model
         default = option.default if factory is dataclasses.MISSING else factory()
-    if option.type not in _OPTIONS or default is dataclasses.MISSING:
-        return
-    kind = type(default).__name__
-    if kind != option.type and (kind, option.type) != ("int", "float"):
-        reason = f"the option `{option.name}` is declared as {option.type}, but its default is not"
-        raise Undecided(reason, "give it a default of that type")
-    if option.type == "float" and not SHARE.fits(default):  # Config might refuse each path's value
-        reason = f"the float `{option.name}` is modelled only from 0 to below 1"
-        raise Unanswered(reason, "declare it as int")
+    shape = _OPTIONS.get(option.type, OneOf(None))
+    if option.type in _OPTIONS and default is not dataclasses.MISSING:
+        kind = type(default).__name__
+        if kind != option.type and (kind, option.type) != ("int", "float"):
+            reason = f"the option `{name}` is declared as {option.type}, but its default is not"
+            raise Undecided(reason, "give it a default of that type", place_of_field(cls, name))
+        if option.type == "float":
+            shape = shape_of_a_float(default, option.metadata.get("is_share", False))
+    value = shape.any(name)
+    if shape is SHARE and flag(f"{name} is no share"):
+        return resolve(_NO_SHARES.any(name))
+    return value
 
 
 def _any_role(name: str, nodes: int, is_large: bool, is_only_role: bool) -> tuple[int, ...]:

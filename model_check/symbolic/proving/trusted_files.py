@@ -60,14 +60,20 @@ def _modules_in(source: str) -> Iterator[str]:
         yield ".".join([source, *parts]).removesuffix(".__init__")
 
 
-def imported_by(file: Path, package: str = "") -> Iterator[str]:
-    """The modules of Ionian that a file of a package imports, also within its functions."""
+def imports_in(file: Path) -> Iterator[tuple[str, str]]:
+    """Each module and name in a `from ... import`. A plain `import` has only the name."""
     for owner, names in _IMPORT.findall(file.read_text("utf-8", errors="replace")):
         for name in re.findall(r"([\w.*]+)(?: as \w+)?", re.sub("#.*", "", names)):
-            start = importlib.util.resolve_name(owner, package) if package else owner
-            whole = f"{start}.{name}" if owner else name
-            if whole.partition(".")[0] in FOLDERS:
-                whole = f"ionian.{whole}"
-            module = whole if _file_of(whole) else whole.rpartition(".")[0]
-            if _file_of(module):
-                yield module
+            yield owner, name
+
+
+def imported_by(file: Path, package: str = "") -> Iterator[str]:
+    """The modules of Ionian that a file of a package imports, also within its functions."""
+    for owner, name in imports_in(file):
+        start = importlib.util.resolve_name(owner, package) if package else owner
+        whole = f"{start}.{name}" if owner else name
+        if whole.partition(".")[0] in FOLDERS:
+            whole = f"ionian.{whole}"
+        module = whole if _file_of(whole) else whole.rpartition(".")[0]
+        if _file_of(module):
+            yield module

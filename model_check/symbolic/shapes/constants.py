@@ -1,13 +1,38 @@
-"""Fields that only the constructor sets. It runs on symbolic ids and options, so none is fixed."""
+"""Constants: the fields that only a constructor sets, such as `_senders`.
+
+No clause describes them. Instead, the real constructor runs on symbolic ids and options, and each
+pre-state takes its constants from that *template*. This covers a real node under two conditions.
+
+**No call changes a constant.** `frozen` marks all that a template holds, at any depth, and
+`values/writes.py` then refuses each change. That also lets all paths share one (`constant`).
+
+**No code can tell the node's constants from the template's.** A restart runs the constructor again,
+with other arguments, and a call may replace a helper object:
+
+    self._votes_needed = 1 if state is None else True
+
+These two values are equal, but `type` and `is` tell them apart. So `==` is not enough. Code can see
+three things of an object, and each is compared:
+
+| what code can see                    | compared by                                        |
+|--------------------------------------|----------------------------------------------------|
+| its class                            | `alike`; a model counts as its real class          |
+| its content, with order and bounds   | `alike`, part by part, as `_state_of` lists them   |
+| whether it is also some other object | `Sharing`                                          |
+
+A wrong "no" only leaves the proof open. So an object whose content is not known in full is like
+only itself, and a reviewer needs to check just that no listed class has a further visible part.
+"""
 
 from __future__ import annotations
 
 import enum
+import math
 from collections import deque
 from collections.abc import Callable, Container, Iterable, Sequence
 from dataclasses import is_dataclass
-from types import BuiltinMethodType, FunctionType, MethodType, UnionType
-from typing import Any, TypeVar, cast, get_args
+from types import BuiltinMethodType, FunctionType, MethodType, NoneType, UnionType
+from typing import Any, NamedTuple, TypeVar, cast, get_args
 
 from ionian.model_check.symbolic.code import hooks
 from ionian.model_check.symbolic.code.allowed_classes import is_python
@@ -34,6 +59,7 @@ from ionian.model_check.symbolic.values.per_node_containers import (
     PerNodeSet,
     PerNodeTuple,
 )
+from ionian.model_check.symbolic.values.reals import Real
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Signal
 from ionian.model_check.symbolic.values.terms import (
@@ -51,6 +77,7 @@ from ionian.model_check.symbolic.values.writes import fields_of
 
 T = TypeVar("T")
 _FORKS = object()
+"""In place of a template that depends on its path, and so is made again on each."""
 _EXACT_MODELS = (
     Int, Bool, Bytes, lists.List, lists.Deque, tables.Set, tables.FrozenSet, tables.Dict,
     tables.Keys,
@@ -58,6 +85,11 @@ _EXACT_MODELS = (
 """These compare like the plain values that they stand for."""
 _PER_NODE = (PerNodeTuple, PerNodeList, PerNodeFrozenSet, PerNodeSet, PerNodeDict, PerNodeKeys)
 _VIEWS: tuple[type, ...] = (type({}.keys()), type({}.values()), type({}.items()))
+_NEED_NO_PAIR = (*KINDS, float, Real, NoneType, str, Trusted, type, enum.Enum)
+"""For these, `is` follows from the value, or a path refuses it."""
+
+
+# --- Making a template
 
 
 def constant(name: str, make: Callable[[], T]) -> T:
@@ -108,11 +140,11 @@ def _without_fork(make: Callable[[], object], given: bool = True) -> object:
         path.script, path.search.joins, path.uses = before
         learnt = path.cut_back(sizes)
     learnt.facts.pop(key_of(given), None)
-    return (
-        _FORKS
-        if trial.later or learnt.facts or learnt.inputs or learnt.claims or learnt.tallies
-        else found
-    )
+    depends_on_the_path = learnt.facts or learnt.inputs or learnt.claims or learnt.tallies
+    return _FORKS if trial.later or depends_on_the_path else found
+
+
+# --- No call changes a constant
 
 
 def frozen(thing: T) -> T:
@@ -120,7 +152,7 @@ def frozen(thing: T) -> T:
     for part in held_by(thing) if now.is_symbolic else ():
         now.run.writes.forget(part)
         if isinstance(part, Mutable):
-            part.is_constant, part.born = True, -1
+            part.freeze()
     return thing
 
 
@@ -161,12 +193,11 @@ def _closed_in(function: FunctionType) -> list[object]:
     return [*cells, function.__defaults__, function.__kwdefaults__]
 
 
-def alike(a: Any, b: Any) -> bool:
-    """Whether two constants have the same classes and contents.
+# --- Classes and contents
 
-    `==` ignores much that code can see. So each class needs a rule that has all of its state, and
-    an object without such a rule is like only itself.
-    """
+
+def alike(a: Any, b: Any) -> bool:
+    """Whether two constants have the same classes and contents."""
     if a is b:
         return True
     if Choice in (type(a), type(b)):
@@ -177,15 +208,11 @@ def alike(a: Any, b: Any) -> bool:
         return False
     if kind in (int, bool, bytes, str, MethodType, BuiltinMethodType):
         return same(a, b)  # methods are equal only if they have the very same owner
-    if kind in (float, range):  # zero has a sign, an empty range a start, and NaN an identity
-        return same(a, b) and repr(a) == repr(b)
     if kind in (set, frozenset):  # a model has no two keys that are equal, like 1 and True
         are_plain = type(a) is type(b) is kind
         return same(a, b) if not are_plain else a == b and all(_is_among(x, b) for x in a)
     if kind in _PER_NODE:
         return _alike_for_each_node(a, b)
-    if kind is deque and maxlen_of(a) != maxlen_of(b):
-        return False
     mine, theirs = _state_of(a, kind), _state_of(b, kind)
     if mine is None or theirs is None or len(mine) != len(theirs):
         return False
@@ -200,7 +227,11 @@ def _state_of(thing: Any, kind: type) -> Sequence[object] | None:
     """All that code can see of an object, apart from its class. None if that is not known."""
     if kind in (list, deque, *_VIEWS) or issubclass(kind, tuple):
         has_more = fields_of(thing) if isinstance(thing, tuple) else lists.is_open(thing)
-        return None if has_more else list(thing)
+        return None if has_more else [maxlen_of(thing), *list(thing)]
+    if kind is range:  # all empty ones are equal
+        return thing.start, thing.stop, thing.step
+    if kind is float:  # zero has a sign, and `in` finds a NaN only by its identity
+        return None if math.isnan(thing) else [thing.hex()]
     if kind is dict:
         return [_has_order(thing), *tables.entries_of(thing)]
     if kind is Text:  # no path knows more of it
@@ -216,28 +247,56 @@ def _state_of(thing: Any, kind: type) -> Sequence[object] | None:
     return list(fields_of(thing).items())
 
 
+def _has_order(table: object) -> bool:
+    """Whether the code iterates over a dict in the order of its entries."""
+    return not isinstance(table, tables.Dict) or table.has_order() or len(table.entries) < 2
+
+
+def _alike_for_each_node(a: PerNodeContainer, b: PerNodeContainer) -> bool:
+    """One watched node is arbitrary, so this covers the unseen ones (`values/clusters.py`)."""
+    if a.rows.cluster.role != b.rows.cluster.role or len(a.rows.extra) != len(b.rows.extra):
+        return False
+    if isinstance(a, PerNodeList) and isinstance(b, PerNodeList) and a.descends is not b.descends:
+        return False
+    rows = zip(a.rows.watched + a.rows.extra, b.rows.watched + b.rows.extra, strict=True)
+    return all_of(*[all_of(c == d, implies(c, alike(x, y))) for (c, x), (d, y) in rows])
+
+
+# --- Identities
+
+
+class _Pair(NamedTuple):
+    """Two objects at the same place. Holding them keeps their ids in use."""
+
+    real: object
+    assumed: object
+
+
 class Sharing:
-    """Which parts of the constants are one object. The code can ask that with `is`."""
+    """Pairs each real object with the one that the template has at its place.
+
+    If that pairing is one-to-one, and pairs each global with itself, `is` gives the same answers on
+    both sides. An object is exempt only where `code/comparisons.py` refuses that question.
+    """
 
     def __init__(self) -> None:
-        self._real: dict[int, tuple[object, object]] = {}
-        self._assumed: dict[int, object] = {}
+        self._by_assumed: dict[int, _Pair] = {}
+        self._by_real: dict[int, _Pair] = {}
 
     def agrees(self, real: Any, assumed: Any) -> bool:
         """For constants that are `alike`: whether they agree with all earlier pairs."""
-        plain = (*KINDS, str, Trusted, type, enum.Enum)
-        if all(each is None or isinstance(each, plain) for _, each in cases_of(assumed)):
+        if all(isinstance(each, _NEED_NO_PAIR) for _, each in cases_of(assumed)):
             return True
         if type(real) is Choice or type(assumed) is Choice:
             if real is assumed:
                 return all(self.agrees(each, each) for _, each in cases_of(real))
             return self.agrees(resolve(real), resolve(assumed))
-        if not isinstance(assumed, tuple):  # the code may not ask that of tuples
-            if id(assumed) in self._real:
-                return self._real[id(assumed)][0] is real
-            self._real[id(assumed)] = real, assumed
-            is_split = self._assumed.setdefault(id(real), assumed) is not assumed
-            if is_split and not _may_be_copied(real):
+        if not isinstance(assumed, tuple):  # a path refuses `is` between equal tuples
+            if id(assumed) in self._by_assumed:
+                return self._by_assumed[id(assumed)].real is real
+            pair = self._by_assumed[id(assumed)] = _Pair(real, assumed)
+            has_two_partners = self._by_real.setdefault(id(real), pair) is not pair
+            if has_two_partners and not _may_be_copied(real):
                 return False
             if hooks.program.is_imported(assumed):
                 return real is assumed
@@ -259,17 +318,3 @@ def _visible_in(thing: Any) -> Iterable[object]:
     if isinstance(thing, lists.List) and not lists.is_open(thing):
         return list(thing)
     return () if kind else parts_in(thing)
-
-
-def _has_order(table: object) -> bool:
-    """Whether the code iterates over a dict in the order of its entries."""
-    return not isinstance(table, tables.Dict) or table.has_order() or len(table.entries) < 2
-
-
-def _alike_for_each_node(a: PerNodeContainer, b: PerNodeContainer) -> bool:
-    if a.rows.cluster.role != b.rows.cluster.role or len(a.rows.extra) != len(b.rows.extra):
-        return False
-    if isinstance(a, PerNodeList) and isinstance(b, PerNodeList) and a.falls is not b.falls:
-        return False
-    rows = zip(a.rows.watched + a.rows.extra, b.rows.watched + b.rows.extra, strict=True)
-    return all_of(*[all_of(c == d, implies(c, alike(x, y))) for (c, x), (d, y) in rows])

@@ -9,8 +9,10 @@ from __future__ import annotations
 import dataclasses
 from functools import cache
 from types import UnionType
-from typing import TypeVar, Union, get_args, get_origin, get_type_hints
+from typing import TypeVar, Union, get_args, get_origin
 
+from ionian.model_check.symbolic.code.annotations import type_hints
+from ionian.model_check.symbolic.code.assignments import place_of_field
 from ionian.model_check.symbolic.shapes.kinds import Table, check_buildable
 from ionian.model_check.symbolic.values.choices import cases_of, type_of
 from ionian.model_check.symbolic.values.run import now
@@ -33,6 +35,11 @@ def demand_types(cls: type, **passed: object) -> None:
 def demand_shapes(made: object, shapes: Table, when: bool = True) -> None:
     """Other obligations build such an object from these shapes, and run no constructor."""
     check_buildable(made)
+    demand_fields(made, shapes, when)
+
+
+def demand_fields(made: object, shapes: Table, when: bool = True) -> None:
+    """Raise Unanswered unless these fields of an object have these shapes."""
     for name, shape in shapes.items():
         misfits = all_of(when, not_(shape.fits(getattr(made, name))))
         if misfits is not False and now.run.may_be(misfits):
@@ -41,7 +48,7 @@ def demand_shapes(made: object, shapes: Table, when: bool = True) -> None:
 
 def _another_type(cls: type, name: str) -> Unanswered:
     reason = f"{cls.__name__}.{name} has another type than the proof passes"
-    return Unanswered(reason, "keep its type, and add a new field")
+    return Unanswered(reason, "keep its type, and add a new field", place_of_field(cls, name))
 
 
 def _is_a(value: object, type_: object) -> bool:
@@ -67,4 +74,4 @@ def _classes_in(type_: object) -> list[object]:
 def _fields_of(cls: type) -> dict[str, object]:
     names = [each.name for each in dataclasses.fields(cls)] if dataclasses.is_dataclass(cls) else []
     names += getattr(cls, "__match_args__", ())
-    return {name: type_ for name, type_ in get_type_hints(cls).items() if name in names}
+    return {name: type_ for name, type_ in type_hints(cls).items() if name in names}

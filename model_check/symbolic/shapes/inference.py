@@ -6,15 +6,17 @@ A wrong guess cannot prove anything, because each call must leave the field with
 from __future__ import annotations
 
 import enum
+import pkgutil
 import sys
 from collections import Counter, defaultdict, deque
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from types import UnionType
-from typing import Any, TypeVar, Union, cast, get_args, get_origin, get_type_hints
+from typing import Any, TypeVar, Union, cast, get_args, get_origin
 
 from ionian.model_check.symbolic.code.allowed_classes import is_python
+from ionian.model_check.symbolic.code.annotations import type_hints
 from ionian.model_check.symbolic.code.assignments import (
     assignments_to,
     declared_type,
@@ -83,12 +85,31 @@ class NoShape(Exception):
 
 @contextmanager
 def known_to_change(fields: Collection[str]) -> Iterator[None]:
-    """Do not take these fields for constants, although only one line assigns each."""
+    """Correct the first guess for these fields, each named by `label_of`."""
     token = _changing.set(fields)
     try:
         yield
     finally:
         _changing.reset(token)
+
+
+def label_of(cls: type, name: str, holds: type | None = None) -> str:
+    """Says that a field is no constant, and perhaps which class it holds besides None.
+
+    It is a string, because a report prints it for `repeat`.
+    """
+    label = f"{cls.__name__}.{name}"
+    return f"{label} holds {holds.__module__}:{holds.__qualname__}" if holds else label
+
+
+def class_seen_in(cls: type, name: str) -> Any:
+    """The class that an earlier proof has found in a field; else None."""
+    for label in sorted(_changing.get()):
+        field, _, holds = label.partition(" holds ")
+        if holds and field == label_of(cls, name):
+            with suppress(AttributeError):  # such as the class of functions
+                return pkgutil.resolve_name(holds)
+    return None
 
 
 def listed_in(table: Table, thing: object) -> dict[str, Shape]:
@@ -168,7 +189,8 @@ def guessed_shape(cls: type, name: str, first: Any, ids: Sequence[int]) -> Shape
     if _is_a_record_of_zeros(first):
         return Counters(kind, fields_of(first))
     is_in_a_dataclass = name in getattr(cls, "__dataclass_fields__", ())  # no source sets it first
-    is_set_once = written.is_set_once and f"{cls.__name__}.{name}" not in _changing.get()
+    seen = class_seen_in(cls, name) if first is None else None
+    is_set_once = written.is_set_once and not seen and label_of(cls, name) not in _changing.get()
     if is_set_once and kind not in _CONTAINERS and not is_in_a_dataclass:
         return CONSTANT
     if type(first) is float:
@@ -176,11 +198,11 @@ def guessed_shape(cls: type, name: str, first: Any, ids: Sequence[int]) -> Shape
     if kind is int and written.only_counts and not is_in_a_dataclass:
         return AtLeast(0)
     try:
-        if kind is dict and first and all(type(key) is str for key, _ in entries_of(first)):
+        if kind is dict and first and all(_is_a_counter(k, v) for k, (_, v) in entries_of(first)):
             return DictWith({key: shape_of(type_of(v)) for key, (_, v) in entries_of(first)})
         if is_set_once and first:  # a table that the constructor has filled
             return CONSTANT
-        type_ = declared_in(cls, name)
+        type_ = declared_in(cls, name) or (seen and seen | None)
         # A field of the same name in another class makes `is_set_once` false.
         if type_ is None and (written.is_set_once or first is None) and kind not in _CONTAINERS:
             with suppress(NoShape):
@@ -190,6 +212,11 @@ def guessed_shape(cls: type, name: str, first: Any, ids: Sequence[int]) -> Shape
         return shape_of_field(type_ or _USUAL.get(kind, kind), ids, maxlen_of(first))
     except (NoShape, NameError, RecursionError):
         return CONSTANT  # if the code changes the field, the report asks for a shape
+
+
+def _is_a_counter(key: object, first: object) -> bool:
+    is_zero = type(first) is int and first == 0
+    return type(key) is str or (is_zero and isinstance(key, enum.Enum | type))
 
 
 def _is_a_record_of_zeros(thing: object) -> bool:
@@ -223,7 +250,7 @@ def shape_of(type_: Any) -> Shape:
     if origin is tuple:
         return TupleOf(*map(shape_of, parts))
     if isinstance(type_, type) and field_names(type_) is not None:
-        return Record(type_, **{f: shape_of(part) for f, part in get_type_hints(type_).items()})
+        return Record(type_, **{f: shape_of(part) for f, part in type_hints(type_).items()})
     return OneOf(*_members_of(type_))
 
 

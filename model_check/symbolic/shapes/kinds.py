@@ -9,6 +9,7 @@ from __future__ import annotations
 import dataclasses
 import inspect
 import math
+import operator
 from abc import ABC, abstractmethod
 from collections import deque
 from collections.abc import Iterable, Mapping, Sequence
@@ -16,6 +17,7 @@ from functools import partial
 from typing import Any, TypeVar
 
 from ionian.model_check.shared.words.wording import listed
+from ionian.model_check.symbolic.code.assignments import place_of_field
 from ionian.model_check.symbolic.values import lists, tables
 from ionian.model_check.symbolic.values.choices import (
     Case,
@@ -42,11 +44,13 @@ from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Unanswered, Undecided
 from ionian.model_check.symbolic.values.terms import (
     INDEX,
+    Bool,
     Opaque,
     all_of,
     any_of,
     flag,
     implies,
+    make,
     number,
 )
 from ionian.model_check.symbolic.values.writes import slots_of
@@ -140,6 +144,20 @@ class _AnyFloat(_AnyTime):
 
 FLOAT = _AnyFloat(float)
 """Any float that no table calls a time. Each result that the code computes from it is arbitrary."""
+
+
+class FloatOption(_AnyFloat):
+    """Any such float. A replay prefers the default, because the code may refuse most others."""
+
+    def __init__(self, default: float) -> None:
+        super().__init__(float)
+        self._default = default
+
+    def any(self, name: str) -> Any:
+        found = now.run.new(name + INEXACT, float, self._default)
+        if math.isfinite(self._default):
+            now.run.wish(lambda _: [make(Bool, operator.eq, found, self._default)])
+        return found
 
 
 class Deadline(Shape):
@@ -492,7 +510,9 @@ def check_buildable(record: object) -> None:
     """Raise Undecided if the code has made a record that `build` cannot make."""
     for name in undeclared_in(record):
         reason = f"{type(record).__name__}.{name} is set, but not declared as a field"
-        raise Undecided(reason, "compute it in a method or a property")
+        raise Undecided(
+            reason, "compute it in a method or a property", place_of_field(type(record), name)
+        )
 
 
 def compare_names(cls: type, present: Iterable[str], known: Iterable[str]) -> None:
@@ -513,14 +533,17 @@ def compare_names(cls: type, present: Iterable[str], known: Iterable[str]) -> No
 class Misfit(Undecided):
     """A field is not as its table says."""
 
-    def __init__(self, cls: type, field: str, reason: str) -> None:
-        super().__init__(reason, now.run.advice)
+    def __init__(self, cls: type, field: str, reason: str, advice: str = "") -> None:
+        super().__init__(reason, advice or now.run.advice)
         self.cls = cls
         self.field = field
 
 
 class ChangingField(Misfit):
-    """A call has made an object with another value in a field that was taken for a constant."""
+    """A field has a value outside its inferred shape, but a second guess would include it."""
+
+    label: str
+    """What `inference.known_to_change` needs for that guess."""
 
 
 class UnknownField(Misfit):

@@ -1,4 +1,32 @@
-"""Objects with any values of their shapes, and the check that a call leaves such objects."""
+"""Makes the objects of a pre-state, and checks that a call leaves such objects.
+
+A *template* is an object as the real constructor has made it. A *table* gives each of its fields a
+shape, or calls it a constant. `Objects.any` copies the template, and draws a new value for each
+field with a shape. The next call is proved only for objects that `any` can make. Suppose that a
+call ends with
+
+    self._terms = self._commands = []
+
+Both fields have their shapes. But `any` always draws two lists, so no path would see that appending
+a term also appends a command. Therefore `Objects.check` demands all that `any` has built in:
+
+| in a pre-state                        | so after a call                    | checked by         |
+|---------------------------------------|------------------------------------|--------------------|
+| an object has the fields of its table | no field is new or gone            | `compare_names`    |
+| a value is drawn from its shape       | it fits that shape                 | `_check_variable`  |
+| each drawn container is new           | no other field or global holds it  | `_check_owner`     |
+| a constant is that of the template    | it is `alike`, and never changes   | `_check_constant`  |
+| constants share as in the template    | `is` gives the same answers        | `_check_sharing`   |
+
+By induction, each real object is then one of the pre-states. So a table needs no trust: a wrong
+shape fails this check. That shows no bug in the code, so it raises Undecided, and refutes nothing.
+
+The last two rows concern only objects that the code has made or moved. Those of `any` keep their
+constants, because `values/writes.py` refuses each change of one.
+
+Objects are looked up by `id`, since `==` and `hash` would run the code's own methods. Each of them
+stays alive in `_Made` or in the node, so no id is reused. `now` is the path or replay in progress.
+"""
 
 from __future__ import annotations
 
@@ -7,11 +35,20 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from contextvars import ContextVar
 from dataclasses import dataclass
+from types import NoneType
 from typing import Any, NamedTuple, TypeVar
 
+from ionian.model_check.symbolic.code.assignments import place_of_field
 from ionian.model_check.symbolic.paths.replay import Replay
 from ionian.model_check.symbolic.shapes.constants import Sharing, alike, held_by, parts_in
-from ionian.model_check.symbolic.shapes.inference import completed, known_to_change, listed_in
+from ionian.model_check.symbolic.shapes.inference import (
+    class_seen_in,
+    completed,
+    declared_in,
+    known_to_change,
+    label_of,
+    listed_in,
+)
 from ionian.model_check.symbolic.shapes.kinds import (
     BUILT,
     CONSTANT,
@@ -42,6 +79,19 @@ T = TypeVar("T")
 
 _ignores_misfits = ContextVar("ignores misfits", default=False)
 _PLAIN_CONTAINERS = (list, dict, set, deque)
+_ANOTHER_FORM = (
+    "give this field a reader and a builder in the view; "
+    '"If a refactor forgets data" in proofs/code/README.md has an example'
+)
+Owners = dict[int, str]
+"""By the id of each object or container that may change: its owner, in the words of a report."""
+
+
+class Changeable(NamedTuple):
+    """What an iteration of a loop may change: a field of an object, or a container's content."""
+
+    id: int
+    field: str = ""
 
 
 class Shaped(NamedTuple):
@@ -70,12 +120,7 @@ class _Made:
 
 
 class Objects:
-    """The objects of one run whose fields have shapes. The ids are those of the cluster.
-
-    `any` gives each field its own value, so `_terms` and `_commands` are always two lists. `check`
-    demands the same after the call. Without it, a call could make them one list, or store a value
-    of another type, and the next call's proof would not cover that state.
-    """
+    """The objects of one run whose fields have shapes. The ids are those of the cluster."""
 
     def __init__(self, ids: Sequence[int] = ()) -> None:
         self._ids = ids
@@ -136,8 +181,7 @@ class Objects:
     ) -> set[tuple[int, str]]:
         """For a loop: give any values to these fields, and to those that no table lists.
 
-        Returns what an iteration may then change: the id of each object, with the name of its
-        field.
+        Returns what an iteration may then change, each as a `Changeable`.
         """
         return {
             free
@@ -146,65 +190,84 @@ class Objects:
             for free in _renew_all(shaped.thing, name, shape, prefix)
         }
 
-    def check(
-        self, *objects: Shaped, built: Callable[[dict[int, str]], None] = lambda _: None
-    ) -> None:
-        """Check that each field has its shape, and that no two fields share a container.
+    def check(self, *objects: Shaped, built: Callable[[Owners], None] = lambda _: None) -> None:
+        """Raise Undecided unless `any` could have made these objects. The node comes first.
 
-        A shape is not a rule of the protocol. So a mismatch refutes nothing; it raises Undecided.
-        `built` checks the fields of a view. It gets the owner of each container, and adds its own.
+        `built` checks the fields of a view, and adds their containers to the owners.
         """
         owners = {id(each.thing): f"a {type(each.thing).__name__}" for each in objects}
         holders = set(owners)
-        constants = []
         for each in objects:
-            thing, table = each.thing, self.table_of(each)
-            made = self._made_for(each)
-            compare_names(type(thing), fields_of(thing), table)
+            table = self.table_of(each)
+            compare_names(type(each.thing), fields_of(each.thing), table)
             for name, shape in table.items():
-                value = getattr(thing, name)
-                if shape is BUILT:
-                    continue
-                if shape is not CONSTANT:
-                    owned = [value] if holds_counters(shape) else containers_in(value, holders)
-                    for part in owned:
-                        _check_owner(part, f"{type(thing).__name__}.{name}", owners)
-                    if made is None or value is not made.values[name] or _may_have_changed(owned):
-                        _demand(thing, name, shape.fits(value))
-                elif made is None:
-                    constants.append((each, name))
+                if shape is not CONSTANT and shape is not BUILT:
+                    self._check_variable(each, name, shape, owners, holders)
         built(owners)
+        new = [each for each in objects if self._made_for(each) is None]
+        constants = [(each, name) for each in new for name in self._constants_of(each)]
         for each, name in constants:
-            value = getattr(each.thing, name)
-            for part in held_by(value):
-                if id(part) in owners:  # later calls would see that of the template
-                    reason = f"the constant `{name}` holds {owners[id(part)]}, which may change"
-                    raise Misfit(type(each.thing), name, reason)
-            try:
-                _demand(each.thing, name, alike(value, getattr(each.template, name)))
-            except Misfit as misfit:
-                is_a_start = self._made_for(objects[0]) is None
-                if is_a_start or not self._could_have_a_shape(each, name):
-                    raise
-                raise ChangingField(misfit.cls, name, misfit.reason) from None
+            self._check_constant(each, name, owners, is_a_start=new[0] is objects[0])
         if constants and now.is_symbolic:
             self._check_sharing(objects)
+
+    def _constants_of(self, shaped: Shaped) -> list[str]:
+        return [name for name, shape in self.table_of(shaped).items() if shape is CONSTANT]
+
+    def _check_variable(
+        self, shaped: Shaped, name: str, shape: Shape, owners: Owners, holders: Collection[int]
+    ) -> None:
+        thing, made = shaped.thing, self._made_for(shaped)
+        value = getattr(thing, name)
+        owned = [value] if holds_counters(shape) else containers_in(value, holders)
+        for part in owned:
+            _check_owner(part, thing, name, owners)
+        is_as_drawn = made and value is made.values[name] and not _may_have_changed(owned)
+        if is_as_drawn or not _fails(shape.fits(value)):
+            return
+        if type(shape) is not Guessed:
+            raise _misfit(thing, name)
+        advice = f"annotate the field with the type of all its values; {now.run.advice}"
+        misfit, value = _misfit(thing, name, advice), resolve(value)
+        if class_seen_in(type(thing), name) or type(value) in (Opaque, NoneType):
+            raise misfit
+        raise self._with_a_second_guess(shaped, misfit, holds=type_of(value))
+
+    def _check_constant(self, shaped: Shaped, name: str, owners: Owners, is_a_start: bool) -> None:
+        value = getattr(shaped.thing, name)
+        for part in held_by(value):
+            if id(part) in owners:  # later calls would see that of the template
+                reason = f"the constant `{name}` holds {owners[id(part)]}, which may change"
+                raise Misfit(type(shaped.thing), name, reason)
+        if _fails(alike(value, getattr(shaped.template, name))):
+            misfit = _misfit(shaped.thing, name)
+            raise misfit if is_a_start else self._with_a_second_guess(shaped, misfit)
 
     def _check_sharing(self, objects: Sequence[Shaped]) -> None:
         sharing = Sharing()
         for each in objects:
             like = each.thing if self._made_for(each) else each.template
-            for name in [n for n, shape in self.table_of(each).items() if shape is CONSTANT]:
+            for name in self._constants_of(each):
                 if not sharing.agrees(getattr(each.thing, name), getattr(like, name)):
                     reason = f"the constant `{name}` shares an object only in some nodes"
                     raise Misfit(type(each.thing), name, reason)
 
-    def _could_have_a_shape(self, shaped: Shaped, name: str) -> bool:
-        """A function has none, and neither has a field that the table declares as a constant."""
-        made = self._made.get(id(shaped.template))
+    def _with_a_second_guess(
+        self, shaped: Shaped, misfit: Misfit, holds: type | None = None
+    ) -> Misfit:
+        """Ask for a new proof, if that could let a constant vary, or let a field hold this class.
+
+        Functions and declared constants cannot vary. Either result leaves this proof open.
+        """
+        made, name = self._made.get(id(shaped.template)), misfit.field
         template = made.template if made else shaped.template
-        with known_to_change([f"{type(template).__name__}.{name}"]):
-            return completed(shaped.table, template, self._ids)[name] is not CONSTANT
+        retry = ChangingField(misfit.cls, name, misfit.reason, misfit.advice)
+        retry.label = label_of(type(template), name, holds)
+        with known_to_change([retry.label]):
+            shape = completed(shaped.table, template, self._ids)[name]
+        if holds and (getattr(template, name) is not None or declared_in(misfit.cls, name)):
+            return misfit  # the first value or the annotation has decided the class
+        return misfit if shape is CONSTANT else retry
 
 
 @contextmanager
@@ -225,29 +288,35 @@ def checking_shapes() -> AbstractContextManager[None]:
 def check_listed(thing: object, table: Table) -> None:
     """For an object of a real run: check the fields that a table lists. Raises Undecided."""
     for name, shape in listed_in(table, thing).items():
-        _demand(thing, name, shape.fits(getattr(thing, name)))
+        if _fails(shape.fits(getattr(thing, name))):
+            raise _misfit(thing, name)
 
 
-def _renew_all(thing: object, name: str, shape: Shape, prefix: str) -> list[tuple[int, str]]:
+def _renew_all(thing: object, name: str, shape: Shape, prefix: str) -> list[Changeable]:
     value = shape.any(prefix + name)
     if not holds_counters(shape):
-        return [renew(thing, name, value)]
-    return [renew(getattr(thing, name), *field) for field in fields_of(value).items()]
+        return renew(thing, name, value)
+    counters = getattr(thing, name)
+    return [each for field in fields_of(value).items() for each in renew(counters, *field)]
 
 
-def renew(thing: object, name: str, value: object) -> tuple[int, str]:
-    """A container stays the same object, because a local name may hold it."""
+def renew(thing: object, name: str, value: object) -> list[Changeable]:
+    """Give a field its value after any number of iterations. Returns what the next may change.
+
+    A container gets its content in place, because a local name may hold it too. If that is
+    impossible, the field keeps its value. That is sound, since then no iteration may change it.
+    """
     old = resolve(getattr(thing, name)) if isinstance(value, Mutable) else getattr(thing, name)
     has_inner_containers = any(each is not value for each in containers_in(value))
     if has_inner_containers or (isinstance(old, Mutable) and type(old) is not type(value)):
-        return id(None), ""  # it stays as it is, and no iteration may change it
+        return []
     _forget_records_like(value)
     if not isinstance(old, Mutable):
         setattr(thing, name, value)
-        return id(thing), name
+        return [Changeable(id(thing), name)]
     for part in old.parts:
         setattr(old, part, getattr(value, part))
-    return id(old), ""
+    return [Changeable(id(old))]
 
 
 def _forget_records_like(value: object) -> None:
@@ -260,12 +329,15 @@ def _may_have_changed(owned: Sequence[object]) -> bool:
     return any(not isinstance(each, Mutable) or each.has_changed for each in owned)
 
 
-def _demand(thing: object, name: str, fits: bool) -> None:
-    # The last test forks: the values that fit may still break a claim.
-    if fits is not True and now.run.may_be(not_(fits)) and not fits:
-        label = f"{type(thing).__name__}.{name}"
-        now.run.show("holds", lambda: f"{label}={getattr(thing, name)!r}")
-        raise Misfit(type(thing), name, f"{label} may hold a value outside its shape")
+def _fails(condition: bool) -> bool:
+    """The last test forks, because the values that pass may still break a claim."""
+    return condition is not True and now.run.may_be(not_(condition)) and not condition
+
+
+def _misfit(thing: object, name: str, advice: str = "") -> Misfit:
+    label = f"{type(thing).__name__}.{name}"
+    now.run.show("holds", lambda: f"{label}={getattr(thing, name)!r}")
+    return Misfit(type(thing), name, f"{label} may hold a value outside its shape", advice)
 
 
 def _check_template(template: object, table: Table) -> None:
@@ -275,7 +347,7 @@ def _check_template(template: object, table: Table) -> None:
     for name, shape in table.items():
         if shape.fits(getattr(template, name)) is False:
             reason = f"{type(template).__name__}.{name} begins with a value outside its shape"
-            raise UnknownField(type(template), name, reason)
+            raise UnknownField(type(template), name, reason, _ANOTHER_FORM)
 
 
 def containers_in(value: Any, holders: Collection[int] = ()) -> list[object]:
@@ -303,11 +375,17 @@ def containers_in(value: Any, holders: Collection[int] = ()) -> list[object]:
     return [value, *inner] if is_a_container else inner
 
 
-def _check_owner(value: object, label: str, owners: dict[int, str]) -> None:
+def _check_owner(value: object, thing: object, name: str, owners: Owners) -> None:
+    label = f"{type(thing).__name__}.{name}"
     if id(value) in owners:
-        raise Undecided(f"{owners[id(value)]} and {label} are the same object", "copy it")
-    owners[id(value)] = label
-    if not now.is_symbolic:
+        reason = f"{owners[id(value)]} and {label} are the same object"
+    elif now.is_symbolic and _is_a_constant(value):
+        reason = f"{label} holds a container that belongs to others"
+    else:
+        owners[id(value)] = label
         return
-    if value.is_constant if isinstance(value, Mutable) else not now.run.writes.knows(value):
-        raise Undecided(f"{label} holds a container that belongs to others", "copy it")
+    raise Undecided(reason, "copy it", place_of_field(type(thing), name))
+
+
+def _is_a_constant(value: object) -> bool:
+    return value.is_constant if isinstance(value, Mutable) else not now.run.writes.knows(value)

@@ -14,8 +14,9 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable, Sequence
-from typing import Any, NamedTuple, get_args, get_type_hints
+from typing import Any, NamedTuple, get_args
 
+from ionian.model_check.symbolic.code.annotations import type_hints
 from ionian.model_check.symbolic.code.assignments import names_in_tuples
 from ionian.model_check.symbolic.shapes.inference import NoShape, declared_in, shape_of
 from ionian.model_check.symbolic.shapes.kinds import Guessed, Record, Shape, TupleOf, UnknownField
@@ -131,7 +132,7 @@ class Parts:
 
     def _names_in(self, cls: type) -> list[str]:
         if cls not in self._names:
-            hints = get_type_hints(cls)
+            hints = type_hints(cls)
             left = {name: hints.get(name) for name in field_names(cls) or ()}
             found = _matched(cls, self._parts, left)
             self._others[cls] = {name: _further(cls, name, type_) for name, type_ in left.items()}

@@ -26,6 +26,10 @@ class Mutable(Symbolic):
         self.has_changed = False
         self.is_constant = False
 
+    def freeze(self) -> None:
+        """Make it a constant. Later paths may share it, so it is older than all their objects."""
+        self.is_constant, self.born = True, -1
+
     def changes(self) -> None:
         """Call this before each change."""
         writes = now.path.writes

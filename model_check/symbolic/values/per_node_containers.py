@@ -215,18 +215,18 @@ class Ends:
 class PerNodeList(PerNodeTuple):
     """A list. Once it is sorted, its positions are modelled."""
 
-    __slots__ = ("falls",)
-    parts = ("rows", "falls")
+    __slots__ = ("descends",)
+    parts = ("rows", "descends")
     stands_for = list
 
     def __init__(self, rows: Rows) -> None:
         super().__init__(rows)
-        self.falls: bool | Ends | None = None
+        self.descends: bool | Ends | None = None
         """For sorted numbers, whether they descend. None if the list is not sorted."""
 
     def __iadd__(self, other: object) -> Self:
         self._become((self + other).rows)
-        self.falls = None
+        self.descends = None
         return self
 
     def copy(self) -> PerNodeList:
@@ -240,30 +240,34 @@ class PerNodeList(PerNodeTuple):
     def append(self, item: object) -> None:
         self.__iadd__([item])
 
-    def sort(self, falls: bool | Ends) -> None:
+    def sort(self, descends: bool | Ends) -> None:
         """The code's calls come through `code/per_node_calls.py`, which evaluates their keys."""
         self._become(replace(self.rows))  # an iterator must see a new version
-        self.falls = falls
+        self.descends = descends
 
     def __getitem__(self, index: object) -> object:
         """The value that so many items reach, and fewer exceed."""
         if type(index) is slice and index.start is index.stop is index.step is None:
             return self.copy()
         is_a_prefix = type(index) is slice and index.start is None and index.step is None
-        if self.falls is not None and is_a_prefix and is_int(stop := getattr(index, "stop", None)):
+        if (
+            self.descends is not None
+            and is_a_prefix
+            and is_int(stop := getattr(index, "stop", None))
+        ):
             return SortedPrefix(self, stop)
-        if self.falls is None or not is_int(index):
+        if self.descends is None or not is_int(index):
             return self._listed()[index]
         go_through_all_nodes()
         size = self.rows.size()
         index = index + size if index < 0 else index
         if not all_of(index >= 0, index < size):
             raise IndexError("list index out of range")
-        if isinstance(ends := self.falls, Ends):
+        if isinstance(ends := self.descends, Ends):
             if index == size - 1:
                 return ends.last()
             return ends.first() if index == 0 else refuse("this position among sorted records")
-        above = index if self.falls else size - 1 - index
+        above = index if self.descends else size - 1 - index
         found = now.run.new("sorted item", int)
         reach = self.rows.each(None, lambda item: as_int(item) >= found).count()
         exceed = sum(all_of(present, as_int(item) > found) for present, item in self.rows.cases())
@@ -271,11 +275,11 @@ class PerNodeList(PerNodeTuple):
         return found
 
     def _listed(self) -> List:
-        if not self.rows.cluster.is_bounded or isinstance(self.falls, Ends):
+        if not self.rows.cluster.is_bounded or isinstance(self.descends, Ends):
             refuse("a position in a list of nodes")
-        if self.falls is None:
+        if self.descends is None:
             return List(list(iter(self)))
-        return sorted_list(self._present_items(), reverse=self.falls)
+        return sorted_list(self._present_items(), reverse=self.descends)
 
 
 class SortedPrefix(OfAllNodes):
@@ -286,10 +290,10 @@ class SortedPrefix(OfAllNodes):
 
     def __init__(self, whole: PerNodeList, stop: int) -> None:
         super().__init__()
-        if isinstance(whole.falls, Ends):
+        if isinstance(whole.descends, Ends):
             refuse("a slice of sorted records")
         self._whole, size = PerNodeList(whole.rows), whole.rows.size()
-        self._whole.falls = whole.falls
+        self._whole.descends = whole.descends
         self._size = ite(stop < 0, greatest(size + stop, 0), least(stop, size))
 
     def size(self) -> int:
@@ -307,7 +311,7 @@ class SortedPrefix(OfAllNodes):
         """`max` or `min`."""
         if self._size == 0:
             raise ValueError("an empty sequence has no extreme")
-        return self[0 if is_max is self._whole.falls else -1]
+        return self[0 if is_max is self._whole.descends else -1]
 
 
 class PerNodeFrozenSet(PerNodeContainer):
@@ -506,6 +510,26 @@ class PerNodeDict(PerNodeContainer):
         watched = list(self.with_values().watched)
         watched[place] = True, value
         self._become(replace(self.rows, watched=tuple(watched)))
+
+    def setdefault(self, key: object, default: object = None) -> object:
+        if not self.has(key):
+            self[key] = default
+        return self[key]
+
+    def pop(self, key: object, default: object = _MISSING) -> object:
+        if not self.has(key):
+            return self[key] if default is _MISSING else default
+        place = self._place(key)
+        if place is None:
+            refuse("removing a node that the call does not name")
+        watched = list(self.with_values().watched)
+        _, value = watched[place]
+        watched[place] = False, value
+        self._become(replace(self.rows, watched=tuple(watched)))
+        return value
+
+    def __delitem__(self, key: object) -> None:
+        self.pop(key)
 
     def copy(self) -> PerNodeDict:
         return PerNodeDict(self.rows, self.of_unseen)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from functools import partial
 from types import FrameType, GeneratorType
 from typing import Self, TypeVar, cast
@@ -252,6 +252,25 @@ class Stream(Lazy):
         if reads_all:
             self.source, self._iterator = (), iter(())
         return found
+
+    def read_by_a_loop(self) -> tuple[PerNodeContainer, Callable[[object], Iterable[object]]]:
+        """Its per-node source, and what it lazily makes of one item. It then refuses each use."""
+        self._begin()
+        self.changes()
+        source, self.source, self._iterator = self.source, Opaque(), _BROKEN
+        if isinstance(source, Stream):
+            nodes, inner = source.read_by_a_loop()
+            return nodes, lambda item: Stream(inner(item), self.make, self.keep)
+        assert isinstance(source, PerNodeContainer), "the caller has asked for that"
+        return source, lambda item: Stream([item], self.make, self.keep)
+
+    def continue_with(self, rest: Stream) -> None:
+        """Take all further items from another iterator."""
+        self.source = self._iterator = rest
+
+    def innermost_source(self) -> object:
+        """What it reads, perhaps through other iterators."""
+        return self.source.innermost_source() if type(self.source) is Stream else self.source
 
     def unread_table(self) -> Table | None:
         """The set or the dict that it reads, unless it has begun."""

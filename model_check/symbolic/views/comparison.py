@@ -140,7 +140,7 @@ class Comparison:
             yield implies(when, _is_empty(built), _is_empty(real))
             return
         mine, theirs = built.rows, real.rows
-        is_sorted = getattr(built, "falls", None) in (None, getattr(real, "falls", None))
+        is_sorted = getattr(built, "descends", None) in (None, getattr(real, "descends", None))
         are_simple = is_zero(mine.repeats) and is_zero(theirs.repeats)
         have_one_form = (mine.cluster.role, len(mine.extra)) == (
             theirs.cluster.role,

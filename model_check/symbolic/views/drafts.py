@@ -15,8 +15,9 @@ from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from types import NoneType
-from typing import Any, NamedTuple, get_args, get_origin, get_type_hints
+from typing import Any, NamedTuple, get_args, get_origin
 
+from ionian.model_check.symbolic.code.annotations import type_hints
 from ionian.model_check.symbolic.code.assignments import statements_that_set
 from ionian.model_check.symbolic.values.records import field_names
 from ionian.model_check.symbolic.views.abstract import Use
@@ -67,7 +68,7 @@ class _Record(NamedTuple):
         names = field_names(type_) if isinstance(type_, type) else None
         with suppress(NameError):  # only a type checker can read the annotations
             if names:
-                return cls(type_, {f".{n}": get_type_hints(type_).get(n) for n in names})
+                return cls(type_, {f".{n}": type_hints(type_).get(n) for n in names})
         return None
 
     def made_of(self, values: Iterable[str]) -> str:

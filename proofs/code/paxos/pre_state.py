@@ -18,6 +18,7 @@ from ionian.impl.paxos import (
     Message,
     MessageError,
     Nack,
+    PaxosError,
     Phase,
     Prepare,
     Proposal,
@@ -27,9 +28,9 @@ from ionian.impl.paxos import (
 )
 from ionian.model_check.symbolic.code.loops import Frame
 from ionian.model_check.symbolic.proving.obligations import (
+    RAISES_NOTHING,
     Refused,
     call,
-    result,
 )
 from ionian.model_check.symbolic.shapes import BYTES, FLAG, NUMBER, Shaped, Table, build
 from ionian.model_check.symbolic.shapes.constants import (
@@ -65,7 +66,7 @@ from ionian.model_check.symbolic.values.clusters import (
 from ionian.model_check.symbolic.values.lists import added_to, is_empty, length
 from ionian.model_check.symbolic.values.per_node_containers import all_members
 from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.signals import Claim
+from ionian.model_check.symbolic.values.signals import Claim, PathEnd
 from ionian.model_check.symbolic.values.terms import (
     all_of,
     flag,
@@ -81,6 +82,7 @@ from ionian.proofs.code.paxos.basis import Basis, shipped_basis
 from ionian.proofs.code.paxos.scope import NEEDS_A_ROLE, SIZES
 from ionian.proofs.code.paxos.steps import OWN_BALLOTS, NoSteps, Steps
 from ionian.proofs.code.paxos.templates import (
+    REFUSALS,
     ROLES,
     STATES,
     Template,
@@ -120,7 +122,7 @@ class PreState(Frame):
         self._basis = basis = basis or shipped_basis()
         self._count = count
         self._ids = ids = {each: any_nodes(each, count) for each in ROLES}
-        mine = one_and_the_others(ids[role])
+        mine = one_and_the_others(ids[role]) if ids[role] else (0,)  # a run may list no learner
         me = any_learner(mine[0], ids) if role is Learner else mine[0]
         is_unlisted, other = any_unlisted(role, ids)
         lacks_the_role = not_(is_member(ids[role], me)) if role is Learner else is_unlisted
@@ -131,6 +133,7 @@ class PreState(Frame):
         makers = [(not_(is_unlisted), listed), (is_unlisted, unlisted)]
         self._template, sizes = self._any_template(role, makers)
         is_listed = not is_unlisted
+        self._lacks_the_role = lacks_the_role if role is Learner else not is_listed
         self._make = listed if is_listed else unlisted
         self.config = self._template.config
         self.fields = fields.Fields(ids[Proposer], ids[Acceptor], basis.fields)
@@ -263,7 +266,11 @@ class PreState(Frame):
     def change(self, method: Callable[..., object], *given: object, may_raise: Any = ()) -> bool:
         """A call that must leave the write in flight alone. Returns whether it is accepted."""
         check_the_write = self._watch_the_write()
-        found = self._call(method, *given, may_raise=may_raise)
+        # No correct node needs a machine that the Config does not list, so it may refuse any call.
+        refusals = () if self._lacks_the_role is False else (PaxosError,)
+        found = self._call(method, *given, may_raise=(*may_raise, *refusals))
+        if isinstance(found, Refused) and not isinstance(found.error, may_raise):
+            now.run.claim(RAISES_NOTHING, self._lacks_the_role)
         check_the_write(found)
         return not isinstance(found, Refused)
 
@@ -301,7 +308,10 @@ class PreState(Frame):
     def new_machine(self, *state: object) -> None:
         """Call the constructor."""
         arguments = self.config, *self._template.others, *state
-        self.w.machine = self.viewer.of(result(type(self.real), *arguments, quietly=False))
+        made = call(type(self.real), *arguments, may_raise=() if self.w.is_listed else REFUSALS)
+        if isinstance(made, Refused):
+            raise PathEnd
+        self.w.machine = self.viewer.of(resolve(made))
         self.viewer.read(self._shaped)
 
     def write(self, name: str) -> None:

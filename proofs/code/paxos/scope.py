@@ -87,13 +87,13 @@ SCOPE = Scope(
     assumptions=(
         Limit(
             "the caller meets requirements 1 to 3 and 6, and writes a state atomically",
-            "[The caller's contract](../../impl/paxos/__init__.py) lists the requirements. "
-            "`PaxosHost` is tested, not proved.",
+            "[The caller's contract](../reference/paxos-core.md#the-callers-contract) lists the "
+            "requirements. `PaxosHost` is tested, not proved.",
         ),
         Limit(
             "all nodes have the same quorum sizes, and the same distinct ids for a role",
             "There is a proposer. A node may have any of the roles, and run the other machines "
-            "too, though their asserts may fail. With `--nodes N`, each role has N nodes.",
+            "too, which may refuse or assert. With `--nodes N`, each role has N nodes.",
         ),
         Limit(
             "a message reaches only its receiver, and its numbers are below 2^63",

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 
 from ionian.impl.paxos import (
     Acceptor,
     AcceptorState,
+    Ballot,
     Config,
     ConfigError,
     Learner,
@@ -27,13 +28,14 @@ from ionian.model_check.symbolic.shapes.constants import frozen
 from ionian.model_check.symbolic.shapes.ids import (
     any_ids,
 )
+from ionian.model_check.symbolic.values.choices import resolve
 from ionian.model_check.symbolic.values.clusters import (
     LIMIT,
     Cluster,
     is_member,
 )
 from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.signals import PathEnd
+from ionian.model_check.symbolic.values.signals import PathEnd, Unanswered
 from ionian.model_check.symbolic.values.terms import (
     any_of,
     flag,
@@ -44,13 +46,14 @@ from ionian.model_check.symbolic.values.terms import (
     not_,
     number,
 )
+from ionian.proofs.code.config_caches import fill_caches
 from ionian.proofs.code.paxos.scope import MAX_PROMISES, NEEDS_A_ROLE, OPTIONS, SIZES
 from ionian.proofs.code.paxos.world import IDS
 
 ROLES: dict[type, str] = {Proposer: "Proposer", Acceptor: "Acceptor", Learner: "Learner"}
 STATES: dict[type, type] = {Proposer: ProposerState, Acceptor: AcceptorState}
-_REFUSALS = (PaxosError, ValueError, LookupError, AssertionError)
-"""How a constructor may refuse a node. Any other error may come from a gap in a model."""
+REFUSALS = (PaxosError, ValueError, LookupError, AssertionError)
+"""How a machine may refuse a node without its role. Others may come from a gap in a model."""
 
 
 @dataclass(frozen=True)
@@ -72,37 +75,56 @@ class Template:
     ) -> Template:
         """Raises PathEnd if the code refuses these nodes or options, also with a stored state."""
         try:
-            config = frozen(hooks.callee(Config)(*nodes, **options))  # a node's machines share it
+            made = hooks.callee(Config)(*nodes, **options)
         except ConfigError:
             raise PathEnd from None
+        config = frozen(fill_caches(made))  # a node's machines share it
         random = Random()
         others = (random,) if role is Proposer else ()
-        if not is_listed and _never_starts(role, _stored, config, *others):
-            random.is_fixed = False  # it must refuse for each random number
-            if _never_starts(role, _stored, config, *others):
-                raise PathEnd
-            random.is_fixed = True
         if role is Learner and _refuses_an_unlisted_learner(config, nodes):
             raise PathEnd
-        machine = result(role, config, *others)
+        if is_listed:
+            machine = result(role, config, *others)
+        else:
+            machine = _unlisted_machine(role, config, others, _stored)
         random.is_fixed = False
         return cls(machine, config, others)
 
 
-def _never_starts(role: type, stored: object, *given: object) -> bool:
-    """A constructor may refuse a node that lacks its role. `PaxosHost` always passes a state."""
-    start = partial(call, role, *given, may_raise=_REFUSALS, quietly=True)
-    return (
-        isinstance(start(), Refused)
-        and isinstance(start(result(STATES[role])), Refused)
-        and (stored is None or isinstance(start(stored), Refused))  # other options have left it
-    )
+def _unlisted_machine(
+    role: type, config: Config, others: tuple[Random, ...], stored: object
+) -> object:
+    """A constructor may refuse a node that lacks its role, perhaps only with some states.
+
+    Any start that succeeds can be the template, because `first start` and `restart` compare all
+    others with it. But without a template, no path covers these options, so none may succeed.
+    """
+    start = partial(call, role, config, *others, may_raise=REFUSALS, quietly=True)
+    for state in _sample_states(role, config.id):
+        if not isinstance(found := start(*state), Refused):
+            return resolve(found)
+    for random in others:
+        random.is_fixed = False
+    states = [*_sample_states(role, config.id), *([] if stored is None else [(stored,)])]
+    if all(isinstance(start(*state), Refused) for state in states):
+        raise PathEnd
+    reason = "an unlisted machine starts only with certain states or random numbers"
+    doubt = Unanswered(reason, "let this refusal depend only on the Config")
+    raise doubt.with_traceback(found.error.__traceback__)
+
+
+def _sample_states(role: type, me: int) -> Iterator[tuple[object, ...]]:
+    """As arguments: no state, the default one that `PaxosHost` passes, and a used one."""
+    yield ()
+    yield (result(STATES[role]),)
+    used = {"round": 1} if role is Proposer else {"max_bal": result(Ballot, 1, me)}
+    yield (call(STATES[role], keywords=used, quietly=True),)
 
 
 def _refuses_an_unlisted_learner(config: Config, nodes: Sequence[object]) -> bool:
     """The constructor runs first, so that the path forks only if it may refuse."""
     me, *_, learners = nodes
-    found = call(Learner, config, may_raise=_REFUSALS, quietly=True)
+    found = call(Learner, config, may_raise=REFUSALS, quietly=True)
     return isinstance(found, Refused) and not hooks.in_(me, learners)
 
 
@@ -146,6 +168,12 @@ def any_unlisted(role: type, ids: Mapping[type, Sequence[int]]) -> tuple[bool, i
     is_unlisted, me = flag(f"is an {name}"), number(f"id of the {name}")
     now.run.define(implies(is_unlisted, _is_a_node(me, ids), not_(is_member(ids[role], me))))
     return is_unlisted, me
+
+
+def inputs_of_an_unlisted(role: type, me: int) -> dict[str, int]:
+    """The inputs with which a replay has a machine on a node that lacks its role."""
+    name = f"unlisted {ROLES[role].lower()}"
+    return {f"is an {name}": True, f"id of the {'learner' if role is Learner else name}": me}
 
 
 def any_options(config: str) -> dict[str, object]:

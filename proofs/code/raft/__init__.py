@@ -8,11 +8,12 @@ invariant, makes one call, takes the spec's steps for it, and claims the invaria
 - `inner.py` finds the inner classes and functions of the core, also after a rename.
 - `fields.py`: which values each field of a node may hold. `invariant.py`: how the fields relate.
 - `world.py`: a node, its storage and its part of the spec's state.
-- `pre_state.py`: the symbolic pre-state of a call.
+- `pre_state.py`: the symbolic pre-state of a call. `configs.py`: its Config.
 - `obligations.py`: the calls. `incoming_messages.py`: their messages.
 - `writes.py`: the obligations for Readys and crashes.
 - `refinement.py` finds the spec's steps for a call, and `reads.py` those for reads.
 - `basis.py`: the spec, or a user's variant of it. `../mapped.py` evaluates its mapping functions.
+  `variant_limits.py`: what a variant must leave as it is.
 - `loop_invariants.py`: what a loop may change.
 - `ownership.py`: who may change a list. `data_classes.py`: the obligations for Config and Entries.
 - `membership/`: configurations, for any number of ids. It extends the modules above to the default

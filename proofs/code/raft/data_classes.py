@@ -7,14 +7,16 @@ from ionian.model_check.symbolic.proving.obligations import result
 from ionian.model_check.symbolic.proving.scope import any_accepted
 from ionian.model_check.symbolic.shapes import GIVEN, NUMBER, TupleOf
 from ionian.model_check.symbolic.shapes.constants import frozen
-from ionian.model_check.symbolic.shapes.declared import demand_shapes
+from ionian.model_check.symbolic.shapes.declared import demand_fields
+from ionian.model_check.symbolic.shapes.kinds import check_buildable
 from ionian.model_check.symbolic.values.choices import same
 from ionian.model_check.symbolic.values.clusters import Cluster
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.streams import yielded_by
 from ionian.model_check.symbolic.values.terms import all_of, any_of, number
+from ionian.proofs.code.raft.configs import DERIVED
 from ionian.proofs.code.raft.pre_state import any_log, columns
-from ionian.proofs.code.raft.scope import SCOPE, is_covered, is_excluded
+from ionian.proofs.code.raft.scope import OPTIONS, SCOPE, is_covered, is_excluded
 
 
 def config(nodes: int) -> None:
@@ -24,10 +26,15 @@ def config(nodes: int) -> None:
     `election_ticks > heartbeat_ticks`. If `Config` stopped enforcing one, they would still pass,
     for fewer nodes than a caller can make.
     """
-    found, _ = any_accepted(Config, ConfigError, nodes, kept=("id", "lease_ticks", "max_drift"))
+    found, given = any_accepted(Config, ConfigError, nodes, kept=("id", "lease_ticks", "max_drift"))
     is_checked = isinstance(found.voters, Cluster)  # by `any_accepted`
     voters = GIVEN if is_checked else TupleOf(*[NUMBER] * len(found.voters))
-    demand_shapes(found, {"id": NUMBER, "voters": voters})
+    if DERIVED:  # a pre-state then passes the stored values to the constructor
+        names = [*OPTIONS] if is_checked else [*OPTIONS, "voters"]
+        SCOPE.demand_inside(all_of(*[same(getattr(found, name), given[name]) for name in names]))
+    else:
+        check_buildable(found)
+    demand_fields(found, {"id": NUMBER, "voters": voters})
     SCOPE.demand_inside(any_of(is_covered(found), is_excluded(found)))
 
 

@@ -6,7 +6,7 @@ here, run `python -m ionian.generate`.
 
 from __future__ import annotations
 
-from dataclasses import replace
+from dataclasses import fields, replace
 
 from ionian.impl.raft import Config, Raft, TraceLines, messages
 from ionian.model_check.symbolic.coverage.exclusions import Excluded
@@ -25,6 +25,7 @@ from ionian.proofs.code.options import declared_shapes
 
 OPTIONS = declared_shapes(Config)
 """Each obligation holds for all of these values. The proof refuses an option without any."""
+_COMPUTED = [each.name for each in fields(Config) if not each.init]
 
 
 def is_covered(config: Config) -> bool:
@@ -72,7 +73,7 @@ SCOPE = Scope(
     covers="safety for any log, snapshot and bytes; torn writes; ReadIndex; leases",
     proved={
         **_OF_CHANGES,
-        "config": " ".join(f"Config.{name}" for name in ("id", "voters", *OPTIONS)),
+        "config": " ".join(f"Config.{name}" for name in ("id", "voters", *OPTIONS, *_COMPUTED)),
         "new_storage": "MemoryStorage",
         "start": """Raft Raft(clock) Storage.* MemoryStorage.hard_state MemoryStorage.snapshot
             MemoryStorage.first_index MemoryStorage.last_index MemoryStorage.term
@@ -102,8 +103,8 @@ SCOPE = Scope(
     assumptions=(
         Limit(
             "requirements 1 to 7, 10 and 11 of the contract; a storage like MemoryStorage",
-            "[The caller's contract](../../impl/raft/__init__.py) lists the requirements. "
-            "`StorageContract` tests a storage.",
+            "[The caller's contract](../reference/raft-core.md#the-callers-contract) lists the "
+            "requirements. `StorageContract` tests a storage.",
         ),
         Limit(
             f"the caller sets no field of a node, and calls no method of {_STATE} (13)",

@@ -288,11 +288,16 @@ def _read_the_storage(w: World) -> None:
     sentence = "A storage returns what it holds, and nothing else."
     wanted = w.storage._hard_state, w.storage._snapshot, stored.after + 1, stored.last
     readers = storage.hard_state, storage.snapshot, storage.first_index, storage.last_index
-    now.run.claim(sentence, same(tuple(map(call, readers)), wanted))
+    hard_state, snapshot, *indexes = map(call, readers)
+    now.run.claim(sentence, same((hard_state, snapshot, *indexes), wanted))
+    claim_declared(hard_state, HardState)
+    claim_declared(snapshot, Snapshot | None)
     after = number("read after", stored.after, stored.last)
     last = number("read up to", after, stored.last)
     now.run.claim(sentence, same(call(storage.term, after), term_at(w.mine.disk_log, after)))
     run = result(storage.entries, after + 1, last, quietly=False)
+    claim_declared(run, Entries)
+    demand_shapes(run, ENTRIES)
     found = as_log(run.first_index, run.terms, run.commands)
     ends = found.after, found.last, length(run.commands)
     now.run.claim(sentence, same(ends, (after, last, last - after)))
@@ -318,6 +323,7 @@ def start(pre_state: PreState) -> None:
             now.run.assume(fact)
     if flag("the caller reads the storage"):
         _read_the_storage(w)
+        w.viewer.check(Shaped(w.storage, pre_state.fields.storage, pre_state.templates.storage))
         return
     w.spec.use("logs_end_in_reached_terms")
     # The pre-state has a follower or a candidate whose write has ended. But any node may crash.

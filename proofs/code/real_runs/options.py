@@ -8,7 +8,10 @@ from typing import Any
 
 from ionian.impl.options import Option, options_of
 from ionian.model_check.symbolic.paths.replay import Scalar
+from ionian.model_check.symbolic.shapes.kinds import SHARE, FloatOption
 from ionian.model_check.symbolic.values.ratios import RANK, rank_of
+from ionian.model_check.symbolic.values.reals import INEXACT
+from ionian.proofs.code.options import declared_shapes
 
 Settings = dict[str, Any]
 
@@ -40,8 +43,11 @@ def _draw(random: Random, option: Option) -> object:
 def inputs_of_options(config: type, values: Settings) -> dict[str, Scalar]:
     """The inputs with which a pre-state has these options."""
     inputs = {}
+    shapes = declared_shapes(config)
     for name, value in values.items():
-        if options_of(config)[name].is_share:
+        if isinstance(shapes.get(name), FloatOption):
+            inputs[f"config.{name}{INEXACT}"] = value
+        elif shapes.get(name) is SHARE:
             inputs[f"{RANK}config.{name}"] = rank_of(value)
         else:
             inputs[f"config.{name}"] = value

@@ -1,18 +1,21 @@
 """Real runs of Paxos, in which each node has any of the roles.
 
 The simulator gives each node all roles, and its host reads fields that a refactor may rename. So
-these runs drive the state machines themselves.
+these runs drive the state machines themselves. As in `PaxosHost`, the machines of a node share one
+Config, and a node also runs machines for which that Config does not list it.
 """
 
 from __future__ import annotations
 
-from contextlib import suppress
-from dataclasses import dataclass
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass, replace
 from functools import cached_property, partial
 from random import Random
 from typing import Any
 
 from ionian.conformance.mappings.variants import last_read
+from ionian.conformance.oracles.checker import WrongEvent
 from ionian.conformance.paxos.safety import Safety
 from ionian.conformance.paxos.variants import CORE
 from ionian.conformance.scenarios.random_runs.ids import draw_ids
@@ -32,10 +35,12 @@ from ionian.impl.paxos import (
     UsageError,
 )
 from ionian.model_check.symbolic.proving.obligations import ProofTarget
+from ionian.proofs.code.config_caches import fill_caches
 from ionian.proofs.code.paxos.abstract import paxos_view
 from ionian.proofs.code.paxos.basis import Basis
 from ionian.proofs.code.paxos.pre_state import PreState
 from ionian.proofs.code.paxos.scope import FEW_PROMISES, MAX_PROMISES, OPTIONS, SIZES, equal_roles
+from ionian.proofs.code.paxos.templates import REFUSALS, inputs_of_an_unlisted
 from ionian.proofs.code.real_runs.options import Settings, draw_options, inputs_of_options
 from ionian.proofs.code.real_runs.pre_states import (
     PreStates,
@@ -69,10 +74,14 @@ class Runs:
         record.cluster = settings
         if not _accepts(settings):
             return
+        configs = {n: Config(n, **settings) for nodes in roles.values() for n in nodes}
+        places = [(role, n) for role, name in _ROLES.items() for n in roles[name]]
+        # One such node in a run is enough, and leaves most events to the listed machines.
+        host = random.choice([*configs])
+        places += [(role, host) for role in _ROLES if (role, host) not in places]
         machines = [
-            _Machine(role, Config(n, **settings), settings, self._target.nodes, self._basis)
-            for role, name in _ROLES.items()
-            for n in roles[name]
+            _Machine(role, configs[n], settings, self._target.nodes, self._basis)
+            for role, n in places
         ]
         safety = Safety(roles["acceptors"], settings.get("phase_2_quorum"))
         _Cluster(machines, safety, random, record).run()
@@ -81,7 +90,7 @@ class Runs:
         nodes = self._target.nodes
         acceptors = nodes or _ACCEPTORS[number % len(_ACCEPTORS)]
         counts = [random.choice([1, 2, 2, 2, 3, 4]), acceptors, random.choice([0, 1, 1, 2, 4])]
-        if equal_roles(nodes).words in self._target.assumptions:
+        if equal_roles(nodes) in self._target.limits:
             counts = [nodes] * len(_ROLES)
         ids = draw_ids(random, "paxos", random.choice([max(counts), max(counts), sum(counts)]))
         roles = zip(_ROLES.values(), counts, strict=True)
@@ -92,7 +101,7 @@ class Runs:
         if self._basis.kinds is None:
             return {}
         most = acceptors = len(roles["acceptors"])
-        if FEW_PROMISES.words in self._target.assumptions:
+        if FEW_PROMISES in self._target.limits:
             most = max(MAX_PROMISES, acceptors // 2 + 1)
         first = random.randint(1, most)
         tried = [dict(zip(SIZES, (first, second), strict=True)) for second in range(acceptors + 2)]
@@ -120,12 +129,19 @@ class _Machine:
     """The size for which the proof is."""
     basis: Basis
     real: Any = None
+    """None while it is down."""
     disk: object = None
     writing: Ready[Any] | None = None
+
+    @property
+    def is_listed(self) -> bool:
+        """Whether the Config gives its role to its node."""
+        return self.config.id in self.settings[_ROLES[self.role]]
 
     def check(self) -> None:
         """Raise Mismatch unless the real machine is one of the pre-states."""
         pre_state, pre_states = self._assumed
+        fill_caches(self.config)
         viewed = pre_states.check(self.real, {})
         for ballot, tally in viewed.get("_votes").items() if self.role is Learner else ():
             check_shape("A key of Learner._votes", ballot, pre_state.fields.ballot)
@@ -139,7 +155,10 @@ class _Machine:
         values |= {n: v for n, v in self.settings.items() if n in OPTIONS and OPTIONS[n].fits(v)}
         inputs = inputs_of_options(Config, {n: v for n, v in values.items() if v is not None})
         inputs["has quorum sizes"] = "phase_1_quorum" in self.settings
-        inputs["node"] = self.settings[_ROLES[self.role]].index(config.id) + 1
+        if self.is_listed:
+            inputs["node"] = self.settings[_ROLES[self.role]].index(config.id) + 1
+        else:
+            inputs |= inputs_of_an_unlisted(self.role, config.id)
         for name in _ROLES.values():
             inputs |= inputs_of_ids(name.removesuffix("s"), self.settings[name])
         with built_from(inputs):
@@ -164,25 +183,56 @@ class _Cluster:
 
     def run(self) -> None:
         for machine in self._machines:
-            self._restart(machine)
-        proposers = [each for each in self._machines if each.role is Proposer]
+            with self._until_refused(machine):
+                self._restart(machine)
+        unlisted = [each for each in self._machines if not each.is_listed]
+        for machine in unlisted:
+            self._use_unlisted(machine)
+        proposers = [each for each in self._machines if each.role is Proposer and each.is_listed]
         earlier: list[_Machine] = []
         for number in range(4):
             proposer = proposers[number % len(proposers)]
             if number >= len(proposers):
                 self._restart(proposer)
-            value = b"value %d" % number if self._random.random() < 0.9 else b""
-            self._safety.see_proposal(value)
-            self._record.begin(events.Propose(proposer.config.id, value))
-            with suppress(UsageError):
-                proposer.real.propose(value)
-            self._observe(proposer)
+            self._propose(proposer, b"value %d" % number if self._random.random() < 0.9 else b"")
             # One that pauses after phase 1 continues when its successor has finished.
             turns = [proposer] * self._random.choice([1, 4, 4, 4]) + earlier
             for each in turns:
                 if each.real.chosen is None:
                     self._ask(each)
             earlier = [proposer]
+            if unlisted:
+                self._use_unlisted(self._random.choice(unlisted))
+
+    def _propose(self, proposer: _Machine, value: bytes) -> None:
+        self._safety.see_proposal(value)
+        self._record.begin(events.Propose(proposer.config.id, value))
+        with suppress(UsageError):
+            proposer.real.propose(value)
+        self._observe(proposer)
+
+    def _use_unlisted(self, machine: _Machine) -> None:
+        """It gets a client or a request, and some node gets what it then sends."""
+        requests = [m for m in self._sent if isinstance(m, Prepare | Accept)]
+        if machine.role is Acceptor and requests:
+            self._deliver(replace(requests[-1], receiver=machine.config.id))
+        sent = []
+        with self._until_refused(machine):
+            if machine.real is not None and machine.role is Proposer:
+                self._propose(machine, b"of an unlisted node")
+            sent = self._write(machine)
+        for m in sent[:1]:
+            self._deliver(m)
+
+    @contextmanager
+    def _until_refused(self, machine: _Machine) -> Iterator[None]:
+        """An unlisted machine may refuse a call. After an `assert`, nobody may use it again."""
+        try:
+            yield
+        except REFUSALS as error:
+            if machine.is_listed or isinstance(error, WrongEvent):
+                raise
+            machine.real = machine.writing = None
 
     def _ask(self, proposer: _Machine) -> None:
         """One phase, up to the reply that ends it."""
@@ -208,7 +258,8 @@ class _Cluster:
     def _disturb(self) -> None:
         """An old message arrives, and its write stays open; or any machine restarts."""
         if self._random.random() < 0.3:
-            self._restart(self._random.choice(self._machines))
+            with self._until_refused(machine := self._random.choice(self._machines)):
+                self._restart(machine)
         else:
             for machine in self._deliver(self._random.choice(self._sent)):
                 self._begin_write(machine)
@@ -218,11 +269,12 @@ class _Cluster:
         roles += [Learner] if isinstance(m, Accepted) else []
         receivers = [x for x in self._machines if x.config.id == m.receiver and x.role in roles]
         self._record.begin(events.Deliver(m.receiver, m))
-        for machine in receivers:
-            with suppress(MessageError):  # a refusal is a lost message
-                machine.real.step(m)
-            self._observe(machine)
-        return receivers
+        for machine in [each for each in receivers if each.real is not None]:
+            with self._until_refused(machine):
+                with suppress(MessageError):  # a refusal is a lost message
+                    machine.real.step(m)
+                self._observe(machine)
+        return [each for each in receivers if each.is_listed]
 
     def _write(self, machine: _Machine) -> list[Message]:
         sent = self._finish_write(machine)
@@ -230,7 +282,8 @@ class _Cluster:
         return sent + self._finish_write(machine)
 
     def _begin_write(self, machine: _Machine) -> None:
-        if machine.role is not Learner and machine.writing is None and machine.real.has_ready():
+        is_idle = machine.real is not None and machine.writing is None
+        if machine.role is not Learner and is_idle and machine.real.has_ready():
             self._record.begin(events.BeginWrite(machine.config.id))
             machine.writing = machine.real.ready()
             self._observe(machine)

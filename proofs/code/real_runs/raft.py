@@ -35,6 +35,7 @@ from ionian.impl.raft import (
 )
 from ionian.model_check.symbolic.proving.obligations import ProofTarget
 from ionian.model_check.symbolic.shapes.ids import WATCHED
+from ionian.proofs.code.config_caches import fill_caches
 from ionian.proofs.code.raft.abstract import raft_view
 from ionian.proofs.code.raft.basis import Basis
 from ionian.proofs.code.raft.membership.pre_state import MembershipPreState
@@ -75,7 +76,7 @@ class Runs:
             return
         nodes = {}
         for n in ids:
-            config = Config(n, tuple(random.sample(voters, len(voters))), **settings)
+            config = fill_caches(Config(n, tuple(random.sample(voters, len(voters))), **settings))
             nodes[n] = _Node(RaftHost(config, partial(_often_0, random)), ids, target, self._basis)
         features = settings | {"dynamic_members": has_changes}
         _play(_Cluster(nodes, record, features), random, features)

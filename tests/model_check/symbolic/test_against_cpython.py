@@ -36,6 +36,9 @@ FORMS = {
         "bisect_right([0, 1, 5], I, key=lambda x: x + 1)", "sum(1 for _ in L)",
         "itemgetter(1)(Row(I, I)._replace(b=I))", "attrgetter('n')(box)",
         "tuple(L)[I]", "max(Rank(I, I), Rank(I, I)).b", "len(copy(d))",
+        "(2 ** K)", "((-3) ** min(abs(I), 4))", "(I ** 2)", "(B ** K)", "pow(I, K)", "cast(int, I)",
+        "divmod(I, 3)[0]", "divmod(I, 2)[1]", "op.add(I, op.neg(I))", "op.sub(I, op.mul(I, 2))",
+        "op.floordiv(I, 2)", "(Bag(L).n + Bag(n=I).n)",
     ],
     "B": [
         "(I < I)", "(I == I)", "(I != I)", "(I <= I < I)", "(not B)", "(not L)", "(not S)",
@@ -49,6 +52,7 @@ FORMS = {
         "all(x <= y for x, y in pairwise(L))", "S.isdisjoint(S)", "S.issuperset(S)",
         "(I in d.values())", "((K, I) in d.items())", "(o in d.values())", "(tuple(L) == (I, I))",
         "(tuple(L) != L)", "(Rank(I, I) < Rank(I, I))", "(Rank(I, I) >= Rank(I, I))",
+        "op.and_(op.lt(I, I), op.ge(I, I))", "op.or_(op.le(I, I), op.gt(I, I))",
     ],
     "L": [
         "(L + L)", "L[I:I]", "L[I:]", "L[:I]", "L[:]", "L[:o]", "([I] * I)", "[x + I for x in L]",
@@ -84,6 +88,10 @@ FORMS = {
         "q = deque(L, maxlen=2).copy(); q.append(I)", "q = deque(L, 2); q.appendleft(I)",
         "d[I] = I", "log.debug('%s', L)", "ys = [I, I]; ys.sort()", "ys = [I, I]; ys.reverse()",
         "d |= {K: I}", "d.update([(K, I)])", "ys = [I]; ys.extend(L)",
+        "with suppress(IndexError): a = L[I]",
+        "with suppress(KeyError, ValueError): a = d[K] + L[I]",
+        "ys = Bag().items; ys += L", "Bag(xs).items.append(I)", "t = Bag(L).seen; t.add(K)",
+        "t = Bag(seen=S).seen", "t = set[int](S)",
         "match o:\n case None: X\n case 1 | 2 if B: X\n case int(a): X",
         "match L:\n case []: X\n case [a, 1]: X\n case [b, *ys, a]: X",
         "match box, B:\n case Box(n=0), True: X\n case Box(n=b), _ as p: X",
@@ -91,14 +99,16 @@ FORMS = {
 }  # fmt: skip
 PROGRAM = """
 import logging
+import operator as op
+from contextlib import suppress
 from bisect import bisect_right
 from collections import deque
 from copy import copy
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from heapq import nlargest, nsmallest
 from itertools import chain, pairwise, takewhile
 from operator import attrgetter, itemgetter
-from typing import NamedTuple
+from typing import NamedTuple, cast
 
 class Row(NamedTuple):
     a: int
@@ -108,6 +118,12 @@ class Row(NamedTuple):
 class Rank:
     a: int
     b: int
+
+@dataclass
+class Bag:
+    items: list = field(default_factory=list)
+    seen: set = field(default_factory=set, kw_only=True)
+    n: int = field(default_factory=int)
 
 log = logging.getLogger("program")
 
@@ -133,7 +149,7 @@ def run(a, b, k, p, o, xs, ys, s, t, d):
 
 
 HOLE = re.compile(r"\b[IBLSKX]\b")
-SIMPLE = [form for form in FORMS["X"] if not form.startswith(("if", "for", "try", "match"))]
+SIMPLE = [form for form in FORMS["X"] if not form.startswith(("if", "for", "try", "match", "with"))]
 """Only these statements can follow a colon."""
 
 

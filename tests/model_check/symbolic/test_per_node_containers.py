@@ -51,12 +51,17 @@ FORMS = {
         "len(nlargest(I, L))", "S.issuperset(G)", "len(list(chain(g, h)))", "grown(G, d)",
         "split(d)", "len(by_id(S, d))", "len(L[:])", "len(copy(S))", "(I in d.values())",
         "((K, 1) in d.items())",
+        "d.copy().setdefault(K, 7)", "with_default(d, K)[a]", "len(popped(d, K))",
+        "counted(missing(G, S))", "any(n > 3 for n in missing(G, S))", "read_twice(missing(G, S))",
+        "visit_each((n + 1 for n in missing(G, S)), I)", "len(read_late(G, S, K))",
+        "d.copy().pop(K)",
     ],
     "G": ["g", "h", "tuple(S)", "(G + G)"],
     "S": [
         "(S | S)", "(S & S)", "(S - S)", "(S - {K})", "({K} & S)", "{K, *S}", "(d.keys() - S)",
         "frozenset(S)", "{n for n, v in d.items() if v}", "changed(S, K, K)", "emptied(S)",
         "({K} - S)", "S.union(G, G)", "S.difference(G)", "S.intersection(G)", "updated(S, G, S)",
+        "set(missing(G, S))", "updated(S, (n for n in G if n > 2), S)", "set(extended(G, S))",
     ],
     "L": ["list(S)", "[x + 1 for x in L]", "[x for x in L if x != 2]", "[*L, 3]", "filled(S)"],
     "K": ["a", "b"],
@@ -174,6 +179,51 @@ def visit(nodes, node):
     for n in nodes: fail_at(n, node)
     return len(nodes)
 
+def visit_each(nodes, node):
+    for n in nodes: fail_at(n, node)
+    return 0
+
+def missing(nodes, others):
+    limit = 6
+    for n in nodes:
+        if n == limit: continue
+        if n not in others: yield n
+
+def read_late(nodes, others, node):
+    others = set(others)
+    found = missing(nodes, others)
+    others.add(node)
+    return list(found)
+
+def extended(nodes, others):
+    found = list(others)
+    found += missing(nodes, others)
+    return found
+
+def with_default(d, key):
+    d = d.copy()
+    d.setdefault(key, 7)
+    return d
+
+def popped(d, key):
+    d = d.copy()
+    del d[key]
+    d.pop(key, None)
+    return d
+
+def reads_itself(nodes):
+    found = list(nodes)
+    found.extend(n for n in nodes if n not in found)
+
+def changes_its_filter(nodes, others):
+    for n in missing(nodes, others): others.clear()
+
+def numbered(nodes):
+    count = 0
+    for n in nodes:
+        count += 1
+        yield count
+
 def split_with_an_alias(nodes):
     low, high = [], []
     alias = low
@@ -262,7 +312,7 @@ def test_each_form_allows_the_result_of_cpython(kind, depth, tmp_path):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("form", ["boxed(S, S, K)", "visit(S, K)"])
+@pytest.mark.parametrize("form", ["boxed(S, S, K)", "visit(S, K)", "visit_each(missing(G, S), K)"])
 def test_a_node_may_be_absent_without_a_path_of_its_own(form, tmp_path):
     chance = random.Random(0)
     for _ in range(12):
@@ -271,6 +321,14 @@ def test_a_node_may_be_absent_without_a_path_of_its_own(form, tmp_path):
 
 @pytest.mark.parametrize("form", ["len(filled(ids, clears=True))", "split_with_an_alias(ids)"])
 def test_a_list_that_a_loop_has_filled_has_no_second_name(form, tmp_path):
+    with pytest.raises(Undecided):
+        compare(form, random.Random(0), tmp_path)
+
+
+@pytest.mark.parametrize(
+    "form", ["reads_itself(ids)", "changes_its_filter(ids, set(g))", "max(numbered(ids))"]
+)
+def test_an_item_of_a_generator_may_not_depend_on_earlier_ones(form, tmp_path):
     with pytest.raises(Undecided):
         compare(form, random.Random(0), tmp_path)
 

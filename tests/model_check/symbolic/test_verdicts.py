@@ -211,7 +211,7 @@ LEFT_OPEN = {
     "a caught TypeError": ("try: len(None)\nexcept TypeError: pass", "catches a TypeError"),
     "a caught signal": ("try: item / 2\nexcept BaseException: pass", "`/` of a symbolic"),
     "finally": ("try: item / 2\nfinally: return", "`/` of a symbolic"),
-    "with": ("with open('x'): pass", "`with open('x')` is not modelled"),
+    "with": ("with open('x'): pass", "`with` is modelled only for `suppress`"),
     "an import": ("import os", "`import os` is not modelled"),
     "a loop with an effect": ("for x in self.items: self.count += x", "an unbounded loop"),
     "a lazy function in a loop": (
@@ -323,7 +323,7 @@ def test_a_field_outside_its_inferred_shape_is_inconclusive_at_its_line(prove):
     assert doubt.reason == "Tally.total may hold a value outside its shape"
     assert dict(doubt.example)["holds"].startswith("Tally.total=")
     assert doubt.place.endswith(f":{TALLY.splitlines().index('        {init}') + 1}")
-    assert doubt.advice == "add a shape"
+    assert doubt.advice == "annotate the field with the type of all its values; add a shape"
 
 
 @pytest.mark.inside

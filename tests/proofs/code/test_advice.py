@@ -1,11 +1,13 @@
 """Each advice for a rewrite works: its example gets the advice, and the rewritten one is proved."""
 
 import ast
+import re
 from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
 
+from ionian.model_check.symbolic.code.alternatives import ALTERNATIVES
 from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
 from ionian.model_check.symbolic.proving.runner import prove_all
 from ionian.report.assertions.code_proof_result import CodeProofResult
@@ -20,6 +22,12 @@ WRONG = "self.count += 1"
 EACH = "def each(xs):\n    for x in xs: yield x"
 COUNTED = "class Box:\n    n = 0\n    def __repr__(self):\n        {}\n        return ''"
 LOGS = "import logging\nclass Box:\n    def __init__(self, n): self.n = n\n"
+TOOLS = (
+    "from functools import cache, cached_property, partial, reduce, singledispatchmethod\n"
+    "from itertools import islice, repeat\n"
+)
+MARKED = TOOLS + "class Box:\n    @{}\n    def f(self): return 1"
+FACTORY = "import dataclasses as d\n@d.dataclass\nclass Box: x: bytes = d.field(default_factory={})"
 RAISES = "    def __repr__(self): return str(1 // self.n)"
 
 
@@ -63,7 +71,34 @@ IN_TALLY = [
     InTally("move that part out of the `assert`",
             "try: assert refuse()\nexcept ValueError: pass",
             "try: refuse()\nexcept ValueError: pass", "def refuse(): raise ValueError"),
-    InTally("remove it, or use the supported subset", "print(item)", "pass"),
+    InTally("write this line with `if`", "if item & 1: return", "if item % 2: return"),
+    InTally("limit that number", "item = 2 ** item", "item = 2 ** min(max(item, 0), 6)"),
+    InTally("build the new value with a comprehension",
+            "xs = []\nfor x in self.items: xs.append(x)", "xs = [x for x in self.items]"),
+    InTally("log it with", "print(item)", "logging.getLogger(__name__).info(item)", LOGS),
+    InTally("count the calls of `tick`", "time.monotonic()", "self.count + 1", "import time"),
+    InTally("compute with integers", "math.ceil(item)", "-(-item // 2)", "import math"),
+    InTally("write a `for` loop, or", "reduce(max, [item, 1])", "max([item, 1])", TOOLS),
+    InTally("write a slice", "islice(self.items, 2)", "self.items[:2]", TOOLS),
+    InTally("write a comprehension", "repeat(item, 2)", "[item for _ in range(2)]", TOOLS),
+    InTally("write a lambda", "partial(max, 1)(item)", "(lambda n: max(1, n))(item)", TOOLS),
+    InTally("copy each container", "copy.deepcopy(self.items)", "list(self.items)", "import copy"),
+    InTally("name the fields", "vars(self)", "(self.count, self.items)"),
+    InTally("write `@property`", "Box().f", "Box().f",
+            MARKED.format("cached_property"), MARKED.format("property")),
+    InTally("without its cache", "f(item)", "f(item)",
+            f"{TOOLS}@cache\ndef f(n): pass", "def f(n): pass"),
+    InTally("with `match` or `isinstance`", "pass", "isinstance(item, int)",
+            MARKED.format("singledispatchmethod"), TOOLS),
+    InTally("write a plain dict", "collections.defaultdict(set)[1].add(item)",
+            "{}.setdefault(1, set()).add(item)", "import collections"),
+    InTally("write `try` and `finally`", "with self: pass", "try: pass\nfinally: pass"),
+    InTally("to the top level", "import math", "pass", "import math"),
+    InTally("keep that value in a field, or", "global N\nN = 1", "self.count += 0"),
+    InTally("yield item", "list(each([1]))", "list(each([1]))",
+            "def each(xs): yield from xs", EACH),
+    InTally("write `default_factory=lambda", "Box()", "Box()",
+            FACTORY.format("bytes"), FACTORY.format("lambda: bytes()")),
     InTally("write `if`", "try: assert item\nexcept AssertionError: return", "if not item: return"),
     InTally(
         "move the effect out",
@@ -180,6 +215,16 @@ _LOG = "        self.log = Log("
 _DRIFTS = "1.0 + config.lease_ticks * config.max_drift < clock()"
 IN_CORES = [
     InCore(
+        "let this refusal depend only on the Config", "proposer, has_ready", "paxos.proposer",
+        "        self._wait = 0",
+        "$\n        if config.id not in config.proposers and not random(9): raise UsageError('no')",
+        "$\n        if config.id not in config.proposers: raise UsageError('no')",
+    ),
+    InCore(
+        "keep a dict from each Ballot", "learner, Accepted", "paxos.learner", "self._votes.clear()",
+        "self._votes = {message.ballot.round: (value, set())}", "self._votes = {}",
+    ),
+    InCore(
         "use only the methods of its interface", "start", "raft.state", _LOG,
         "        type(storage)\n$", "        storage.last_index()\n$",
     ),
@@ -234,11 +279,6 @@ IN_CLASSES = {
             'in its ballot."""\n\n    ballot: Ballot' + type_ + rest + more)]
           for rest in ["    sender: int\n    receiver: int\n"]
           for type_, more in [(" | None\n", ""), ("\n", "    is_fast: bool = False\n")]],
-    ),
-    "declare it as int": (
-        "paxos", "config",
-        *[[("impl/paxos/config.py", "    retry_ticks: int", f"    retry_ticks: {type_}")]
-          for type_ in ("float", "int ")],
     ),
     "give it a default of that type": (
         "paxos", "config",
@@ -313,6 +353,7 @@ def _case(example):
 def test_the_advice_leads_to_a_proof(example, tmp_path):
     before, after = example.proofs(tmp_path)
     assert any(example.advice in doubt.advice for doubt in before.doubts), before.doubts
+    assert all(re.search(r"\.py:\d+$", doubt.place) for doubt in before.doubts), before.doubts
     assert after, str(CodeProofResult(after))
 
 
@@ -361,6 +402,7 @@ def test_each_advice_has_an_example_or_is_no_rewrite():
         f for top in ("model_check/symbolic", "proofs/code") for f in (ROOT / top).rglob("*.py")
     ]
     printed = {advice for file in files for advice in _advice_in(file)}
+    printed |= {*ALTERNATIVES.values()}
     known = [*NO_REWRITES, *IN_CLASSES, *[example.advice for example in (*IN_TALLY, *IN_CORES)]]
     assert {advice for advice in printed if not any(each in advice for each in known)} == set()
     assert [each for each in known if not any(each in advice for advice in printed)] == []

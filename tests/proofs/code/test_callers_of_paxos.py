@@ -78,7 +78,7 @@ CASES = {
         ("proofs/code/paxos/view.py", "MOVED:", STATES),
     ),
     "a random refusal": (
-        "proposer, propose", "a guest must wait",
+        "proposer, propose", "starts only with certain states or random numbers",
         edit("proposer", "self._wait = 0",
              "self._wait = random(9)\n"
              "        if config.id not in config.proposers and not self._wait:\n"

@@ -161,10 +161,30 @@ def test_an_option_beyond_the_range_of_the_proof(monkeypatch):
     assert "accepts ids or options that no pre-state has" in found[AtFault.PROOF]
 
 
+@slow
+@pytest.mark.parametrize("role", ["proposer", "acceptor", "learner"])
+def test_an_unlisted_machine_gets_calls(role):
+    edit = {
+        "proposer": "self._value = value",
+        "acceptor": "max_bal = self.state.max_bal",
+        "learner": "if self.chosen is not None:",
+    }[role]
+    fails = f"1 // (self.config.id in self.config.{role}s)\n        {edit}"
+    assert "ZeroDivisionError" in failures_after(Edit(f"paxos.{role}", edit, fails))[AtFault.CODE]
+
+
+def test_the_machines_of_a_node_share_its_config(monkeypatch):
+    machines = []
+    monkeypatch.setattr(paxos._Cluster, "run", lambda self: machines.extend(self._machines))
+    paxos.Runs(subject_of("paxos", 3), None).make(0, Random(0), Record(0, compares=False))
+    nodes = {each.config.id for each in machines}
+    assert len({id(each.config) for each in machines}) == len(nodes) < len(machines)
+
+
 def test_a_verdict_that_omits_its_limit_on_the_roles():
     target = subject_of("paxos", 3)
-    others = tuple(words for words in target.assumptions if words != equal_roles(3).words)
-    assert [*failures(replace(target, assumptions=others))] == [AtFault.PROOF]
+    others = tuple(each for each in target.limits if each != equal_roles(3))
+    assert [*failures(replace(target, limits=others))] == [AtFault.PROOF]
 
 
 @pytest.mark.parametrize(

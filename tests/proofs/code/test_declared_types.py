@@ -34,7 +34,6 @@ def test_an_alias_hides_no_type_of_an_argument(head, type_, is_covered, tmp_path
     ("old", "new", "expected"),
     [
         ("1_quorum: int | None", "1_quorum: float | None", "has another type"),
-        ("    is_quorum: Q", OPTION.format("float", "default=30"), "only from 0 to below 1"),
         ("    is_quorum: Q", OPTION.format("int", "default_factory=tuple"), "but its default"),
     ],
 )

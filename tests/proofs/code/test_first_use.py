@@ -78,8 +78,10 @@ def test_only_the_cores_own_import_may_change_it(text, importer, expected, tmp_p
     assert expected in copy.ionian("prove impl paxos --nodes 1 --workers 1").text
 
 
-@pytest.mark.parametrize(("rounds", "expected"), [("== 0", "REFUTED"), (">= 0", "PARTLY PROVED")])
-def test_options_that_refuse_a_new_machine_must_refuse_a_restart(rounds, expected, tmp_path):
+@pytest.mark.parametrize(
+    ("rounds", "expected"), [("< 5", "only with certain states"), (">= 0", "PARTLY PROVED")]
+)
+def test_options_that_refuse_each_sample_state_must_refuse_a_restart(rounds, expected, tmp_path):
     copy = Repository(tmp_path / "copy")
     copy.edit("impl/paxos/proposer.py", "        self._wait = 0", ONLY_RESTARTS.format(rounds))
     assert expected in copy.ionian("prove impl paxos --call restart --nodes 1 --workers 1").text

@@ -8,7 +8,7 @@ from ionian.conformance.code_proofs import prove_code
 from ionian.conformance.cores import variant_for
 from ionian.impl.raft import messages, reads
 from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
-from ionian.proofs.code.raft import basis
+from ionian.proofs.code.raft import variant_limits
 from ionian.spec.language import SpecError
 from tests.conformance.raft.refinement.variant_files import write_variant
 from tests.proofs.code.editing import Edit, edited
@@ -28,7 +28,7 @@ def variant(folder, actions, functions=""):
 
 
 def check(folder, actions):
-    basis._check_variant(variant_for("raft", variant(folder, actions)).proved.ir)
+    variant_limits.check_variant(variant_for("raft", variant(folder, actions)).proved.ir)
 
 
 CONFIRM = """

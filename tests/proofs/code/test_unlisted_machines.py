@@ -31,11 +31,30 @@ def test_an_unlisted_machine_neither_decides_nor_votes(call):
         assert refute_calls("paxos", call, nodes=2).refuted
 
 
-@pytest.mark.parametrize("when", ["True", "state is None"])
-def test_a_constructor_may_refuse_an_unlisted_node_only_if_it_always_does(when):
+@pytest.mark.parametrize("when", ["True", "state is None", "self.state.round == 0"])
+def test_a_constructor_that_refuses_some_states_hides_no_other(when):
     refuses = f"{STARTS}\n        if {UNLISTED} and {when}: raise UsageError('no proposer')"
-    with edited(Edit("paxos.proposer", STARTS, refuses)):
-        assert bool(doubts_for_any_size("paxos", "proposer, has_ready")) == (when != "True")
+    edit = Edit("paxos.proposer", STARTS, refuses)
+    with edited(edit):
+        assert not doubts_for_any_size("paxos", "proposer, restart")
+    with edited(edit, Edit("paxos.proposer", *WRONG["proposer, Accepted"])):
+        assert bool(doubts_for_any_size("paxos", "proposer, Accepted")) == (when != "True")
+
+
+@pytest.mark.parametrize("role", ["learners", "acceptors"])
+def test_only_an_unlisted_learner_may_refuse_a_vote(role):
+    handles = "if self.chosen is not None:"
+    refuses = f"if self.config.id not in self.config.{role}: raise MessageError('', '', '')"
+    with edited(Edit("paxos.learner", handles, f"{refuses}\n        {handles}")):
+        assert bool(doubts_for_any_size("paxos", "learner, Accepted")) == (role != "learners")
+
+
+@pytest.mark.parametrize("effect", ["pass", "self.state = AcceptorState()"])
+def test_an_unlisted_acceptor_may_refuse_a_request_without_an_effect(effect):
+    handles = "max_bal = self.state.max_bal"
+    refuses = f"if self.config.id not in self.config.acceptors: {effect}; raise ConfigError"
+    with edited(Edit("paxos.acceptor", handles, f"{refuses}\n        {handles}")):
+        assert bool(doubts_for_any_size("paxos", "acceptor, Prepare")) == (effect != "pass")
 
 
 @pytest.mark.parametrize("role", ["learners", "acceptors"])

@@ -15,7 +15,7 @@ from ionian.model_check.prove.preparation.history import refuse_added_bounds
 from ionian.model_check.symbolic.proving import prover
 from ionian.model_check.symbolic.proving.obligations import Settings
 from ionian.model_check.symbolic.proving.results import Doubt, Outcome
-from ionian.proofs.code.raft import basis
+from ionian.proofs.code.raft import basis, variant_limits
 from ionian.proofs.code.same_spec import check_same_spec
 from ionian.spec.language import SpecError, ir
 from tests.conformance.raft.refinement.variant_files import write_variant
@@ -118,7 +118,7 @@ def test_a_variant_keeps_the_writes_of_configurations():
     action = shipped.action("change_members")
     body = tuple(each for each in action.body if "configuration" not in ir.written(each))
     with pytest.raises(SpecError, match="no longer records"):
-        basis._check_writes(replace(action, body=body), shipped)
+        variant_limits._check_writes(replace(action, body=body), shipped)
 
 
 def test_a_shipped_set_cannot_become_history(tmp_path):
@@ -219,4 +219,4 @@ def test_a_variant_among_the_shipped_specs_cannot_change_the_history(tmp_path, m
     spec = variant_for("raft", write_variant(tmp_path, "", action)).proved.ir
     monkeypatch.setattr(basis, "is_shipped", lambda _: True)
     with pytest.raises(SpecError, match="only the shipped methods"):
-        basis._check_variant(spec)
+        variant_limits.check_variant(spec)

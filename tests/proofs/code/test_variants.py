@@ -20,7 +20,7 @@ from ionian.model_check.symbolic.values.choices import one_of, same
 from ionian.model_check.symbolic.values.run import now, running
 from ionian.model_check.symbolic.values.terms import flag, not_, number
 from ionian.proofs.code.mapped import FORMULAS
-from ionian.proofs.code.raft import basis
+from ionian.proofs.code.raft import variant_limits
 from ionian.shipped_proofs import code_variants
 from ionian.spec.language import SpecError
 from tests.conformance.raft.refinement.variant_files import (
@@ -226,7 +226,7 @@ def test_a_variant_that_would_weaken_the_verdict_is_refused(actions, functions, 
 def test_a_variant_must_record_the_history_in_every_case(head, body, is_kept, tmp_path):
     file = write_variant(tmp_path, "", f"@action\ndef {head} -> None:\n    {body}\n")
     with nullcontext() if is_kept else pytest.raises(SpecError, match="in every case"):
-        basis._check_variant(variant_for("raft", file).proved.ir)
+        variant_limits.check_variant(variant_for("raft", file).proved.ir)
 
 
 @pytest.mark.parametrize(

@@ -80,6 +80,12 @@ CASES = {
         edit("storage", "return self._snapshot",
              "$ and Snapshot(self._snapshot.last_index, self._snapshot.last_term, b'')"),
     ),
+    "a read that changes a class": (
+        "start", 1, "_terms may hold a value outside its shape",
+        edit("storage", "return Entries(first,",
+             "terms, self._terms = self._terms, tuple(self._terms)\n"
+             "        return Entries(first, terms[low:high], self._commands[low:high])\n        $"),
+    ),
     "a storage that limits a read": (
         "start", 1, "returns what it holds",
         edit("storage", "return Entries(first,", "high = min(high, low + 4096); $"),

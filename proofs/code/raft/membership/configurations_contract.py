@@ -180,7 +180,9 @@ class _Storing(Frame):
     def forget(self, is_while: bool) -> Callable[[object, str], bool]:
         self._done = number("rounds so far", 0, self._rounds)
         fields = _any_fields("stored", self._table.layout).items()
-        free = {renew(self._table.real, name, value) for name, value in fields}
+        real = self._table.real
+        free: set[tuple[int, str]]
+        free = {each for name, value in fields for each in renew(real, name, value)}
         free |= self._table.objects.forget(self._table.shaped, "")
         now.path.universals.clear()  # those about the earlier lists would only cost time
         self._table.assume(self._rows())

@@ -77,12 +77,14 @@ def test_the_verdict_names_its_scope_its_assumptions_and_the_unreached_lines(tmp
     assert out.startswith("PROVED  impl/paxos follows flexible-paxos, for each of 2 nodes\n")
     assert all(assumption in out for assumption in result["assumptions"])
     assert len(out.splitlines()) < 24
+    assert "CPython" not in out
     assert {(o["node"], o["status"], o["reused"]) for o in result["obligations"]} == {
         (0, "proved", False)
     }
 
-    assert run(["prove", "impl", "paxos", "--nodes", "2", "--full"]) == 0
+    assert run(["prove", "impl", "paxos", "--nodes", "2", "--full", "--stats"]) == 0
     out = capsys.readouterr().out
+    assert out.index("real runs were safe") < out.index("\nPROVED") < out.index("\nchecked: ")
     assert f"{len(result['obligations'])} from an earlier run" in out
     source = (ROOT / "impl/paxos/learner.py").read_text().splitlines()
     first, line = result["unreached_lines"]["impl/paxos/learner.py"]
@@ -129,8 +131,13 @@ def test_python_without_a_model_has_status_3_with_its_line(tmp_path):
     ) + 1
     assert ended.returncode == 3, ended.stderr
     assert f"impl/paxos/acceptor.py:{line}: `print` is not modelled" in ended.stdout
-    assert "to do: remove it, or use the supported subset of Python" in ended.stdout
-    assert ended.stdout.endswith("INCONCLUSIVE  impl/paxos: 1 of 23 obligations are open\n")
+    assert "to do: log it with `logging.getLogger(__name__)`" in ended.stdout
+    assert ended.stdout.endswith(
+        "INCONCLUSIVE  impl/paxos: 1 of 23 obligations are open\n"
+        "checked: 22 of 23 obligations, for 2 nodes\n"
+        "not covered: safety, which only a complete proof establishes\n"
+        "next: ionian refine impl paxos (looks for a failing run)\n"
+    )
 
 
 @pytest.mark.parametrize(
@@ -229,6 +236,8 @@ def test_some_calls_never_have_status_0_and_the_whole_proof_reuses_them(tmp_path
     assert run([*command, "--call", "tick"]) == 3
     assert capsys.readouterr().out.endswith(
         "PARTLY PROVED  impl/paxos: --call selects 1 of 23 obligations\n"
+        "checked: 1 of 23 obligations, for 1 node\n"
+        "not covered: safety, which only a complete proof establishes\n"
         "next: ionian prove impl paxos --nodes 1 (the whole proof)\n"
     )
     result = json.loads(file.read_text())

@@ -112,7 +112,7 @@ FAULTS = {
         (f"{_ENGINE}/shapes/objects.py", "self._check_sharing(objects)", "pass")
     ],
     "a constant deque may have any bound": [
-        (f"{_ENGINE}/shapes/constants.py", "kind is deque and", "False and")
+        (f"{_ENGINE}/shapes/constants.py", "[maxlen_of(thing), ", "[")
     ],
     "a flag may be a number": [(f"{_ENGINE}/spec/state.py", "_is_a(bool, argument)", "True")],
     "a product copies records": [
@@ -168,7 +168,7 @@ FAULTS = {
         _IGNORES_THE_TEXT,
     ],
     "the cache ignores an alias in a type": [
-        (f"{_ENGINE}/code/loaded_code.py", "meant.append(get_type_hints(cls))", "pass"),
+        (f"{_ENGINE}/code/loaded_code.py", "meant.append(type_hints(cls))", "pass"),
         _IGNORES_THE_TEXT,
     ],
     "a template may be joined": [
@@ -176,7 +176,7 @@ FAULTS = {
         ("proofs/code/paxos/pre_state.py", "frozen(unjoined(make))", "frozen(make())"),
     ],
     "a Config may refuse each modelled float": [
-        (f"{_ENGINE}/proving/scope.py", "not SHARE.fits(default)", "False"),
+        (f"{_ENGINE}/proving/scope.py", "not is_share or not SHARE.fits(default)", "False"),
     ],
     "no id is negative": [
         (

@@ -1,0 +1,25 @@
+"""Declares the cores and their proofs as shipped: `python -m ionian.generate.shipped_code`.
+
+Run it for a release. `ionian prove impl` then warns only of later edits.
+"""
+
+import json
+from dataclasses import asdict
+
+from ionian.conformance.code_proofs import PROVABLE
+from ionian.conformance.proof_sources import sources_of
+from ionian.generate.clone import require_clone
+from ionian.model_check.shared.process.files import write_file
+from ionian.model_check.symbolic.proving.edits import digests_of, record_of
+
+
+def main() -> None:
+    """Write the record of each core."""
+    require_clone()
+    for name in PROVABLE:
+        digests = asdict(digests_of(f"ionian.impl.{name}", sources_of(name)))
+        write_file(record_of(name), json.dumps(digests, indent=1, sort_keys=True) + "\n")
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,97 @@
+"""Fills the lazy caches of a Config before a node gets it, so that it can count as a constant.
+
+    def _acceptor_set(self):
+        if self._voters is None:
+            object.__setattr__(self, "_voters", frozenset(self.acceptors))
+        return self._voters
+
+The machines of a node share its Config. If one could change it, another's proof would miss that
+state. But no code can tell whether a cache of this form is filled:
+
+- Only this method reads the field, and neither `==` nor `repr` does.
+- The method has no parameter, and a Config is frozen. So the value is the same whoever asks first.
+- Computing the value changes nothing else, which `fill_caches` checks.
+
+Any other change of a Config leaves the proof open, at the line that makes it.
+"""
+
+from __future__ import annotations
+
+import ast
+import inspect
+import textwrap
+from contextlib import nullcontext
+from functools import cache
+from pathlib import Path
+from typing import Any, TypeVar
+
+from ionian.model_check.symbolic.code.allowed_classes import is_own
+from ionian.model_check.symbolic.proving.obligations import call
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided
+
+T = TypeVar("T")
+
+
+def fill_caches(config: T) -> T:
+    """Call each such method. If one raises an error, its cache stays empty, and may not change."""
+    cls: type = type(config)
+    caches = caches_of(cls)
+
+    def check_change(thing: object, name: str) -> None:
+        if thing is not config or name not in caches.values():
+            raise Undecided("filling a cache has a further effect", "move the effect out")
+
+    for method in caches:
+        with now.run.writes.fenced(check_change) if now.is_symbolic else nullcontext():
+            call(_function_of(vars(cls)[method]), config, may_raise=(Exception,), quietly=True)
+    return config
+
+
+@cache
+def caches_of(cls: Any) -> dict[str, str]:
+    """The field that each such method fills."""
+    found = {}
+    for name, member in vars(cls).items():
+        method = _function_of(member)
+        if is_own(method) and (field := _filled_by(method)) and _is_hidden(cls, field):
+            found[name] = field
+    return found
+
+
+def _function_of(member: object) -> Any:
+    return member.fget if isinstance(member, property) else member
+
+
+def _filled_by(method: Any) -> str:
+    """Empty unless the method has exactly that form."""
+    if [*inspect.signature(method).parameters] != ["self"]:
+        return ""
+    match ast.parse(textwrap.dedent(inspect.getsource(method.__code__))).body:
+        case [ast.FunctionDef(body=body) as function]:
+            match body[1:] if ast.get_docstring(function) else body:
+                case [ast.If(test, [ast.Expr(ast.Call() as sets)], []), ast.Return(value)]:
+                    field = getattr(value, "attr", "")
+                    wanted = f"self.{field} is None", f"self.{field}"
+                    if value and (ast.unparse(test), ast.unparse(value)) == wanted:
+                        return field if _sets(sets, field) else ""
+    return ""
+
+
+def _sets(node: ast.AST, field: str) -> bool:
+    match node:
+        case ast.Call(called, [ast.Name("self"), ast.Constant(name), _]):
+            return name == field and ast.unparse(called) == "object.__setattr__"
+    return False
+
+
+def _is_hidden(cls: Any, field: str) -> bool:
+    """Whether the package reads a field only in the test and the `return` of its method."""
+    declared = cls.__dataclass_fields__.get(field)
+    if declared and (declared.init or declared.compare or declared.repr or declared.hash):
+        return False
+    files = Path(inspect.getfile(cls)).parent.rglob("*.py")
+    nodes = [node for file in files for node in ast.walk(ast.parse(file.read_bytes()))]
+    reads = sum(field in (getattr(x, "attr", ""), *getattr(x, "kwd_attrs", ())) for x in nodes)
+    strings = sum(isinstance(x, ast.Constant) and x.value == field for x in nodes)
+    return reads == 2 and strings == sum(_sets(node, field) for node in nodes)
