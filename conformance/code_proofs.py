@@ -141,7 +141,8 @@ def prove_code(
         except KeyboardInterrupt:
             proof.stopped = "interrupted"
     if has_changed(first) and proof.real_runs is not None:
-        proof.real_runs.failures.setdefault(AtFault.CODE, _CHANGES_A_GLOBAL)
+        place = first.place_of_a_difference(Program(first.package))
+        proof.real_runs.failures.setdefault(AtFault.CODE, replace(_CHANGES_A_GLOBAL, place=place))
     proof.seconds = time.perf_counter() - proof.began
     return proof
 

@@ -7,6 +7,7 @@ import time
 from collections import Counter
 from collections.abc import Iterable
 from dataclasses import replace
+from pathlib import Path
 
 from rich.console import Console
 from rich.text import Text
@@ -296,6 +297,8 @@ def _print_doubts(out: Console, proof: CodeProof, full: bool) -> None:
         calls = list(dict.fromkeys(f"`{outcome.name}`" for outcome in outcomes))
         if calls:
             put(out, f"in {', '.join(calls if full else abridged(calls, 2))}", 2)
+        if doubt.code_line and Path(doubt.code_line).parent != Path(doubt.place).parent:
+            put(out, f"in the code: {doubt.code_line}", 2)
         for label, text in doubt.example if full or proof.real_runs or doubt == shown[0][0] else ():
             _print_labelled(out, f"  {label}", text)
         if calls or doubt == shown[-1][0]:  # all unreached lines have the same advice

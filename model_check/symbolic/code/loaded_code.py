@@ -37,6 +37,7 @@ from ionian.model_check.symbolic.code.annotations import type_hints
 from ionian.model_check.symbolic.code.assignments import (
     assignments_to,
     declared_type,
+    place_of_field,
     place_of_name,
     type_of_parameter,
 )
@@ -163,6 +164,8 @@ class Program(hooks.Program):
         self._mentions: dict[str, set[str]] = defaultdict(set)
         self._seen: dict[int, tuple[object, int]] = {}
         self._outline = hashlib.sha256()
+        self._notes: list[tuple[str, object]] = []
+        """What the outline has of each constant, after its name."""
         self._files: set[str] = set()
         self._modules: list[str] = []
         self._sources: dict[str, Source] = {}
@@ -223,6 +226,7 @@ class Program(hooks.Program):
     def _visit(self, thing: object, name: str) -> None:
         def note(*facts: object) -> None:
             self._outline.update(repr(facts).encode())
+            self._notes.append((name, facts))
 
         if self._is_simple(thing):
             return note(name, self._name_of(thing))
@@ -341,6 +345,17 @@ class Program(hooks.Program):
         """Each function, with its blocks. Raises Undecided."""
         with nullcontext() if hooks.program is self else self.rewritten():
             return [self._rewritten[function].source for function in self._names]
+
+    def place_of_field(self, label: str) -> str:
+        """The first line that sets a field, such as `Log._cache`. Empty if there is none."""
+        owner, _, name = label.partition(".")
+        classes = [each for each in self._classes if each.__name__ == owner]
+        return min((place_of_field(each, name) for each in classes), default="")
+
+    def place_of_a_difference(self, other: Program) -> str:
+        """The line of the first constant that has another content there. Empty if none has."""
+        pairs = zip(self._notes, other._notes, strict=False)
+        return next((_place_of(mine[0]) for mine, theirs in pairs if mine != theirs), "")
 
     def owns(self, file: str) -> bool:
         """Whether a file has a function that was rewritten."""

@@ -75,6 +75,13 @@ IN_TALLY = [
     InTally("limit that number", "item = 2 ** item", "item = 2 ** min(max(item, 0), 6)"),
     InTally("build the new value with a comprehension",
             "xs = []\nfor x in self.items: xs.append(x)", "xs = [x for x in self.items]"),
+    InTally("make that value an option of `Config`", "LIMIT + 1", "self.limits[0] + 1",
+            "import os\nLIMIT = os.getpid()", "import os"),
+    InTally("write a plain class", "pass", "pass", "class Box(type): pass", "class Box: pass"),
+    InTally("keep such an object in a field", "Box()", "Box()",
+            "class Box(list): pass", "class Box:\n    def __init__(self): self.items = []"),
+    InTally("write a method with a plain name", "-Box()", "Box().negated()",
+            "class Box:\n    def __neg__(self): pass", "class Box:\n    def negated(self): pass"),
     InTally("log it with", "print(item)", "logging.getLogger(__name__).info(item)", LOGS),
     InTally("count the calls of `tick`", "time.monotonic()", "self.count + 1", "import time"),
     InTally("compute with integers", "math.ceil(item)", "-(-item // 2)", "import math"),
@@ -372,7 +379,7 @@ def _advice_in(file):
     for node in nodes:
         match node:
             case ast.Call(
-                ast.Name("Undecided" | "Unanswered" | "NeedsASize" | "Doubt"), [_, x, *_]
+                ast.Name("Undecided" | "Unanswered" | "NeedsASize" | "Doubt" | "Fault"), [_, x, *_]
             ):
                 pass
             case ast.Call(ast.Attribute(_, "approximate"), [x]):

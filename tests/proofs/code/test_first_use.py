@@ -1,5 +1,7 @@
 """A cache that the first machine fills is no constant, although later machines only read it."""
 
+import re
+
 import pytest
 
 from tests.conformance.refactor_check.repositories import Repository
@@ -27,7 +29,7 @@ def test_a_constructor_must_not_change_its_config(tmp_path):
 @pytest.mark.parametrize(
     ("old", "new", "expected"),
     [
-        ("    def __init__", "    _memo = {}", "the code has changed a global"),
+        ("    def __init__", "    _memo = {}", r"learner.py:\d+: the code has changed a global"),
         ("        self.chosen: ", "        self._memo = {'id': 0}", "PROVED impl/paxos"),
     ],
     ids=["in the class", "in a field"],
@@ -36,7 +38,7 @@ def test_a_sample_machine_must_not_fill_a_shared_cache(old, new, expected, tmp_p
     copy = Repository(tmp_path / "copy")
     copy.edit(LEARNER, old, f"{new}\n{old}")
     copy.edit(LEARNER, "        self._votes: dict", FILLS.format("self._memo"))
-    assert expected in copy.ionian("prove impl paxos --nodes 1 --workers 1").text
+    assert re.search(expected, copy.ionian("prove impl paxos --nodes 1 --workers 1").text)
 
 
 REBINDS = """def _first_use():

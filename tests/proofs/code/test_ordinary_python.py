@@ -97,7 +97,7 @@ REFACTORS = {
     ),
 }  # fmt: skip
 """The call, the slip as a replacement within the new text, and the edits."""
-IN_CI = ["a Counter", "generators", "guarded logging", "no annotation", "a lazy cache"]
+IN_CI = ["generators", "no annotation", "a lazy cache"]
 
 
 @pytest.mark.slow
@@ -113,6 +113,21 @@ def test_only_the_correct_form_is_proved(name, slips, tmp_path):
     report = copy.ionian(f"prove impl {core} --call {call} {nodes} --workers 1").text
     verdicts = ("REFUTED", "INCONCLUSIVE") if slips else ("PARTLY PROVED",)
     assert any(verdict in report for verdict in verdicts), report
+
+
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("old", "new"),
+    [("if self.config.is_phase_2", "if self._count or self.config.is_phase_2"),
+     ("self._accepted: set[int] = set()", "pass")],
+)  # fmt: skip
+def test_advice_about_the_view_names_the_line_of_the_new_field(old, new, tmp_path):
+    copy, file = Repository(tmp_path / "copy"), "impl/paxos/proposer.py"
+    copy.edit(file, "self._wait = 0", "self._count = 0; self._count += 0; self._wait = 0")
+    copy.edit(file, old, new)
+    line = (copy.folder / file).read_text().partition("self._count")[0].count("\n") + 1
+    report = copy.ionian("prove impl paxos --call Accepted --nodes 2 --workers 1").text
+    assert f"{file}:{line}" in report
 
 
 @pytest.mark.parametrize(
