@@ -25,11 +25,16 @@ class TracedEvent(NamedTuple):
 
     @property
     def handler(self) -> Line | None:
-        """The function that the host has called, or to which that has last passed the message."""
+        """The function that the host has called, or to which that has passed the message."""
         ran = self.execution
         passed = [call for call in ran.receivers if call.caller and call.caller.caller is None]
         if passed:
-            return passed[-1]
+            # Of several, such as a learner and a proposer, take the one that made the change.
+            line = ran.change
+            while line and line.caller and line.caller.caller:
+                line = line.caller
+            changing = [call for call in passed if line and call.function == line.function]
+            return (changing or passed)[-1]
         # A host also calls small accessors, before and after the function that does the work.
         work = Counter(line.function for line in ran.lines if line.caller is None)
         entries = [call for call in ran.receivers or ran.calls if call.caller is None]

@@ -170,7 +170,7 @@ class Checker(RefinementChecker):
     def prepare(cls) -> None:
         """Build the spec with each set of switches, and that of the proof's invariant."""
         for members, leases in product((False, True), repeat=2):
-            _spec(load_variant(""), 3, members, leases)
+            Run(_spec(load_variant(""), 3, members, leases))  # a first run analyses the actions
         with suppress(Exception):  # the sampler reports it
             import_module("ionian.proofs.code.raft.monitor")
             import_module("ionian.proofs.code.raft.world").durable_raft()
