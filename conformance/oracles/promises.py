@@ -5,7 +5,7 @@ The promises, by what they cover:
 - the bounds on requests: `command-time`, `read-time`, `transfer-time`, `change-time`,
   `no-refusals`, `recovery-time`
 - no needless delay in a scripted run: `first-attempt`, `election-time`, `commit-time`,
-  `retry-ticks`, `outbids`, `has-ready`
+  `retry-ticks`, `outbids`, `has-ready`, `learns`
 - when a node starts an election: `no-early-election`, `no-late-election`, `random-timeouts`,
   `election-causes`, `only-voters-campaign`
 - how long a refused proposer waits: `backoff-doubles`

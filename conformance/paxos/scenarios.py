@@ -22,7 +22,7 @@ from ionian.conformance.scenarios import quick_runs
 from ionian.conformance.scenarios.duel import demand_end_of_duel
 from ionian.conformance.scenarios.runs import Runs, with_settings
 from ionian.impl.options import draw_tested
-from ionian.impl.paxos import Accept, Config, ConfigError
+from ionian.impl.paxos import Accept, Accepted, Config, ConfigError
 from ionian.impl.simulation.workload import Workload
 from ionian.spec.paxos import Paxos
 
@@ -35,6 +35,7 @@ _OUTBIDS = time_bound(
 _DOUBLES = promise(
     "backoff-doubles", "The limit of a proposer's random wait doubles with each refusal in a row."
 )
+_LEARNS = promise("learns", "A learner knows the chosen value once it has the votes of a quorum.")
 _BACKOFF_TICKS = 4
 _CHECKED_REFUSALS = 4
 """Code may cap the limit after this many refusals."""
@@ -88,6 +89,21 @@ def lost_promises(c: PaxosCluster) -> None:
         c.receive(1, a)
         c.cut(a, 1)
     c.recover(World())
+
+
+def learner_hears_a_quorum(c: PaxosCluster) -> None:
+    """A node that proposes nothing gets the votes of a bare quorum.
+
+    The check of liveness would miss a broken learner, because each client's proposer also learns.
+    """
+    c.propose(1)
+    c.talk((1, 2), rounds=6)
+    votes = [[m for m in c.links[a, 3] if isinstance(m, Accepted)] for a in (1, 2)]
+    for a in (1, 2):
+        c.deliver_all(a, 3)
+    if all(votes):
+        wrong = "n3 has the votes of n1 and n2, but knows no chosen value"
+        c.demand(c.hosts[3].node.chosen is not None, wrong, _LEARNS)
 
 
 def empty_value(c: PaxosCluster) -> None:
@@ -198,6 +214,7 @@ SCENARIOS = {
         proposers_duel,
         unsafe_sizes,
         refusals_in_a_row,
+        learner_hears_a_quorum,
     )
 }
 """The scenarios, by the number of nodes."""

@@ -190,7 +190,7 @@ def refine_impl(
     differs, the proof, and the changed lines that nothing has reached.
 
     \b
-    ionian refine impl raft --quick                  the short test, after each edit
+    ionian refine impl raft --quick                  the short test
     ionian refine impl raft --against HEAD           checks uncommitted changes
     ionian refine impl raft                          the full test
     ionian refine impl raft --seeds 1000 --nodes 5   more runs, all with 5 nodes

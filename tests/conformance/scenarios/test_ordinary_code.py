@@ -1,11 +1,11 @@
-"""The runs reach logging, a start without a state, and the doubling of a back-off."""
+"""The runs reach logging, a start without a state, a back-off and a learner."""
 
 import logging
 
 import pytest
 
 from ionian.conformance.campaign import IMPLEMENTATIONS, Campaign
-from ionian.conformance.paxos.scenarios import refusals_in_a_row
+from ionian.conformance.paxos.scenarios import learner_hears_a_quorum, refusals_in_a_row
 from ionian.impl import multi_paxos, paxos, raft
 from tests.conformance.mutants.source_edits import edit
 
@@ -29,6 +29,13 @@ def test_a_debug_record_is_formatted(core, monkeypatch):
     assert isinstance(failure.play.replay()[0], TypeError)
     assert not failure.global_state
     assert (logging.root.level, logging.root.handlers) == before
+
+
+def test_a_learner_must_not_need_another_vote(monkeypatch):
+    runs = IMPLEMENTATIONS["paxos"]
+    assert runs.scenario(learner_hears_a_quorum, 3).failure is None
+    edit(monkeypatch, paxos.Learner._handle, "quorum(voters | {message.sender})", "quorum(voters)")
+    assert runs.scenario(learner_hears_a_quorum, 3).failure.check.name == "learns"
 
 
 def test_a_guard_of_logging_has_both_outcomes(monkeypatch):
