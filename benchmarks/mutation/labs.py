@@ -7,12 +7,14 @@ Each result is saved at once in build/mutation, and the next call continues from
 from __future__ import annotations
 
 import argparse
+import gc
 import json
 import sys
 import tempfile
 import tomllib
 from importlib.util import find_spec
 from pathlib import Path
+from random import Random
 from unittest.mock import patch
 
 from benchmarks.mutation.lab_mutants import mutants_of
@@ -22,6 +24,7 @@ from ionian.conformance.labs.grading import loaded, run_stage
 from ionian.conformance.labs.solution import Solution
 from ionian.conformance.labs.stages import FIGURE_8, LEARNER, SKELETONS
 from ionian.model_check.shared.process.files import write_file
+from ionian.model_check.shared.process.garbage import rare_collections
 from ionian.spec.language.errors import IonianError
 from tests.conformance.labs.lab_files import SOLUTIONS, write
 
@@ -35,6 +38,7 @@ def reasons_for(solution: str) -> dict[str, str]:
     return tomllib.loads(text).get(solution, {})
 
 
+@rare_collections()
 def survives(lab: str, source: str) -> bool:
     """Whether the grader passes a file."""
     with tempfile.TemporaryDirectory() as folder, patch.object(Campaign, "shorten_failure"):
@@ -57,7 +61,8 @@ def _measure(lab: str, file: Path, again: bool) -> dict[str, bool]:
     saved = _RESULTS / f"{file.stem}.json"
     results = json.loads(saved.read_bytes()) if saved.exists() and not again else {}
     mutants, reasons = mutants_of(file, ROOT / SKELETONS[lab]), reasons_for(file.stem)
-    for number, (name, source) in enumerate(mutants.items(), 1):
+    # In a random order, the results so far are a fair sample.
+    for number, (name, source) in enumerate(Random(0).sample([*mutants.items()], len(mutants)), 1):
         if name not in results or (results[name] and name not in reasons):
             results[name] = survives(lab, source)
             write_file(saved, json.dumps(results, indent=0))
@@ -75,6 +80,7 @@ def main() -> int:
     asked = parser.parse_args()
     if find_spec("mutmut") is None:
         parser.error('mutmut is missing; run pip install -e ".[mutation]"')
+    gc.freeze()  # or each trial would end with a search of all modules for garbage
     rows, status = [], 0
     with tempfile.TemporaryDirectory() as folder:
         shipped = [

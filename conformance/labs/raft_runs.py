@@ -150,7 +150,8 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
     def _late_replies(self) -> None:
         """The replies to a leader arrive in its next term, when its entries were replaced."""
         first, slow, *rest = self.ids
-        self._elect(first, rest)
+        # A further voter would get the leader's no-op, and then refuse the next candidate.
+        self._elect(first, rest[: len(self.ids) // 2])
         for _ in range(5):
             self.propose(first)
             self._lead(first, [slow], 1)

@@ -7,7 +7,6 @@ import pytest
 from benchmarks.mutation.lab_mutants import mutants_of
 from benchmarks.mutation.labs import reasons_for, survives
 from tests.conformance.labs.lab_files import SKELETONS, SOLUTIONS, write
-from tests.seeds import shifted
 
 pytestmark = [pytest.mark.slow, pytest.mark.inside]
 
@@ -17,7 +16,8 @@ def test_a_mutant_without_a_reason_fails(solution, tmp_path):
     lab = solution.partition("_")[0]
     file = write(tmp_path, lab, handlers=solution)
     mutants = mutants_of(file, SKELETONS / file.name, with_mutmut=False)
-    sample = Random(shifted(0)).sample(sorted(mutants.keys() - reasons_for(solution).keys()), 4)
+    sample = {*Random(0).sample(sorted(mutants), 4)} - reasons_for(solution).keys()
+    assert sample
     assert [name for name in sample if survives(lab, mutants[name])] == []
 
 

@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 
 from ionian.conformance.labs.raft_node import Node
 from ionian.conformance.labs.raft_reasons import State, skipped_rule
-from ionian.conformance.labs.search.snapshots import LARGEST
+from ionian.conformance.labs.search.snapshots import LARGEST, Snapshot
 from ionian.conformance.labs.search.steps import NODES, Local, Model, Run, Situation, Step, compared
 from ionian.conformance.labs.stages import CRASHES, REPLICATION, Stage
 from ionian.conformance.own_raft.node import Disk
@@ -21,6 +21,7 @@ TERMS, ENTRIES = 4, 2
 _NAMES = {n: f"n{n}" for n in NODES}
 _HEADER = Header(tuple(_NAMES.values()), writes_logged=False)
 _OF_LEADERS = ("next_index", "match_index")
+_PERSISTENT = ("term", "voted_for", "log_terms")
 _IN_STATE = ("current_term", "voted_for", "role", "commit_index", "log")
 _NOT_COMPARED = {"name", "nodes", "peers", "disk", "outbox", "election_timer", *_IN_STATE}
 _LEFT_OUT = {
@@ -41,6 +42,8 @@ class _Machine:
 class _View(NamedTuple):
     state: State
     has_applied_its_commits: bool
+    unsaved: tuple[str, ...]
+    """The persistent fields that a restart would change."""
     fields: Hashable
     added_fields: tuple[Hashable, ...]
     progress: tuple[Hashable, ...]
@@ -55,6 +58,7 @@ class RaftModel(Model[_View]):
         self._class = student_class
         self._adapters: dict[int, Node] = {}
         self._readers: dict[int, Reader] = {}
+        self._restored: dict[Hashable, State] = {}
         self._messages: dict[Hashable, Sent] = {}
 
     def new_node(self, n: int, disk: Disk | None = None) -> _Machine:
@@ -99,7 +103,7 @@ class RaftModel(Model[_View]):
         return self._messages[key]
 
     def view_of(self, n: int, node: _Machine) -> _View:
-        """The disk is left out, so a restart uses that of the first node with these fields."""
+        """Two disks count as the same if they lack the same fields."""
         adapter, own = self._adapters[n], vars(node.student)
         left_out = _LEFT_OUT[adapter.role]
         fields = self.fingerprints.of({k: v for k, v in own.items() if k not in left_out})
@@ -113,7 +117,20 @@ class RaftModel(Model[_View]):
         tables = [own[name] for name in _OF_LEADERS if isinstance(own.get(name), dict)]
         followers = _NAMES.values() if adapter.role == "leader" else ()
         progress = tuple(repr([table.get(name) for table in tables]) for name in followers)
-        return _View(State.of(adapter), has_applied, tuple(fields.values()), added, progress)
+        state = State.of(adapter)
+        unsaved = self._unsaved(n, state, node.disk) if CRASHES in self.stages else ()
+        return _View(state, has_applied, unsaved, tuple(fields.values()), added, progress)
+
+    def _unsaved(self, n: int, state: State, disk: Disk) -> tuple[str, ...]:
+        key = n, *disk._values.items()
+        if key not in self._restored:
+            try:
+                restarted = Node(self._class, _NAMES[n], [*_NAMES.values()], Snapshot(disk).copy())
+            except Exception:
+                return ("everything",)
+            self._restored[key] = State.of(restarted)
+        restored = self._restored[key]
+        return tuple(f for f in _PERSISTENT if getattr(restored, f) != getattr(state, f))
 
     def kind_of(self, before: _View, step: Step[_View]) -> Hashable:
         """The event, the direction of each change, and the conditions of Figure 2."""
@@ -129,6 +146,7 @@ class RaftModel(Model[_View]):
             new.log_terms[: len(old.log_terms)] == old.log_terms,
             compared(new.commit_index, old.commit_index),
             commits and new.role == "leader" and committed_term != (new.term,),
+            event is Local.RESTART and (before.unsaved, old.voted_for is None),
             step.after.view.has_applied_its_commits,
             frozenset((type(m), _agrees(m), _states_the_truth(m, new)) for m in step.sent),
             isinstance(event, Sent) and _conditions(old, event, new, step.sent),
@@ -166,6 +184,7 @@ class RaftModel(Model[_View]):
         roles = {n: v.state.role if v.state.term == last_term else "" for n, v in views.items()}
         logs = [(roles[n] == "leader", view.state.log_terms) for n, view in views.items()]
         found: list[Hashable] = [(last_term, *sorted(logs)), (last_term, *sorted(roles.values()))]
+        found += [(v.unsaved, v.state.voted_for) for v in views.values() if v.unsaved]
         leader = next((n for n in NODES if roles[n] == "leader"), None)
         if leader is None:
             for view in views.values():

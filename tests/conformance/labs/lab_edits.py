@@ -259,6 +259,14 @@ _BY_STAGE = {
                 "max(self.match_index[sender], m.match_index)": "m.match_index",
             },
         ),
+        "counts an old match, and sends a no-op at once": (
+            raft.MAJORITY_OF_COPIES,
+            {
+                WINS: "self.match_index = dict.fromkeys(self.peers, 0) | self.match_index; "
+                "self.on_command(None); self.on_heartbeat_timeout()",
+                "max(self.match_index[sender], m.match_index)": "m.match_index",
+            },
+        ),
         "commits its whole log after a batch of 16": (
             raft.CLAMP_COMMIT,
             {
@@ -459,6 +467,13 @@ SEARCHED_MISTAKES = {
             "(m.term, False)": "(m.term, False, self.term_at(min(prev - 1, len(self.log))))",
             BACKS_OFF: "1 + sum(e.term <= m.match_index for e in self.log[: max(0, old - 2)])",
             "if m.success:": "old = self.next_index[sender]\n        if m.success:",
+        },
+    ),
+    "saves its log only if the length changes": Mistake(
+        "crashes",
+        raft.VOTES_SURVIVE.cited,
+        {
+            "self.save()  # the entries": "if len(self.log) != len(self.disk['state'][2]): self.save()"
         },
     ),
     "trusts a match from before its candidacy": Mistake(
