@@ -1,6 +1,7 @@
 """Lists the modules of a checkout, and the names without an underscore that each one defines.
 
-To add a release to `imports.txt`, run this in the present clone:
+`imports.txt` has the releases up to 0.8.0. Add no later one: it would pin their inner names, and
+`surface.py` records the public ones. This command has made the list:
 
     python -m tests.released.imports CHECKOUT
 """
