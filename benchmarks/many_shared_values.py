@@ -36,10 +36,10 @@ def _whole(words: str, most: float, release: Path) -> list[Row]:
 
 
 def _boxes_within(seconds: float, checkout: Path) -> Run:
-    """The figures of the last search, without the time of any that were abandoned."""
+    """The figures of one search. With rounds, a release may abandon its boxes and begin again."""
     with tempfile.TemporaryDirectory() as folder:
         report = Path(folder, "report.json")
-        options = f"--workers 2 --max-time {seconds} --json {report}"
+        options = f"--no-rounds --workers 2 --max-time {seconds} --json {report}"
         measure(f"{UNFINISHED} {options}", checkout, status=3)
         found = json.loads(report.read_text(encoding="utf-8"))
     if not (found["boxes"] and found["distinct_states"]):

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import replace
 
 from ionian.model_check.explore.certify.checker.claim import Rejected
-from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.explore.common.certificate import TooLarge
+from ionian.model_check.explore.common.contract import NotCompilable, Options
 from ionian.model_check.explore.common.effort import BOX, SECOND, SideTask, Turns
 from ionian.model_check.explore.common.method import Method
 from ionian.model_check.explore.common.scope_lists import (
@@ -16,6 +18,7 @@ from ionian.model_check.explore.common.scope_lists import (
 )
 from ionian.model_check.explore.common.stages import Entry, Skipped
 from ionian.model_check.explore.prepare.stage import Prepared, evaluated
+from ionian.model_check.shared.process.time_limit import in_time
 from ionian.model_check.shared.running.history import unread_history
 from ionian.spec.language import Protocol
 
@@ -51,10 +54,13 @@ def why_no_rounds(prepared: Prepared, entry: Entry) -> Skipped | None:
     try:
         structure = applicability.structure_of(entry.protocol(), options)
         # A plan is then unlikely, and plain boxes that gave way in vain would begin again.
-        if 2 * len(structure.hidden) > len(structure.messages) and not prepared.options.rounds:
+        is_mostly_hidden = 2 * len(structure.hidden) > len(structure.messages)
+        # With chosen properties, the search may find a plan that leaves the others out.
+        if is_mostly_hidden and not prepared.options.rounds and options.properties is None:
             from ionian.model_check.explore.search.rounds.planning import plan_for  # noqa: PLC0415  # it loads Z3
 
-            plan_for(structure)
+            with suppress(TooLarge, NotCompilable):  # the search itself reports these
+                in_time(options.max_time, lambda: plan_for(structure))
     except Rejected as unmet:
         return Skipped(str(unmet), fallback.fix_for(unmet, prepared.protocol))
     return None
