@@ -473,7 +473,9 @@ SEARCHED_MISTAKES = {
         "crashes",
         raft.VOTES_SURVIVE.cited,
         {
-            "self.save()  # the entries": "if len(self.log) != len(self.disk['state'][2]): self.save()"
+            "self.save()  # the entries": (
+                "if len(self.log) != len(self.disk['state'][2]): self.save()"
+            )
         },
     ),
     "trusts a match from before its candidacy": Mistake(
