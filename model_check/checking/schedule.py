@@ -43,7 +43,6 @@ def run_schedule(
         for part in then:
             result = part(request, result)
     if unsaved:
-        warning = f"not checked, because the search was saved without them: {', '.join(unsaved)}"
-        result = replace(result, origin=Origin.of(whole), warnings=[*result.warnings, warning])
+        result = replace(result, origin=Origin.of(whole), unsaved=tuple(unsaved))
     rest = time.perf_counter() - began - result.total_seconds
     return replace(result, other_seconds=max(0.0, rest), guided_runs=None)

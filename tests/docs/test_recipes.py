@@ -29,7 +29,7 @@ OF_PAXOS = '''    @invariant
 
 '''
 LEMMA = '''    @lemma("elections")
-    def candidates_have_a_term(self) -> bool:
+    def only_followers_are_in_term_0(self) -> bool:
         """A candidate or a leader has left term 0.
 
         A node raises its term when it starts an election, and no step lowers a term.

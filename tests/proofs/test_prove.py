@@ -314,8 +314,8 @@ def test_what_a_proof_does_not_say_is_named_with_its_place(
         ("self.max_votes[a] is None", "20: unknown variable `max_votes`; did you mean `max_vote`?"),
         (
             "sorted(self.accepts) == a",
-            "20: a spec cannot call `sorted`; a set has no order; "
-            "use first(...), all(...) or any(...)",
+            "20: `sorted(self.accepts)` is not a form of `sorted` that a spec can use here; "
+            "write sorted(x.term for x in s)[k], or max(s, key=...)",
         ),
     ],
 )

@@ -7,7 +7,7 @@ from functools import partial
 
 import pytest
 
-from ionian import IonianError, Scope, check, prove
+from ionian import IonianError, Scope, assert_holds, check, prove
 from ionian.former.names.properties import ORIGINAL_PROPERTIES
 from ionian.model_check.bounded.bmc import bmc
 from ionian.model_check.explore.common.contract import Options, Save
@@ -102,8 +102,9 @@ def test_a_search_resumes_for_the_properties_with_which_it_was_saved(load_spec, 
     assert asked_of(resume)[PROPERTY_NAMES] == ["old"]
     result = check(new, save=resume, deadlock=False)
     assert (result.verdict, result.properties) == ("holds", ("type_invariant", "old"))
-    assert result.warnings[-1].endswith("saved without them: small, one")
-    assert ("small",) in [caveat.names for caveat in result.caveats]
+    assert ("small", "one") in [caveat.names for caveat in result.caveats]
+    with pytest.raises(AssertionError, match="small, one"):
+        assert_holds(new, save=resume, deadlock=False)
     with pytest.raises(IonianError, match="was saved without `small`"):
         check(new, save=resume, properties=("small",))
     changed = load_spec(COUNTER.replace(">=", "==") + MORE).Counter

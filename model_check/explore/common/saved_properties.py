@@ -10,15 +10,16 @@ from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.common.ir_copies import with_ir
 from ionian.model_check.explore.common.saved_options import PROPERTY_NAMES, asked_of
 from ionian.model_check.explore.common.spec_digest import original_ir, without_properties
+from ionian.model_check.shared.words.caveats import Caveat, naming
 from ionian.spec.language import IonianError, Protocol
+from ionian.spec.language.errors import is_shipped
 from ionian.spec.language.introspection.parse_record import reading_of
 
 
 def property_names(protocol: Protocol) -> list[str]:
     """What a new folder records: the properties before any stage has removed some."""
-    names = {
-        claim.name for claim in (*reading_of(type(protocol)).ir.properties, *protocol.ir.properties)
-    }
+    claims = (*reading_of(type(protocol)).ir.properties, *protocol.ir.properties)
+    names = {claim.name for claim in claims}
     return sorted(names.difference(getattr(protocol, "__unsaved__", ())))
 
 
@@ -31,10 +32,19 @@ def unsaved_properties(protocol: Protocol, options: Options) -> list[str]:
     for name in (*(options.properties or ()), *options.constraints):
         if name in names:
             raise IonianError(
-                f"{options.save.folder} was saved without `{name}`; "
-                "start again with --save and another folder"
+                f"{options.save.folder} was saved without `{name}`; start a new search to check it"
             )
     return names
+
+
+def unsaved_caveats(protocol: Protocol, names: tuple[str, ...]) -> tuple[Caveat, ...]:
+    """An upgrade of Ionian must not fail `assert_holds`, but a user's unchecked property must."""
+    claims = (claim for claim in protocol.ir.properties if claim.name in names)
+    is_own = not all(is_shipped(claim.place.file) for claim in claims)
+    what = "not checked, because the search was saved without them"
+    return naming(
+        "skipped", what, names, "start a new search", "fails_assertion" if is_own else "note"
+    )
 
 
 def with_saved_properties(protocol: Protocol, options: Options) -> Protocol:

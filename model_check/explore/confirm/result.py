@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from typing import Any
 
 from ionian.model_check.explore.common.contract import Outcome
+from ionian.model_check.explore.common.saved_properties import unsaved_caveats
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.common.stages import Cause
 from ionian.model_check.shared.running.evaluation import DEADLOCK
@@ -100,6 +101,8 @@ class Result(EngineResult, Outcome, Shown):
     """The rest of the time on the check's clock: for analyses, audits, witnesses and evidence."""
     unused_reductions: tuple[str, ...] = ()
     """For a search that was stopped: the options that would have made it smaller."""
+    unsaved: tuple[str, ...] = field(default=(), kw_only=True)
+    """The properties that a resumed search has left out, because it was saved without them."""
 
     def grounds(self) -> Grounds:
         """What the search did, for the gate."""
@@ -342,7 +345,8 @@ def extent(result: Result) -> Iterator[Caveat]:
 
 def unchecked(result: Result, protocol: Protocol) -> Iterator[Caveat]:
     """The rules and the kinds of properties that a `check` says nothing about."""
-    yield from unasked(protocol.ir, result.properties)
+    yield from unasked(protocol.ir, (*result.properties, *result.unsaved))
+    yield from unsaved_caveats(protocol, result.unsaved)
     skipped = unevaluated_updates(protocol.ir, result.ignored)
     lines = dict.fromkeys(shown_place(place.file, place.line) for place in skipped)
     what = "not evaluated, so an error there is not found"

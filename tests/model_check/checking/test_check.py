@@ -420,7 +420,8 @@ def test_assert_holds_passes_or_prints_the_counterexample():
 def test_a_verdict_names_what_the_scope_made_impossible():
     """With one level, nothing can rise."""
     small = check(Rising(Scope(level=1)), engine="interpreter")
-    assert text_of(small).partition("HOLDS")[2].splitlines()[1:3] == [
+    below = text_of(small).partition("HOLDS")[2].splitlines()
+    assert [line for line in below if line.startswith("never ")] == [
         "never possible in this scope: rise (raise --levels)",
         "never reached: at_the_top (raise --levels)",
     ]

@@ -15,6 +15,8 @@ from ionian.cli.main import run
 from ionian.cli.shared.search_options import settings_of
 from ionian.model_check.checking.refine import refine
 from ionian.model_check.explore.common.contract import Options, Outcome
+from ionian.model_check.explore.common.ir_copies import with_ir
+from ionian.model_check.explore.common.spec_digest import original_ir
 from ionian.model_check.explore.native.compiling.compiler import Entry
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT, same_but
 from ionian.model_check.explore.prepare.reduction import messages as eager
@@ -100,7 +102,7 @@ def test_messages_are_sets_that_only_grow_and_are_only_received() -> None:
     """
     wanted = Options(eager=True)
     assert message_sets(Raft(SMALL), wanted) == MESSAGES
-    assert message_sets(Paxos(Paxos.default_scope), wanted) == {"prepares"}
+    assert message_sets(with_ir(Paxos(), original_ir(Paxos)), wanted) == {"prepares"}
     assert message_sets(MultiPaxos(MultiPaxos.default_scope), wanted) == {"prepares"}
     assert message_sets(Consensus(Scope(value=2)), wanted) == set()
     assert message_sets(Raft(SMALL), Options()) == set()
