@@ -15,7 +15,11 @@ from typing import TypeVar
 
 from ionian.model_check.shared.words.wording import listed
 from ionian.model_check.symbolic.code.allowed_classes import is_python
-from ionian.model_check.symbolic.code.assignments import declared_type, position_of_field
+from ionian.model_check.symbolic.code.assignments import (
+    declared_type,
+    place_of_field,
+    position_of_field,
+)
 from ionian.model_check.symbolic.shapes.inference import NoShape, guessed_shape, shape_of_field
 from ionian.model_check.symbolic.shapes.kinds import CONSTANT
 from ionian.model_check.symbolic.values.run import running
@@ -58,8 +62,10 @@ def load_view(
         _take_inner_names(view, written, inner)
         _check_classes(written, [each.name for each in view.all])
         matches = [_Match(view, each, written, short_path(str(file))) for each in view.all]
-        if any(each.missing for each in matches):
-            raise _lines_to_write(matches, short_path(str(file)))
+        if unfit := [each for each in matches if each.missing]:
+            lines = _lines_to_write(matches, short_path(str(file)))
+            lines.code_line = unfit[0].place_of_the_change()
+            raise lines
         view.drafts = {label: text for each in matches for label, text in each.builder_drafts()}
     except Undecided as problem:
         view.problem = problem
@@ -335,6 +341,11 @@ class _Match:
             label = f"{type(owner).__name__}.{name}"
             head = f"# If other fields determine {label}, append this to {self._file}."
             yield label, f"{head}\n{as_python([self.drafter([]).builder(path)])}"
+
+    def place_of_the_change(self) -> str:
+        """The line of the first new field, or else of the class."""
+        owner, name = slot_at(self._sample, self.new[0] if self.new else "")
+        return place_of_field(type(owner), name)
 
     def is_lost(self, name: str) -> bool:
         """Whether callers can no longer read a public field under its name."""
