@@ -21,5 +21,6 @@ These repeat a whole proof, so each is started alone:
 - `code_hints.py`: the hints for the proofs of the code.
 - `second_solver.py`: cvc5's answers, in proofs/trusted-base.md.
 
-`trusted_clauses.py` is started alone too, because it declares that someone has reviewed an edit.
+`trusted_clauses.py` and `shipped_code.py` are started alone too, because they declare that someone
+has reviewed an edit.
 """

@@ -102,7 +102,7 @@ REFUSALS = [
     ),
     (
         ["check", "paxos", "--property", "beauty"],
-        ["property `beauty` is unknown; there is type_invariant, agreement"],
+        ["property `beauty` is unknown; there is type_invariant, ", " agreement, "],
     ),
     (["check", "paxos", "--constraint", "few"], ["constraint `few` is unknown"]),
     (["check", "paxos", "--engine", "steam"], ["'steam' is not one of"]),

@@ -283,7 +283,7 @@ def test_guards_in_init(load_spec, guard: str, verdict: str, depth: int) -> None
 def test_options_that_do_not_fit_are_refused() -> None:
     with pytest.raises(IonianError, match="depth"):
         bmc(Consensus(Scope(value=2)), -1)
-    with pytest.raises(SpecError, match="there is type_invariant, agreement"):
+    with pytest.raises(SpecError, match=r"there is type_invariant, .*agreement"):
         bmc(Consensus(Scope(value=2)), 1, properties=("no such property",))
 
 
