@@ -39,7 +39,10 @@ def assert_holds(
     protocol = searchable(spec, scope)
     result = check(protocol, **{"prover": prover, **options})
     result = replace(result, asked_scope=None if isinstance(spec, type) else scope)
-    failing = (caveat for caveat in result.caveats if caveat.effect == "fails_assertion")
+    failing = [caveat for caveat in result.caveats if caveat.effect == "fails_assertion"]
+    for caveat in failing:
+        if result and caveat.names == result.unsaved:
+            raise AssertionError(str(caveat))
     missed = [name for caveat in failing for name in caveat.names if name not in unreached]
     if missed and result.rounds and options.get("rounds") is None:
         # Only a search without rounds can show that they are out of reach.
