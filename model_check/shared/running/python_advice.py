@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 from ionian.model_check.shared.running.trace import scope_option
-from ionian.spec.language import IonianError, Protocol
+from ionian.spec.language import IonianError, Protocol, Scope
 
 _FLAGS = ("symmetry", "eager", "cover", "boxes", "diagrams", "certify", "deadlock", "walks")
 _KEYWORDS = ("max_depth", "max_memory", "max_time", "workers", "unfair", "save")
@@ -31,8 +31,8 @@ _COMMAND = r"\bionian [a-z][^`;)\n]*"
 
 
 def in_python(advice: str, protocol: Protocol) -> str:
-    """`add --no-eager --terms 1` becomes `add eager=False Scope(term=1)`. Whole commands stay."""
-    names = (*type(protocol).scope_names(), *protocol.scope.sizes)
+    """`--no-eager` becomes `eager=False`, and sizes become a `Scope`. Whole commands stay."""
+    names = (*type(protocol).scope_names(), *protocol.scope.sizes, *dict(protocol.ir.switches))
     sizes = {scope_option(name, protocol): name for name in names}
     arguments = {option: f"the scope's `{name}`" for option, name in sizes.items()} | _ARGUMENTS
     option = "|".join(sorted(arguments, key=len, reverse=True))
@@ -40,7 +40,9 @@ def in_python(advice: str, protocol: Protocol) -> str:
     def rewritten(found: re.Match[str]) -> str:
         given = re.findall(r"(\S+) (\d+)", found["sizes"] or "")
         if given and all(option in sizes for option, _ in given):
-            return f"Scope({', '.join(f'{sizes[option]}={size}' for option, size in given)})"
+            # Unlike a command, a Scope takes no missing size from the default one.
+            whole = {**protocol.scope.sizes, **{sizes[option]: int(size) for option, size in given}}
+            return repr(Scope(**whole))
         return arguments.get(found[0], found[0])
 
     size = r"--[\w-]+ \d+"

@@ -97,7 +97,8 @@ def test_an_error_advises_arguments():
 @pytest.mark.parametrize(
     ("advice", "expected"),
     [
-        ("add --no-eager --index 1 --terms 1", "add eager=False Scope(index=1, term=1)"),
+        ("add --no-eager", "add eager=False"),
+        ("try --index 1 --terms 1", "try Scope(index=1, node=3, term=1, value=1)"),
         ("raise --nodes or --max-time", "raise the scope's `node` or `max_time`"),
         ("use --engine interpreter", 'use engine="interpreter"'),
         ("run ionian check raft --nodes 3", "run ionian check raft --nodes 3"),
@@ -106,6 +107,11 @@ def test_an_error_advises_arguments():
 )
 def test_options_become_arguments(advice, expected):
     assert python_advice.in_python(advice, Raft()) == expected
+
+
+def test_an_advised_switch_is_part_of_a_scope_that_works():
+    scope = eval(python_advice.in_python("--members 1 --reads 1", DeployedRaft()))
+    assert DeployedRaft(scope).scope.sizes["members"] == 1
 
 
 def test_each_advised_argument_exists():
