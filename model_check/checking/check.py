@@ -94,7 +94,7 @@ def check(
       that, also with `save` and `on`.
     - With `symmetry`, a large search over boxes goes round by round if the spec allows that.
       `rounds` turns this on or off for any scope.
-    - A separate checker certifies the verdict of these searches, unless `certify=False`.
+    - A second pass certifies the verdict of these searches, unless `certify=False`.
     - A `prover` may prove properties that would otherwise disable a reduction. `assert_holds` and
       the command pass one.
 

@@ -98,7 +98,7 @@ search_options = together(
     click.option(
         "--certify/--no-certify",
         default=True,
-        help="Verify a search that drops messages with a separate checker (default: on).",
+        help="Verify a search that drops messages in a second pass (default: on).",
     ),
     workers_option,
     click.option(
