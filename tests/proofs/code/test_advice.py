@@ -222,6 +222,11 @@ _LOG = "        self.log = Log("
 _DRIFTS = "1.0 + config.lease_ticks * config.max_drift < clock()"
 IN_CORES = [
     InCore(
+        "set a frozen object's field", "acceptor, Prepare", "paxos.acceptor",
+        "self.state = AcceptorState(m.ballot, vote)",
+        "object.__setattr__(self.state, 'max_bal', m.ballot)", "$", nodes=1,
+    ),
+    InCore(
         "let this refusal depend only on the Config", "proposer, has_ready", "paxos.proposer",
         "        self._wait = 0",
         "$\n        if config.id not in config.proposers and not random(9): raise UsageError('no')",
