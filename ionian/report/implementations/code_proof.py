@@ -225,9 +225,9 @@ def _print_counterexample(out: Console, proof: CodeProof, outcome: Outcome, full
         put(out, "This Python code reproduces the call:", 0, style="bold")
         for line in python:
             out.print(line, soft_wrap=True)
-        out.print()
     else:
-        _print_labelled(out, "Python", f"that reproduces the call: {_CUT}")
+        put(out, f"This Python code reproduces the call: {_CUT}", 0, style="bold")
+    out.print()
     if not full and len(_story_as_text(proof, outcome, out.width).splitlines()) > _SCREEN:
         # The values that the claim reads take the most room, and mostly repeat the two states.
         lines = [(label, _CUT if label == "fields" else text) for label, text in example.lines]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import io
 import os
 import re
 import subprocess
@@ -25,6 +26,8 @@ from ionian.proofs.code.real_runs import paxos, pre_states, raft
 from ionian.proofs.code.real_runs.constants import Constants, Mismatch
 from ionian.proofs.code.real_runs.record import EndOfRun, Record
 from ionian.report.assertions.code_proof_result import CodeProofResult
+from ionian.report.implementations.code_proof import print_code_proof
+from ionian.report.shared.printing import console
 from tests.proofs.code.editing import Edit, edited
 from tests.proofs.code.restructured import REFACTORS, ROOT, Restructured
 from tests.proofs.code.test_renames import CLASSES, MODULES, OTHERS, rename
@@ -247,7 +250,8 @@ class TestTheVerdict:
         result = CodeProofResult(prove_code("paxos"))
         assert result.verdict == "proved"
         assert result.to_json()["real_runs"]["runs"] == 4
-        assert "4 real runs" in str(result)
+        print_code_proof(console(text := io.StringIO()), result.proof, stats=True)
+        assert "4 real runs" in text.getvalue()
 
     @pytest.mark.parametrize(
         ("edit", "who"), [(ONE_PROMISE, "code"), (in_a_ballot("self.late = 1"), "proof")]

@@ -217,6 +217,6 @@ def test_a_step_of_a_variant_invents_no_command(command, verdict, tmp_path):
 def test_a_variant_among_the_shipped_specs_cannot_change_the_history(tmp_path, monkeypatch):
     action = "@action\ndef trust(self, n: Node) -> None:\n    self.read_is_behind[n] = False\n"
     spec = variant_for("raft", write_variant(tmp_path, "", action)).proved.ir
-    monkeypatch.setattr(basis, "is_shipped", lambda _: True)
+    monkeypatch.setattr(variant_limits, "is_shipped", lambda _: True)
     with pytest.raises(SpecError, match="only the shipped methods"):
         variant_limits.check_variant(spec)
