@@ -228,10 +228,12 @@ def _print_counterexample(out: Console, proof: CodeProof, outcome: Outcome, full
     else:
         put(out, f"This Python code reproduces the call: {_CUT}", 0, style="bold")
     out.print()
-    if not full and len(_story_as_text(proof, outcome, out.width).splitlines()) > _SCREEN:
-        # The values that the claim reads take the most room, and mostly repeat the two states.
-        lines = [(label, _CUT if label == "fields" else text) for label, text in example.lines]
-        outcome = replace(outcome, counterexample=replace(example, lines=lines))
+    # The values that the claim reads take the most room, and mostly repeat the two states.
+    shorter = [(label, _CUT if label == "fields" else text) for label, text in example.lines]
+    shortest = [(label, text) for label, text in shorter if label != "steps"]
+    for lines in () if full else (shorter, shortest):
+        if len(_story_as_text(proof, outcome, out.width).splitlines()) > _SCREEN:
+            outcome = replace(outcome, counterexample=replace(example, lines=lines))
     _print_story(out, proof, outcome, full)
 
 
