@@ -21,6 +21,7 @@ from hypothesis import settings
 
 from ionian.model_check.explore.search.walks import time_share
 from ionian.model_check.shared.loading import spec_modules
+from ionian.model_check.shared.process import progress
 from ionian.platforms import forks, shell
 from tests import needs
 from tests.parts import PARTS, is_left_to_second_tier, part_of
@@ -55,6 +56,9 @@ forks._unlisted_threads = lambda: _unlisted_threads() - _of_xdist
 
 # Tests pin counterexamples, which must not depend on the load. Those of the walks turn them on.
 time_share.FIRST_TURN = math.inf
+
+# Nor must a check's output. The tests of the notice about a long check turn it on.
+progress.LONG = math.inf
 
 # No test may take an answer from another one, or leave a mutant's answer in the user's cache.
 os.environ["IONIAN_OBLIGATION_CACHE"] = "off"

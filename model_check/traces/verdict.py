@@ -16,8 +16,9 @@ from ionian.model_check.traces.monitor.rules import MonitorReport
 
 Verdict: TypeAlias = Literal["valid", "invalid", "undecided"]
 
-CLIENTS_SIDE = "whether clients are served, and what they read"
-CLIENTS_NOT_CHECKED = Caveat("skipped", f"Not checked: {CLIENTS_SIDE}", fix="ionian linearize")
+CLIENTS_NOT_CHECKED = Caveat(
+    "skipped", "not covered: whether clients are served, and what they read", fix="ionian linearize"
+)
 NOT_ALL_TRIED = Caveat(
     "assumed",
     "Not all combinations of explanations for earlier lines were tried: "

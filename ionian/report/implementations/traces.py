@@ -15,7 +15,7 @@ from rich.console import Console
 from rich.text import Text
 
 from ionian.model_check.shared.inputs.file import cut_off_caveat
-from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat
+from ionian.model_check.shared.words.caveats import Caveat
 from ionian.model_check.shared.words.printable import as_json
 from ionian.model_check.shared.words.wording import counted, duration
 from ionian.model_check.traces.monitor.rules import MonitorReport
@@ -23,7 +23,6 @@ from ionian.model_check.traces.raft_rules import NAMED, OFTEN
 from ionian.model_check.traces.reasons import guard_text
 from ionian.model_check.traces.verdict import (
     CLIENTS_NOT_CHECKED,
-    CLIENTS_SIDE,
     NOT_ALL_TRIED,
     NOT_SEEN,
     InvalidLine,
@@ -140,7 +139,7 @@ def _numbers(lines: Sequence[InvalidLine]) -> str:
 
 def print_not_covered(out: Console) -> None:
     """Print what valid traces do not show, and how to check it."""
-    put(out, f"{NOT_COVERED}: {CLIENTS_SIDE}", 0)
+    put(out, str(CLIENTS_NOT_CHECKED), 0)
     put(out, f"next: {CLIENTS_NOT_CHECKED.fix} HISTORY, with a history of the clients", 0)
 
 

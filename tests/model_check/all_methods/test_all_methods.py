@@ -37,8 +37,8 @@ def assert_all_agree(seeds, folder):
 
 
 def test_the_fixed_seeds(tmp_path, monkeypatch):
-    # `induct` searches in CPython until the process grows, which a worker of pytest hardly does.
-    monkeypatch.setattr("ionian.model_check.bounded.induction._SMALL", -(1 << 20))
+    # These specs are so small that `induct` would never use its compiled search.
+    monkeypatch.setattr("ionian.model_check.bounded.induction.SECONDS_IN_CPYTHON", 1e-9)
     assert_all_agree(itertools.chain(*FIXED_SEEDS.values()), tmp_path)
 
 

@@ -237,7 +237,10 @@ def test_valid_traces_say_what_was_not_checked(
     verdict, monitor, open_question, following = capsys.readouterr().out.splitlines()
     assert monitor == "monitor: safe with 1 leader, up to commit index 1"
     assert verdict.startswith(f"VALID  {tmp_path / 'trace.ndjson'}: 13 events match the spec")
-    assert open_question == "not covered: whether clients are served, and what they read"
+    assert (
+        open_question
+        == "not covered: whether clients are served, and what they read (ionian linearize)"
+    )
     assert following.startswith("next: ionian linearize ")
 
 
