@@ -15,8 +15,6 @@ from unittest.mock import patch
 
 from ionian.conformance.labs.solution import Solution
 from ionian.impl.paxos import Accepted, Ballot, Config, Learner
-from ionian.model_check.symbolic.code.attributes import Trusted
-from ionian.model_check.symbolic.values.signals import Undecided
 
 FORMS = (
     "a dict from a Ballot to a tuple (value, set of senders), or a dict or a defaultdict(set) "
@@ -99,7 +97,11 @@ class _Senders:
     def _refuse(self, *_: object) -> Any:
         _demand(False)
 
-    __len__ = __iter__ = __eq__ = __hash__ = _refuse
+    def __eq__(self, other: object) -> Any:
+        """The proof takes this method only under its own name."""
+        _demand(False)
+
+    __len__ = __iter__ = __hash__ = _refuse
     keys = values = items = pop = popitem = copy = update = _refuse
 
 
@@ -108,12 +110,10 @@ class _DefaultSenders(_Senders):
         return self.setdefault(key, set())
 
 
-class _Demand(Trusted):
-    """An ordinary error would refute the student's code, which may be right."""
-
-    def __call__(self, is_modelled: bool) -> None:
-        if not is_modelled:
-            raise Undecided("if `votes` holds sets, the proof can use only the entry for `m`")
+class _OtherUse(BaseException):
+    """The proof leaves a path with this open. An Exception would refute code that may be right."""
 
 
-_demand = _Demand()
+def _demand(is_modelled: bool) -> None:
+    if not is_modelled:
+        raise _OtherUse

@@ -3,11 +3,14 @@
 from __future__ import annotations
 
 import ast
+from collections.abc import Iterable
 from dataclasses import replace
+from types import ModuleType
 
 from rich.console import Console
 
 from ionian.conformance.code_proofs import prove_code
+from ionian.conformance.labs import paxos_roles, paxos_votes
 from ionian.conformance.labs.grading import Grade
 from ionian.conformance.labs.paxos_roles import added_fields_of, has_added_fields
 from ionian.conformance.labs.paxos_votes import FORMS, votes_translated
@@ -20,6 +23,7 @@ from ionian.model_check.symbolic.proving.results import CodeProof, Counterexampl
 from ionian.page_paths import with_paths
 from ionian.report.implementations.code_proof import bars, count_of
 from ionian.report.shared.printing import console, print_next, print_verdict, put
+from ionian.spec.language.errors import shown_place
 
 _MAX_DOUBTS = 3
 _SIMPLER = "use simpler Python: no prints, no libraries, and only the skeleton's fields"
@@ -78,6 +82,10 @@ def _prove_and_report(out: Console, solution: Solution, seed: int) -> Grade:
     doubts = _of_added_fields(solution, proof)
     if proof.refuted and proof.refuted.counterexample and not doubts:
         return _refuted(out, f"{solution.name}: {proof.refuted.name}", proof.refuted.counterexample)
+    if _is_in(paxos_votes, proof.doubts):
+        reason = "if `votes` holds sets, the proof can use only the entry for `m`"
+        place = place_of_function(solution.module.Learner.on_accepted)
+        doubts = [Doubt(reason, "count only the votes in `m.ballot`", place)]
     doubts = doubts or [replace(each, advice=_advice_for(each, proof)) for each in proof.doubts]
     return _inconclusive(out, solution, doubts or [Doubt(proof.objection, _SIMPLER)])
 
@@ -86,12 +94,22 @@ def _is_only_for_any_size(doubt: Doubt) -> bool:
     return doubt.needs_a_size or "--nodes" in doubt.advice
 
 
+def _is_in(module: ModuleType, doubts: Iterable[Doubt]) -> bool:
+    """The adapters store a student's fields, so a doubt about one has an adapter's line."""
+    file = shown_place(str(module.__file__), 0).removesuffix("0")
+    return any(doubt.place.startswith(file) for doubt in doubts)
+
+
 def _of_added_fields(solution: Solution, proof: CodeProof) -> list[Doubt]:
     """The added fields that a role with a failed claim reads.
 
     No invariant relates them to the other fields, so the claim may fail in an impossible state.
     """
-    failed = [each for each in proof.outcomes if each.counterexample or each.failed_claim]
+    failed = [
+        each
+        for each in proof.outcomes
+        if each.counterexample or each.failed_claim or _is_in(paxos_roles, each.doubts)
+    ]
     roles = [each.name.partition(",")[0].title() for each in failed]
     added = [name for role in roles for name in added_fields_of(role)]
     reason = "the proof does not know the meaning of the fields that you have added"

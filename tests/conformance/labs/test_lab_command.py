@@ -219,7 +219,7 @@ def test_the_proof_is_about_the_students_code_and_leaves_ionians_alone(grade):
         ("tallies only the senders", 0, "for any number of nodes"),
         ("sorts in place, and tallies by proposals", 0, "for any number of nodes"),
         ("loops", 0, "cannot take this code.* for 1 to 5 nodes"),
-        ("keeps the best vote", 3, "fields that you have added"),
+        ("keeps the best vote", 3, r"my_paxos.py:\d+: .* fields that you have\s+added"),
     ],
 )
 def test_the_proof_of_another_style(style, status, words, grade):
