@@ -82,9 +82,8 @@ CASES = {
     ),
     "a read that changes a class": (
         "start", 1, "_terms may hold a value outside its shape",
-        edit("storage", "return Entries(first,",
-             "terms, self._terms = self._terms, tuple(self._terms)\n"
-             "        return Entries(first, terms[low:high], self._commands[low:high])\n        $"),
+        edit("storage", "position = index - self._first",
+             "if index < 0: self._terms = tuple(self._terms)\n        $"),
     ),
     "a storage that limits a read": (
         "start", 1, "returns what it holds",
