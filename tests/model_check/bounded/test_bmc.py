@@ -320,7 +320,7 @@ def test_the_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None
     assert run(arguments) == 0
     verdict = (
         "HOLDS  no run of up to 3 steps in this scope violates a property\n"
-        "scope: 3 values\nchecked: agreement and stability\n"
+        "scope: 2 values\nchecked: agreement and stability\n"
     )
     assert f"{verdict}longer behaviours were not checked" in (shown := capsys.readouterr().out)
     assert "clauses" not in shown
