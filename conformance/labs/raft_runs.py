@@ -174,6 +174,12 @@ class RaftLabCluster(LabCluster, OwnRaftCluster):
             self.reboot(voter)
             for peer in peers:
                 self._repeat_all(peer, n)
+        # After a crash, it is a follower, which must ignore even the votes of all others.
+        self._campaign(n)
+        self._exchange(n, peers, are_heard=False)
+        self.reboot(n)
+        for peer in peers:
+            self._repeat_all(peer, n)
 
     def _stale_tail(self) -> None:
         """A request with a high commit index ends before the entries that a follower must lose.

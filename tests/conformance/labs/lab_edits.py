@@ -365,6 +365,10 @@ _BY_STAGE = {
             {"self.save()  # the entries": ""},
         ),
         "does not save its own entries": (raft.VOTES_SURVIVE, {APPENDS: f"return {APPENDS}"}),
+        "counts votes as a follower": (
+            raft.MAJORITY_OF_VOTES,
+            {'self.role == "candidate"': 'self.role != "leader"'},
+        ),
         "restores its role": (
             raft_rules.STARTS_AS_FOLLOWER,
             {"self.voted_for, self.log": "self.voted_for, self.role, self.log"},
