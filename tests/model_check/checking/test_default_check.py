@@ -45,14 +45,14 @@ def test_one_verdict_names_the_scopes_and_the_rules(ionian_check):
     assert "of 2 scopes together, these scopes test all 2 rules" in report
     assert "scope: 2 nodes scope: 4 nodes" in report
     assert "not shown" not in report
-    assert report.endswith("--thorough (3 scopes; about 20 s on two cores)")
+    assert "--thorough (3 scopes; about 20 s on two cores) next: ionian prove " in report
     assert [each["scope"] for each in found["further_scopes"]] == [{"node": 4}]
     assert found["untested_in_all_scopes"] == []
 
 
 def test_the_time_of_an_inherited_list_is_that_of_its_author(ionian_check):
     report = ionian_check(f"{SPEC}\nclass Variant(Room): pass\n", name="Variant")[1]
-    assert report.endswith("(3 scopes; about 20 s on two cores for Room itself)")
+    assert "(3 scopes; about 20 s on two cores for Room itself) next: " in report
 
 
 def test_the_existing_keys_describe_the_default_scope(ionian_check):

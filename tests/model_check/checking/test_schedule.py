@@ -177,7 +177,7 @@ def test_a_graph_without_room_for_runs_keeps_the_verdict(watched, monkeypatch):
 
 @pytest.mark.slow
 def test_a_run_to_a_witness_exposes_a_violation_that_the_boxes_miss(load_spec, monkeypatch):
-    monkeypatch.setattr(Invariants, "suspect_in", none)
+    monkeypatch.setattr(Invariants, "violation_in", none)
     monkeypatch.setattr("ionian.model_check.explore.prepare.stage.is_affordable", none)
     protocol = load_spec(election("len(self.wins) == 0") + WITNESSES).Election()
     with pytest.raises(AuditError, match="the boxes miss a violation of `safe`"):

@@ -166,8 +166,9 @@ def _with_global_numbers(sweep: Sweep, is_listed: _Flags) -> tuple[Rows, _Flags]
         earlier = np.searchsorted(by_value, batch.values << 32 | starts[tasks]) - low
         tasks, low, earlier = (each.repeat(batch.counts) for each in (tasks, low, earlier))
         covers = links[:, Link.COVER]
-        old = by_value.take(low + covers, mode="clip") & 0xFFFFFFFF
-        links[:, Link.COVER] = np.where(covers < earlier, old, starts[tasks] + covers - earlier)
+        numbers, is_earlier = starts[tasks] + covers - earlier, covers < earlier
+        numbers[is_earlier] = by_value[(low + covers)[is_earlier]] & 0xFFFFFFFF
+        links[:, Link.COVER] = numbers
         sources, parents = links[:, Link.SOURCE], links[:, Link.PARENT]
         links[:, Link.PARENT] = np.where(sources < 0, -1, starts[sources] + parents)
         parts.append(links)
