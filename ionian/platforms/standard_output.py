@@ -102,6 +102,13 @@ def streams_may_change() -> Iterator[None]:
             standard.guard()
 
 
+def disconnect_streams() -> None:
+    """Give this process an empty input, and discard all its output."""
+    nowhere = os.open(os.devnull, os.O_RDWR)
+    for descriptor in (0, 1, 2):
+        os.dup2(nowhere, descriptor)
+
+
 def _takes_text(stream: Any) -> bool:
     """False for None, and for a stream that is closed, detached or binary."""
     try:

@@ -94,7 +94,7 @@ def test_a_class_of_the_tests_own_module_is_proved():
     result = assert_proved(LockProof)
     assert result
     assert (result.verdict, result.open, repr(result)) == ("proved", [], "<LockProof: proved>")
-    assert result.to_json()["cross_check"]["states"] > 0
+    assert any(each["states"] for each in result.to_json()["cross_check"]["searched"])
     assert "PROVED  the properties hold for any number of clients\n" in str(result)
     assert result.to_json()["verdict"] == "proved"
 

@@ -20,6 +20,7 @@ from ionian.conformance.labs.solution import Solution
 from ionian.conformance.labs.stages import Stage, stages_of
 from ionian.model_check.shared.process.children import Child, start_method
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
+from ionian.platforms.standard_output import disconnect_streams
 from ionian.report.labs.grade import Request, graded
 from ionian.report.shared.printing import console
 from ionian.spec.language.errors import IonianError
@@ -162,9 +163,7 @@ class _Grading:
 def _work(file: Path, lab: str, seed: int, folder: str, pipe: Connection) -> None:
     """Send a result for each stage, or the error of a handler that cannot be stopped."""
     os.chdir(folder)
-    nowhere = os.open(os.devnull, os.O_RDWR)
-    for stream in (0, 1, 2):
-        os.dup2(nowhere, stream)
+    disconnect_streams()
 
     def as_at_home(text: object) -> str:
         for prefix in (f"{file.parent}{os.sep}", f"{file.parent.as_posix()}/"):

@@ -87,7 +87,7 @@ SCOPE = Scope(
     assumptions=(
         Limit(
             "the caller meets requirements 1 to 3 and 6, and writes a state atomically",
-            "[The caller's contract](../reference/paxos-core.md#the-callers-contract) lists the "
+            "[The caller's contract](../../impl/paxos/__init__.py) lists the "
             "requirements. `PaxosHost` is tested, not proved.",
         ),
         Limit(

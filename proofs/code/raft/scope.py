@@ -103,7 +103,7 @@ SCOPE = Scope(
     assumptions=(
         Limit(
             "requirements 1 to 7, 10 and 11 of the contract; a storage like MemoryStorage",
-            "[The caller's contract](../reference/raft-core.md#the-callers-contract) lists the "
+            "[The caller's contract](../../impl/raft/__init__.py) lists the "
             "requirements. `StorageContract` tests a storage.",
         ),
         Limit(

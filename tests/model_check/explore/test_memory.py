@@ -46,7 +46,7 @@ from ionian.model_check.checking.check import check
 from ionian.spec.language import Scope
 from ionian.spec.paxos import Paxos
 found = check(Paxos(Scope(acceptor=3, ballot=4, value=2)), engine="{engine}", workers={workers}, \
-max_memory={limit})
+max_memory={limit}, diagrams=False)
 new = sum(c.new for c in found.coverage.values())
 print(json.dumps({{"most": most(), "memory": found.memory, "stopped": found.stopped, \
 "states": found.distinct_states, "new": new}}))

@@ -164,9 +164,9 @@ def wrong_translation(monkeypatch):
     monkeypatch.setattr(formulas, "_only_filters", lambda made, binder: True)
 
 
-def shown(printer, result):
+def shown(printer, result, **options):
     text = io.StringIO()
-    printer(console(text), result)
+    printer(console(text), result, **options)
     return " ".join(text.getvalue().split())
 
 
@@ -194,7 +194,8 @@ def test_a_true_claim_is_proved_and_says_what_cpython_searched(load, prove, case
     assert found.verdict == "proved"
     searched = found.to_json()["cross_check"]["searched"]
     assert {each["scope"]["node"] for each in searched} == {1, 2, 3, 4, 5}
-    assert f"{found.cross_check.states} states of 6 small scopes" in shown(print_proof, found)
+    report = shown(print_proof, found, stats=True)
+    assert f"{found.cross_check.states} states of 6 small scopes" in report
 
 
 def test_cpython_also_refutes_one_lemma_and_a_suggestion(load, prove, wrong_translation):

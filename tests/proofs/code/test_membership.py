@@ -46,9 +46,12 @@ def test_the_default_has_each_call_once_and_must_reach_all_code():
 def test_the_verdict_names_the_number_of_ids():
     proof = prove_calls("raft", "interface", "batches", nodes=DEFAULT_NODES)
     text = " ".join(str(CodeProofResult(proof)).split())
-    assert "for any number of ids with membership changes and leases" in text
+    assert "for any number of ids checked: " in text
+    assert "with membership changes and leases" in text
     proof.subject = replace(subject_of("raft", 4, True), obligations=proof.subject.obligations)
-    assert "durable-raft, for 4 ids\nwith membership changes" in str(CodeProofResult(proof))
+    text = str(CodeProofResult(proof))
+    assert "durable-raft, for 4 ids\nchecked: " in text
+    assert "\n  with membership changes" in text
 
 
 @pytest.mark.long
