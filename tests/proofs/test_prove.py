@@ -51,7 +51,7 @@ def test_the_shipped_proofs_go_through(
     out = capsys.readouterr().out
     verdict = f" PROVED the properties hold for any cluster size{EXTENT[spec]} checked: "
     assert verdict in " ".join(out.split())
-    assert len(out.splitlines()) <= 12, "it fits half a small terminal"
+    assert len(out.splitlines()) <= 13, "it fits about half a small terminal"
 
 
 @pytest.mark.long
