@@ -44,7 +44,8 @@ from ionian.model_check.symbolic.values.choices import (
     truth,
     type_of,
 )
-from ionian.model_check.symbolic.values.lists import Outbox, length
+from ionian.model_check.symbolic.values.lists import length
+from ionian.model_check.symbolic.values.outboxes import Outbox
 from ionian.model_check.symbolic.values.run import Fact, now
 from ionian.model_check.symbolic.values.signals import Claim, Unanswered, Violation
 from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, not_

@@ -29,11 +29,13 @@ from ionian.model_check.symbolic.values.choices import (
     type_of,
 )
 from ionian.model_check.symbolic.values.clusters import Cluster, is_zero, unseen_in
-from ionian.model_check.symbolic.values.per_node_containers import PerNodeContainer, PerNodeDict
+from ionian.model_check.symbolic.values.dicts import Dict, entries_of
+from ionian.model_check.symbolic.values.per_node_containers import PerNodeContainer
+from ionian.model_check.symbolic.values.per_node_dicts import PerNodeDict
 from ionian.model_check.symbolic.values.rows import as_set, demand, go_through_all_nodes, refuse
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
-from ionian.model_check.symbolic.values.tables import Dict, elements_of, entries_of
+from ionian.model_check.symbolic.values.tables import elements_of
 from ionian.model_check.symbolic.values.terms import all_of, any_of, greatest, implies, least, not_
 
 

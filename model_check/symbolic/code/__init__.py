@@ -6,7 +6,8 @@ function has a rewritten body that calls `hooks.py` for these. Classes and modul
 - `loaded_code.py` finds the imported functions, and swaps their bodies. `sources.py` reads them.
   `top_level.py` notices each edit outside them.
 - `rewriting.py`, `syntax.py` and `blocks.py` rewrite a body.
-- `calls.py` models the built-in functions. `per_node_calls.py` does so for any number of nodes.
+- `calls.py` models the built-in functions, and `iterable_calls.py` those that read an iterable.
+  `per_node_calls.py` does so for any number of nodes.
   `library.py` has `copy`, `heapq`, `itertools` and `operator`.
 - `loops.py` has the rules for unbounded loops. `node_loops.py` recognizes simple loops over nodes.
   `node_generators.py` does so within generators.

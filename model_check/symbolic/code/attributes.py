@@ -10,19 +10,16 @@ from ionian.model_check.symbolic.code.allowed_classes import is_python
 from ionian.model_check.symbolic.code.strings import LOGGING
 from ionian.model_check.symbolic.values.choices import Choice, resolve
 from ionian.model_check.symbolic.values.counts import Counts
-from ionian.model_check.symbolic.values.lists import Deque, Outbox, Range
-from ionian.model_check.symbolic.values.per_node_containers import (
-    PerNodeDict,
-    PerNodeKeys,
-    PerNodeList,
-    PerNodeSet,
-    Union,
-)
+from ionian.model_check.symbolic.values.dicts import Keys, OpenDict, View
+from ionian.model_check.symbolic.values.lists import Deque, Range
+from ionian.model_check.symbolic.values.outboxes import Outbox
+from ionian.model_check.symbolic.values.per_node_containers import PerNodeList, PerNodeSet, Union
+from ionian.model_check.symbolic.values.per_node_dicts import PerNodeDict, PerNodeKeys
 from ionian.model_check.symbolic.values.ratios import Ratio
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.streams import Stream
-from ionian.model_check.symbolic.values.tables import Keys, OpenDict, Set, View
+from ionian.model_check.symbolic.values.tables import Set
 from ionian.model_check.symbolic.values.terms import Bool, Bytes, Int, Symbolic, Text
 
 _MODELS = (Choice, Counts, Deque, Outbox, Range, Ratio, Stream, Keys, OpenDict, Set, View)

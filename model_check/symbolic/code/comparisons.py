@@ -26,15 +26,13 @@ from ionian.model_check.symbolic.values.choices import (
 from ionian.model_check.symbolic.values.containers import (
     OfAllNodes,
 )
+from ionian.model_check.symbolic.values.dicts import Dict, View
 from ionian.model_check.symbolic.values.lists import List, holds_item
-from ionian.model_check.symbolic.values.per_node_containers import (
-    PerNodeKeys,
-    PerNodeView,
-)
+from ionian.model_check.symbolic.values.per_node_dicts import PerNodeKeys, PerNodeView
 from ionian.model_check.symbolic.values.records import are_alike_records, is_record
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
-from ionian.model_check.symbolic.values.tables import Dict, SetLike, View
+from ionian.model_check.symbolic.values.tables import SetLike
 from ionian.model_check.symbolic.values.terms import (
     KINDS,
     Int,

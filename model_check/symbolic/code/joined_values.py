@@ -15,6 +15,7 @@ from ionian.model_check.symbolic.values.containers import (
     Mutable,
     OfAllNodes,
 )
+from ionian.model_check.symbolic.values.dicts import Dict
 from ionian.model_check.symbolic.values.lists import Deque, Items, List, as_items, either_item
 from ionian.model_check.symbolic.values.reals import Real
 from ionian.model_check.symbolic.values.records import (
@@ -26,7 +27,7 @@ from ionian.model_check.symbolic.values.records import (
 )
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Unlike
-from ionian.model_check.symbolic.values.tables import Dict, Set
+from ionian.model_check.symbolic.values.tables import Set
 from ionian.model_check.symbolic.values.terms import (
     INDEX,
     KINDS,

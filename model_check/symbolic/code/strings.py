@@ -15,13 +15,14 @@ from ionian.model_check.symbolic.code.log_levels import is_logged
 from ionian.model_check.symbolic.values.choices import Choice, as_int, cases_of, resolve, type_of
 from ionian.model_check.symbolic.values.containers import iterated
 from ionian.model_check.symbolic.values.counts import Counts
+from ionian.model_check.symbolic.values.dicts import Dict, entries_of
 from ionian.model_check.symbolic.values.lists import List, content_of
 from ionian.model_check.symbolic.values.per_node_containers import PerNodeContainer
 from ionian.model_check.symbolic.values.ratios import Ratio
 from ionian.model_check.symbolic.values.reals import Quantity
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided, Unmergeable
-from ionian.model_check.symbolic.values.tables import Dict, Table, entries_of
+from ionian.model_check.symbolic.values.tables import Table
 from ionian.model_check.symbolic.values.terms import KINDS, Symbolic, Term, Text
 
 _FOR_INTEGERS = re.compile(r"(.?[<>=^])?[-+ #\d,_]*[bdoxX]?")

@@ -20,14 +20,11 @@ from ionian.model_check.symbolic.proving.clause_fields import ReportedReplay
 from ionian.model_check.symbolic.proving.obligations import Obligation
 from ionian.model_check.symbolic.proving.results import Counterexample
 from ionian.model_check.symbolic.shapes.possible import Impossible, impossible_in
-from ionian.model_check.symbolic.values import lists, tables
+from ionian.model_check.symbolic.values import dicts, lists, outboxes, tables
 from ionian.model_check.symbolic.values.choices import Choice, cases_of
 from ionian.model_check.symbolic.values.counts import Counts
-from ionian.model_check.symbolic.values.per_node_containers import (
-    PerNodeDict,
-    PerNodeFrozenSet,
-    PerNodeTuple,
-)
+from ionian.model_check.symbolic.values.per_node_containers import PerNodeFrozenSet, PerNodeTuple
+from ionian.model_check.symbolic.values.per_node_dicts import PerNodeDict
 from ionian.model_check.symbolic.values.ratios import Ratio, with_rank
 from ionian.model_check.symbolic.values.run import running
 from ionian.model_check.symbolic.values.signals import Claim, PathEnd, Undecided, Violation
@@ -219,13 +216,13 @@ def plain_form(
         return next(form(option) for when, option in cases_of(value) if evaluate(when))
     if isinstance(value, PerNodeTuple):
         return _InAnyOrder([form(item) for when, item in value.watched_items() if evaluate(when)])
-    if type(value) in (list, lists.Outbox):
-        return [form(item) for item in lists.added_to(value)]
+    if type(value) in (list, outboxes.Outbox):
+        return [form(item) for item in outboxes.added_to(value)]
     if isinstance(value, lists.List | tuple | deque):
         items = lists.items_of(value)
         return [form(items.read(position)) for position in range(evaluate(items.size))]
-    if isinstance(value, dict | tables.Dict | PerNodeDict):
-        entries = tables.entries_of(cast("Any", value))
+    if isinstance(value, dict | dicts.Dict | PerNodeDict):
+        entries = dicts.entries_of(cast("Any", value))
         return {repr(form(key)): form(item) for key, (when, item) in entries if evaluate(when)}
     if isinstance(value, set | frozenset):
         return {repr(form(key)) for key in value}

@@ -39,7 +39,7 @@ from ionian.model_check.symbolic.code.allowed_classes import is_python
 from ionian.model_check.symbolic.code.attributes import Trusted
 from ionian.model_check.symbolic.paths.decisions import Script
 from ionian.model_check.symbolic.shapes.kinds import maxlen_of
-from ionian.model_check.symbolic.values import lists, tables
+from ionian.model_check.symbolic.values import dicts, lists, tables
 from ionian.model_check.symbolic.values.choices import (
     Case,
     Choice,
@@ -52,13 +52,12 @@ from ionian.model_check.symbolic.values.containers import (
 )
 from ionian.model_check.symbolic.values.per_node_containers import (
     PerNodeContainer,
-    PerNodeDict,
     PerNodeFrozenSet,
-    PerNodeKeys,
     PerNodeList,
     PerNodeSet,
     PerNodeTuple,
 )
+from ionian.model_check.symbolic.values.per_node_dicts import PerNodeDict, PerNodeKeys
 from ionian.model_check.symbolic.values.reals import Real
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Signal
@@ -79,8 +78,8 @@ T = TypeVar("T")
 _FORKS = object()
 """In place of a template that depends on its path, and so is made again on each."""
 _EXACT_MODELS = (
-    Int, Bool, Bytes, lists.List, lists.Deque, tables.Set, tables.FrozenSet, tables.Dict,
-    tables.Keys,
+    Int, Bool, Bytes, lists.List, lists.Deque, tables.Set, tables.FrozenSet, dicts.Dict,
+    dicts.Keys,
 )  # fmt: skip
 """These compare like the plain values that they stand for."""
 _PER_NODE = (PerNodeTuple, PerNodeList, PerNodeFrozenSet, PerNodeSet, PerNodeDict, PerNodeKeys)
@@ -233,7 +232,7 @@ def _state_of(thing: Any, kind: type) -> Sequence[object] | None:
     if kind is float:  # zero has a sign, and `in` finds a NaN only by its identity
         return None if math.isnan(thing) else [thing.hex()]
     if kind is dict:
-        return [_has_order(thing), *tables.entries_of(thing)]
+        return [_has_order(thing), *dicts.entries_of(thing)]
     if kind is Text:  # no path knows more of it
         return [thing._is_filled]
     if kind is UnionType:
@@ -249,7 +248,7 @@ def _state_of(thing: Any, kind: type) -> Sequence[object] | None:
 
 def _has_order(table: object) -> bool:
     """Whether the code iterates over a dict in the order of its entries."""
-    return not isinstance(table, tables.Dict) or table.has_order() or len(table.entries) < 2
+    return not isinstance(table, dicts.Dict) or table.has_order() or len(table.entries) < 2
 
 
 def _alike_for_each_node(a: PerNodeContainer, b: PerNodeContainer) -> bool:
@@ -313,7 +312,7 @@ def _visible_in(thing: Any) -> Iterable[object]:
     kind = getattr(type(thing), "stands_for", None)
     if isinstance(thing, PerNodeContainer):
         return [item for _, item in thing.rows.watched + thing.rows.extra]
-    if isinstance(thing, tables.Dict):
+    if isinstance(thing, dicts.Dict):
         return [item for _, item in thing.entries.values()]
     if isinstance(thing, lists.List) and not lists.is_open(thing):
         return list(thing)

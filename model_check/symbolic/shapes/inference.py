@@ -46,12 +46,12 @@ from ionian.model_check.symbolic.shapes.kinds import (
 )
 from ionian.model_check.symbolic.shapes.monitoring import AnyCounts, AnyText, Counters
 from ionian.model_check.symbolic.values.choices import type_of
+from ionian.model_check.symbolic.values.dicts import entries_of
 from ionian.model_check.symbolic.values.lists import Deque
 from ionian.model_check.symbolic.values.ratios import Ratio
 from ionian.model_check.symbolic.values.reals import Quantity, Real
 from ionian.model_check.symbolic.values.records import field_names
 from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.tables import entries_of
 from ionian.model_check.symbolic.values.terms import Symbolic
 from ionian.model_check.symbolic.values.writes import fields_of
 

@@ -18,7 +18,7 @@ from typing import Any, TypeVar
 
 from ionian.model_check.shared.words.wording import listed
 from ionian.model_check.symbolic.code.assignments import place_of_field
-from ionian.model_check.symbolic.values import lists, tables
+from ionian.model_check.symbolic.values import dicts, lists, outboxes, tables
 from ionian.model_check.symbolic.values.choices import (
     Case,
     cases_of,
@@ -35,7 +35,8 @@ from ionian.model_check.symbolic.values.clusters import (
     is_unseen,
 )
 from ionian.model_check.symbolic.values.lists import Items
-from ionian.model_check.symbolic.values.per_node_containers import PerNodeDict, PerNodeSet
+from ionian.model_check.symbolic.values.per_node_containers import PerNodeSet
+from ionian.model_check.symbolic.values.per_node_dicts import PerNodeDict
 from ionian.model_check.symbolic.values.ratios import Ratio, share
 from ionian.model_check.symbolic.values.reals import INEXACT, Real, is_marked_inexact
 from ionian.model_check.symbolic.values.records import field_names, undeclared_in, with_parts
@@ -338,7 +339,7 @@ class ListOf(Shape):
         return deque(found, self._maxlen)
 
     def has(self, value: Any) -> bool:
-        if type_of(value) is not self._kind or type(value) is lists.Outbox:
+        if type_of(value) is not self._kind or type(value) is outboxes.Outbox:
             return False
         if maxlen_of(value) != self._maxlen:
             return False
@@ -358,7 +359,7 @@ class Outbox(Shape):
     """A list to which the code only adds."""
 
     def any(self, name: str) -> list[Any]:
-        return lists.outbox(name)
+        return outboxes.outbox(name)
 
     def has(self, value: Any) -> bool:
         return type_of(value) is list
@@ -410,12 +411,12 @@ class DictOf(Shape):
         ]
         if isinstance(self._keys, Cluster):
             return PerNodeDict(_rows(self._keys, [case for _, case in entries], name))
-        return tables.dict_of(entries)
+        return dicts.dict_of(entries)
 
     def has(self, value: Any) -> bool:
         if type_of(value) is not dict:
             return False
-        return tables.each_entry(
+        return dicts.each_entry(
             value, lambda k, v: all_of(_is_key(self._keys, k), self._value.fits(v))
         )
 
@@ -423,7 +424,7 @@ class DictOf(Shape):
         trim = partial(self._value.trimmed, name=name)
         if type(value) is PerNodeDict:
             return PerNodeDict(value.rows.by_node(lambda _, v: trim(v)), value.of_unseen)
-        return tables.dict_of([(k, (c, trim(v))) for k, (c, v) in tables.entries_of(value)])
+        return dicts.dict_of([(k, (c, trim(v))) for k, (c, v) in dicts.entries_of(value)])
 
 
 class DictWith(Shape):
@@ -434,10 +435,10 @@ class DictWith(Shape):
 
     def any(self, name: str) -> dict[Any, Any]:
         shapes = self._values.items()
-        return tables.dict_of([(k, (True, shape.any(f"{name}[{k}]"))) for k, shape in shapes])
+        return dicts.dict_of([(k, (True, shape.any(f"{name}[{k}]"))) for k, shape in shapes])
 
     def has(self, value: Any) -> bool:
-        entries = dict(tables.entries_of(value)) if type_of(value) is dict else {}
+        entries = dict(dicts.entries_of(value)) if type_of(value) is dict else {}
         if entries.keys() != self._values.keys():
             return False
         return all_of(*[all_of(c, self._values[k].fits(v)) for k, (c, v) in entries.items()])

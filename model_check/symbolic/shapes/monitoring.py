@@ -8,8 +8,8 @@ from typing import Any
 from ionian.model_check.symbolic.shapes.kinds import NUMBER, Guessed, Shape
 from ionian.model_check.symbolic.values.choices import type_of
 from ionian.model_check.symbolic.values.counts import Counts, counts
+from ionian.model_check.symbolic.values.dicts import each_entry
 from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.tables import each_entry
 from ionian.model_check.symbolic.values.terms import Text, all_of
 from ionian.model_check.symbolic.values.writes import fields_of
 

@@ -68,10 +68,10 @@ from ionian.model_check.symbolic.values.containers import (
     Mutable,
 )
 from ionian.model_check.symbolic.values.counts import Counts
+from ionian.model_check.symbolic.values.dicts import entries_of
 from ionian.model_check.symbolic.values.lists import Items
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
-from ionian.model_check.symbolic.values.tables import entries_of
 from ionian.model_check.symbolic.values.terms import INDEX, Opaque, Symbolic, Term, not_
 from ionian.model_check.symbolic.values.writes import fields_of
 

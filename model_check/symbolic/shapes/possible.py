@@ -17,7 +17,7 @@ from typing import Any, Union, get_args, get_origin
 from ionian.model_check.symbolic.code.allowed_classes import is_python
 from ionian.model_check.symbolic.code.assignments import declared_type
 from ionian.model_check.symbolic.code.attributes import Trusted
-from ionian.model_check.symbolic.values.lists import Earlier
+from ionian.model_check.symbolic.values.outboxes import Earlier
 from ionian.model_check.symbolic.values.writes import fields_of
 
 _ABOUT_A_PLAIN_CLASS = re.compile(r"\b(tuple|list|deque|dict|set|int|bool|bytes)\b|to unpack")

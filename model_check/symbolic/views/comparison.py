@@ -15,17 +15,17 @@ from typing import Any, NamedTuple
 from ionian.model_check.symbolic.code.allowed_classes import is_python
 from ionian.model_check.symbolic.code.attributes import Trusted
 from ionian.model_check.symbolic.shapes.constants import alike
-from ionian.model_check.symbolic.values import lists, tables
+from ionian.model_check.symbolic.values import dicts, lists, tables
 from ionian.model_check.symbolic.values.choices import Case, cases_of, same, type_of
 from ionian.model_check.symbolic.values.clusters import is_zero
 from ionian.model_check.symbolic.values.per_node_containers import (
     PerNodeContainer,
-    PerNodeDict,
     PerNodeFrozenSet,
     PerNodeList,
     PerNodeSet,
     PerNodeTuple,
 )
+from ionian.model_check.symbolic.values.per_node_dicts import PerNodeDict
 from ionian.model_check.symbolic.values.reals import Real
 from ionian.model_check.symbolic.values.records import are_alike_records, is_record, parts_of
 from ionian.model_check.symbolic.values.rows import refuse
@@ -48,7 +48,7 @@ Goals = Iterator[bool | Fact]
 _SCALARS = (int, bool, bytes, float, str, Int, Bool, Bytes, Real)
 _SEQUENCES = (lists.List, lists.Deque, PerNodeList, PerNodeTuple, list, deque)
 _SETS = (tables.Set, tables.FrozenSet, PerNodeSet, PerNodeFrozenSet, set, frozenset)
-_DICTS = (tables.Dict, PerNodeDict, dict)
+_DICTS = (dicts.Dict, PerNodeDict, dict)
 
 
 class Pair(NamedTuple):
@@ -154,7 +154,7 @@ class Comparison:
 
     def _of_dicts(self, when: bool, built: Any, real: Any) -> Goals:
         """The order is ignored, because a pre-state gives a dict that is built every order."""
-        mine, theirs = tables.entries_of(built), tables.entries_of(real)
+        mine, theirs = dicts.entries_of(built), dicts.entries_of(real)
         keys = [[(has, key) for key, (has, _) in entries] for entries in (mine, theirs)]
         yield implies(when, _have_one_role(built, real), _are_equal_sets(*keys))
         for key, (has, value) in mine:

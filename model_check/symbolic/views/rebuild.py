@@ -13,11 +13,11 @@ from ionian.model_check.symbolic.shapes import Shaped
 from ionian.model_check.symbolic.shapes.constants import held_by, parts_in
 from ionian.model_check.symbolic.values.choices import Case, cases_of, is_none, one_of, resolve
 from ionian.model_check.symbolic.values.containers import Mutable
+from ionian.model_check.symbolic.values.dicts import Dict
 from ionian.model_check.symbolic.values.lists import Items
 from ionian.model_check.symbolic.values.records import is_record, records_in
 from ionian.model_check.symbolic.values.run import Fact, now
 from ionian.model_check.symbolic.values.signals import Rebuilt, Undecided
-from ionian.model_check.symbolic.values.tables import Dict
 from ionian.model_check.symbolic.values.terms import INDEX, KINDS, all_of, not_
 from ionian.model_check.symbolic.views.comparison import Comparison, Pair
 from ionian.model_check.symbolic.views.confinement import run, shown

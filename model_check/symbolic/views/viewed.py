@@ -8,15 +8,13 @@ from typing import Any
 from ionian.model_check.symbolic.code.attributes import Trusted
 from ionian.model_check.symbolic.shapes.inference import shape_of_field
 from ionian.model_check.symbolic.shapes.kinds import CONSTANT, Guessed, Shape, Table
+from ionian.model_check.symbolic.values.dicts import Dict
 from ionian.model_check.symbolic.values.lists import Deque, List
-from ionian.model_check.symbolic.values.per_node_containers import (
-    PerNodeDict,
-    PerNodeList,
-    PerNodeSet,
-)
+from ionian.model_check.symbolic.values.per_node_containers import PerNodeList, PerNodeSet
+from ionian.model_check.symbolic.values.per_node_dicts import PerNodeDict
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Unanswered, Undecided
-from ionian.model_check.symbolic.values.tables import Dict, Set
+from ionian.model_check.symbolic.values.tables import Set
 from ionian.model_check.symbolic.views.abstract import Abstract
 from ionian.model_check.symbolic.views.file import EDIT_THE_VIEW
 from ionian.model_check.symbolic.views.placement import Placement, slot_at, value_at

@@ -63,7 +63,8 @@ from ionian.model_check.symbolic.values.clusters import (
     is_member,
     size_of_cluster,
 )
-from ionian.model_check.symbolic.values.lists import added_to, is_empty, length
+from ionian.model_check.symbolic.values.lists import is_empty, length
+from ionian.model_check.symbolic.values.outboxes import added_to
 from ionian.model_check.symbolic.values.per_node_containers import all_members
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Claim, PathEnd

@@ -17,10 +17,11 @@ from ionian.model_check.symbolic.paths.inputs import solve
 from ionian.model_check.symbolic.paths.search import Search
 from ionian.model_check.symbolic.proving.replays import plain_form
 from ionian.model_check.symbolic.values.choices import same
+from ionian.model_check.symbolic.values.dicts import entries_of
 from ionian.model_check.symbolic.values.lists import items_of
 from ionian.model_check.symbolic.values.run import now, running
 from ionian.model_check.symbolic.values.signals import PathEnd, Unanswered, Undecided
-from ionian.model_check.symbolic.values.tables import entries_of, members_of
+from ionian.model_check.symbolic.values.tables import members_of
 from ionian.model_check.symbolic.values.terms import all_of, not_
 
 KEYS = (1, 2, 3)

@@ -14,9 +14,9 @@ from ionian.model_check.symbolic.paths.search import Search
 from ionian.model_check.symbolic.shapes.ids import any_cluster, any_ids
 from ionian.model_check.symbolic.shapes.kinds import FLOAT
 from ionian.model_check.symbolic.values.choices import same
+from ionian.model_check.symbolic.values.dicts import entries_of
 from ionian.model_check.symbolic.values.run import now, running
 from ionian.model_check.symbolic.values.signals import PathEnd, Undecided, Violation
-from ionian.model_check.symbolic.values.tables import entries_of
 from ionian.model_check.symbolic.values.terms import all_of
 from ionian.model_check.symbolic.views.comparison import Comparison
 from tests.model_check.symbolic.programs import imported

@@ -5,9 +5,9 @@ from dataclasses import dataclass, field
 import pytest
 
 from ionian.model_check.symbolic.paths.search import Search
+from ionian.model_check.symbolic.values.dicts import open_dict_of
 from ionian.model_check.symbolic.values.run import running
 from ionian.model_check.symbolic.values.signals import Undecided
-from ionian.model_check.symbolic.values.tables import open_dict_of
 
 
 @dataclass(frozen=True)

@@ -12,7 +12,7 @@ from ionian.model_check.symbolic.paths.search import Search
 from ionian.model_check.symbolic.shapes.ids import any_cluster
 from ionian.model_check.symbolic.values import reals
 from ionian.model_check.symbolic.values.choices import same, type_of
-from ionian.model_check.symbolic.values.lists import Outbox
+from ionian.model_check.symbolic.values.outboxes import Outbox
 from ionian.model_check.symbolic.values.per_node_containers import PerNodeList, PerNodeSet
 from ionian.model_check.symbolic.values.rows import Rows
 from ionian.model_check.symbolic.values.run import running

@@ -148,7 +148,9 @@ def test_a_list_of_records_allows_the_result_of_cpython(expression, tmp_path):
 
 def test_the_comparison_finds_a_wrong_result(tmp_path, monkeypatch):
     with imported(PROGRAM.format(CLASSES[0], OF_RECORDS[2]), tmp_path) as module:
-        monkeypatch.setattr("ionian.model_check.symbolic.code.calls.passing_prefix", lambda *_: 0)
+        monkeypatch.setattr(
+            "ionian.model_check.symbolic.code.iterable_calls.passing_prefix", lambda *_: 0
+        )
         assert not any(compare_records(module, [(0, 0)], 1))
 
 

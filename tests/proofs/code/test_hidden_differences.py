@@ -11,10 +11,10 @@ from ionian.model_check.symbolic.shapes import NUMBER, ListOf
 from ionian.model_check.symbolic.shapes.constants import Sharing, alike
 from ionian.model_check.symbolic.shapes.objects import containers_in, renew
 from ionian.model_check.symbolic.values.choices import one_of, resolve
+from ionian.model_check.symbolic.values.dicts import Dict
 from ionian.model_check.symbolic.values.lists import List
 from ionian.model_check.symbolic.values.run import running
 from ionian.model_check.symbolic.values.signals import Undecided
-from ionian.model_check.symbolic.values.tables import Dict
 from ionian.model_check.symbolic.views.abstract import Abstract, Abstraction
 from ionian.model_check.symbolic.views.comparison import Comparison, Pair
 from ionian.model_check.symbolic.views.placement import Placement, View

@@ -17,10 +17,11 @@ from ionian.model_check.symbolic.shapes.ids import any_ids
 from ionian.model_check.symbolic.spec.values import Universe
 from ionian.model_check.symbolic.values.choices import one_of, same
 from ionian.model_check.symbolic.values.clusters import Cluster, Subset
+from ionian.model_check.symbolic.values.dicts import entries_of
 from ionian.model_check.symbolic.values.per_node_containers import ids_in
 from ionian.model_check.symbolic.values.run import now, running
 from ionian.model_check.symbolic.values.signals import Undecided
-from ionian.model_check.symbolic.values.tables import elements_of, entries_of
+from ionian.model_check.symbolic.values.tables import elements_of
 from ionian.model_check.symbolic.values.terms import all_of, not_
 from ionian.proofs.code.mapped import FORMULAS
 from ionian.proofs.code.node_sets import SymbolicSets

@@ -120,7 +120,7 @@ FAULTS = {
     ],
     "a sum reuses the index of a search": [
         (
-            f"{_ENGINE}/code/calls.py",
+            f"{_ENGINE}/code/iterable_calls.py",
             "constant := items.any_item()",
             "constant := items.read(INDEX)",
         )

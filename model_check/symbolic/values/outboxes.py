@@ -1,0 +1,122 @@
+"""Lists in which a core collects its output. A call may add items, but not read earlier ones."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import NoReturn, Self, TypeVar, cast
+
+from ionian.model_check.symbolic.values.containers import (
+    OfAllNodes,
+    taken_for,
+)
+from ionian.model_check.symbolic.values.lists import (
+    List,
+    PartlyKnown,
+    content_of,
+)
+from ionian.model_check.symbolic.values.run import now
+from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.symbolic.values.terms import (
+    not_,
+    number,
+)
+
+T = TypeVar("T")
+
+
+class Outbox(PartlyKnown):
+    """A list that begins with any number of unknown items. The code may only add to it."""
+
+    __slots__ = ("added", "earlier", "has_order")
+    parts = __slots__
+    stands_for = list
+
+    def __init__(self, earlier: int) -> None:
+        super().__init__()
+        self.earlier = earlier
+        """The number of the unknown items."""
+        self.added: list[object] = []
+        self.has_order = True
+        """Whether the added items are known to be the last ones."""
+
+    def forget(self, name: str) -> None:
+        """The iterations of a loop have added any number of items."""
+        self.earlier = number(f"len({name})")
+        self.has_order = self.has_order and not self.added
+
+    def size(self) -> int:
+        """The number of all items."""
+        return self.earlier + len(self.added)
+
+    def is_filled(self) -> bool:
+        """Whether it has an item."""
+        return self.size() > 0
+
+    def __eq__(self, other: object) -> bool:
+        if type(other) is not List or other.content != []:
+            self._refuse()
+        return not_(self.is_filled())
+
+    def __ne__(self, other: object) -> bool:
+        return not_(self == other)
+
+    __hash__ = None  # type: ignore[assignment]  # as for a list
+
+    def _refuse(self, *_: object) -> NoReturn:
+        advice = "only append to an outbox, ask for its length, or replace it in `ready`"
+        raise Undecided("the code reads or removes earlier items of an outbox", advice)
+
+    __iter__ = __add__ = __radd__ = __delitem__ = __setitem__ = _refuse
+    clear = copy = pop = insert = _refuse
+
+    def __bool__(self) -> bool:
+        return bool(self.is_filled())
+
+    def __getitem__(self, index: object) -> object:
+        if self.has_order and type(index) is int and -len(self.added) <= index < 0:
+            return self.added[index]
+        self._refuse()
+
+    def __iadd__(self, items: Iterable[object]) -> Self:  # type: ignore[misc]  # only `+` is refused
+        self.extend(items)
+        return self
+
+    def extend(self, items: Iterable[object]) -> None:
+        """As for a list."""
+        container: object = items
+        if isinstance(container, OfAllNodes):
+            # The item of an unseen node is checked on the paths that watch that node.
+            added = [item for present, item in container.watched_items() if present]
+            self.changes()
+            self.earlier, self.has_order = self.earlier + container.unseen_items(), False
+        else:
+            added = taken_for(self, lambda: list(List(content_of(items))), items)
+            self.changes()
+        self.added = self.added + added
+
+    def append(self, item: object) -> None:
+        """As for a list."""
+        self.extend([item])
+
+
+class Earlier:
+    """In a replay, it represents the unknown items of an outbox."""
+
+    def __repr__(self) -> str:
+        return "..."
+
+
+def outbox(name: str) -> list[object]:
+    """An outbox with any content."""
+    earlier = number(f"len({name})")
+    if now.run.is_symbolic:
+        return cast("list[object]", Outbox(earlier))
+    return [Earlier()] * earlier
+
+
+def added_to(box: list[T]) -> list[T]:
+    """The items that were put into an outbox."""
+    found = cast("object", box)
+    if type(found) is Outbox:
+        return cast("list[T]", list(found.added))
+    return [item for item in box if type(item) is not Earlier]
