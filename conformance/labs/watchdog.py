@@ -30,6 +30,10 @@ from ionian.spec.language.errors import IonianError
 _LOOK_EVERY = 0.1
 _LOOKS = 50
 """Looks are counted instead of seconds, because a busy or suspended machine delays them too."""
+_MAX_THREADS = 32
+"""The grader creates thousands of nodes, so a timer or a loop for each soon exceeds this."""
+_ENDLESS_THREAD = "this line starts a thread that keeps running; the grader runs all timers for you"
+_START, _WAIT = threading.Thread.start, threading.Condition.wait
 _RETURN = "let the handler return, because the grader calls it again at the next event"
 _DEBUGGER = "this line calls a debugger; use `print`, whose output appears in the report"
 _REFUSED = (
@@ -37,8 +41,6 @@ _REFUSED = (
     (bdb.Bdb, "set_trace", _DEBUGGER),
     (builtins, "input", "this line waits for input; remove it"),
     (os, "_exit", "this line ends the process, which all nodes share; raise an error instead"),
-    (threading.Thread, "start", "this line starts a thread; the grader runs all timers for you"),
-    (threading.Condition, "wait", f"this line waits; {_RETURN}"),
 )
 
 
@@ -61,6 +63,8 @@ class Watchdog:
         self._is_main = threading.current_thread() is threading.main_thread()
         self._ended = threading.Event()
         self._slept = 0.0
+        self._slept_in: int | None = None
+        self._started: list[threading.Thread] = []
         self._error: IonianError | None = None
 
     @contextmanager
@@ -71,6 +75,8 @@ class Watchdog:
             for owner, name, fault in _REFUSED:
                 stack.enter_context(self._replaced(owner, name, self._refusal(fault)))
             stack.enter_context(self._replaced(time, "sleep", self._sleep))
+            stack.enter_context(self._replaced(threading.Thread, "start", self._start))
+            stack.enter_context(self._replaced(threading.Condition, "wait", self._wait))
             if sys.platform != "win32" and self._is_main:
                 # Any handler makes a system call return to Python. By default, this is ignored.
                 earlier = signal.signal(signal.SIGURG, lambda *_: None)
@@ -84,7 +90,7 @@ class Watchdog:
                 assert self._error is not None, "the line was noted before"
                 raise self._error from None
 
-    def _replaced(self, owner: object, name: str, in_events: Callable[..., None]) -> Any:
+    def _replaced(self, owner: object, name: str, in_events: Callable[..., object]) -> Any:
         original = getattr(owner, name)
 
         def either(*arguments: object, **keywords: object) -> object:
@@ -101,10 +107,26 @@ class Watchdog:
         return refuse
 
     def _sleep(self, seconds: float) -> None:
-        """No time passes for the nodes, so a few short pauses can be skipped."""
+        """No time passes for the nodes, so the short pauses of one event can be skipped."""
+        if self._slept_in != self._event():
+            self._slept_in, self._slept = self._event(), 0.0
         self._slept += seconds
         if self._slept >= self._seconds:
             self._refusal(f"this line sleeps; {_RETURN}")()
+
+    def _start(self, thread: threading.Thread) -> None:
+        self._started = [each for each in self._started if each.is_alive()]
+        if len(self._started) >= _MAX_THREADS:
+            self._refusal(_ENDLESS_THREAD)()
+        self._started.append(thread)
+        thread.daemon = True  # it must not keep the grader's process alive
+        _START(thread)
+
+    def _wait(self, condition: threading.Condition, timeout: float | None = None) -> bool:
+        """Only a thread of the solution could end the wait."""
+        if not self._started:
+            self._refusal(f"this line waits; {_RETURN}")()
+        return _WAIT(condition, timeout)
 
     def _error_at(self, frame: FrameType, fault: str) -> IonianError:
         return IonianError(f"{self._solution.place_in(frame)}: {fault}")

@@ -29,7 +29,6 @@ def with_line_29(folder, statement):
         ("pdb.Pdb().set_trace()", "this line calls a debugger"),
         ("input()", "this line waits for input"),
         ("queue.Queue().get()", "this line waits"),
-        ("threading.Timer(1, print).start()", "this line starts a thread"),
         ("os._exit(0)", "this line ends the process"),
         ("while True: m = m", ""),
     ],
@@ -51,12 +50,22 @@ def test_a_system_call_is_interrupted(statement, tmp_path, monkeypatch):
     assert "my_paxos.py:29: this line does not end" in report
 
 
-def test_short_pauses_are_skipped(tmp_path, few_runs):
-    assert_stage(with_line_29(tmp_path, "sleep(0.0001)"), "acceptor")
+@pytest.mark.parametrize(
+    "statement", ["sleep(1)", "(helper := threading.Thread(target=int)).start(); helper.join()"]
+)
+def test_a_handler_that_returns_may_pause_or_use_a_thread(statement, tmp_path, few_runs):
+    assert_stage(with_line_29(tmp_path, statement), "acceptor")
 
 
 def command_for(file):
     return [sys.executable, "-m", "ionian", "lab", "grade", str(file), "acceptor"]
+
+
+def test_the_command_ends_although_timers_keep_running(tmp_path):
+    command = command_for(with_line_29(tmp_path, "threading.Timer(3600, print).start()"))
+    ended = subprocess.run(command, capture_output=True, text=True, timeout=300, check=False)
+    assert ended.returncode == 2
+    assert "my_paxos.py:29: this line starts a thread" in " ".join(ended.stderr.split())
 
 
 @pytest.mark.long
