@@ -3,7 +3,8 @@
 The plain search is the better one wherever it ends: it checks deadlocks, counts every state, and
 finds a shortest counterexample. Its first levels seldom tell whether it will end. So only a scope
 that the spec lists as too large for it gets the spec's `default_reductions`. A variant may still
-fail early there, or have few states, so it gets a trial of the plain search first.
+fail early there, or have few states, so it gets a trial of the plain search first. It also
+keeps that search if a random walk ends in a deadlock.
 
 A spec without reductions gets decision diagrams beyond its default scope, as in the command.
 """
@@ -13,6 +14,7 @@ from __future__ import annotations
 import math
 from collections.abc import Callable
 from dataclasses import replace
+from random import Random
 
 from ionian.model_check.explore.common import effort
 from ionian.model_check.explore.common.estimate import estimate
@@ -26,14 +28,17 @@ from ionian.model_check.explore.common.temporal import wanted
 from ionian.model_check.explore.confirm.result import Fallback, Result
 from ionian.model_check.explore.confirm.unused_reductions import unused_reductions
 from ionian.model_check.explore.prepare.stage import prepare
+from ionian.model_check.shared.explaining.deadlock import is_deadlock
 from ionian.model_check.shared.process.time_limit import one_clock
-from ionian.model_check.shared.running.evaluation import DEADLOCK
+from ionian.model_check.shared.running.evaluation import DEADLOCK, guarded, outcome
+from ionian.spec.language import Protocol, State
 from ionian.spec.language.errors import is_shipped
 
 TRIAL_SECONDS, _BRIEF_TRIAL_SECONDS = 1.5, 0.1
 """Nominal seconds: about a million states for a variant, and fewer for a shipped spec itself."""
 MAX_STATES = 200_000_000
 """The plain search answers if it is expected to end within this number, which takes minutes."""
+_WALKS, _STEPS = 20, 100
 _TOO_LARGE = Fallback("breadth-first", Cause.METHOD, "the scope needs the spec's reductions")
 
 
@@ -76,6 +81,8 @@ def _after_trial(request: Request, answer: Callable[[Request], Result]) -> Resul
         if trial.stopped != effort.EFFORT_SPENT:
             return trial
         reduced = answer(_reduced(request))
+        if reduced and not is_known and _finds_a_deadlock(request):
+            return answer(request)
         lost = trial.total_seconds + reduced.abandoned_seconds
         reduced = replace(
             reduced, fallbacks=(_TOO_LARGE, *reduced.fallbacks), abandoned_seconds=lost
@@ -83,6 +90,36 @@ def _after_trial(request: Request, answer: Callable[[Request], Result]) -> Resul
         if not reduced.stopped and _plain_states(trial.levels, reduced) <= MAX_STATES:
             return _unless_stopped(answer(request), reduced)
     return reduced
+
+
+def _finds_a_deadlock(request: Request) -> bool:
+    """Whether a few random walks reach a deadlock, which the reductions would hide."""
+    protocol, random = request.protocol, Random(0)
+    starts = protocol.initial_states()
+    if not request.options.deadlock or not starts:
+        return False
+    for _ in range(_WALKS):
+        state = random.choice(starts)
+        for _ in range(_STEPS):
+            after = _any_other_state(protocol, state, random)
+            if after is None:
+                break
+            state = after
+        if is_deadlock(protocol, state):
+            return True
+    return False
+
+
+def _any_other_state(protocol: Protocol, state: State, random: Random) -> State | None:
+    actions = protocol.ir.actions
+    for action in random.sample(actions, len(actions)):
+        with guarded(protocol, f"a parameter of `{action.name}`", state):
+            steps = protocol.choices(action, state)
+        for step in random.sample(steps, len(steps)):
+            after = outcome(protocol, state, step)
+            if isinstance(after, State) and after != state:
+                return after
+    return None
 
 
 def _is_for_plain_search(request: Request) -> bool:
