@@ -8,6 +8,7 @@ from functools import partial
 from typing import Any
 
 import click
+from rich.console import Console
 
 from ionian.cli.model_checking.check_liveness import CheckCommand, liveness_option
 from ionian.cli.model_checking.long_check import quicker_commands
@@ -184,10 +185,20 @@ class _Searches:
     def all_listed_scopes(self, protocol: Protocol) -> ThoroughResult:
         """Search the spec's `thorough_scopes`, and print a row after each."""
         count = len(ScopeList.of(type(protocol)).entries)
+        has_advised = False
+
+        def advise(commands: list[str], out: Console) -> None:
+            nonlocal has_advised
+            if not has_advised:
+                print_long_check(commands, out)
+            has_advised = True
 
         def search(sized: Protocol) -> Result:
+            notice, continues = partial(advise, quicker_commands(sized)), bool(self._results)
             # The line must be gone before a row is printed.
-            with display(console(stderr=True), self._line.text, continues=bool(self._results)):
+            with display(
+                console(stderr=True), self._line.text, continues=continues, if_long=notice
+            ):
                 return self._search(count, sized, self._max_time)
 
         return check_thoroughly(protocol, search, partial(print_scope_row, console()))

@@ -34,15 +34,31 @@ def test_the_only_scope_of_a_spec_without_a_proof_has_no_alternative():
     assert quicker_commands(find_protocol("consensus")()) == []
 
 
-@pytest.mark.parametrize(("long", "times"), [(0, 1), (3600, 0)])
-def test_the_notice_comes_once(long, times, monkeypatch, capsys):
+@pytest.fixture
+def slow_checks(monkeypatch):
     def slow(*arguments, check=command.run_check, **options):
         time.sleep(0.3)
         return check(*arguments, **options)
 
     monkeypatch.setattr(command, "run_check", slow)
-    monkeypatch.setattr(progress, "LONG", long)
     monkeypatch.setattr(progress, "_REFRESH", 0.01)
+
+
+def test_a_thorough_check_has_one_notice_for_all_scopes(slow_checks, tmp_path, monkeypatch, capsys):
+    (tmp_path / "listed.py").write_text(
+        "from ionian.spec.abstract.consensus import Consensus\n"
+        "from ionian.spec.language import Scope, ThoroughScope\n"
+        "class Listed(Consensus):\n"
+        "    thorough_scopes = (ThoroughScope(Scope(value=2)), ThoroughScope(Scope(value=4)))\n"
+    )
+    monkeypatch.setattr(progress, "LONG", 0)
+    assert run(["check", f"{tmp_path}/listed.py:Listed", "--thorough", "--engine=interpreter"]) == 0
+    assert capsys.readouterr().err.count("still running") == 1
+
+
+@pytest.mark.parametrize(("long", "times"), [(0, 1), (3600, 0)])
+def test_the_notice_comes_once(long, times, slow_checks, monkeypatch, capsys):
+    monkeypatch.setattr(progress, "LONG", long)
     assert run(["check", "consensus", "--values", "4", "--engine", "interpreter"]) == 0
     shown = capsys.readouterr().err
     assert shown.count("still running") == shown.count("ionian check consensus --values 3") == times
