@@ -17,7 +17,7 @@ from ionian.conformance.mappings.variants import last_read
 from ionian.conformance.proof_sources import sources_of
 from ionian.model_check.symbolic.code.loaded_code import Program
 from ionian.model_check.symbolic.paths.replay import Inputs
-from ionian.model_check.symbolic.proving.changed_constants import has_changed, is_changed_by
+from ionian.model_check.symbolic.proving.changed_constants import has_changed, place_changed_by
 from ionian.model_check.symbolic.proving.changing_fields import (
     prove_until_shapes_fit,
 )
@@ -149,8 +149,8 @@ def prove_code(
 
 def _check_imports(package: str, modules: Sequence[str], runs: RealRuns) -> None:
     try:
-        if is_changed_by(package, modules):
-            runs.failures.setdefault(AtFault.CODE, _NEEDS_AN_IMPORT)
+        if (place := place_changed_by(package, modules)) is not None:
+            runs.failures.setdefault(AtFault.CODE, replace(_NEEDS_AN_IMPORT, place=place))
     except OSError as error:
         problem = f"a new process could not import {package} ({error})"
         raise IonianError(f"{problem}; start again, and edit no file meanwhile") from None

@@ -105,7 +105,7 @@ def _print_caveats(out: Console, caveats: Sequence[Caveat]) -> None:
         if caveat.effect == "not_green" or caveat.what in (NOT_COVERED, NEVER_VARIED):
             continue
         if caveat.what == UNSEEN_BY_MONITOR:
-            put(out, f"safety monitor: no violation; {caveat}", 2)
+            put(out, f"safety monitor: no violation; it omits {listed(caveat.names)}", 2)
         elif caveat.routine:
             print_next(out, str(caveat), style="")
         else:
@@ -174,10 +174,11 @@ def print_divergence(out: Console, campaign: Campaign, full: bool) -> None:
     assert campaign.failure is not None, "a run diverges"
     reserved = _promise_lines(campaign, out.width) + _may_be_a_feature(campaign)
     print_failure(out, campaign.failure, full=full, reserved=reserved)
-    out.print()
     print_promises(out, campaign)
     out.print(verdict_line(campaign.verdict, failure_summary(campaign)))
     print_untried_options(out, campaign.caveats)
+    rest = f"; {NOT_COVERED}: the runs after this failure" if campaign.has_ended_early else ""
+    put(out, f"checked: {counted(campaign.runs, 'run')}{rest}", 0)
     if not full:
         out.print(
             f"next: {command_for(campaign)} --seed {campaign.seed} --full (this run as Python)",

@@ -91,7 +91,7 @@ def _prove_and_report(out: Console, solution: Solution, seed: int) -> Grade:
 
 
 def _is_only_for_any_size(doubt: Doubt) -> bool:
-    return doubt.needs_a_size or "--nodes" in doubt.advice
+    return doubt.needs_a_size or doubt.holds_for_few
 
 
 def _is_in(module: ModuleType, doubts: Iterable[Doubt]) -> bool:

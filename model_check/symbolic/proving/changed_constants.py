@@ -7,6 +7,7 @@ modules than a caller must, and one of them may register something in the packag
 from __future__ import annotations
 
 import importlib
+import json
 import os
 import subprocess
 import sys
@@ -28,30 +29,39 @@ def has_changed(first: Program) -> bool:
     return constants in _changed
 
 
-def is_changed_by(package: str, modules: Sequence[str]) -> bool:
-    """Whether importing these modules changes a package. Raises OSError if that is unknown."""
+def place_changed_by(package: str, modules: Sequence[str]) -> str | None:
+    """The line of a constant that importing these modules changes; empty if it has no line.
+
+    None if the package stays the same. Raises OSError if that is unknown.
+    """
     command = [sys.executable, "-P", "-m", __name__, package, *modules]
     env = os.environ | {"PYTHONPATH": os.pathsep.join(map(os.path.abspath, sys.path))}
     ended = subprocess.run(command, env=env, input=b"", capture_output=True, check=False)
     if ended.returncode not in (0, _DIFFERS):
         last_line = ended.stderr.decode(errors="replace").strip().rpartition("\n")[2]
         raise OSError(last_line or f"status {ended.returncode}")
-    return ended.returncode == _DIFFERS
+    if ended.returncode == 0:
+        return None
+    return str(json.loads(ended.stdout.splitlines()[-1]))  # the code may print too
 
 
-def _differs(package: str, *modules: str) -> bool:
+def _compare(package: str, *modules: str) -> int:
     importlib.import_module(package)
     loaded = set(sys.modules)
     own = sorted(name for name in loaded if f"{name}.".startswith(f"{package}."))
-    before = Program(package, own).constants
+    before = Program(package, own)
     for name in modules:
         importlib.import_module(name)
     for name in sys.modules.keys() - loaded:
         parent, _, child = name.rpartition(".")
         if parent in own:
             vars(sys.modules[parent]).pop(child, None)  # Python itself has added this name
-    return Program(package, own).constants != before
+    after = Program(package, own)
+    if after.constants == before.constants:
+        return 0
+    sys.stdout.write(f"\n{json.dumps(before.place_of_a_difference(after))}\n")
+    return _DIFFERS
 
 
 if __name__ == "__main__":
-    sys.exit(_DIFFERS if _differs(*sys.argv[1:]) else 0)
+    sys.exit(_compare(*sys.argv[1:]))

@@ -233,8 +233,8 @@ def test_a_divergence_fits_on_a_small_screen_and_ends_with_its_reason(
     assert all(len(line) <= 80 for line in lines)
     assert " ".join(line.strip() for line in lines[-6:-4]) == f"{TOO_EARLY}."
     assert lines[-4:] == [
-        "",
         "DIVERGES  safety: impl/raft does not follow deployed_raft.py (seed 0)",
+        "checked: 1 run; not covered: the runs after this failure",
         "next: ionian refine impl raft --seed 0 --full (this run as Python)",
         "next, if the change is intended: docs/tutorials/change-the-protocol.md",
     ]

@@ -66,7 +66,11 @@ def test_a_sample_machine_must_not_replace_a_function(tmp_path):
     ("text", "importer", "expected"),
     [
         ("TICKS = 50\n", "host/paxos_host", "PROVED impl/paxos"),
-        (REGISTERS, "host/paxos_host", "importing another module changes the code"),
+        (
+            REGISTERS,
+            "host/paxos_host",
+            r"paxos/\w+\.py:\d+: importing another module changes the code",
+        ),
         (REGISTERS, "paxos/__init__", "PROVED impl/paxos"),
         (ADDS_A_BASE, "host/paxos_host", "importing another module changes the code"),
     ],
@@ -77,7 +81,8 @@ def test_only_the_cores_own_import_may_change_it(text, importer, expected, tmp_p
     (tmp_path / "copy/impl/paxos/extra.py").write_text(text)
     with (tmp_path / f"copy/impl/{importer}.py").open("a") as file:
         file.write("from ionian.impl.paxos import extra\n")
-    assert expected in copy.ionian("prove impl paxos --nodes 1 --workers 1").text
+    report = copy.ionian("prove impl paxos --nodes 1 --workers 1").text
+    assert re.search(expected, report)
 
 
 @pytest.mark.parametrize(
