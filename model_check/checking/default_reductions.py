@@ -20,6 +20,7 @@ from ionian.model_check.explore.common import effort
 from ionian.model_check.explore.common.estimate import estimate
 from ionian.model_check.explore.common.scope_lists import (
     ScopeList,
+    is_only_slow_unreduced,
     needs_reductions,
     small_scope_of,
 )
@@ -87,7 +88,8 @@ def _after_trial(request: Request, answer: Callable[[Request], Result]) -> Resul
         reduced = replace(
             reduced, fallbacks=(_TOO_LARGE, *reduced.fallbacks), abandoned_seconds=lost
         )
-        if not reduced.stopped and _plain_states(trial.levels, reduced) <= MAX_STATES:
+        is_affordable = _plain_states(trial.levels, reduced) <= MAX_STATES
+        if not reduced.stopped and (is_affordable or is_only_slow_unreduced(protocol)):
             return _unless_stopped(answer(request), reduced)
     return reduced
 

@@ -219,13 +219,28 @@ def needs_reductions(protocol: Protocol) -> bool:
     if "eager" not in protocol.default_reductions:
         return False
     shipped = _shipped_base(type(protocol))
-    large = [shipped.default_scope] if "eager" in shipped.default_reductions else []
+    default = shipped.default_scope if "eager" in shipped.default_reductions else None
+    return _is_large(protocol, [default] if default else [])
+
+
+def is_only_slow_unreduced(protocol: Protocol) -> bool:
+    """Whether this is the default scope of a shipped spec, and below those that its lists reduce.
+
+    The plain search then ends within minutes, as that of `DurableRaft` does with two nodes.
+    """
+    default = _shipped_base(type(protocol)).default_scope or Scope()
+    is_within = ScopeList(type(protocol), ()).includes(default, protocol.scope)
+    return is_within and not _is_large(protocol, [])
+
+
+def _is_large(protocol: Protocol, unlisted: Sequence[Scope]) -> bool:
+    large = list(unlisted)
     for each in _lists_of_bases(protocol):
         if known := [entry.scope for entry in each.entries if entry.unreduced]:
             if any(each.includes(scope, protocol.scope) for scope in known):
                 return False
             large += [entry.scope for entry in each.entries if not entry.unreduced]
-    return any(_is_no_larger(scope, protocol) for scope in large if scope)
+    return any(_is_no_larger(scope, protocol) for scope in large)
 
 
 def _lists_of_bases(protocol: Protocol) -> Iterator[ScopeList]:

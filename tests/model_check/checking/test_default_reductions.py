@@ -7,7 +7,7 @@ import pytest
 
 from ionian import IonianError, Scope, action, assert_holds, check, require
 from ionian.model_check.checking import default_reductions
-from ionian.model_check.explore.common.scope_lists import needs_reductions
+from ionian.model_check.explore.common.scope_lists import is_only_slow_unreduced, needs_reductions
 from ionian.model_check.explore.search.decision_diagrams import handover
 from ionian.model_check.shared.running import python_advice
 from ionian.spec.paxos import Paxos
@@ -53,6 +53,19 @@ def test_only_a_listed_scope_and_larger_ones_need_reductions():
     assert not needs_reductions(DeployedRaft(SMALL.replace(node=2)))
     smaller = [Raft(SMALL.replace(term=1)), Raft(SMALL.replace(node=2, index=2)), Paxos()]
     assert not any(map(needs_reductions, smaller))
+
+
+def test_the_plain_search_ends_for_two_nodes_with_disks():
+    larger = DurableRaft(DurableRaft.default_scope.replace(index=2))
+    assert is_only_slow_unreduced(DurableRaft())
+    assert not any(map(is_only_slow_unreduced, [larger, Raft(), DeployedRaft()]))
+
+
+@pytest.mark.long
+def test_durable_raft_keeps_its_plain_search():
+    result = check(DurableRaft)
+    assert (result.verdict, result.eager, result.symmetry) == ("holds", False, False)
+    assert "deadlock" in result.properties
 
 
 @pytest.mark.slow
