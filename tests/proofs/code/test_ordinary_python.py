@@ -168,3 +168,18 @@ def test_a_name_for_type_checkers_stays_undefined_at_run_time(tmp_path):
     with imported(text, tmp_path) as module:
         assert type_hints(module.Box) == {"rounds": list[int]}
         assert not hasattr(module, "Round")
+
+
+@pytest.mark.long
+def test_a_search_with_two_exits_gets_its_line_and_a_rewrite_that_is_proved(tmp_path):
+    copy, file = Repository(tmp_path / "copy"), "impl/raft/log.py"
+    loop, beyond = "for position in range(len(terms)):", "if position >= overlap: break"
+    command = "prove impl raft --call AppendEntries --nodes 2"
+    copy.edit(file, "for position in range(overlap):", f"{loop}\n{'':12}{beyond}")
+    line = (tmp_path / "copy" / file).read_text().partition(loop)[0].count("\n") + 1
+    report = copy.ionian(command).text
+    assert f"{file}:{line}: not proved" in report
+    assert "this loop has several exits" in report
+    copy.edit(file, f"{beyond}\n{'':12}if ", "if position >= overlap or ")
+    copy.edit(file, "return first + position", f"{beyond}\n{'':16}return first + position")
+    assert "PARTLY PROVED" in copy.ionian(command).text
