@@ -148,7 +148,8 @@ def _prove(nodes: int, seed: int) -> CodeProof:
 
         try:
             # Only this process has the student's handlers, so there are no workers.
-            proof = prove_code("paxos", nodes, Settings(seed=seed, jobs=0), look)
+            settings = Settings(seed=seed, jobs=0, proves_sizes_later=True)
+            proof = prove_code("paxos", nodes, settings, look)
         except _Obstacle as obstacle:
             return obstacle.proof
     if proof.stopped:
