@@ -54,9 +54,12 @@ def transcripts(page):
     return found
 
 
-def assert_shown(shown, printed):
-    """The transcript is the output, but for seconds and line breaks. `...` matches any lines."""
-    if excerpts.matches(shown, printed):
+def assert_shown(shown, printed, varying=None):
+    """The transcript is the output, but for seconds and line breaks. `...` matches any lines.
+
+    `varying` is a pattern for further text that may differ.
+    """
+    if excerpts.matches(*(re.sub(varying, "N", x) if varying else x for x in (shown, printed))):
         return
     assert isinstance(shown, Shown), printed
     assert is_renewing, f"{shown.page} is stale; run: python -m ionian.generate\n{printed}"

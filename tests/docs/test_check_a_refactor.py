@@ -108,9 +108,8 @@ def test_the_correct_refactor_is_compared_proved_and_reached(tmp_path):
     arguments, shown = AGAINST
     found = repository.ionian(arguments)
     assert found.status == 0
-    assert_shown(
-        re.sub(r"(?<=HEAD \()\w+", repository.git("rev-parse", "HEAD")[:8], shown), found.screen
-    )
+    assert f"HEAD ({repository.git('rev-parse', 'HEAD')[:8]})" in found.screen
+    assert_shown(shown, found.screen, varying=r"(?<=HEAD \()\w+")
 
 
 @pytest.mark.slow
@@ -156,8 +155,9 @@ def test_the_wrong_refactor_is_shown_as_printed(ionian, change, example, start):
     status, printed = ionian(change, arguments)
     assert status == 1
     # The lines of the core move with each edit of a comment.
-    shown, printed = (re.sub(r"\d+(?=, in )", "N", text) for text in (shown, printed))
-    assert_shown(shown, printed)
+    line = r"\d+(?=, in )"
+    assert_shown(shown, printed, varying=line)
+    printed = re.sub(line, "N", printed)
     assert printed.startswith(start.replace("{line}", str(line_of_the_commit_rule()))), printed
 
 

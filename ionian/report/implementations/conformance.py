@@ -138,11 +138,12 @@ def print_failure(
     full: bool = False,
     most_events: int = _MAX_EVENTS,
     reserved: int = 0,
+    is_compact: bool = False,
 ) -> None:
     """Print a failing run: its last events, the error after them, and the reason.
 
     `full` prints the whole run as Python, and all differences. The caller needs `reserved` more
-    lines of the screen than usual.
+    lines of the screen than usual. A compact report has no empty line after the events.
     """
     error = failure.error
     if failure.play.make.protocol == "your-raft":
@@ -172,7 +173,8 @@ def print_failure(
         put(out, "clients are served until this happens:", 2)
         for line in error.since:
             put(out, line, 4)
-    out.print()
+    if not is_compact:
+        out.print()
     if isinstance(error, Stuck):
         _print_stuck(out, failure.play, error)
         return

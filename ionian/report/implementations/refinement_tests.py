@@ -177,14 +177,19 @@ def print_divergence(out: Console, campaign: Campaign, full: bool) -> None:
     print_promises(out, campaign)
     out.print(verdict_line(campaign.verdict, failure_summary(campaign)))
     print_untried_options(out, campaign.caveats)
-    rest = f"; {NOT_COVERED}: the runs after this failure" if campaign.has_ended_early else ""
-    put(out, f"checked: {counted(campaign.runs, 'run')}{rest}", 0)
+    print_extent_of_failure(out, campaign)
     if not full:
         out.print(
             f"next: {command_for(campaign)} --seed {campaign.seed} --full (this run as Python)",
             soft_wrap=True,
         )
         print_way_to_variant(out, campaign)
+
+
+def print_extent_of_failure(out: Console, campaign: Campaign) -> None:
+    """What was checked and what was not, in one line: the failing run needs the screen."""
+    rest = f"; {NOT_COVERED}: the runs after this failure" if campaign.has_ended_early else ""
+    put(out, f"checked: {counted(campaign.runs, 'run')}{rest}", 0)
 
 
 def _may_be_a_feature(campaign: Campaign) -> bool:
