@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
 
 from ionian.cli.main import run
+from ionian.spec.language.introspection.reused_names import added_properties
+from ionian.spec.paxos import Paxos
 from tests.docs.pages import section
 
 PAGE = section("how-to/check-a-large-scope.md", "Save and resume a search")
@@ -22,9 +25,12 @@ def test_the_commands(
     assert run(command.split()[1:]) == 3
     printed = capsys.readouterr().out
     assert "\nINCONCLUSIVE  stopped: time limit of 1 s; no violation so far\n" in printed
-    assert (
-        "\nreductions that would apply, and were not used: --symmetry, --eager\nestimate: "
-        in printed
+    unused = re.search(
+        r"\nreductions that would apply, and were not used: (.*)\nestimate: ", printed
+    )
+    # A new property that reads messages may rule out --eager.
+    assert unused[1] == "--symmetry, --eager" or (
+        added_properties(Paxos) and unused[1] == "--symmetry"
     )
     resume = command.replace("--save", "--resume")
     assert printed.partition("\nnext:")[2].replace("\\\n", "").split() == resume.split()

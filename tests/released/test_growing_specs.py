@@ -135,3 +135,12 @@ def test_the_permissive_raft_names_what_it_does_not_inherit(load_spec, monkeypat
     protocol = subclass(load_spec, AnyRaft, "class Mine(Base): pass")()
     assert before - {p.name for p in protocol.ir.properties} == {name}
     assert any(name in c.names for c in spec_caveats(protocol) if c.kind == "switched_off")
+
+
+def test_an_added_witness_fails_no_older_assertion(monkeypatch):
+    name, protocol = "a_vote_is_adopted", Paxos(Scope(acceptor=1, ballot=1, value=1))
+    with pytest.raises(AssertionError, match=f"never reached {name}"):
+        assert_holds(protocol, engine="interpreter")
+    monkeypatch.setitem(ORIGINAL_PROPERTIES, "Paxos", ORIGINAL_PROPERTIES["Paxos"] - {name})
+    result = assert_holds(protocol, engine="interpreter")
+    assert any(name in caveat.names for caveat in result.caveats)

@@ -11,6 +11,7 @@ from dataclasses import replace
 from typing import Any
 
 from ionian.model_check.checking.check import check
+from ionian.model_check.explore.common.spec_digest import original_ir
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.prove.on_demand import prover
 from ionian.model_check.shared.loading.scope_limits import searchable
@@ -43,7 +44,11 @@ def assert_holds(
     for caveat in failing:
         if result and caveat.names == result.unsaved:
             raise AssertionError(str(caveat))
-    missed = [name for caveat in failing for name in caveat.names if name not in unreached]
+    # A test may be older than a shipped witness, and an upgrade of Ionian must not fail it.
+    original = {claim.name for claim in original_ir(protocol).properties}
+    allowed = {claim.name for claim in protocol.ir.properties} - original
+    needed = (name for caveat in failing for name in caveat.names if name not in allowed)
+    missed = [name for name in needed if name not in unreached]
     if missed and result.rounds and options.get("rounds") is None:
         # Only a search without rounds can show that they are out of reach.
         return assert_holds(spec, scope, unreached=unreached, **options | {"rounds": False})

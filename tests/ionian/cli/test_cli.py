@@ -15,6 +15,8 @@ from ionian.cli.main import COMMANDS, run
 from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
 from ionian.model_check.shared.process.cache_folder import cache_root
 from ionian.model_check.shared.running.trace import spec_reference
+from ionian.spec.language.introspection.reused_names import added_properties
+from ionian.spec.paxos import Paxos
 from tests.terminal import interrupted
 
 BROKEN = [
@@ -129,7 +131,7 @@ def test_check_holds(capsys, tmp_path):
     data = json.loads((tmp_path / "r.json").read_text())
     assert "HOLDS" in out
     assert f"\n{data['distinct_states']} states, up to {data['depth']} steps from the start" in out
-    assert len(out.splitlines()) <= 13
+    assert len(out.splitlines()) <= 13 + len(added_properties(Paxos))
     assert data["verdict"] == "holds"
     assert data["scope"] == {"acceptor": 2, "ballot": 1, "value": 1}
     assert [p.name for p in tmp_path.iterdir()] == ["r.json"]

@@ -22,6 +22,7 @@ from ionian.generate.lemma_pages import (
     page_of,
     picture,
 )
+from ionian.model_check.explore.common.spec_digest import original_ir
 from ionian.model_check.prove.lemma_dependencies.needs import Needs
 from ionian.model_check.shared.words.wording import summary_of
 from ionian.proofs import SHIPPED, shipped_proof
@@ -148,14 +149,17 @@ def test_a_formula_is_the_method_s_body() -> None:
 def test_a_lemma_s_sentence_can_be_read_alone(name: str, says: str) -> None:
     """It does not begin with a word that points to another lemma."""
     assert not re.match(r"(Hence|So|It|Its|They|This|That|The same|\.\.\.)\b", says), name
-    assert re.fullmatch(r"[A-Z`].*[a-z`]\.", says), name
+    assert re.fullmatch(r"[A-Z`].*[\w`)]\.", says), name
 
 
 def test_the_page_runs_from_votes_to_commitment_and_defines_its_terms() -> None:
     text = page_of("raft").read_text(encoding="utf-8")
     headings = re.findall(r"^## (.*)", text, flags=re.MULTILINE)
-    assert headings[:2] == ["Definitions", "Terms and votes"]
-    assert headings[-2:] == ["Commitment", "What is proved"]
+    # A new lemma may bring its own topic.
+    topics = {claim.topic.capitalize() for claim in original_ir(PROOFS["raft"]).properties}
+    first, *_, last = (heading for heading in headings if heading in topics)
+    assert (headings[0], first) == ("Definitions", "Terms and votes")
+    assert (last, headings[-1]) == ("Commitment", "What is proved")
     assert "<details>" not in text
     assert set(re.findall(r"self\.(\w+)", text)) <= set(re.findall(r"\*\*`(\w+)`\*\*", text))
 

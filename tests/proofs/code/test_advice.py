@@ -340,6 +340,7 @@ NO_REWRITES = [
     "rename it",  # `test_renames.py` proves renamed members
     "read only this node's entries",  # as the shipped clauses do
     "make its Entries before",  # `test_holders.py` proves that form
+    "join its tests in one",  # `test_ordinary_python.py` proves that form
     "remove that guard", "remove that parameter",  # of a variant: see `test_composition.py`
     # About the machine, or a command. `tests/ionian/cli/advice` follows the options.
     "prove the source", "start Python again", "define the function in a file", "start again with",
