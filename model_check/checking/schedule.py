@@ -12,6 +12,7 @@ from dataclasses import replace
 from typing import TypeVar
 
 from ionian.model_check.as_written.sampling import Sample, compare_with_text
+from ionian.model_check.explore.common.effort import EFFORT_SPENT
 from ionian.model_check.explore.common.saved_properties import (
     unsaved_properties,
     with_saved_properties,
@@ -37,7 +38,9 @@ def run_schedule(
         others = preferred_to(result.property, request.protocol, request.options.properties)
         if others and not request.options.save:
             second = search(replace(request, options=replace(request.options, properties=others)))
-            result = result if second.trace is None else second
+            # Whoever limits the effort tries another search next, and must learn that it is needed.
+            if second.trace is not None or second.stopped == EFFORT_SPENT:
+                result = second
         if result:
             compare_with_text([Sample(request.protocol, result.sample)], result.checked)
         for part in then:

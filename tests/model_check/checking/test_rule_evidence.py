@@ -13,6 +13,7 @@ from ionian.cli.main import run
 from ionian.generate.scope_runs import SPECS, lacking
 from ionian.model_check.checking import rule_evidence, smaller_searches
 from ionian.model_check.checking.stored_runs import replay, texts_of, with_more_nodes
+from ionian.model_check.explore.common.spec_digest import original_ir
 from ionian.model_check.shared.process import progress
 from ionian.model_check.shared.running.evaluation import successors
 from ionian.model_check.shared.verdicts.verdict import Bounds
@@ -172,9 +173,11 @@ def test_only_a_short_search_does_without_tables(seconds, keeps, load_spec, monk
 def test_further_nodes_join_a_stored_run(spec, scope, rule):
     broken = spec(scope, without=(rule,))
     stored = rule_evidence.shipped_runs()[rule]
-    assert not any(rule_evidence.is_evidence(steps, broken, None, Bounds()) for steps in stored)
+    # A newer property may fail before any quorum is needed.
+    names = tuple(claim.name for claim in original_ir(broken).safety_properties)
+    assert not any(rule_evidence.is_evidence(steps, broken, names, Bounds()) for steps in stored)
     runs = (run for steps in stored for run in with_more_nodes(broken, steps))
-    found = next(run for run in runs if rule_evidence._violates(run, broken, None, Bounds()))
+    found = next(run for run in runs if rule_evidence._violates(run, broken, names, Bounds()))
     for before, (step, after) in zip(found.states, found.steps, strict=False):
         assert broken.step(before, step) == after
 
