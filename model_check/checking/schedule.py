@@ -19,6 +19,7 @@ from ionian.model_check.explore.common.saved_properties import (
 )
 from ionian.model_check.explore.common.stages import Request
 from ionian.model_check.explore.confirm.result import Result
+from ionian.model_check.explore.prepare.stage import without_lost_reductions
 from ionian.model_check.shared.process.time_limit import one_clock
 from ionian.model_check.shared.running.trace import Origin
 from ionian.model_check.shared.verdicts.precedence import preferred_to
@@ -33,6 +34,7 @@ def run_schedule(
     began = time.perf_counter()
     whole, unsaved = request.protocol, unsaved_properties(request.protocol, request.options)
     request = replace(request, protocol=with_saved_properties(whole, request.options))
+    request = without_lost_reductions(request)
     with one_clock():
         result = search(request)
         others = preferred_to(result.property, request.protocol, request.options.properties)

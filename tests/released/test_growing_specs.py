@@ -10,6 +10,7 @@ import pytest
 from ionian import IonianError, Scope, assert_holds, check, prove
 from ionian.former.names.properties import ORIGINAL_PROPERTIES
 from ionian.model_check.bounded.bmc import bmc
+from ionian.model_check.explore.common import spec_digest
 from ionian.model_check.explore.common.contract import Options, Save
 from ionian.model_check.explore.common.saved_options import PROPERTY_NAMES, asked_of
 from ionian.model_check.explore.common.saved_properties import unsaved_properties
@@ -144,3 +145,21 @@ def test_an_added_witness_fails_no_older_assertion(monkeypatch):
     monkeypatch.setitem(ORIGINAL_PROPERTIES, "Paxos", ORIGINAL_PROPERTIES["Paxos"] - {name})
     result = assert_holds(protocol, engine="interpreter")
     assert any(name in caveat.names for caveat in result.caveats)
+
+
+def test_an_added_property_over_messages_fails_no_reduced_search(load_spec, monkeypatch):
+    text = """
+class Mine(Base):
+    @invariant
+    def promises_answer(self) -> bool:
+        return all(any(p.ballot == m.ballot for p in self.prepares) for m in self.promises)
+"""
+    protocol = subclass(load_spec, Paxos, text)(Scope(acceptor=2, ballot=1, value=2))
+    with pytest.raises(IonianError, match="has no set of messages"):
+        check(protocol, boxes=True)
+    added = {"promises_answer", *spec_digest.added_properties(Paxos)}
+    monkeypatch.setattr(spec_digest, "added_properties", lambda _: added)
+    monkeypatch.setattr(spec_digest, "is_shipped", lambda _: True)
+    result = check(protocol, boxes=True)
+    assert (result.verdict, result.eager) == ("holds", False)
+    assert "promises_answer" in result.properties

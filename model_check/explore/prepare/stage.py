@@ -6,8 +6,10 @@ from dataclasses import dataclass, replace
 
 from ionian.model_check.explore.common.contract import BACKENDS, ENGINES, Options
 from ionian.model_check.explore.common.cost import is_affordable
+from ionian.model_check.explore.common.ir_copies import with_ir
 from ionian.model_check.explore.common.saved_options import is_as_written, lacks_counts, lacks_forms
 from ionian.model_check.explore.common.scope_lists import ScopeList
+from ionian.model_check.explore.common.spec_digest import original_ir
 from ionian.model_check.explore.common.stages import Request
 from ionian.model_check.explore.common.temporal import wanted
 from ionian.model_check.explore.prepare.decided_properties import Decided, decide_properties
@@ -59,6 +61,21 @@ def prepare(request: Request) -> Prepared:
     for warning in warnings:
         announce(warning)
     return Prepared(request, protocol, options, decided, untested, warnings)
+
+
+def without_lost_reductions(request: Request) -> Request:
+    """Turn `eager` off if only a new shipped property prevents it. An older call must not fail."""
+    protocol, options = request.protocol, request.options
+    if not options.eager or (original := original_ir(protocol)) is protocol.ir:
+        return request
+    before, now = (
+        message_sets(normalized(each, options.cover), options)
+        for each in (with_ir(protocol, original), protocol)
+    )
+    if now or not before:
+        return request
+    announce(f"no message is dropped, because a new property of {original.name} reads them")
+    return replace(request, options=replace(options, eager=False, cover=False, boxes=False))
 
 
 def why_not_certified(request: Request) -> str:

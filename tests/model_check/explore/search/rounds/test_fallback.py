@@ -106,9 +106,8 @@ def test_an_inconclusive_verdict_repeats_it(text, reason, load_spec, monkeypatch
 
 
 def test_a_shipped_spec_gets_no_advice(warnings):
-    result = check(
-        Paxos(Scope(acceptor=2, ballot=1, value=2)), symmetry=True, boxes=True, rounds=True
-    )
+    protocol = Paxos(Scope(acceptor=2, ballot=1, value=2))
+    result = check(protocol, properties=("agreement",), symmetry=True, boxes=True, rounds=True)
     assert result.no_rounds
     assert (result.rounds_fix, warnings) == ("", [])
 
