@@ -55,7 +55,8 @@ OF_RECORDS = ("tests/ionian/generate", "tests/ionian/shipped_proofs", "tests/pro
 class Clone:
     def __init__(self, folder):
         self.folder = folder
-        shutil.copytree(DOCS.parent, folder, ignore=shutil.ignore_patterns(*NOT_COPIED))
+        ignored = shutil.ignore_patterns(*NOT_COPIED)
+        shutil.copytree(DOCS.parent, folder, symlinks=True, ignore=ignored)
         self.run("git", "init", "-q")
 
     def run(self, *words):
