@@ -153,6 +153,8 @@ def _code_in(node: object) -> Iterator[object]:
         case ast.AST():
             yield type(node).__name__
             for name, value in ast.iter_fields(node):
+                if name == "is_lazy" and not value:  # each import has this from Python 3.15 on
+                    continue
                 if parts := [*_code_in(value)]:
                     yield name, parts
         case _:

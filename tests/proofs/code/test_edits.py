@@ -1,5 +1,6 @@
 """PROVED says if the code is not the shipped one, and what deserves a review."""
 
+import ast
 import json
 from dataclasses import asdict
 
@@ -8,7 +9,7 @@ import pytest
 from ionian.conformance.code_proofs import PROVABLE
 from ionian.conformance.proof_sources import sources_of
 from ionian.model_check.symbolic.proving import edits
-from ionian.model_check.symbolic.proving.edits import Edits, digests_of, edits_of
+from ionian.model_check.symbolic.proving.edits import Edits, _code_in, digests_of, edits_of
 from tests.conformance.refactor_check.repositories import Repository
 from tests.model_check.symbolic.programs import imported
 
@@ -83,3 +84,13 @@ def test_the_verdict_and_its_json_name_the_edits(tmp_path):
     assert "review by eye: changed public classes (Config); trusted files" in found.text
     assert "impl/options.py" in result["edits"]["trusted_files"]
     assert "impl/paxos/config.py" in result["caveats"][-1]["names"]
+
+
+def test_an_import_reads_the_same_in_python_3_15():
+    (statement,) = ast.parse("import a").body
+    statement._fields = ("names",)
+    before = list(_code_in(statement))
+    statement._fields = ("names", "is_lazy")
+    for is_lazy in (0, 1):
+        statement.is_lazy = is_lazy
+        assert (list(_code_in(statement)) == before) == (not is_lazy)
