@@ -26,7 +26,8 @@ class Printed:
         return " ".join(self.screen.split())
 
     def fits_the_screen(self) -> bool:
-        lines = self.screen.splitlines()
+        # In a real clone, the paths of pages are relative.
+        lines = self.screen.replace(f"{ROOT}/docs/", "docs/").splitlines()
         return len(lines) <= 23 and max(map(len, lines)) <= 80
 
 

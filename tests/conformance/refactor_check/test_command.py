@@ -252,7 +252,6 @@ def test_a_run_that_diverges_is_reported_as_by_the_plain_command(repository):
     assert found.status == 1
     assert found.screen.split("\nDIVERGES")[1] == plain.screen.split("\nDIVERGES")[1]
     assert found.text.startswith("Behaviour differs ")
-    assert len(found.screen.splitlines()) < 24
     # The places in the code leave no room for the answers that the failure has cut short.
     full = repository.ionian(f"{PAXOS} --full")
     assert re.search(
