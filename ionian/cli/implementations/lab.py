@@ -138,7 +138,7 @@ def grade_class(
     try:
         with live_line(console(stderr=True), "grading") as progress:
             grade_all(submissions, seed=seed, workers=workers, seconds=max_time, progress=progress)
-        status = int(any(each.first_failure for each in submissions))
+        status = int(any(each.first_failure for each in submissions if not each.is_document))
     except KeyboardInterrupt:
         for each in submissions:
             each.end("inconclusive", "interrupted")

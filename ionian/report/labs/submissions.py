@@ -22,7 +22,7 @@ from ionian.model_check.shared.process.children import Child, start_method
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.platforms.standard_output import disconnect_streams
 from ionian.report.labs.grade import Request, graded
-from ionian.report.labs.uploads import is_visible, solution_in
+from ionian.report.labs.uploads import is_document, is_visible, solution_in
 from ionian.report.shared.printing import console
 from ionian.spec.language.errors import IonianError
 
@@ -59,6 +59,8 @@ class Submission:
     results: list[StageResult] = field(default_factory=list)
     note: str = field(default="", kw_only=True)
     """Names the other files that could have been the solution."""
+    is_document: bool = field(default=False, kw_only=True)
+    """It may be a student's or the teacher's, so it gets a row, but does not decide the status."""
 
     @property
     def remaining(self) -> Sequence[Stage]:
@@ -79,7 +81,7 @@ def submissions_in(folder: Path, lab: str, *, outputs: Collection[Path] = ()) ->
     """One for each file and each subfolder, so that no student is overlooked.
 
     `outputs` are the grader's own files, which an earlier call may have left in the folder.
-    Raises IonianError if the folder is empty or cannot be read.
+    Raises IonianError if the folder has no code or cannot be read.
     """
     try:
         uploads = sorted(path for path in folder.iterdir() if is_visible(path.name))
@@ -87,7 +89,7 @@ def submissions_in(folder: Path, lab: str, *, outputs: Collection[Path] = ()) ->
         raise IonianError(f"{folder} cannot be read: {error.strerror}") from None
     own = set(map(os.path.realpath, outputs))
     found = [_submission(path, lab) for path in uploads if os.path.realpath(path) not in own]
-    if not found:
+    if all(each.is_document for each in found):
         fix = "give each student a Python file there, or a subfolder"
         raise IonianError(f"{folder} has no submission; {fix}")
     return found
@@ -98,6 +100,7 @@ def _submission(upload: Path, lab: str) -> Submission:
         choice = solution_in(upload, lab)
     except IonianError as error:
         ungraded = Submission(upload.name, upload, stages_of(lab))
+        ungraded.is_document = is_document(upload, lab)
         ungraded.end(ERROR, str(error))
         return ungraded
     return Submission(upload.name, choice.file, stages_of(lab), note=choice.note)

@@ -35,6 +35,12 @@ def is_visible(name: str) -> bool:
     return not name.startswith(".") and name not in _NOT_BY_STUDENTS
 
 
+def is_document(upload: Path, lab: str) -> bool:
+    """Whether it is a file without code for the lab, such as a PDF or the teacher's notes."""
+    may_have_code = upload.is_dir() or _is_python(upload) or _is_archive(upload)
+    return not (may_have_code or _has_class(upload, lab))
+
+
 def solution_in(upload: Path, lab: str) -> Choice:
     """Raises IonianError, which says why nothing can be graded."""
     is_folder = upload.is_dir()
@@ -45,7 +51,7 @@ def solution_in(upload: Path, lab: str) -> Choice:
         return listed([file.relative_to(folder).as_posix() for file in some])
 
     owner = FIRST_STAGES[lab].owner
-    archives = [file for file in files if file.suffix.lower() in _ARCHIVES]
+    archives = [file for file in files if _is_archive(file)]
     candidates = [file for file in files if file not in archives and _has_class(file, lab)]
     match _preferred(candidates, lab):
         case [file]:
@@ -84,6 +90,10 @@ def _preferred(candidates: list[Path], lab: str) -> list[Path]:
     edited = [file for file in candidates if _text_of(file) != skeleton] or candidates
     programs = [file for file in edited if _is_python(file)] or edited
     return [file for file in programs if file.name == f"my_{lab}.py"] or programs
+
+
+def _is_archive(file: Path) -> bool:
+    return file.suffix.lower() in _ARCHIVES
 
 
 def _is_python(file: Path) -> bool:

@@ -49,7 +49,6 @@ def test_the_first_file_is_the_solution(files, passed_over, tmp_path):
     [
         ({"a.ZIP": NODE}, "a.ZIP is an archive; unpack it"),
         ({"a/lab.tar.gz": b"", "a/run.py": b""}, "lab.tar.gz is an archive; unpack it"),
-        ({"a.pdf": b"\xff"}, "this file does not define the class Node"),
         ({"a/b.py": b"", "a/c.py": b""}, "no file in this folder defines the class Node"),
         ({"a/b.py": NODE, "a/new/c.py": NODE}, "b.py and new/c.py each have the class Node"),
     ],
@@ -58,6 +57,28 @@ def test_an_upload_without_a_single_solution_gets_the_reason(files, reason, tmp_
     submission = uploaded(tmp_path, files)
     assert not submission.remaining
     assert submission.first_failure.message.startswith(reason)
+
+
+@pytest.mark.parametrize(("name", "status"), [("README.md", 0), ("b.pdf", 0), ("b.zip", 1)])
+def test_a_document_gets_a_row_but_does_not_decide_the_status(
+    name, status, tmp_path, monkeypatch, capsys
+):
+    def pass_all(submissions, **_):
+        for each in submissions:
+            each.end("conforms", "")
+
+    monkeypatch.setattr("ionian.cli.implementations.lab.grade_all", pass_all)
+    (tmp_path / "a.py").write_bytes(NODE)
+    (tmp_path / name).write_bytes(b"\xff")
+    assert run(["lab", "grade-all", "raft", str(tmp_path)]) == status
+    reason = "b.zip is an archive" if status else "this file does not define the class Node"
+    assert f"{name}, elections: {reason}" in capsys.readouterr().out
+
+
+def test_documents_alone_are_no_class(tmp_path, capsys):
+    (tmp_path / "notes.md").touch()
+    assert run(["lab", "grade-all", "raft", str(tmp_path)]) == 2
+    assert "has no submission" in " ".join(capsys.readouterr().err.split())
 
 
 def test_the_table_is_printed_and_an_earlier_output_is_no_student(tmp_path, monkeypatch, capsys):
