@@ -17,6 +17,7 @@ from typing import Any
 import psutil
 import pytest
 
+from ionian import reach
 from ionian.cli.main import run
 from ionian.model_check.checking.check import check
 from ionian.model_check.explore.common.contract import Save
@@ -104,6 +105,12 @@ def kill(process: int) -> None:
 
 def test_two_machines_give_the_answer_of_one(machines: Machines) -> None:
     assert answer(check(WITHOUT, on="ray")) == answer(check(WITHOUT))
+
+
+def test_the_workers_know_a_condition_that_is_in_no_file(machines: Machines) -> None:
+    condition = "len(self.accepts) > 1"
+    found = reach(PAXOS, condition, on="ray")
+    assert len(found.trace.steps) == len(reach(PAXOS, condition).trace.steps) == 8
 
 
 def test_boxes_survive_a_killed_worker(machines: Machines, monkeypatch) -> None:
