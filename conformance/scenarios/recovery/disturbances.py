@@ -12,7 +12,7 @@ _scaled_down = with_settings(max_batch_bytes=BATCH_BYTES, election_ticks=ELECTIO
 
 
 def _commit_a_backlog(load: Load) -> None:
-    """The nodes that are up commit many batches. Unlimited links stand in for a long wait."""
+    """The nodes that are up commit many batches. Unlimited links replace a long wait."""
     capacity = load.links.capacity
     load.links.capacity = inf
     load.burst()

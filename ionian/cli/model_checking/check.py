@@ -183,6 +183,15 @@ def check(
     if claims:
         answer = answer_of(spec, claims, result, settings["max_time"])
         return finish_answer(output, answer, _after_no_answer(protocol, answer, saved))
+    return _finish(output, protocol, result, saved)
+
+
+def _finish(
+    output: Output,
+    protocol: Protocol,
+    result: Result | DefaultCheckResult | ThoroughResult,
+    saved: Save | None,
+) -> int:
     if isinstance(result, ThoroughResult):
         return _finish_thorough_check(output, protocol, result)
     if isinstance(result, DefaultCheckResult):
