@@ -29,6 +29,7 @@ from ionian.conformance.oracles.promises import BrokenPromise, promises_of, waiv
 from ionian.conformance.oracles.safety import MONITORED, NOT_SEEN
 from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.runs_by_core import RunsByCore
+from ionian.conformance.scenarios.arguments import argument_gaps
 from ionian.conformance.scenarios.global_state import GlobalState
 from ionian.conformance.scenarios.limits import fixed_numbers, prepare_limits
 from ionian.conformance.scenarios.option_values import unvaried
@@ -309,6 +310,8 @@ class Campaign(BaseResult):
         yield from not_covered("skipped", *self.script_gaps)
         if sizes := [str(nodes) for nodes in range(1, max(MIX) + 1) if nodes not in self.sizes]:
             yield from not_covered("skipped", f"{', '.join(sizes)} nodes")
+        arguments = argument_gaps(system.cluster.protocol, system.cluster.package(), self.covered)
+        yield from not_covered("skipped", *arguments)
         if system.make_node:  # its spec has steps for the habits of many other Rafts
             yield from not_covered("skipped", "snapshots", "membership changes")
         elif never := [name for name, times in self.step_kinds.items() if not times]:

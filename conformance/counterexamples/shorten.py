@@ -35,6 +35,7 @@ from ionian.conformance.scenarios.cluster import ScriptedCluster, hurried
 from ionian.conformance.scenarios.limits import limits_restored
 from ionian.conformance.scenarios.outcome import Failure
 from ionian.conformance.scenarios.random_runs.quorums import Weighted
+from ionian.conformance.scenarios.random_runs.roles import with_renamed_roles
 from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
 from ionian.conformance.scenarios.replay import Play
 from ionian.conformance.scenarios.runs import Runs
@@ -314,10 +315,9 @@ class _Search:
             return
         nodes = range(1, play.nodes + 1)
         for gone in reversed(nodes if play.nodes > self._fewest else ()):
-            smaller = replace(
-                play, nodes=len(nodes) - 1, settings=_settings_without(play.settings, gone)
-            )
             names: dict[int, int | None] = {n: n - (n > gone) for n in nodes}
+            fewer = with_renamed_roles(_settings_without(play.settings, gone), names | {gone: None})
+            smaller = replace(play, nodes=len(nodes) - 1, settings=fewer)
             yield from (
                 _Run(smaller, renamed(steps, names | {gone: instead}))
                 for instead in (None, *nodes[:-1])
@@ -404,13 +404,15 @@ def _with_simpler_ids(run: _Run) -> Iterator[_Run]:
 
     def with_names(names: dict[int, int | None]) -> _Run:
         ids = tuple(n for n in names.values() if n is not None)
-        changed = replace(play, nodes=len(ids), settings=play.settings | {"ids": ids})
+        settings = with_renamed_roles(play.settings, names) | {"ids": ids}
+        changed = replace(play, nodes=len(ids), settings=settings)
         return _Run(changed, renamed(steps, names))
 
     usual = {name: value for name, value in play.settings.items() if name != "ids"}
     for order in (play.ids, sorted(play.ids)):
-        numbered = renamed(steps, {n: number for number, n in enumerate(order, 1)})
-        yield _Run(replace(play, settings=usual), numbered)
+        numbers: dict[int, int | None] = {n: number for number, n in enumerate(order, 1)}
+        numbered = replace(play, settings=with_renamed_roles(usual, numbers))
+        yield _Run(numbered, renamed(steps, numbers))
     same: dict[int, int | None] = {n: n for n in play.ids}
     free = min({*range(1, play.nodes + 2)} - {*play.ids})
     for n in sorted(play.ids):

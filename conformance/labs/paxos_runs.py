@@ -126,6 +126,7 @@ class PaxosLabCluster(LabCluster, PaxosCluster):
         super().__init__(nodes, seed, **settings)
         if not self.hurried:
             self.checker.sampler.moments = ()  # a stage does not demand the proof's invariant
+            self.checker.public_fields = None  # the lab's proposer counts no votes
 
     @classmethod
     def package(cls) -> str:

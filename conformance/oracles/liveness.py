@@ -3,7 +3,7 @@
 `impl/liveness_oracle` defines and checks the guarantee, because the specs of the runs have no
 liveness properties. Each run starts the oracle in a different state and a different `World`.
 
-Single-Decree Paxos has no leader. There, each node that is asked learns the chosen value.
+Single-Decree Paxos has no leader. There, each proposer that is asked learns the chosen value.
 """
 
 from __future__ import annotations
@@ -320,9 +320,10 @@ class Clients:
                     raise found
 
     async def _use_paxos(self) -> None:
-        """Wait for the proposals of the run, and then ask each node."""
+        """Wait for the proposals of the run, and then ask each proposer."""
         s, hosts = self._adapter, self._cluster.hosts
-        served = [n for n in s.nodes if s.is_quorum(s.outage.partners(n, s.nodes))]
+        proposers = sorted(s.config.proposers)
+        served = [n for n in proposers if s.is_quorum(s.outage.partners(n, s.nodes))]
         for n in served:
             if hosts[n].node.proposer.phase is not Phase.IDLE:
                 lack = "it still does not know the chosen value"

@@ -17,6 +17,7 @@ The promises, by what they cover:
   `reply-to-sender`, `replies-wait`, `one-answer`
 - which requests a node accepts, forwards or answers alone: `backpressure`, `forward-proposals`,
   `lease-reads`
+- what a caller may read from a machine of Paxos: `public-fields`
 - what a node reads from its storage: `storage-reads`
 - what a node keeps besides its log: `bounded-memory`
 """

@@ -166,7 +166,7 @@ class PaxosChecker(RefinementChecker):
 
         Args:
             event: the event.
-            a: the node.
+            a: the node. It is outside the scope if the node only proposes.
             sent: the messages that left with the event.
             stored: the acceptor's state on disk, as far as it can have changed.
         """
@@ -286,11 +286,11 @@ class PaxosChecker(RefinementChecker):
 
         The disk does not show such a vote if the same write replaces it by a later one.
         """
-        promised = self.run.peek("max_bal", a)
         for variable, m in sent:
             vote = m.highest_vote if variable == "promises" else None
             if vote is None:
                 continue
+            promised = self.run.peek("max_bal", a)
             keys = (a, *_slot(m))
             if promised is None or promised <= vote.ballot:
                 if vote != self.run.peek("max_vote", *keys):
@@ -325,6 +325,8 @@ class PaxosChecker(RefinementChecker):
 
     def _is_late(self, a: Acceptor, step: Step) -> bool:
         """Whether a step is an acceptor's in a ballot that it has left behind."""
+        if step[1] in (PREPARE, PROPOSE):
+            return False
         promised = self.run.peek("max_bal", a)
         return promised is not None and (
             (step[1] == VOTE and step[0] < promised) or (step[1] == PROMISE and step[0] <= promised)

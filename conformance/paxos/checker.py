@@ -3,7 +3,7 @@
 `mapping.py` says what the spec sees of a node, and `acceptors.py` which steps correspond to an
 event, and why that misses no bug. Only two kinds of events can be steps: a disk write that ends,
 and a crash that leaves a part of one. After every event, a value that the node considers chosen
-must be chosen: a quorum has voted for it in one ballot.
+must be chosen: a quorum has voted for it in one ballot. `public_fields.py` checks each machine.
 
 A cluster with a quorum size for each phase follows `flexible-paxos`. A variant replaces both specs.
 """
@@ -13,23 +13,38 @@ from __future__ import annotations
 from collections.abc import Mapping
 from contextlib import suppress
 from importlib import import_module
-from typing import Any
+from typing import Any, cast
 
 from ionian.conformance.mappings.decorators import Kind
 from ionian.conformance.mappings.variants import Variant, last_read
 from ionian.conformance.oracles.checker import HUGE, Sent, WrongEvent
+from ionian.conformance.oracles.checks import safety
 from ionian.conformance.oracles.invariant_sampling import Sampler
+from ionian.conformance.oracles.promises import Promises
 from ionian.conformance.paxos.acceptors import PaxosChecker
 from ionian.conformance.paxos.mapped_steps import MappedSteps
 from ionian.conformance.paxos.mapping import CheckedNode, stored, translate
+from ionian.conformance.paxos.public_fields import PublicFields
 from ionian.conformance.paxos.translation import Translation
 from ionian.conformance.paxos.variants import CORE, kinds_of
 from ionian.impl.host import events
+from ionian.impl.host.paxos_host import PaxosHost
+from ionian.impl.paxos import Config, Message
 from ionian.model_check.shared.given_steps.run import Run
-from ionian.model_check.shared.words.wording import listed
+from ionian.model_check.shared.words.wording import counted, listed
+from ionian.spec.abstract.voting import Acceptor
 from ionian.spec.language import IonianError, Protocol
 from ionian.spec.language.declarations.scope_sizes import sort_option
-from ionian.spec.paxos import Accept
+from ionian.spec.paxos import Accept, Proposal
+
+_RECEIVERS = safety("receivers", "A message goes only to nodes with a role that takes it.")
+_TAKEN_BY = {
+    "Prepare": ("acceptors",),
+    "Accept": ("acceptors",),
+    "Promise": ("proposers",),
+    "Nack": ("proposers",),
+    "Accepted": ("proposers", "learners"),
+}
 
 
 def _spec_for(variant: Variant, ids: list[int], config: Any) -> tuple[Translation, Protocol]:
@@ -44,9 +59,18 @@ def _spec_for(variant: Variant, ids: list[int], config: Any) -> tuple[Translatio
         raise IonianError(f"the quorums of {variant.file} have sizes; leave `quorums` out")
     majority = len(ids) // 2 + 1
     sizes = (config.phase_1_quorum, config.phase_2_quorum) if has_sizes else (majority, majority)
-    translation = Translation(ids, config.quorums, sizes if kinds else None)
+    translation = Translation(ids, config.quorums, sizes if kinds else None, config.proposers)
     scope = {sort_option(kind.__name__): n for kind, n in zip(kinds or (), sizes, strict=False)}
     return translation, translation.spec(protocol, ballot=HUGE, value=HUGE, **scope)
+
+
+def _check_receiver(config: Config, m: Message) -> None:
+    """`PaxosHost` has every machine, and would take the message. Another caller has none for it."""
+    kind = type(m).__name__
+    roles = _TAKEN_BY.get(kind, ())
+    if roles and not any(m.receiver in getattr(config, role) for role in roles):
+        sent = f"n{config.id} sends {kind} to n{m.receiver}"
+        raise WrongEvent(f"{sent}, which is none of the {listed(roles)}", _RECEIVERS, output=m)
 
 
 class Checker(PaxosChecker):
@@ -54,12 +78,21 @@ class Checker(PaxosChecker):
 
     def __init__(self, hosts: Mapping[int, CheckedNode], variant: str = "") -> None:
         found, config = last_read(CORE, variant), next(iter(hosts.values())).config
-        translation, spec = _spec_for(found, list(hosts), config)
+        if variant and not {*hosts} == {*config.proposers} == {*config.acceptors}:
+            problem = f"in {variant}, each node is a proposer and an acceptor"
+            raise IonianError(f"{problem}; leave `proposers` and `acceptors` out")
+        translation, spec = _spec_for(found, [*config.acceptors], config)
         super().__init__(Run(spec), translation, CheckedNode, Accept)
         if variant:
             self.mapped = MappedSteps(found, self.run, translation, hosts)
         self.hosts = hosts
         self._chosen: set[bytes] = set()
+        self._chosen_proposals: set[Proposal] = set()
+        self._acceptors = config.acceptors
+        self.promises = Promises()
+        fields = PublicFields(translation, self._chosen_proposals, self.promises)
+        self.public_fields = None if variant else fields
+        """None if the machines may learn the value in another way than the shipped ones."""
         self.sampler = Sampler("paxos", hosts)
         if variant and found.marked(Kind.CARRIES):
             # The sampler reads messages as the shipped spec does, so it would miss their records.
@@ -92,9 +125,7 @@ class Checker(PaxosChecker):
             case events.BeginWrite(messages=[]):
                 pass
             case events.BeginWrite() | events.FinishWrite() | events.Crash():
-                sent = [translate(m, self.translation) for m in getattr(event, "messages", ())]
-                a = self.translation.acceptor(host.id)
-                self.follow(event, a, [*filter(None, sent)], stored(host, self.translation))
+                self._follow_write(event, host)
             case _:
                 chosen = None if host.node is None else host.node.chosen
                 if chosen is not None and chosen not in self._chosen:
@@ -102,10 +133,24 @@ class Checker(PaxosChecker):
                         f"n{host.id} takes {chosen!r} as chosen, but {self._support(chosen)}",
                         variable="chosen",
                     )
+        if self.public_fields is not None:
+            self.public_fields.check(event, cast("PaxosHost", host))
+
+    def _follow_write(self, event: events.Event, host: CheckedNode) -> None:
+        sent: list[tuple[str, Any]] = []
+        for m in getattr(event, "messages", ()):
+            _check_receiver(host.config, m)
+            sent += self.records_in(m)
+        if host.id in self._acceptors:
+            a = self.translation.acceptor(host.id)
+            self.follow(event, a, sent, stored(host, self.translation))
+        else:  # the spec has no state for a proposer, and its steps name no node
+            self.follow(event, Acceptor(len(self._acceptors)), sent, {})
 
     def choose(self, m: Accept) -> None:
         """A quorum has voted for a proposal."""
         self._chosen.add(self.translation.command(m.value))
+        self._chosen_proposals.add(Proposal(m.ballot, m.value))
 
     def _support(self, command: bytes) -> str:
         """How many nodes voted for a command that was not chosen, in each ballot."""
@@ -120,4 +165,5 @@ class Checker(PaxosChecker):
         counts = listed(
             f"{votes[ballot]} in ballot {ballots[f'ballot={ballot}']}" for ballot in sorted(votes)
         )
-        return f"no quorum accepted it in one ballot: of {len(self.hosts)} nodes, only {counts}"
+        acceptors = counted(len(self._acceptors), "acceptor")
+        return f"no quorum accepted it in one ballot: of {acceptors}, only {counts}"

@@ -32,12 +32,13 @@ class CheckedNode(Protocol):
     id: int
     """The node's number."""
     config: Any
-    """The node's Config: `quorums`, `phase_1_quorum` and `phase_2_quorum`."""
+    """The node's Config: its three roles, `quorums`, `phase_1_quorum` and `phase_2_quorum`."""
     disk: MemoryDisk[PaxosStorage, Any]
     """The state on disk: `storage.acceptor.max_bal` and `storage.acceptor.max_vote`."""
     node: PaxosNode | None
     """The running node: `chosen`, the value that it considers chosen, or None.
 
+    `public_fields.py` also reads `state`, `phase`, `ballot` and `chosen` of its machines.
     The node itself is None while it is down.
     """
 

@@ -18,6 +18,7 @@ from ionian.conformance.oracles.checks import (
 )
 from ionian.conformance.oracles.liveness import World
 from ionian.conformance.paxos.cluster import PaxosCluster
+from ionian.conformance.paxos.public_fields import LEARNS
 from ionian.conformance.scenarios import quick_runs
 from ionian.conformance.scenarios.duel import demand_end_of_duel
 from ionian.conformance.scenarios.runs import Runs, with_settings
@@ -35,7 +36,6 @@ _OUTBIDS = time_bound(
 _DOUBLES = promise(
     "backoff-doubles", "The limit of a proposer's random wait doubles with each refusal in a row."
 )
-_LEARNS = promise("learns", "A learner knows the chosen value once it has the votes of a quorum.")
 _BACKOFF_TICKS = 4
 _CHECKED_REFUSALS = 4
 """Code may cap the limit after this many refusals."""
@@ -103,7 +103,7 @@ def learner_hears_a_quorum(c: PaxosCluster) -> None:
         c.deliver_all(a, 3)
     if all(votes):
         wrong = "n3 has the votes of n1 and n2, but knows no chosen value"
-        c.demand(c.hosts[3].node.chosen is not None, wrong, _LEARNS)
+        c.demand(c.hosts[3].node.chosen is not None, wrong, LEARNS)
 
 
 def empty_value(c: PaxosCluster) -> None:
@@ -236,7 +236,9 @@ RUNS = Runs(
     has_sizes=True,
     has_lax_callers=True,
     proof="paxos",
+    brief_runs=2,
     runs_with_ids=6,
+    runs_with_roles=24,
     quick_runs=quick_runs.PAXOS,
 )
 """How `impl/paxos` is run."""

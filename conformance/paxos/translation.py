@@ -21,9 +21,10 @@ class Translation:
     """Translates for one run. The same thing always gets the same name.
 
     Args:
-        ids: the nodes; each is an acceptor.
+        ids: the acceptors.
         system: the quorum system of the implementation's Config; None for majorities.
         sizes: instead of a system, the size of the quorums in each of the two phases.
+        proposers: the nodes that own ballots; by default the acceptors.
     """
 
     def __init__(
@@ -31,7 +32,9 @@ class Translation:
         ids: list[int],
         system: impl.QuorumSystem | None = None,
         sizes: tuple[int, int] | None = None,
+        proposers: Collection[int] = (),
     ) -> None:
+        self._owners = sorted(proposers or ids)
         self._acceptors = {n: Acceptor(i) for i, n in enumerate(sorted(ids))}
         self._values: dict[bytes, Value] = {}
         self._commands: list[bytes] = []
@@ -90,13 +93,13 @@ class Translation:
         found = self._ballots.get(b)
         if found is None:
             found = self._ballots[b] = Ballot(
-                (b.round - 1) * len(self._acceptors) + self._acceptors[b.proposer].number
+                (b.round - 1) * len(self._owners) + self._owners.index(b.proposer)
             )
         return found
 
     def is_own(self, a: Acceptor, b: Ballot) -> bool:
         """Whether a ballot belongs to a node."""
-        return b % len(self._acceptors) == a.number
+        return self._acceptors.get(self._owners[b % len(self._owners)]) == a
 
     def value(self, command: bytes) -> Value:
         """A command: equal commands are one Value."""

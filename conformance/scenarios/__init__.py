@@ -4,6 +4,7 @@
 - `quick_runs.py` lists the runs of the short test.
 - `consequences.py` continues a run from a broken promise, to see whether the cluster gets stuck.
 - `option_values.py` draws the options of features, and records the values of all options.
+- `arguments.py` names the other arguments of a core that the runs have not varied.
 - `cluster.py` is the cluster, and `replay.py` replays and prints its calls.
 - `random_runs/` is the generator of random runs.
 - `contract.py`, `first_attempt.py` and `resource_use.py` are scripted runs, which only seeds 0 and

@@ -46,6 +46,8 @@ from ionian.spec.language.values.context import activate
 
 MAX_TICKS = 40
 """In a group with a majority, an election ends within this time."""
+ROLES = ("proposers", "acceptors", "learners")
+"""For Single-Decree Paxos: the settings that list the nodes of a role; by default all."""
 _is_hurrying = ContextVar("is_hurrying", default=False)
 
 
@@ -448,9 +450,26 @@ def create_hosts(
         if len(ids) != nodes or len(set(ids)) != nodes:
             raise IonianError(f"ids: give {nodes} distinct ids, one for each node; got {ids}")
         simulated = type("WithIds", (simulated,), {"ids": ids})
+    if protocol == "paxos" and config.keys() & ROLES:
+        return _with_roles(simulated(protocol, nodes).hosts(seed, CommandLog), config)
     tracer = TraceLines(len, ids) if config.pop("traced", False) else None
     if "spares" in config:
         spares["spares"] = min(config.pop("spares"), nodes - 1)  # shrinking may remove nodes
         config["dynamic_members"] = True
     cluster = simulated(protocol, nodes - sum(spares.values()), config, **spares)
     return cluster.hosts(seed, CommandLog, tracer)
+
+
+def _with_roles(hosts: Mapping[int, Host], settings: Mapping[str, Any]) -> Mapping[int, Host]:
+    """Restart new hosts with these settings, because the simulator gives each node all roles."""
+    ids = tuple(hosts)
+    arguments: dict[str, Any] = {**dict.fromkeys(ROLES, ids), **settings}
+    for role in ROLES:
+        nodes = arguments[role]
+        if not {*nodes} <= {*ids} or not (nodes or role == "learners"):
+            raise IonianError(f"{role}: give some of the nodes {ids}; got {nodes}")
+    for n, host in hosts.items():
+        host.config = type(host.config)(n, **arguments)
+        host.crash()
+        host.restart()
+    return hosts

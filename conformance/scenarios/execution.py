@@ -9,6 +9,7 @@ from typing import Any, NamedTuple, TypeAlias
 
 from ionian.conformance.oracles.describe import place_of
 from ionian.conformance.oracles.promises import promises_of
+from ionian.conformance.scenarios.arguments import arguments_in
 from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.conformance.scenarios.consequences import continuations
 from ionian.conformance.scenarios.limits import limits_restored
@@ -76,7 +77,8 @@ def _attempt(
         failure = Failure(error, play, len(cluster.moves), scenario=go if is_scripted else None)
     steps = cluster.checker.run.actions
     values = values_in(cluster.protocol, cluster.hosts[cluster.ids[0]].config)
-    seen = Counter([*steps, *cluster.checker.covered(), *values]) + covered
+    arguments = arguments_in(cluster.protocol, (host.config for host in cluster.hosts.values()))
+    seen = Counter([*steps, *cluster.checker.covered(), *values, *arguments]) + covered
     broken = tuple(cluster.promises.broken.values())
     outcome = Outcome(cluster.checker.events, len(steps), failure, covered=seen, broken=broken)
     return _Ended(outcome, cluster)

@@ -3,7 +3,7 @@
 They are all scripted runs, and these others: for each seed, by their positions among its
 unscripted runs. For Raft and Multi-Paxos, each has found a mutant that is recorded in
 `benchmarks/mutation/finders.json`, and a test checks that none is missing. Runs of Paxos are so
-short that it takes whole seeds, with 3, 5, 1 and 4 nodes.
+short that it takes whole seeds: one for each cluster size of the full test.
 """
 
 from __future__ import annotations
@@ -65,4 +65,4 @@ MULTI_PAXOS = {
     18: (40,),
     24: (15,),
 }
-PAXOS = dict.fromkeys((0, 1, 13, 14), range(100))
+PAXOS = dict.fromkeys((0, 1, 6, 9, 13, 14), range(100))

@@ -28,6 +28,7 @@ from ionian.conformance.scenarios.random_runs.actions import (
     Player,
     situation_kind,
 )
+from ionian.conformance.scenarios.random_runs.ballots import InterruptedBallots
 from ionian.conformance.scenarios.random_runs.generator import (
     SHORT_TIMEOUTS,
     Corpus,
@@ -42,6 +43,7 @@ from ionian.conformance.scenarios.random_runs.generator import (
 )
 from ionian.conformance.scenarios.random_runs.ids import draw_ids, unfinished_ballots
 from ionian.conformance.scenarios.random_runs.quorums import draw_quorums, draw_sizes
+from ionian.conformance.scenarios.random_runs.roles import with_roles
 from ionian.conformance.scenarios.random_runs.single_events import Situation
 from ionian.conformance.scenarios.replay import Play
 from ionian.conformance.scenarios.two_clusters import two_clusters
@@ -76,6 +78,13 @@ _ROOMY = Focus("propose", 1, features=0, settings=lambda random, drawn: random.c
 """Half of these runs have the default limits, with which each command is accepted."""
 _WITH_IDS = Focus("elect", 1, (8,), (1, 3), (LivenessCheck.ALL_NODES,), features=0.5, stabilized=0)
 """Ids matter most where nodes are counted, so these runs have many elections."""
+_WITH_ROLES = Focus(
+    "elect",
+    1,
+    repeats=(0, 0, 2),
+    endings=(LivenessCheck.NONE, LivenessCheck.ALL_NODES, LivenessCheck.BARE_MAJORITY),
+    stabilized=0,
+)
 
 Planned: TypeAlias = "partial[Outcome]"
 """A method of `Runs` with its arguments, which determine the run."""
@@ -169,6 +178,7 @@ class Runs:
         variant: The file of `spec`, if that is a user's variant.
         has_sizes: Whether the implementation accepts a quorum size for each phase.
         runs_with_ids: The number of runs of a seed with ids from the whole allowed range.
+        runs_with_roles: For Single-Decree Paxos, the number of runs of a seed with drawn roles.
         quick_runs: The unscripted runs of the short test, as in `quick_runs.py`.
         order: Whether those and the scripted runs come first, or alone.
         quick_states: For each seed whose short test is over: `Outcome.quick_states`.
@@ -209,6 +219,7 @@ class Runs:
     variant: str = ""
     has_sizes: bool = False
     runs_with_ids: int = 0
+    runs_with_roles: int = field(default=0, kw_only=True)
     quick_runs: Mapping[int, Collection[int]] = field(default_factory=dict, kw_only=True)
     order: Order = field(default=Order.AS_PLANNED, kw_only=True)
     quick_states: Mapping[int, Sequence[States]] = field(default_factory=dict, kw_only=True)
@@ -335,6 +346,8 @@ class Runs:
                 yield partial(self.after_one_way_losses, number, seed, nodes)
         for number in range(self.runs_with_ids):
             yield partial(self.with_any_ids, number, seed, nodes)
+        for number in range(self.runs_with_roles if nodes > 1 else min(self.runs_with_roles, 4)):
+            yield partial(self.with_any_roles, number, seed, nodes)
         if self.disturbances and nodes >= 3:
             yield from self._plan_disturbances(seed, nodes)
 
@@ -529,6 +542,18 @@ class Runs:
         if self.cluster.has_roles:
             return self.generated(schedule)
         return self.generated(schedule, lambda cluster: unfinished_ballots(cluster, random))
+
+    def with_any_roles(self, number: int, seed: int, nodes: int) -> Outcome:
+        """A run of Single-Decree Paxos with random roles, which begins with interrupted ballots."""
+        random = Random(f"roles {number} of {seed}")
+        schedule = self.draw(random, _WITH_ROLES, nodes)
+        settings = {**schedule.settings}
+        if "quorums" not in settings and random.random() < 0.2:
+            settings["ids"] = draw_ids(random, self.cluster.protocol, nodes)
+        if not self.variant:  # its mapping may keep a proposer's state at the node's acceptor
+            settings = with_roles(random, settings, settings.get("ids", range(1, nodes + 1)))
+        schedule = replace(schedule, settings=settings)
+        return self.generated(schedule, lambda cluster: InterruptedBallots(cluster, random).play())
 
     def generated(self, schedule: Schedule, prologue: Scenario = lambda _: None) -> Outcome:
         """The run of a schedule. Its coverage pairs steps of the spec with abstract states."""

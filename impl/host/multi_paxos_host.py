@@ -66,7 +66,8 @@ class MultiPaxosHost(LogHost):
     def _make_node(self, applied: int = 0) -> Node:
         """Requirement 8: create the node from its storage, after the applied slots."""
         random = self._for_node(self._random)
-        return Node(self.config, random, self.disk.storage, applied, self._interval)
+        clock = None if self.clock is None else self._interval
+        return Node(self.config, random, self.disk.storage, applied, clock)
 
     def _interval(self) -> Interval:
         """Requirement 10: the bounds of the true time of the current event."""

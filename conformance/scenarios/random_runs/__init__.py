@@ -11,4 +11,6 @@ is one of these:
 - a scripted sequence of events that rarely occurs by chance (`situations.py`).
 - a leader that leaves unfinished work behind (`leader_changes.py`).
 - for Raft, one of `conformance/raft/actions/`.
+
+Single-Decree Paxos also has runs with random roles (`roles.py`), which begin with `ballots.py`.
 """

@@ -53,7 +53,8 @@ def evaluate(hosts: Mapping[int, Any], history: Sequence[events.Event], me: int)
         spec.write("max_bal", (me,), mapped(acceptor.state.max_bal, w.names.ballot))
         spec.write("max_vote", (me,), w.names.vote(acceptor.state.max_vote))
         ACCEPTOR.claim(w)
-        PROPOSER.claim(World(proposer, spec, config, w.names, proposer._value, needed))
+        if me in config.proposers:  # no ballot belongs to any other node
+            PROPOSER.claim(World(proposer, spec, config, w.names, proposer._value, needed))
         LEARNER.claim(World(learner, spec, config, w.names))
 
     return complaint_of(claim)

@@ -6,6 +6,7 @@ from itertools import product
 import pytest
 
 from ionian.cli.main import run
+from ionian.conformance.campaign import Campaign
 from ionian.conformance.paxos import PaxosCluster
 from ionian.conformance.paxos.scenarios import RUNS, ask, unsafe_sizes
 from ionian.impl.paxos import Config, ConfigError, majority
@@ -117,5 +118,6 @@ def test_a_mutant_is_refuted_and_diverges(name, nodes):
         if call == "config":
             error = RUNS.scenario(unsafe_sizes, 3).failure.error
         else:
-            error = next(o.failure.error for s in range(2, 12) if (o := RUNS.run(s, 3)).failure)
+            runs = Campaign(RUNS).tolerant_runs
+            error = next(o.failure.error for s in range(2, 12) if (o := runs.run(s, 3)).failure)
     assert re.search("accepts the quorum sizes|as chosen|the implementation sent", str(error))
