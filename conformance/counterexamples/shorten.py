@@ -52,6 +52,8 @@ _FRAGILE = 50
 """A longer run rarely fails any more if steps are left out: later ones answer other messages."""
 _SLACK = 4
 """The search continues from a variation that is at most this much longer than the best run."""
+_QUORUM_SIZES = ("phase_1_quorum", "phase_2_quorum")
+"""A Config takes both or neither."""
 _KINDS: tuple[Callable[[Step], Hashable], ...] = (
     lambda step: step.move[0] in WRITES or step.move[0],
     lambda step: (step.move[0] in WRITES or step.move[0], step.move[1]),
@@ -307,6 +309,7 @@ class _Search:
             self._brisk | own_ids,
             *({**play.settings, name: value} for name, value in self._brisk.items()),
             *without,
+            {name: value for name, value in play.settings.items() if name not in _QUORUM_SIZES},
         ):
             if settings != play.settings:
                 yield _Run(replace(play, settings=settings), steps)
