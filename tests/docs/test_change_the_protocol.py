@@ -30,7 +30,9 @@ def git_apply(folder, *options, example=EXAMPLE):
     patch = f"{example}/code.patch"
     command = ["git", "apply", *options, patch]
     done = subprocess.run(command, cwd=folder, env=environment, capture_output=True, check=False)
-    assert done.returncode == 0, f"update {patch}: {done.stderr.decode()}"
+    if done.returncode:
+        fix = f"make its change by hand in a clean checkout, and run `git diff impl > {patch}`"
+        pytest.fail(f"{patch} does not fit the core; {fix}\n{done.stderr.decode()}", pytrace=False)
     return done.stdout.decode()
 
 

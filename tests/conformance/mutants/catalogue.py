@@ -20,6 +20,7 @@ from tests.conformance.mutants import load_mutants as load
 from tests.conformance.mutants import rare_mutants as rare
 from tests.conformance.mutants import recovery_mutants as recovery
 from tests.conformance.mutants import reported_mutants as reported
+from tests.conformance.mutants import role_mutants as roles
 from tests.conformance.mutants.exchange_mutants import OLD_EXCHANGES
 from tests.conformance.mutants.injection import REPOSITORY, NotApplicable, Replacement, write_mutant
 from tests.conformance.mutants.lease_mutants import LEASES
@@ -156,6 +157,7 @@ def with_rare_ones() -> list[Replacement]:
     groups += [recovery.LAX, recovery.CANDIDATES, recovery.UNDER_PERMANENT_FAULTS]
     groups += [recovery.OF_MULTI_PAXOS, recovery.LAX_OF_MULTI_PAXOS, OLD_EXCHANGES]
     groups += [load.UNANSWERED, load.OVERLAPS, load.SUPPORTED_CANDIDATES]
+    groups += roles.BY_CHECK.values()
     return [mutant for group in groups for mutant in group]
 
 

@@ -1,7 +1,8 @@
 """How a change is injected into `impl`.
 
 A `Replacement` wraps or replaces a function, so it survives a refactor within this function.
-If a refactor removes the function, the change's test fails: a skipped test would check nothing.
+If a refactor removes the function, or a private name that the change uses, its test fails and says
+so. A skipped test would check nothing, and a guess at the new name could inject another bug.
 """
 
 from __future__ import annotations
@@ -16,11 +17,13 @@ from pathlib import Path
 from types import FunctionType
 from typing import Any
 
+from tests.conformance.mutants.private_names import missing_names
+
 REPOSITORY = Path(__file__).parents[3]
 
 
 class NotApplicable(Exception):
-    """The function that a bug changes is not there any more."""
+    """A name that a bug needs is not in the core any more."""
 
 
 @dataclass(frozen=True)
@@ -44,14 +47,17 @@ class Replacement:
         return f"{self.function.partition('.')[0]}.py"
 
     def find(self) -> Any:
-        """The function. Raises NotApplicable if there is none."""
+        """The function. Raises NotApplicable if it or another needed name is gone."""
+        gone = missing_names(self.instead, self.package)
         try:
-            return pkgutil.resolve_name(f"ionian.impl.{self.package}.{self.function}")
+            found = pkgutil.resolve_name(f"ionian.impl.{self.package}.{self.function}")
         except (AttributeError, ImportError):
-            gone = f"impl.{self.package}.{self.function} is gone"
-            raise NotApplicable(
-                f'{gone}; inject "{self.name}" where its work is done now'
-            ) from None
+            gone.insert(0, self.function)
+        if gone:
+            verb = "are" if gone[1:] else "is"
+            problem = f"{', '.join(gone)} {verb} gone from impl/{self.package}"
+            raise NotApplicable(f'{problem}; update the mutant "{self.name}" in tests/')
+        return found
 
     @contextmanager
     def in_place(self) -> Iterator[None]:

@@ -19,7 +19,9 @@ from tests.conformance.mutants.catalogue import (
     catch,
     everyone,
     main,
+    with_rare_ones,
 )
+from tests.conformance.mutants.injection import keeping, setting
 
 pytestmark = pytest.mark.inside
 
@@ -83,7 +85,36 @@ def test_the_command_finds_a_mutant_and_shrinks_its_run(mutant):
 
 def test_the_function_of_every_bug_exists():
     """So the second tier shows that it is gone, and not only the long ones."""
-    assert all(callable(mutant.find()) for mutant in everyone())
+    outdated = []
+    for mutant in with_rare_ones():
+        try:
+            assert callable(mutant.find())
+        except NotApplicable as reason:
+            outdated.append(str(reason))
+    if outdated:
+        pytest.fail("\n".join(outdated), pytrace=False)
+
+
+def reads_it(node):
+    return node._renamed
+
+
+@pytest.mark.parametrize(
+    "instead",
+    [
+        lambda _, node: [node._renamed() for _ in range(2)],
+        keeping("state", "_renamed"),
+        setting("_renamed", print),
+        setting("state", lambda node: not reads_it(node)),
+    ],
+)
+def test_a_bug_that_uses_a_former_private_name_is_not_injected(instead):
+    mutant = Replacement("a bug", "proposer.Proposer.tick", instead, package="paxos")
+    with (
+        pytest.raises(NotApplicable, match=r"^_renamed is gone from impl/paxos"),
+        mutant.in_place(),
+    ):
+        pass
 
 
 @pytest.mark.parametrize("function", ["election.no_such_function", "no_such_module.stand"])
@@ -94,7 +125,7 @@ def test_a_bug_whose_function_is_gone_fails(function, monkeypatch, capsys):
     assert not isinstance(raised.value, SkipTest), "pytest would skip the test"
     monkeypatch.setattr("tests.conformance.mutants.catalogue.everyone", lambda: [gone])
     assert main([]) == 1
-    assert 'inject "a bug"' in capsys.readouterr().out
+    assert 'update the mutant "a bug"' in capsys.readouterr().out
 
 
 def test_the_table_has_every_bug_and_none_survives():
