@@ -21,6 +21,7 @@ from ionian.conformance.scenarios.outcome import Failure
 from ionian.conformance.scenarios.random_runs.actions import Player
 from ionian.conformance.scenarios.random_runs.generator import Focus, draw_action, weights_of
 from ionian.impl.multi_paxos import Log
+from ionian.impl.paxos import Prepare
 from ionian.impl.paxos.acceptor import Acceptor, AcceptorState
 from ionian.impl.raft.state import State
 from ionian.report.implementations.conformance import text
@@ -103,11 +104,12 @@ def test_a_machine_demands_service_at_each_member():
 def _promises_nothing(self, m):
     """The bug: a promise is told, and not kept."""
     state = self.state
-    phase_1b(self, m)
-    self.state = AcceptorState(state.max_bal, state.max_vote)
+    step(self, m)
+    if isinstance(m, Prepare):
+        self.state = AcceptorState(state.max_bal, state.max_vote)
 
 
-phase_1b = Acceptor._phase_1b
+step = Acceptor.step
 
 
 @pytest.mark.long
@@ -115,7 +117,7 @@ phase_1b = Acceptor._phase_1b
     ("name", "owner", "attribute", "bug", "longest"),
     [
         ("raft", State, "send_after_write", State.send, 8),
-        ("paxos", Acceptor, "_phase_1b", _promises_nothing, 8),
+        ("paxos", Acceptor, "step", _promises_nothing, 8),
         ("multi_paxos", Log, "votes_from", lambda self, slot: [], 30),
     ],
 )
