@@ -22,6 +22,7 @@ from ionian.model_check.symbolic.views.abstract import Abstract
 from ionian.model_check.symbolic.views.viewed import abstract_fields
 
 _ENGINE = "ionian.model_check.symbolic."
+_PROOFS = "ionian.proofs."
 _MAX_ENTRIES = 8
 """A longer log of the spec is shown by its last entries."""
 _MAX_FIELDS = 4
@@ -109,7 +110,13 @@ def _objects_in(world: object) -> list[tuple[str, object]]:
 
 
 def _fields_of(thing: object) -> Mapping[str, object]:
-    return abstract_fields(thing) if isinstance(thing, Abstract) else fields_of(thing)
+    if isinstance(thing, Abstract):
+        return abstract_fields(thing)
+    fields = fields_of(thing)
+    if any(base.__module__.startswith(_PROOFS) for base in type(thing).__mro__):
+        # These only say how the proof computes, for example how it numbers the ballots.
+        return {name: value for name, value in fields.items() if not name.startswith("_")}
+    return fields
 
 
 def _parts_of(value: object) -> list[tuple[str, object]]:

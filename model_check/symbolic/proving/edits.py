@@ -60,7 +60,7 @@ class Edits:
         """The warning in a passing verdict."""
         files = tuple(filter(None, [*self.core_files, *self.trusted_files, self.variant]))
         review = self.to_review()
-        what = "the prover has missed bugs in edited code"
+        what = "PROVED is weaker evidence for edited code"
         return Caveat("assumed", what, files, review and f"review by eye: {review}")
 
     def to_review(self, full: bool = True) -> str:

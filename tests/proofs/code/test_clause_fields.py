@@ -54,6 +54,14 @@ def test_a_new_field_is_shown_with_its_earlier_value_also_if_a_helper_reads_it(m
     assert "__getattribute__" not in vars(Proposer)
 
 
+def test_private_fields_of_the_code_are_shown_but_not_those_of_the_proof():
+    reset = "self._promises, self._accepted = {}, set()"
+    with edited(Edit("paxos.proposer", reset, "self._promises = {}")):
+        fields = fields_in(prove_calls("paxos", "proposer, tick", nodes=2))
+    assert "machine._accepted=" in fields
+    assert "names." not in fields
+
+
 def test_a_field_that_a_clause_reads_is_not_called_unread(monkeypatch):
     monkeypatch.setattr(PROPOSER, "clauses", dict(PROPOSER.clauses))
     PROPOSER.clause()(lambda w: w.machine.allowance >= 0)

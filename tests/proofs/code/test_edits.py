@@ -80,7 +80,7 @@ def test_the_verdict_and_its_json_name_the_edits(tmp_path):
     found = copy.ionian("prove impl paxos --nodes 1 --workers 1 --json ../result.json")
     result = json.loads((tmp_path / "result.json").read_text())
     assert (found.status, result["verdict"]) == (0, "proved")
-    assert "the prover has missed bugs in edited code" in found.text
+    assert "PROVED is weaker evidence for edited code" in found.text
     assert "review by eye: changed public classes (Config); trusted files" in found.text
     assert "impl/options.py" in result["edits"]["trusted_files"]
     assert "impl/paxos/config.py" in result["caveats"][-1]["names"]
