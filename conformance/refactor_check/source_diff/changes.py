@@ -28,7 +28,11 @@ from ionian.conformance.refactor_check.source_diff.exemptions import (
     otherwise,
 )
 from ionian.conformance.refactor_check.source_diff.implicit_branches import Bound, bounds_of
-from ionian.conformance.refactor_check.source_diff.renames import renamed_variables, renames_between
+from ionian.conformance.refactor_check.source_diff.renames import (
+    Renames,
+    renamed_variables,
+    renames_between,
+)
 from ionian.conformance.refactor_check.source_diff.statements import (
     Function,
     Statement,
@@ -79,6 +83,27 @@ class _Edit:
         return {self.renamed(positive(form)) for form in (*forms, *map(mirrored, forms))}
 
 
+def match_functions(old: Version, new: Version, renames: Renames) -> dict[Function, Function]:
+    """The successor of each function: by file and name, or else in another file or class."""
+    found: dict[Function, Function] = {}
+    keys: list[Callable[[str, str], object]] = [
+        lambda file, name: (file, name),
+        lambda _, name: name,
+        lambda _, name: name.rpartition(".")[2],
+    ]
+    for key in keys:
+        taken = set(found.values())
+        free: dict[object, list[Function]] = {}
+        for function in new.functions:
+            if function not in taken:
+                free.setdefault(key(function.file, function.name), []).append(function)
+        for function in old.functions:
+            alike = free.get(key(function.file, renames(function.name)))
+            if alike and function not in found:
+                found[function] = alike.pop(0)
+    return found
+
+
 class Changes:
     """The differences between two versions.
 
@@ -92,7 +117,7 @@ class Changes:
     def __init__(self, old: Version, new: Version, refusals: Collection[str]) -> None:
         self.old, self.new = old, new
         self.renames = renames_between(old, new)
-        self.successors = self._match_functions()
+        self.successors = match_functions(old, new, self.renames)
         before, after = _Side(old, refusals, self.renames), _Side(new, refusals, str)
         for function, successor in self.successors.items():
             self._drop_unchanged(before, function, after, successor)
@@ -102,26 +127,6 @@ class Changes:
         self.added = [*_Targets(after, before, are_added=True)]
         removed = _Targets(before, after, are_added=False)
         self.removed = [target for target in removed if target.function in self.successors]
-
-    def _match_functions(self) -> dict[Function, Function]:
-        """By file and name. The rest may have moved to another file or class."""
-        found: dict[Function, Function] = {}
-        keys: list[Callable[[str, str], object]] = [
-            lambda file, name: (file, name),
-            lambda _, name: name,
-            lambda _, name: name.rpartition(".")[2],
-        ]
-        for key in keys:
-            taken = set(found.values())
-            free: dict[object, list[Function]] = {}
-            for function in self.new.functions:
-                if function not in taken:
-                    free.setdefault(key(function.file, function.name), []).append(function)
-            for function in self.old.functions:
-                alike = free.get(key(function.file, self.renames(function.name)))
-                if alike and function not in found:
-                    found[function] = alike.pop(0)
-        return found
 
     def _match_inlined(self) -> dict[Function, Function]:
         gone = [function for function in self.old.functions if function not in self.successors]

@@ -62,9 +62,9 @@ def read_files(root: Path, revision: Revision, files: Collection[str]) -> Files:
     return dict(zip(blobs, _contents(root, list(blobs.values())), strict=True))
 
 
-def read_working_tree(root: Path) -> Files:
+def read_working_tree(root: Path, folders: Sequence[str] = _FOLDERS) -> Files:
     """The files as Python finds them, also those that git does not know yet."""
-    paths = [path for folder in _FOLDERS for path in sorted((root / folder).rglob("*.py"))]
+    paths = [path for folder in folders for path in sorted((root / folder).rglob("*.py"))]
     # An editor's lock file may be a link that leads nowhere.
     files = [path for path in paths if path.is_file() and path.stem.isidentifier()]
     return {file.relative_to(root).as_posix(): with_lf(file.read_bytes()) for file in files}

@@ -32,6 +32,11 @@ class Statement:
     """The compound statement around it."""
 
     @property
+    def block(self) -> str:
+        """The kinds of the blocks around it: its context without their heads."""
+        return self.context.partition(" ")[0]
+
+    @property
     def guards(self) -> list[ast.expr]:
         """The conditions in the cases of a `match`."""
         return [case.guard for case in getattr(self.node, "cases", ()) if case.guard]
@@ -62,6 +67,12 @@ class Function:
     def runs_at_import(self) -> bool:
         """Whether this is the body of a module or class."""
         return isinstance(self.node, ast.Module | ast.ClassDef)
+
+    @property
+    def first_line(self) -> int:
+        """With its decorators, as in `co_firstlineno`."""
+        decorators = getattr(self.node, "decorator_list", [])
+        return getattr(decorators[0] if decorators else self.node, "lineno", 1)
 
     @property
     def short_name(self) -> str:
@@ -120,8 +131,8 @@ class Version:
         """`opening` is the head of the block. A change in it shows only if the block is entered."""
         body = [node for node in body if _has_effect(node)]
         for position, node in enumerate(body):
-            head = _head_of(node)
-            text = _text_of(head)
+            head = head_of(node)
+            text = text_of(head)
             context = depth if position else f"{depth} {opening}".rstrip()
             statement = Statement(node, head, text, context, body[position:], parent)
             statement.context += "".join(f" if {ast.unparse(guard)}" for guard in statement.guards)
@@ -138,7 +149,7 @@ class Version:
             block = getattr(node, part, [])
             if part in ("handlers", "cases"):
                 for clause in block:
-                    opening = _text_of(_head_of(clause))
+                    opening = text_of(head_of(clause))
                     self._add_block(function, clause.body, owner, f"{depth}>", opening)
             elif not isinstance(node, ast.If):
                 self._add_block(function, block, owner, f"{depth}>{part}", owner.text)
@@ -212,7 +223,8 @@ def _has_effect(node: ast.stmt) -> bool:
     return True
 
 
-def _head_of(node: ast.AST) -> ast.AST:
+def head_of(node: ast.AST) -> ast.AST:
+    """A statement or a clause without its blocks."""
     head = copy.copy(node)
     for part in _BLOCKS:
         if hasattr(head, part):
@@ -220,7 +232,8 @@ def _head_of(node: ast.AST) -> ast.AST:
     return head
 
 
-def _text_of(head: ast.AST) -> str:
+def text_of(head: ast.AST) -> str:
+    """Its code in one line, without types."""
     if isinstance(head, ast.AnnAssign) and head.value is not None:
         return f"{ast.unparse(head.target)} = {ast.unparse(head.value)}"
     if isinstance(head, ast.FunctionDef):

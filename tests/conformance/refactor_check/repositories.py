@@ -40,6 +40,7 @@ class Repository:
         self.environment |= {
             "PYTHONPATH": f"{folder}{os.pathsep}{ROOT}",
             "COLUMNS": "80",
+            "IONIAN_NO_GIT": "",
             "IONIAN_CACHE_DIR": str(cache or folder.parent / "cache"),
             "GIT_CONFIG_GLOBAL": os.devnull,
             "GIT_CEILING_DIRECTORIES": str(folder.parent),
