@@ -9,6 +9,7 @@ import re
 from functools import cache
 from importlib import import_module
 from inspect import getclosurevars
+from itertools import pairwise
 from pathlib import Path
 from types import FunctionType
 
@@ -43,8 +44,14 @@ def _used_by(function):
             outer = getclosurevars(value)
             values += [*outer.nonlocals.values(), *outer.globals.values()]
             for code in (value.__code__, *nested_code(value.__code__)):
-                values += [i.argval for i in dis.get_instructions(code) if i.opname in _NAMING]
+                values += _attributes_and_constants(code)
     return {value for value in values if isinstance(value, str) and _PRIVATE.fullmatch(value)}
+
+
+def _attributes_and_constants(code):
+    """Without the calls that pytest has put into each `assert`."""
+    steps = pairwise(dis.get_instructions(code))
+    return [b.argval for a, b in steps if b.opname in _NAMING and a.argval != "@pytest_ar"]
 
 
 def _is_of_tests(value):
