@@ -3,6 +3,7 @@
 import linecache
 import sys
 from dataclasses import dataclass, replace
+from pkgutil import resolve_name
 from typing import NamedTuple
 
 import pytest
@@ -12,10 +13,6 @@ from ionian.conformance.counterexamples.line_trace import LineTrace
 from ionian.conformance.counterexamples.places import places_of
 from ionian.conformance.counterexamples.shorten import shorten
 from ionian.conformance.oracles.promises import Promises
-from ionian.impl.multi_paxos import Node
-from ionian.impl.paxos import Acceptor, Proposer
-from ionian.impl.raft import election
-from ionian.impl.raft.log import Log
 from ionian.report.implementations.conformance import text
 from tests.conformance.mutants.source_edits import edit
 from tests.conformance.refactor_check.repositories import Repository
@@ -23,12 +20,12 @@ from tests.conformance.refactor_check.repositories import Repository
 pytestmark = [pytest.mark.inside, pytest.mark.slow]
 
 BUGS = {
-    "vote": ("raft", election.handle_request_vote, " and complete", ""),
-    "conflict": ("raft", Log.store, "self._truncate(cut)", "pass"),
-    "promise": ("paxos", Acceptor._phase_1b, "m.sender, vote", "m.sender, None"),
-    "invalid": ("paxos", Proposer._ask, "self._proposed", "None"),
-    "field": ("paxos", Proposer.__init__, "self._refusals = 0", "pass"),
-    "slots": ("multi_paxos", Node._prepare, "self._log.votes_from(m.first_slot)", "[]"),
+    "vote": ("raft", "election.handle_request_vote", " and complete", ""),
+    "conflict": ("raft", "log.Log.store", "self._truncate(cut)", "pass"),
+    "promise": ("paxos", "Acceptor._phase_1b", "m.sender, vote", "m.sender, None"),
+    "invalid": ("paxos", "Proposer._ask", "self._proposed", "None"),
+    "field": ("paxos", "Proposer.__init__", "self._refusals = 0", "pass"),
+    "slots": ("multi_paxos", "Node._prepare", "self._log.votes_from(m.first_slot)", "[]"),
 }
 LINES = {
     "vote": {
@@ -52,8 +49,8 @@ def source_of(line):
 
 
 def failure_of(bug, monkeypatch):
-    core, *change = BUGS[bug]
-    edit(monkeypatch, *change)
+    core, function, *change = BUGS[bug]
+    edit(monkeypatch, resolve_name(f"ionian.impl.{core}.{function}"), *change)
     return IMPLEMENTATIONS[core].run(0, 3).failure
 
 
