@@ -133,9 +133,10 @@ def changes(paxos_changes, multi_paxos_changes):
 @pytest.mark.long
 @changes(CORRECT_PAXOS, CORRECT_MULTI_PAXOS)
 def test_a_correct_change_passes(runs, change, monkeypatch):
-    change(monkeypatch)
-    for seed in (0, 1):  # seed 0 has the scenarios, too
-        outcome = runs.run(seed, 3)
+    for seed in (0, 1):  # these have the scenarios, too
+        with monkeypatch.context() as patch:
+            change(patch)  # anew, so that a script's random losses do not depend on earlier runs
+            outcome = runs.run(seed, 3)
         assert outcome.failure is None, outcome.failure and outcome.failure.error
 
 
