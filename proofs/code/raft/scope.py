@@ -85,8 +85,8 @@ SCOPE = Scope(
             HardState.voted_for Snapshot.last_index Snapshot.last_term Snapshot.data Snapshot.state
             ReadState.context ReadState.read_index MemoryStorage.set_hard_state
             MemoryStorage.restore MemoryStorage.append""",
-        "entries": """Entries.last_index Entries.__len__ Entries.__iter__ Entry.term
-            Entry.command Entries.first_index Entries.terms Entries.commands""",
+        "entries": """Entries Entries.last_index Entries.__len__ Entries.__iter__ Entry.term
+            Entry.command""",
         "write_goes_on": "",
         "advance": "Raft.advance",
         "compact": "MemoryStorage.compact",
@@ -164,9 +164,10 @@ SCOPE = Scope(
             "`RaftHost`, `Replica`, `serve` and the compiled core are tested, not proved.",
         ),
         Limit(
-            "printing Entries",
-            "No node uses the `repr` of `Entries`.",
-            code=Excluded(functions="*:Entries.__repr__"),
+            "comparing Entries",
+            "No node uses the `==` or `repr` of `Entries`.",
+            "Entries.__eq__*",
+            Excluded(functions="*:Entries.__eq__ *:Entries.__repr__"),
         ),
         Limit(
             "repeated checks",

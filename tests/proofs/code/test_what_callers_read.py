@@ -39,11 +39,7 @@ def owns(value):
     return edit("state", '"_peers",', '$ "_own",'), edit("state", line, f"$; self._own = {value}")
 
 
-SKIPS = edit(
-    "entries",
-    "@dataclass(slots=True)\nclass Entries:",
-    "class Run:\n    _skip = 0\n@dataclass(slots=True)\nclass Entries(Run):",
-)
+SKIPS = edit("entries", "class Entries:", "class Run:\n    _skip = 0\nclass Entries(Run):")
 CASES = {
     "another class": (
         READY, 1, "Ready.committed is not",
