@@ -69,7 +69,7 @@ class ElectionTimer(TimerBounds):
             self._role, self._allowed = role, self._now
             self._answers = dict.fromkeys(self._config.members, self._now)
         elif role is Role.FOLLOWER:
-            self._check_delay("_elapsed", "heard no leader and gave no new promise", MUST_NOT)
+            self._check_delay("heard no leader and gave no new promise", MUST_NOT)
         elif role is Role.LEADER and type(event) is events.Tick:
             self._check_quorum(self._config.is_quorum, CHECK_QUORUM)
 

@@ -36,7 +36,7 @@ class Elections:
         """A node's clock has ticked."""
         self._ticks[n] += 1
         # A node that does not show its timer has at least a new term for each election.
-        elapsed = getattr(node, "election_elapsed", getattr(node, "_elapsed", None))
+        elapsed = _elapsed_at(node)
         before, self._terms[n] = self._terms.get(n), getattr(node, "current_term", None)
         has_timed_out = self._terms[n] != before if elapsed is None else elapsed == 0
         if role == "leader":
@@ -55,6 +55,15 @@ class Elections:
         last = ", ".join(f"n{n} {self.timeouts(n)[-_SHOWN:]}" for n in sorted(self._ticks))
         failed = sum(map(len, self._starts.values()))
         return f"{failed:,} elections failed; the last timeouts in ticks were {last}"
+
+
+def _elapsed_at(node: object) -> object:
+    """What a node's election timer shows; None if the node keeps it under another name."""
+    if hasattr(node, "election_elapsed"):
+        return node.election_elapsed
+    if hasattr(node, "_elapsed"):  # a copy of Multi-Paxos up to 0.10.0
+        return node._elapsed
+    return getattr(getattr(node, "_timer", None), "elapsed", None)
 
 
 class TimerBounds:
@@ -89,13 +98,13 @@ class TimerBounds:
             wrong = f"{self._name} has heard from no quorum for {ticks} ticks, but still leads"
             self._promises.fail(wrong, rule)
 
-    def _check_delay(self, attribute: str, without: str, rule: Check) -> int:
+    def _check_delay(self, without: str, rule: Check) -> int:
         """Reject a late election or a needless restart. Returns the timer; 0 if unreadable."""
         waited = self._now - self._allowed
         if waited > 2 * self._shortest:
             wrong = f"{self._name} has waited for {waited} ticks, and starts no election"
             self._promises.fail(f"{wrong}; election_ticks is {self._shortest}", rule)
-        elapsed = getattr(self._node, attribute, None)
+        elapsed = _elapsed_at(self._node)
         if type(elapsed) is not int:
             return 0
         self._shown.add(RESTARTS)

@@ -212,7 +212,7 @@ SUPPORTED_CANDIDATES = {
     Replacement(
         "a promise ends the protection until the next tick",
         "node.Node._sticks_to_leader",
-        lambda sticks, node, m: node._has_ticked and sticks(node, m),
+        lambda sticks, node, m: node._timer.has_ticked and sticks(node, m),
         package="multi_paxos",
     ): "but promises",
 }

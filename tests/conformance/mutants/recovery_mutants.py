@@ -121,7 +121,7 @@ UNDER_PERMANENT_FAULTS = (
 
 
 def _restarts_the_timer(handle, node, m):
-    node._elapsed = 0
+    node._timer.elapsed = 0
     handle(node, m)
 
 

@@ -93,7 +93,7 @@ DOUBLES = {
         ),
         before(
             _NODE,
-            "self.leader, self._following, self._elapsed = m.sender, m.ballot, 0",
+            "self._following = m.ballot",
             "if orphans := vars(self).pop('_orphans', None):",
             "    self._out.messages.append(Propose(m.ballot, self.config.id, m.sender, orphans))",
         ),

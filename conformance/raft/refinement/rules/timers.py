@@ -207,7 +207,7 @@ class ElectionTimer(TimerBounds):
             without, rule = "heard no leader and granted no vote", MUST_NOT
         else:
             without, rule = "started no election", NEEDED
-        elapsed = self._check_delay("election_elapsed", without, rule)
+        elapsed = self._check_delay(without, rule)
         if elapsed > self._now - self._required:
             wrong = f"{self._name}'s election timer has run for {counted(elapsed, 'tick')}"
             self._promises.fail(f"{wrong}, but {self._last_required()}", MUST)
