@@ -82,6 +82,7 @@ class Raft(Abstract):
     _handed_hard_state: HardState
     _handed_soft_state: Unread[SoftState]
     _writing: tuple[int, int, HardState, Snapshot | None] | None
+    _sees_hard_state: Unread[bool]
     _writes_hard_state: Unread[bool]
     progress: dict[int, inner.Progress]
     term_start: int
@@ -114,6 +115,7 @@ class Progress(Abstract):
     doubt_round: Unread[int]
     fresh_round: Unread[int]
     withheld: Unread[int]
+    reorders: Unread[bool]
     snapshot_failed: Unread[bool]
 
 

@@ -103,6 +103,20 @@ def test_the_refusals_of_one_gap_repeat_half_of_the_pipeline_once():
     assert (len(c.applied[3]), c[1].progress[3].withheld) == (20, 256 - 10 - 20)
 
 
+def test_a_loss_on_an_ordered_link_is_repaired_with_the_whole_pipeline():
+    c = Cluster(max_batch_bytes=1)
+    c.elect(1).propose_batch([b"x"] * 20)
+    c.work(1)
+    c.network = [m for m in c.network if m.receiver == 3][1:]
+    repeated = []
+    for _ in range(2):
+        c.deliver()
+        c.work(3)
+        c.deliver()
+        repeated.append(sum(len(m.entries) for m in c.work(1).messages))
+    assert repeated == [1, 19]
+
+
 def test_a_repeated_transfer_keeps_its_deadline():
     c = Cluster()
     leader = c.elect(1)

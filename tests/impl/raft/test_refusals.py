@@ -34,7 +34,9 @@ APPEND = AppendEntries(2, 2, 1, 2, 1, Entries(3, [2], [b"x"]), 3, 0)
     ],
 )
 def test_advance_is_refused_until_the_write_is_done(message, unwritten):
-    node, storage = node_with_log([1, 1], current_term=2)
+    node, storage = node_with_log([1, 1], current_term=1)
+    node.step(RequestVote(2, 3, 1, 0, 0, False, False))  # a new term, but no vote
+    finish(node, storage)
     node.step(message)
     ready = node.ready()
     persist(storage, replace(ready, **{unwritten: None}))
@@ -45,8 +47,9 @@ def test_advance_is_refused_until_the_write_is_done(message, unwritten):
     assert not node.has_ready()
 
 
-def test_a_caller_that_keeps_no_hard_state_still_gets_a_leader():
-    node, _ = node_with_log([], size=1)
+@pytest.mark.parametrize("term", [0, 3])
+def test_a_caller_that_keeps_the_hard_state_elsewhere_still_gets_a_leader(term):
+    node, _ = node_with_log([], size=1, current_term=term)
     while not node.has_ready():
         node.tick()
     node.ready()

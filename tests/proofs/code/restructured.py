@@ -239,7 +239,7 @@ REFACTORS = {
         ("state", "class State:", _TRANSFER),
         ("state", _between("self.transfer_target: int", "self.read_round ="), "self.transfer: Transfer | None = None\n        "),
         ("transfer", "import LEADER, State", "import LEADER, State, Transfer"),
-        ("transfer", "node.transfer_target, node.transfer_elapsed = target, 0", "node.transfer = Transfer(target)"),
+        ("transfer", "node.transfer_target = target\n        node.transfer_elapsed = 0", "node.transfer = Transfer(target)"),
         ("*", re.compile(r"\.transfer_target (is|= None)"), r".transfer \1"),
         ("*", re.compile(r"= node.transfer_target"), "= (None if node.transfer is None else node.transfer.target)"),
         ("*", re.compile(r"\b(node|self)\.transfer_(target|elapsed)\b"), r"\1.transfer.\2"),
