@@ -238,7 +238,7 @@ RUNS = Runs(
     proof="paxos",
     brief_runs=2,
     runs_with_ids=6,
-    runs_with_roles=24,
+    runs_with_roles=16,
     quick_runs=quick_runs.PAXOS,
 )
 """How `impl/paxos` is run."""

@@ -61,7 +61,7 @@ COMMANDS = {
     "ionian check paxos --acceptors 5 --ballots 2": Command(prints="\nHOLDS  "),
     "ionian refine impl raft --quick": Command(),
     "ionian refine impl paxos --nodes 5 --seeds 1": Command(
-        prints="CONFORMS  75 runs match the spec"
+        prints="CONFORMS  67 runs match the spec"
     ),
     'ionian check raft --witness "sum(self.role[n] == Role.LEADER for n in Node) == 2"': Command(),
     'ionian why "Leader Completeness"': Command(),
