@@ -14,11 +14,14 @@ from collections import Counter, deque
 from collections.abc import Callable, Collection, Generator, Iterable, Iterator, Sequence
 from contextlib import closing
 from dataclasses import dataclass, field, replace
+from functools import cached_property
 from typing import Final, NamedTuple, TypeVar
 
 from ionian.conformance.cores import variant_for
+from ionian.conformance.counterexamples.entered_changes import entered_changes
+from ionian.conformance.counterexamples.key_events import described_key_events
 from ionian.conformance.counterexamples.places import places_of
-from ionian.conformance.counterexamples.reason import finding_of, reason_of
+from ionian.conformance.counterexamples.reason import reason_of
 from ionian.conformance.counterexamples.shorten import shorten
 from ionian.conformance.oracles.checker import CHECK_OFF
 from ionian.conformance.oracles.checks import (
@@ -28,6 +31,11 @@ from ionian.conformance.oracles.invariant_sampling import FAILED, HELD, UNREADAB
 from ionian.conformance.oracles.promises import BrokenPromise, promises_of, waivers
 from ionian.conformance.oracles.safety import MONITORED, NOT_SEEN
 from ionian.conformance.oracles.violation import RefinementViolation
+from ionian.conformance.refactor_check.source_diff.line_changes import Change
+from ionian.conformance.refactor_check.source_diff.uncommitted import (
+    present_code,
+    uncommitted_changes,
+)
 from ionian.conformance.runs_by_core import RunsByCore
 from ionian.conformance.scenarios.arguments import argument_gaps
 from ionian.conformance.scenarios.global_state import GlobalState
@@ -110,11 +118,10 @@ class Breaches:
 
 @dataclass(frozen=True)
 class _SeedResult:
-    """The runs of a seed. The last three attributes describe a worker's failure."""
+    """The runs of a seed. The last two attributes describe a worker's failure."""
 
     seed: int
     outcome: Outcome
-    finding: str = ""
     play: Play | None = None
     shares_state: bool = False
     """Whether the runs have changed a value outside the nodes."""
@@ -160,6 +167,7 @@ class Campaign(BaseResult):
     def __post_init__(self) -> None:
         if self.quick and not self.system.quick_runs:
             raise IonianError("--quick is only for the code in impl/; use --seeds 2 instead")
+        self._code = {} if self.system.make_node else present_code()
         self.is_in_short_test = False
         self._quick_states: dict[int, list[States]] = {}
         given = [self.waive] if isinstance(self.waive, str) else self.waive
@@ -185,6 +193,16 @@ class Campaign(BaseResult):
     def has_ended_early(self) -> bool:
         """Whether a run has failed a check of safety or liveness."""
         return self.failure is not None and self.failure.check.kind is not Kind.PROMISE
+
+    @property
+    @exclusive
+    def entered_changes(self) -> list[Change]:
+        """The uncommitted changes in the functions that the failing run enters."""
+        return [] if self.failure is None else entered_changes(self.failure, self._uncommitted)
+
+    @cached_property
+    def _uncommitted(self) -> list[Change]:
+        return uncommitted_changes(self.system.cluster.package(), self._code)
 
     @property
     def runs(self) -> int:
@@ -385,15 +403,16 @@ class Campaign(BaseResult):
     def shorten_failure(self, haste: int = 1) -> None:
         """Replace the run that fails by a shorter one."""
         if self.failure is not None:
-            self._announce(self.seed, finding_of(self.failure.error))
+            self._announce(self.seed)
             if self.failure.global_state and self.failure.scenario:
                 return  # without its other cluster, a shorter run would fail only in this process
             with doing("the run diverges; looking for a shorter one"):
                 shorter = shorten(self.failure, self.system, haste)
             self.failure = replace(shorter, global_state=self.failure.global_state)
 
-    def _announce(self, seed: int, finding: str) -> None:
-        verdict_is_known("diverges", f"{self.system.place} (seed {seed})", finding)
+    def _announce(self, seed: int) -> None:
+        """Only the verdict: the shorter run will have other nodes, and perhaps another reason."""
+        verdict_is_known("diverges", f"{self.system.place} (seed {seed})")
 
     @exclusive
     def go(self, seeds: Iterable[int]) -> None:
@@ -476,8 +495,8 @@ class Campaign(BaseResult):
             outcome = runs.run(seed, self.nodes_of(seed))
             if (failure := outcome.failure) is None:
                 return _SeedResult(seed, outcome.portable())
-            finding, shares_state = finding_of(failure.error), bool(state.changed())
-            return _SeedResult(seed, outcome.portable(), finding, failure.play, shares_state)
+            shares_state = bool(state.changed())
+            return _SeedResult(seed, outcome.portable(), failure.play, shares_state)
 
         state = self._global_state()
         local = (_SeedResult(seed, self.run_here(seed, None, runs)) for seed in seeds)
@@ -487,7 +506,7 @@ class Campaign(BaseResult):
                 if outcome.failure is not None:
                     results.close()  # this stops the workers, and ends the loop
                     if not is_local:
-                        self._announce(seed, result.finding)
+                        self._announce(seed)
                         outcome = self._repeat(result, runs)
                 self.count(outcome, seed)
                 self.seconds = time.perf_counter() - start
@@ -536,6 +555,8 @@ class Campaign(BaseResult):
             found["length"] = len(self.failure.play.moves)
             found["minimal"] = self.failure.minimal
             found["places"] = [place.to_json() for place in places_of(self.failure)]
+            found["uncommitted_changes"] = [change.to_json() for change in self.entered_changes]
+            found["key_events"] = described_key_events(self.failure)
             found["reproduction"] = self.failure.as_code()
             if isinstance(error, RefinementViolation):
                 found["divergence"] = {"reason": reason_of(error), **error.to_json()}

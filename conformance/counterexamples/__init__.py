@@ -7,4 +7,6 @@
 - `reason.py` gives the reason in one sentence.
 - `places.py` names the lines of the core that the failure leads to. It replays the short run
   (`traced_replay.py`) under a tracer that works for any code (`line_trace.py`).
+- `entered_changes.py` finds the uncommitted changes whose functions the run enters.
+- `key_events.py` finds the events that the failure is about.
 """

@@ -44,7 +44,7 @@ class _LabCampaign(Campaign):
     def nodes_of(self, seed: int) -> int:
         return SIZES[seed % len(SIZES)]
 
-    def _announce(self, seed: int, finding: str) -> None:
+    def _announce(self, seed: int) -> None:
         """The shortened run follows within seconds."""
 
 

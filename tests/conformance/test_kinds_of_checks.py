@@ -332,7 +332,7 @@ def test_an_early_transfer_stays_on_the_screen(refine):
 
     _, lines, _ = refine(scripted("raft", transfers))
     at = next(at for at, line in enumerate(lines) if "n1 starts to transfer leadership" in line)
-    assert lines[at - 1] == lines[at + 1] == "  ..."
+    assert lines[at][:6] == lines[at + 1][:6] == "  ... "
     assert len(lines) < 24
 
 
@@ -350,7 +350,7 @@ def test_a_later_transfer_of_another_node_does_not_hide_the_first(refine):
     assert len(lines) < 24
 
 
-def test_the_reason_comes_before_the_run_is_shortened(monkeypatch):
+def test_only_the_verdict_comes_before_the_run_is_shortened(monkeypatch):
     said = []
 
     def shorten(failure, *_):
@@ -361,9 +361,7 @@ def test_the_reason_comes_before_the_run_is_shortened(monkeypatch):
     monkeypatch.setattr("ionian.conformance.campaign.shorten", shorten)
     with TOO_FEW_COPIES.in_place():
         finished(scripted("raft", replicates))
-    check, reason = said[0][2].splitlines()
-    assert check == "Check: refinement (safety)"
-    assert "before a majority" in reason
+    assert said == [("diverges", "impl/raft (seed 0)")]
 
 
 def test_nothing_says_that_the_runs_continue_after_a_failure():

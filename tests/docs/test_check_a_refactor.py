@@ -2,11 +2,7 @@
 
 from __future__ import annotations
 
-import os
 import re
-import shutil
-import subprocess
-import sys
 
 import pytest
 
@@ -39,21 +35,23 @@ WRONG_PAXOS = ("impl/paxos/acceptor.py", *ROUNDS)
 
 # The parts of the reports that the tutorial leaves out.
 EXPLANATION = """\
-The run, shortened from 201 events to 11, of which 3 are shown:
-  ...
-  n1 receives VoteReply(term=1, vote_granted=True) from n2; n1 becomes leader
-  n1 starts to write, sends AppendEntries to n2
-  n1 has written
-
+The run, shortened from 201 events to 11, of which 2 are shown:
+  ... n1 receives VoteReply(term=1, vote_granted=True) from n2; n1 becomes
+    leader
+  ... n1 has written
 After the last event:
   commit_index[n1]: the spec has 0, the implementation 1
 The spec forbids it at spec/raft.py:{line}:
   self.has_quorum(n, Set({p for p in Node if p == n or i <= self.match_index[n,
     p]})) is false
   with self.match_index[n, p] = {n1: 0, n2: 0}, n = n1, i = 1
+Uncommitted changes in functions that this run entered:
+  impl/raft/quorum.py:N, in Voters.reached_by_quorum:
+    - held.sort(reverse=True)
+    - index = held[self.majority - 1]
+    + held.sort()
+    + index = held[len(held) // 2]
 impl/raft/state.py:N, in State.commit_to: last changed commit_index
-impl/raft/replication.py:N, in advance_commit: marks the broken rule
-impl/raft/core.py:N, in Raft.advance: handled the end of a write
 Check: refinement (safety)
 n1 committed entry 1"""
 PROGRAM = """\
@@ -74,29 +72,17 @@ def line_of_the_commit_rule():
 
 @pytest.fixture
 def ionian(tmp_path):
-    """Make a refactor in a copy of `impl`, and run a command there."""
+    """Make a refactor in a repository with a copy of `impl`, and run a command there."""
 
     def refactored(change, arguments):
-        shutil.copytree(
-            REPOSITORY / "impl",
-            tmp_path / "impl",
-            ignore=shutil.ignore_patterns("__pycache__"),
-            dirs_exist_ok=True,
-        )
+        repository = Repository(tmp_path / "clone")
         path, before, after = change
-        file = tmp_path / path
+        file = repository.folder / path
         source = file.read_text()
         assert source.count(before) == 1, "the document shows the present code"
         file.write_text(source.replace(before, after))
-        environment = os.environ | {
-            "PYTHONPATH": f"{tmp_path}{os.pathsep}{REPOSITORY}",
-            "COLUMNS": "80",
-        }
-        command = [sys.executable, "-m", "ionian", *arguments.split()]
-        found = subprocess.run(
-            command, cwd=tmp_path, env=environment, capture_output=True, text=True, check=False
-        )
-        return found.returncode, found.stdout.replace(f"{REPOSITORY}/", "")
+        found = repository.ionian(arguments)
+        return found.status, found.screen.replace(f"{REPOSITORY}/", "")
 
     return refactored
 

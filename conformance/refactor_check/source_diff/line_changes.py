@@ -208,5 +208,6 @@ def _change(kind: ChangeKind, owner: Function, old: list[str], item: _Item) -> C
     while old and new and old != new and old[-1] == new[-1]:
         old = old[:-1]
         new = new[:-1]
-    assigned = frozenset(names_in([item.head], only_bound=True))
+    is_definition = isinstance(item.head, ast.ClassDef | ast.FunctionDef)
+    assigned = frozenset(() if is_definition else names_in([item.head], only_bound=True))
     return Change(kind, owner, line, " ".join(old), " ".join(new), item.lines, assigned)

@@ -45,7 +45,7 @@ from ionian.report.counterexamples.page import write_recording
 from ionian.report.counterexamples.questions import check_asked, is_asking
 from ionian.report.counterexamples.recording import Recording
 from ionian.report.implementations.answers import print_answers
-from ionian.report.implementations.conformance import recording_of
+from ionian.report.implementations.conformance import notes_for_page, recording_of
 from ionian.report.implementations.refinement_tests import (
     command_for,
     failure_summary,
@@ -339,7 +339,13 @@ def _print_answers(campaign: Campaign) -> None:
 
 def _write_run(itf_file: Path | None, html_file: Path | None, campaign: Campaign) -> None:
     """Write the run up to the divergence as a trace and as a page, if the user asked for them."""
-    for file, write in ((itf_file, Recording.to_itf), (html_file, write_recording)):
+
+    def page(recording: Recording) -> str:
+        assert campaign.failure is not None, "a run diverges"
+        notes = notes_for_page(campaign.failure, campaign.entered_changes)
+        return write_recording(recording, notes=notes)
+
+    for file, write in ((itf_file, Recording.to_itf), (html_file, page)):
         if file is not None and (campaign.failure is None or not campaign.failure.play.moves):
             click.echo(
                 f"no {'divergence' if campaign.failure is None else 'recorded run'}: "

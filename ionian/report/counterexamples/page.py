@@ -64,11 +64,16 @@ class OwnRun(NamedTuple):
 
 
 def write_recording(
-    recording: Recording, refused: RefusedStep | None = None, *, own: OwnRun | None = None
+    recording: Recording,
+    refused: RefusedStep | None = None,
+    *,
+    own: OwnRun | None = None,
+    notes: Mapping[str, Sequence[str]] | None = None,
 ) -> str:
     """The HTML page of an implementation's run.
 
-    It shows the events beside the steps of the spec, and then the divergence.
+    It shows the events beside the steps of the spec, then `notes` under their headings, and then
+    the divergence.
     """
     shown, end = diagram(recording.protocol, recording.trace), recording.divergence
     reason: Json = None
@@ -93,6 +98,8 @@ def write_recording(
         shown = _with_refused_step(shown, refused)
     if own is not None:
         data["own"] = own._asdict()
+    if notes:
+        data["notes"] = {heading: "\n".join(lines) for heading, lines in notes.items()}
     return _page(data, shown, reason, recording.beside())
 
 

@@ -1,6 +1,7 @@
 """The reports on refinement tests, traces, histories and simulated clusters.
 
 - `refinement_tests.py`, `conformance.py`: `refine impl`, and a run that diverges from the spec.
+- `shown_events.py`, `uncommitted.py`: the events of such a run that fit, and the edits that it ran.
 - `answers.py`: the columns of `--show` for such a run, and for a trace.
 - `late_request.py`: what happened to the request for which a stuck cluster's client waits.
 - `refactor.py`: `refine impl --against`.

@@ -6,11 +6,13 @@ import io
 import re
 import traceback
 from collections.abc import Iterator, Mapping, Sequence
-from itertools import groupby
-from typing import Any
+from dataclasses import dataclass
+from functools import cached_property, partial
 
 from rich.console import Console
+from rich.text import Text
 
+from ionian.conformance.counterexamples.key_events import described_key_events
 from ionian.conformance.counterexamples.places import (
     MAX_PLACES,
     REJECTIONS,
@@ -28,13 +30,11 @@ from ionian.conformance.oracles.describe import capitalized, is_users, name_node
 from ionian.conformance.oracles.failed_check import check_of
 from ionian.conformance.oracles.liveness import Stuck
 from ionian.conformance.oracles.violation import RefinementViolation
+from ionian.conformance.refactor_check.source_diff.line_changes import Change
 from ionian.conformance.scenarios.outcome import Failure
 from ionian.conformance.scenarios.replay import Effect, Play, as_call
-from ionian.impl import paxos
-from ionian.impl.host.events import ChangeMembers, Deliver, Transfer
-from ionian.impl.raft import messages as raft_messages
 from ionian.model_check.shared.explaining.refusal import Refusal
-from ionian.model_check.shared.words.wording import counted, number, summary_of
+from ionian.model_check.shared.words.wording import counted, summary_of
 from ionian.model_check.traces.reasons import guard_text
 from ionian.report.counterexamples.recording import (
     SHOWN_STEPS,
@@ -44,16 +44,23 @@ from ionian.report.counterexamples.recording import (
     renamed,
 )
 from ionian.report.implementations.late_request import last_operations, life_of_request
+from ionian.report.implementations.shown_events import ShownEvents
+from ionian.report.implementations.uncommitted import CHANGES, as_diff, change_rows
 from ionian.report.implementations.variants import print_new_actions
-from ionian.report.shared.printing import console, put
+from ionian.report.shared.printing import console, height_of, put
 from ionian.spec.language.errors import shown_place
 
 SCREEN = 23
 """Lines of a small terminal, without the next prompt."""
-_FRAME = 9
-"""Lines for headings, the reason, the verdict and the next command."""
+_VERDICT = 3
+"""Lines for the verdict, what was checked, and the next command."""
 _FEWEST_EVENTS, _MAX_EVENTS = 3, 8
-"""The number of lines for the last events. Earlier events are only counted."""
+"""The number of lines for events. The other events are only counted."""
+_ABOVE_EVENTS = 2
+"""Lines for their heading and the settings."""
+_FEWEST_CHANGES = 4
+_MAX_CHANGES = 8
+"""The number of lines for uncommitted changes, with their heading."""
 _DIFFERENCES = 2
 _PRINTED = 3
 
@@ -110,6 +117,12 @@ def recording_of(failure: Failure, subject: str) -> Recording:
     )
 
 
+def notes_for_page(failure: Failure, changes: Sequence[Change]) -> dict[str, list[str]]:
+    """What the page shows below the steps of the spec, by heading."""
+    notes = {"Key events": described_key_events(failure), CHANGES: as_diff(changes)}
+    return {heading: lines for heading, lines in notes.items() if lines}
+
+
 def _events(effects: Sequence[Effect], with_steps: set[int]) -> Iterator[Event]:
     """The events of a run.
 
@@ -139,13 +152,36 @@ def print_failure(
     most_events: int = _MAX_EVENTS,
     reserved: int = 0,
     is_compact: bool = False,
+    changes: Sequence[Change] = (),
 ) -> None:
     """Print a failing run: its last events, the error after them, and the reason.
 
     `full` prints the whole run as Python, and all differences. The caller needs `reserved` more
-    lines of the screen than usual. A compact report has no empty line after the events.
+    lines of the screen than usual. A compact report has no empty line after the events. `changes`
+    are the uncommitted ones whose functions the run has entered.
     """
     error = failure.error
+    has_traceback = not isinstance(error, (RefinementViolation, *REJECTIONS))
+    places = constructor_without_field(failure) if has_traceback else places_of(failure)
+    if (changes or failure.check.kind is Kind.PROMISE) and not full:
+        del places[1:]  # the changes, or the advice on waiving a promise, need the room
+    finding = _Finding(failure, places, full, is_compact or bool(changes and not full))
+    introduce = partial(_print_introduction, failure=failure, full=full)
+    introduce(out)
+    if full:
+        _print_code(out, failure)
+        finding.print(out, change_rows(changes, None, out.width))
+        return
+    events = ShownEvents(failure, _unusual_settings(failure.play), out.width)
+    taken = reserved + _VERDICT + height_of(introduce, out.width)
+    free = SCREEN - taken - height_of(finding.print, out.width)
+    for_changes = max(_FEWEST_CHANGES, free - events.essential_rows)
+    rows = change_rows(changes, min(for_changes, _MAX_CHANGES, most_events), out.width)
+    events.print(out, min(max(_FEWEST_EVENTS, free - len(rows)), most_events + _ABOVE_EVENTS))
+    finding.print(out, rows)
+
+
+def _print_introduction(out: Console, failure: Failure, full: bool) -> None:
     if failure.play.make.protocol == "your-raft":
         from ionian.conformance.own_raft.runs import output_of  # noqa: PLC0415  # the cores need none of it
 
@@ -160,42 +196,73 @@ def print_failure(
         )
     if failure.global_state:
         put(out, f"All clusters of this seed share {failure.global_state}.", 0)
-        most_events = min(most_events, _FEWEST_EVENTS)
-    has_traceback = not isinstance(error, (RefinementViolation, *REJECTIONS))
-    places = constructor_without_field(failure) if has_traceback else places_of(failure)
-    if failure.check.kind is Kind.PROMISE and not full:
-        del places[1:]  # the advice on waiving it needs the room
-    if full:
-        _print_code(out, failure)
-    elif failure.play.moves:
-        _print_events(out, failure, most_events, SCREEN - reserved, places)
-    if isinstance(error, Stuck) and error.since:  # the call that repeats this is `recover`
-        put(out, "clients are served until this happens:", 2)
-        for line in error.since:
-            put(out, line, 4)
-    if not is_compact:
-        out.print()
-    if isinstance(error, Stuck):
-        _print_stuck(out, failure.play, error)
-        return
-    if not isinstance(error, RefinementViolation):
-        _print_places(out, places)
+
+
+@dataclass
+class _Finding:
+    """The report below the events. It is printed twice, because its height decides how many fit."""
+
+    failure: Failure
+    places: Sequence[Place]
+    full: bool
+    is_compact: bool
+
+    def print(self, out: Console, changes: Sequence[str] = ()) -> None:
+        """The rows of `changes` come before all other lines of the core."""
+        failure = self.failure
+        error = failure.error
+        if isinstance(error, Stuck) and error.since:  # the call that repeats this is `recover`
+            put(out, "clients are served until this happens:", 2)
+            for line in error.since:
+                put(out, line, 4)
+        if not self.is_compact:
+            out.print()
+        if isinstance(error, Stuck):
+            self._print_stuck(out, error, changes)
+            return
+        if isinstance(error, RefinementViolation) and self.full:
+            _print_state(out, failure, error)
+        elif isinstance(error, RefinementViolation):
+            _print_evidence(out, error, has_places=bool(self.places or changes))
+        _print_changes(out, changes)
+        for place in self.places:
+            put(out, str(place), 0)
         _print_check(out, failure.check)
-        _print_error(out, error, MAX_PLACES - len(places))
-        return
-    if full:
-        _print_state(out, failure, error)
-        _print_places(out, places)
-    else:
-        _print_evidence(out, error, places)
-    _print_check(out, failure.check)
-    put(out, f"{capitalized(reason_of(error))}.", 0, style="bold")
-    print_new_actions(out, error.new_actions.values())
+        if isinstance(error, RefinementViolation):
+            put(out, f"{capitalized(reason_of(error))}.", 0, style="bold")
+            print_new_actions(out, error.new_actions.values())
+        else:
+            _print_error(out, error, MAX_PLACES - len(self.places))
+
+    def _print_stuck(self, out: Console, error: Stuck, changes: Sequence[str]) -> None:
+        """Print the state of a cluster that serves no clients, and say who waits for what."""
+        play = self.failure.play
+        if not error.since:
+            _section(out, {}, "Within the check:", last_operations(play, error))
+        life = life_of_request(play, error)
+        _section(out, {}, "The late request, and the events of its node:", life)
+        _section(out, {}, "The nodes at that point:", error.nodes)
+        if not self.is_compact:
+            out.print()
+        _print_changes(out, changes)
+        if error.timeouts:  # the timers are a likelier cause than any single event
+            put(out, f"{error.timeouts}.", 0)
+        elif not error.since and self._decisive_event is not None:
+            put(out, f"The cluster could recover until this event: {self._decisive_event}.", 0)
+        _print_check(out, check_of(error))
+        more = f" Another {counted(error.waited, 'tick')} did not help." if error.waited else ""
+        put(out, f"{capitalized(name_nodes(str(error)))}.{more}", 0, style="bold")
+
+    @cached_property
+    def _decisive_event(self) -> Effect | None:
+        play = self.failure.play
+        position = play.decisive() if play.moves[:-1] else None
+        return None if position is None else play.effects()[position]
 
 
-def _print_places(out: Console, places: Sequence[Place]) -> None:
-    for place in places:
-        put(out, str(place), 0)
+def _print_changes(out: Console, rows: Sequence[str]) -> None:
+    for at, row in enumerate(rows):
+        out.print(Text(row, style="" if at else "bold"), soft_wrap=True)
 
 
 def _print_check(out: Console, check: Check) -> None:
@@ -220,148 +287,16 @@ def _print_code(out: Console, failure: Failure) -> None:
         out.print(line, soft_wrap=True)
 
 
-def _print_events(
-    out: Console, failure: Failure, most: int, screen: int, places: Sequence[Place]
-) -> None:
-    """Print the last events up to the one that diverges. Equal events in a row take one line.
-
-    The reason may refer to a transfer or a membership change. So each node's last ones are always
-    shown, and all of them if the run needs each event. So is an outdated message that it needs.
-    `...` marks where events are left out.
-    """
-    play = failure.play
-    effects = play.effects()
-    if isinstance(failure.error, RefinementViolation):
-        effects = [effect for effect in effects if effect.number <= failure.error.number]
-    notable = [
-        effect
-        for effect in effects
-        if effect is effects[-1]
-        or not effect.is_minor()
-        or (failure.minimal and effect.move[0] == "lose")
-    ]
-    groups = [list(same) for _, same in groupby(notable, key=str)]
+def _unusual_settings(play: Play) -> list[str]:
     usual = (*play.make.brisk, *play.make.needed)
     settings = [item for item in play.settings.items() if item[0] not in usual]
     limits = [move[1:] for move in play.moves if move[0] == "limit"]
-    unusual = [describe_setting(name, value) for name, value in (*settings, *limits)]
-    room = max(_FEWEST_EVENTS, screen - _FRAME - _evidence_lines(failure.error, places, out.width))
-    lines = _event_lines(effects, groups)
-    operations = _operations(groups, needs_all=failure.minimal)
-    if failure.minimal:
-        outdated = _last_outdated(effects)
-        operations |= {at for at, same in enumerate(groups) if same[-1] is outdated}
-    chosen = _fitting(lines, operations, min(most, room) - bool(unusual), out.width)
-    put(out, _heading(failure, sum(len(groups[at]) for at in chosen)), 0, style="bold")
-    if unusual:
-        put(out, f"with {', '.join(unusual)}", 2)
-    for at in chosen:
-        follows_a_gap = at > 0 and at - 1 not in chosen
-        if follows_a_gap:
-            put(out, "...", 2)
-        put(out, lines[at].removeprefix("... ") if follows_a_gap else lines[at], 2)
-
-
-def _event_lines(effects: Sequence[Effect], groups: Sequence[Sequence[Effect]]) -> list[str]:
-    """A line for each group of equal events."""
-    positions = {id(effect): position for position, effect in enumerate(effects)}
-    lines, previous = [], -1
-    for same in groups:
-        # A line of its own for each gap would leave little room for events.
-        gap = "... " if positions[id(same[-1])] - previous > len(same) else ""
-        lines.append(f"{gap}{same[0]}{f', {len(same)} times' if len(same) > 1 else ''}")
-        previous = positions[id(same[-1])]
-    return lines
-
-
-def _operations(groups: Sequence[Sequence[Effect]], needs_all: bool) -> set[int]:
-    """The groups with a transfer or a membership change that must be shown."""
-    accepted = [at for at, (effect, *_) in enumerate(groups) if _is_operation(effect)]
-    last = {groups[at][0].move[:2]: at for at in accepted}  # by its kind and its node
-    return {*accepted} if needs_all else {*last.values()}
-
-
-def _last_outdated(effects: Sequence[Effect]) -> Effect | None:
-    """The last message to the failing node from an earlier term or ballot than it had heard of.
-
-    Correct code ignores such a message. So if a run needs it, it is the likely cause.
-    """
-    node = next((effect.event.host for effect in reversed(effects) if effect.event), None)
-    found, heard = None, list[Any]()
-    for effect in effects:
-        if isinstance(effect.event, Deliver) and effect.event.host == node:
-            epoch = _term_or_ballot(effect.event.message)
-            if epoch is not None:
-                found = effect if heard and epoch < max(heard) else found
-                heard.append(epoch)
-    return found
-
-
-def _term_or_ballot(m: object) -> Any:
-    """None for a message without one. The term of a pre-vote has not begun."""
-    if isinstance(m, raft_messages.Message):
-        return None if getattr(m, "pre_vote", False) else m.term
-    ballot = getattr(m, "ballot", None)
-    return ballot if isinstance(ballot, paxos.Ballot) else None
-
-
-def _fitting(lines: Sequence[str], operations: set[int], room: int, width: int) -> list[int]:
-    """The lines to show: those of some operations, and the last ones that fit."""
-    chosen = {*operations}
-    room -= 2 * len(chosen)  # each may need a line for the gap after it
-    for at in reversed(range(len(lines))):
-        if at in chosen:
-            room += 1
-        elif room <= 0 and at < len(lines) - 1:
-            break
-        else:
-            chosen.add(at)
-            room -= 1 + len(lines[at]) // (width - 4)
-    return sorted(chosen)
-
-
-def _is_operation(effect: Effect) -> bool:
-    """Whether a node has accepted a transfer or a membership change."""
-    return isinstance(effect.event, Transfer | ChangeMembers)
-
-
-def _heading(failure: Failure, shown: int) -> str:
-    length = len(failure.play.moves)
-    whole = counted(length, "event")
-    if length < failure.length:
-        is_only_the_check = length == 1 and isinstance(failure.error, Stuck)
-        rest = "its liveness check" if is_only_the_check else number(length)
-        whole = f"shortened from {number(failure.length)} events to {rest}"
-    if failure.scenario is None and not failure.minimal:
-        whole += " (not minimal)"
-    if shown < length:
-        whole += f", of which {number(shown)} {'is' if shown == 1 else 'are'} shown"
-    return f"The run, {whole}:"
+    return [describe_setting(name, value) for name, value in (*settings, *limits)]
 
 
 def describe_setting(name: str, value: object) -> str:
     """A setting of a run. A limit without a name is identified by its value."""
     return f"{value} in place of {name}" if name.isdigit() else f"{name}={value!r}"
-
-
-def _print_stuck(out: Console, play: Play, error: Stuck) -> None:
-    """Print the state of a cluster that serves no clients.
-
-    Also name the event after which it could not recover, and say who waits for what.
-    """
-    if not error.since:
-        _section(out, {}, "Within the check:", last_operations(play, error))
-    life = life_of_request(play, error)
-    _section(out, {}, "The late request, and the events of its node:", life)
-    _section(out, {}, "The nodes at that point:", error.nodes)
-    out.print()
-    if error.timeouts:  # the timers are a likelier cause than any single event
-        put(out, f"{error.timeouts}.", 0)
-    elif not error.since and play.moves[:-1] and (decisive := play.decisive()) is not None:
-        put(out, f"The cluster could recover until this event: {play.effects()[decisive]}.", 0)
-    _print_check(out, check_of(error))
-    more = f" Another {counted(error.waited, 'tick')} did not help." if error.waited else ""
-    put(out, f"{capitalized(name_nodes(str(error)))}.{more}", 0, style="bold")
 
 
 def _print_error(out: Console, error: Exception, most_frames: int = MAX_PLACES) -> None:
@@ -389,20 +324,8 @@ def _print_error(out: Console, error: Exception, most_frames: int = MAX_PLACES) 
     put(out, f"{head}: {name_nodes(str(error))}", 0, style="bold")
 
 
-def _evidence_lines(error: Exception, places: Sequence[Place], width: int) -> int:
-    """How many lines are printed between the events and the reason."""
-    file = io.StringIO()
-    if isinstance(error, RefinementViolation):
-        _print_evidence(console(file, width=width), error, places)
-        print_new_actions(console(file, width=width), error.new_actions.values())
-    else:
-        _print_places(console(file, width=width), places)
-    _print_check(console(file, width=width), check_of(error))
-    return file.getvalue().count("\n")
-
-
-def _print_evidence(out: Console, d: RefinementViolation, places: Sequence[Place]) -> None:
-    """Print the differences, the guard that forbids them, and the places in the code."""
+def _print_evidence(out: Console, d: RefinementViolation, *, has_places: bool) -> None:
+    """Print the differences, and the guard that forbids them."""
     differences = list(dict.fromkeys(map(str, d.differences)))
     refusal = decisive_refusal(d)
     if refusal is None and d.reason is None and not d.note:
@@ -416,9 +339,7 @@ def _print_evidence(out: Console, d: RefinementViolation, places: Sequence[Place
     beside_the_spec = bool(d.note and d.reason and not differences) and check_of(d) is REFINEMENT
     if refusal is None and (beside_the_spec or not d.note):
         _print_rule(out, d)
-    if places:
-        _print_places(out, places)
-    elif differences or refusal is not None or d.place or beside_the_spec:
+    if not has_places and (differences or refusal is not None or d.place or beside_the_spec):
         out.print()
 
 

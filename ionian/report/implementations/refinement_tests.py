@@ -172,10 +172,13 @@ def command_for(campaign: Campaign) -> str:
 def print_divergence(out: Console, campaign: Campaign, full: bool) -> None:
     """Print the run, the reason and the verdict, then the command that shows more."""
     assert campaign.failure is not None, "a run diverges"
+    verdict = verdict_line(campaign.verdict, failure_summary(campaign))
     reserved = _promise_lines(campaign, out.width) + _may_be_a_feature(campaign)
-    print_failure(out, campaign.failure, full=full, reserved=reserved)
+    reserved += len(verdict) > out.width
+    changes = campaign.entered_changes
+    print_failure(out, campaign.failure, full=full, reserved=reserved, changes=changes)
     print_promises(out, campaign)
-    out.print(verdict_line(campaign.verdict, failure_summary(campaign)))
+    out.print(verdict)
     print_untried_options(out, campaign.caveats)
     print_extent_of_failure(out, campaign)
     if not full:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import io
 import os
 import re
 import sys
@@ -104,6 +105,15 @@ def put(out: Console, text: str, indent: int, *, first: int | None = None, style
     for line in wrapped or [""]:
         plain = re.sub(rf"(--[a-z-]+){_NO_BREAK}", r"\1 ", line)
         out.print(Text(plain, style=style), soft_wrap=True)
+
+
+def height_of(show: Callable[[Console], None], width: int) -> int:
+    """How many lines a function prints at this width."""
+    text = io.StringIO()
+    trial = console(text)
+    trial.width = width
+    show(trial)
+    return text.getvalue().count("\n")
 
 
 def _as_shown(text: str) -> str:
