@@ -46,7 +46,8 @@ def assignments_to(field: str, package: str) -> Assignments:
             counts_at[f"{module}:{place}"] = _counts(statement)
             if isinstance(statement, ast.AnnAssign):
                 annotations.append(ast.unparse(statement.annotation))
-    return Assignments(tuple(annotations), len(counts_at) == 1, all(counts_at.values()))
+    only_counts = bool(counts_at) and all(counts_at.values())
+    return Assignments(tuple(annotations), len(counts_at) == 1, only_counts)
 
 
 def statements_that_set(field: str, package: str) -> list[tuple[str, ast.stmt]]:

@@ -10,13 +10,14 @@ depends on these fields.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from types import CodeType
 from typing import Any, NamedTuple
 
 from ionian.model_check.symbolic.values.choices import Case
 from ionian.model_check.symbolic.values.reals import Timing
+from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.summaries import Summaries
 
 
@@ -59,6 +60,14 @@ class InLoops:
     """Whether a loop over a cluster of any size has begun the iteration of a watched node."""
     summing: Any = None
     """The `Summing` of a `sum` that is reading a generator."""
+    sources: Sequence[object] = ()
+    """The lists that the latest loop runs over. It must not change them."""
+    refusals: dict[str, Callable[[], Undecided]] = field(default_factory=dict)
+    """For a field such as `Raft.timeout`: a better error if an iteration assigns to it."""
+
+    def runs_over(self, container: object) -> bool:
+        """Whether the latest loop takes its items from this container."""
+        return any(container is each for each in self.sources)
 
 
 @dataclass(slots=True)

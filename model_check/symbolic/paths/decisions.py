@@ -67,7 +67,7 @@ class Script:
             self.fork([[Decision(side, value is not None, condition)] for side in sides])
         step = self.steps[self.position]
         if not isinstance(step, Decision) or step.condition is not condition:
-            raise _strayed()
+            raise strayed()
         self.position += 1
         return step
 
@@ -75,7 +75,7 @@ class Script:
         """The next step, at a join."""
         step = self.steps[self.position]
         if not isinstance(step, Joined):
-            raise _strayed()
+            raise strayed()
         self.position += 1
         return step
 
@@ -85,6 +85,7 @@ class Script:
         self.steps += ends[0]
 
 
-def _strayed() -> Undecided:
+def strayed() -> Undecided:
+    """The error for a path that leaves its script. To continue could lose a branch."""
     advice = "report this as a bug of model_check/symbolic"
     return Undecided("a path runs differently the second time", advice)

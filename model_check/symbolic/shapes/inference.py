@@ -23,6 +23,7 @@ from typing import Any, TypeVar, Union, cast, get_args, get_origin
 from ionian.model_check.symbolic.code.allowed_classes import is_python
 from ionian.model_check.symbolic.code.annotations import type_hints
 from ionian.model_check.symbolic.code.assignments import (
+    Assignments,
     assignments_to,
     declared_type,
     type_of_parameter,
@@ -98,6 +99,11 @@ def known_to_change(fields: Collection[str]) -> Iterator[None]:
         _changing.reset(token)
 
 
+def is_known_to_change(label: str) -> bool:
+    """Whether an earlier proof has corrected the first guess for a field."""
+    return label in _changing.get()
+
+
 def label_of(cls: type, name: str, holds: type | None = None) -> str:
     """Says that a field is no constant, and perhaps which class it holds besides None.
 
@@ -130,7 +136,6 @@ def completed(table: Table, template: object, ids: Sequence[int]) -> Table:
     """A shape for each field of a new object. A set or a dict may have these ids as its keys."""
     fields = fields_of(template)
     shapes = {name: shape for name, shape in listed_in(table, template).items() if name in fields}
-    shapes |= _lists_of_records(shapes, template, ids)
     gone = [shape for name, shape in table.items() if name not in fields]
     new = [name for name in fields if name not in table]
     for name in new:
@@ -155,18 +160,6 @@ def with_inferred(
     return {**table, **shapes}
 
 
-def _lists_of_records(table: Table, template: object, ids: Sequence[int]) -> Table:
-    """The lists that a table has with numbers, although the code declares records."""
-    shapes = {}
-    for name, shape in table.items():
-        if type(shape) is ListOf and shape.item is NUMBER:
-            declared = declared_in(type(template), name)
-            with suppress(NoShape):
-                if get_args(declared) not in ((), (int,)):
-                    shapes[name] = shape_of_field(declared, ids, maxlen_of(getattr(template, name)))
-    return shapes
-
-
 def declared_in(cls: type, name: str) -> object:
     """The annotation of a field, or None. A change of it repeats the obligation."""
     return _read_once(f"type in {id(cls)}", name, lambda: declared_type(cls, name))
@@ -184,19 +177,23 @@ def _read_once(what: str, field: str, read: Callable[[], T]) -> T:
     return cast("T", search.constants[key])
 
 
-def guessed_shape(cls: type, name: str, first: Any, ids: Sequence[int]) -> Shape:
-    """The shape of a field that no table lists, given its first value."""
+def _assignments_in(cls: type, name: str) -> Assignments:
     module = sys.modules[cls.__module__]
     package = module.__package__ or module.__name__
-    written = _read_once(f"assignments in {package}", name, lambda: assignments_to(name, package))
+    return _read_once(f"assignments in {package}", name, lambda: assignments_to(name, package))
+
+
+def guessed_shape(cls: type, name: str, first: Any, ids: Sequence[int]) -> Shape:
+    """The shape of a field that no table lists, given its first value."""
+    written = _assignments_in(cls, name)
     kind = float if isinstance(first, Ratio | Quantity | Real) else type_of(first)
     if kind in (Counter, defaultdict):
         return AnyCounts(kind)
     if _is_a_record_of_zeros(first):
-        return Counters(kind, fields_of(first))
+        return Counters(kind, {each: _shape_of_a_counter(kind, each) for each in fields_of(first)})
     is_in_a_dataclass = name in getattr(cls, "__dataclass_fields__", ())  # no source sets it first
     seen = class_seen_in(cls, name) if first is None else None
-    is_set_once = written.is_set_once and not seen and label_of(cls, name) not in _changing.get()
+    is_set_once = written.is_set_once and not seen and not is_known_to_change(label_of(cls, name))
     if is_set_once and kind not in _CONTAINERS and not is_in_a_dataclass:
         return CONSTANT
     if type(first) is float:
@@ -218,6 +215,10 @@ def guessed_shape(cls: type, name: str, first: Any, ids: Sequence[int]) -> Shape
         return shape_of_field(type_ or _USUAL.get(kind, kind), ids, maxlen_of(first))
     except (NoShape, NameError, RecursionError):
         return CONSTANT  # if the code changes the field, the report asks for a shape
+
+
+def _shape_of_a_counter(cls: type, name: str) -> Shape:
+    return AtLeast(0) if _assignments_in(cls, name).only_counts else NUMBER
 
 
 def _is_a_counter(key: object, first: object) -> bool:

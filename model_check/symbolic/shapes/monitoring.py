@@ -7,10 +7,9 @@ clause about them. In each class, `any` makes an arbitrary value, and `has` test
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from typing import Any
 
-from ionian.model_check.symbolic.shapes.kinds import NUMBER, Guessed, Shape
+from ionian.model_check.symbolic.shapes.kinds import NUMBER, Guessed, Shape, Table
 from ionian.model_check.symbolic.values.choices import type_of
 from ionian.model_check.symbolic.values.counts import Counts, counts
 from ionian.model_check.symbolic.values.dicts import each_entry
@@ -47,22 +46,22 @@ class AnyCounts(Shape):
 class Counters(Shape):
     """An object whose fields are numbers that may change. As a container, it has one owner."""
 
-    def __init__(self, cls: type, fields: Iterable[str]) -> None:
+    def __init__(self, cls: type, fields: Table) -> None:
         self._cls = cls
-        self._fields = sorted(fields)
+        self._fields = dict(sorted(fields.items()))
 
     def any(self, name: str) -> object:
         made: object = object.__new__(self._cls)
-        for field in self._fields:
-            object.__setattr__(made, field, NUMBER.any(f"{name}.{field}"))
+        for field, shape in self._fields.items():
+            object.__setattr__(made, field, shape.any(f"{name}.{field}"))
         if now.is_symbolic:
             now.run.writes.allow(made, self._fields)
         return made
 
     def has(self, value: object) -> bool:
-        if type(value) is not self._cls or sorted(fields_of(value)) != self._fields:
+        if type(value) is not self._cls or fields_of(value).keys() != self._fields.keys():
             return False
-        return all_of(*map(NUMBER.fits, fields_of(value).values()))
+        return all_of(*[shape.fits(getattr(value, f)) for f, shape in self._fields.items()])
 
 
 def holds_counters(shape: Shape) -> bool:

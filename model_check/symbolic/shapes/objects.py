@@ -42,6 +42,7 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from contextvars import ContextVar
 from dataclasses import dataclass
+from functools import partial
 from types import NoneType
 from typing import Any, NamedTuple, TypeVar
 
@@ -52,6 +53,7 @@ from ionian.model_check.symbolic.shapes.inference import (
     class_seen_in,
     completed,
     declared_in,
+    is_known_to_change,
     known_to_change,
     label_of,
     listed_in,
@@ -65,6 +67,7 @@ from ionian.model_check.symbolic.shapes.kinds import (
     Guessed,
     Misfit,
     Shape,
+    Special,
     Table,
     UnknownField,
     compare_names,
@@ -132,6 +135,8 @@ class Objects:
     def __init__(self, ids: Sequence[int] = ()) -> None:
         self._ids = ids
         self._made: dict[int, _Made] = {}
+        self._replaced: dict[Changeable, int] = {}
+        """The fields to which a loop has given a new container, each with its time of birth."""
 
     def any(self, template: T, table: Table, prefix: str = "", **given: object) -> T:
         """A copy of an object, with its constants, and with any values in the other fields."""
@@ -165,6 +170,10 @@ class Objects:
             object.__setattr__(made, name, given.get(name, value))
         return made
 
+    def has_made(self, thing: object) -> bool:
+        """Whether an object is a result of `any`."""
+        return id(thing) in self._made
+
     def drawn_from(self, thing: object) -> Table:
         """The shapes with which `any` has made an object."""
         return self._made[id(thing)].table
@@ -194,12 +203,40 @@ class Objects:
 
         Returns what an iteration may then change, each as a `Changeable`.
         """
-        return {
-            free
-            for name, shape in self.table_of(shaped).items()
-            if type(shape) is Guessed or (name in names and shape is not CONSTANT)
-            for free in _renew_all(shaped.thing, name, shape, prefix)
-        }
+        thing = shaped.thing
+        free = set[tuple[int, str]]()
+        for name, shape in self.table_of(shaped).items():
+            old = getattr(thing, name)
+            if self.has_made(old) or holds_counters(shape):
+                label = label_of(type(thing), name)
+                now.path.loops.refusals[label] = partial(_replaced_helper, type(thing), name)
+            if isinstance(shape, Special) or not (type(shape) is Guessed or name in names):
+                continue
+            if isinstance(old, Mutable) and is_changed_in_loops(thing, name):
+                free.update(self._replace(thing, name, shape, prefix))
+            else:
+                free.update(_renew_all(thing, name, shape, prefix))
+        return free
+
+    def _replace(self, thing: object, name: str, shape: Shape, prefix: str) -> list[Changeable]:
+        """Like `renew`, for a field to which an iteration may assign another container.
+
+        A local name may hold the old one, and nobody knows whether the field still shares it. So
+        each use of the old one is refused from now on. The field gets a container that nobody else
+        has, and `check` demands that no iteration stores an older one.
+        """
+        old = getattr(thing, name)
+        now.run.writes.clock += 1
+        new = shape.any(prefix + name)
+        if now.path.loops.runs_over(old) or not old.parts or len(containers_in(new)) != 1:
+            return []
+        _forget_records_like(new)
+        for part in old.parts:
+            setattr(old, part, Opaque())
+        setattr(thing, name, new)
+        field = Changeable(id(thing), name)
+        self._replaced[field] = new.born
+        return [field, Changeable(id(new))]
 
     def check(self, *objects: Shaped, built: Callable[[Owners], None] = lambda _: None) -> None:
         """Raise Undecided unless `any` could have made these objects. The node comes first.
@@ -235,12 +272,16 @@ class Objects:
         owned = [value] if holds_counters(shape) else containers_in(value, holders)
         for part in owned:
             _check_owner(part, thing, name, owners)
+        since = self._replaced.get(Changeable(id(thing), name))
+        if since is not None and not (isinstance(value, Mutable) and value.born >= since):
+            reason = f"{label_of(type(thing), name)} gets a container from before a loop"
+            raise Undecided(reason, "copy it", place_of_field(type(thing), name))
         is_as_drawn = made and value is made.values[name] and not _may_have_changed(owned)
         if is_as_drawn or not _fails(shape.fits(value)):
             return
         if type(shape) is not Guessed:
             raise _misfit(thing, name)
-        advice = f"annotate the field with the type of all its values; {now.run.advice}"
+        advice = "annotate the field with the type of all its values"
         misfit = _misfit(thing, name, advice)
         value = resolve(value)
         if class_seen_in(type(thing), name) or type(value) in (Opaque, NoneType):
@@ -301,10 +342,33 @@ def checking_shapes() -> AbstractContextManager[None]:
 
 
 def check_listed(thing: object, table: Table) -> None:
-    """For an object of a real run: check the fields that a table lists. Raises Undecided."""
+    """Check only the shapes of the fields that a table lists. Raises Undecided."""
     for name, shape in listed_in(table, thing).items():
         if _fails(shape.fits(getattr(thing, name))):
             raise _misfit(thing, name)
+
+
+def is_changed_in_loops(thing: object, name: str) -> bool:
+    """Whether an earlier proof has seen a loop assign to a field. If not, watch for that.
+
+    Either answer is sound: a loop may assign only to a field whose value the proof forgets.
+    """
+    label = label_of(type(thing), name)
+    if is_known_to_change(label):
+        return True
+    now.path.loops.refusals[label] = partial(_assigned_in_a_loop, type(thing), name)
+    return False
+
+
+def _assigned_in_a_loop(cls: type, name: str) -> Undecided:
+    retry = ChangingField(cls, name, f"an unbounded loop changes a {label_of(cls, name)}")
+    retry.label = label_of(cls, name)
+    return retry
+
+
+def _replaced_helper(cls: type, name: str) -> Undecided:
+    reason = f"an unbounded loop replaces the object in {label_of(cls, name)}"
+    return Undecided(reason, "keep that object, and reset its fields", place_of_field(cls, name))
 
 
 def _renew_all(thing: object, name: str, shape: Shape, prefix: str) -> list[Changeable]:
@@ -324,6 +388,8 @@ def renew(thing: object, name: str, value: object) -> list[Changeable]:
     old = resolve(getattr(thing, name)) if isinstance(value, Mutable) else getattr(thing, name)
     has_inner_containers = any(each is not value for each in containers_in(value))
     if has_inner_containers or (isinstance(old, Mutable) and type(old) is not type(value)):
+        return []
+    if now.path.loops.runs_over(old):
         return []
     _forget_records_like(value)
     if not isinstance(old, Mutable):

@@ -55,5 +55,6 @@ The argument needs these rules:
 only a default line of the view. `placement.py` has the result. `drafts.py` writes the lines that
 are missing, and `likeness.py` helps both. `viewer.py` makes, reads and checks the objects of a
 run, and `rebuild.py` claims the rebuild. `plain.py` reads a node outside a proof.
+`unread.py` gives shapes to the fields that no clause reads.
 `inner_names.py` follows renamed classes, functions and methods, and says why that is sound too.
 """

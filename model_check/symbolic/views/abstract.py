@@ -34,7 +34,7 @@ class Use(enum.Enum):
     IF_PRESENT = enum.auto()
     """The proof, if the code has such a field."""
     UNREAD = enum.auto()
-    """No clause. It is declared so that its rename is not taken for that of another field."""
+    """No clause. It needs no listed shape, and may get any other form (`unread.py`)."""
 
 
 Public = Annotated[T, Use.PUBLIC]

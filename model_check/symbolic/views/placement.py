@@ -11,18 +11,21 @@ builder makes. A `View` has one for each class.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from dataclasses import dataclass, field
+from functools import cached_property
 from operator import attrgetter
 from types import FunctionType
 from typing import Any
 
 from ionian.model_check.symbolic.shapes.kinds import BUILT, GIVEN, Shape, Table, UnknownField
+from ionian.model_check.symbolic.values.run import running
 from ionian.model_check.symbolic.values.signals import Guess, Undecided
 from ionian.model_check.symbolic.values.writes import fields_of
 from ionian.model_check.symbolic.views.abstract import Abstraction, Field, Use, declared_fields
 from ionian.model_check.symbolic.views.file import Function, Line
+from ionian.model_check.symbolic.views.unread import UnreadField
 
 
 def value_at(real: object, path: str) -> Any:
@@ -71,6 +74,25 @@ class Placement:
         """The abstract fields."""
         return declared_fields(self.abstraction.abstract)
 
+    @cached_property
+    def unread(self) -> Mapping[str, UnreadField]:
+        """The unread fields that the code stores. Ask only after `matching.py` has finished."""
+        found = {}
+        # If the constructor raises an error, the obligations report that, with its inputs.
+        with running(None), suppress(Exception):
+            sample = self.abstraction.sample()
+            paths = {*self.leaves(sample), *self.holders} - self.builders.keys()
+            for name, each in self.fields.items():
+                path = self.path_of(name)
+                if each.use is Use.UNREAD and path in paths and not self.is_computed(name):
+                    found[name] = UnreadField.of(*slot_at(sample, path), each.type)
+        return found
+
+    def with_unread(self, table: Table) -> Table:
+        """A table with the shapes that `unread.py` adds, and without those that it drops."""
+        unread = {name: each.shape_given(table.get(name)) for name, each in self.unread.items()}
+        return {name: shape for name, shape in {**table, **unread}.items() if shape is not None}
+
     @property
     def digest(self) -> str:
         """A key for the cache. The trusted files and the view's text cover the functions."""
@@ -80,6 +102,7 @@ class Placement:
             "builders": [(path, each.call.__name__) for path, each in self.builders.items()],
             "shared": {path: line.value for path, line in self.shared.items()},
             "guesses": None,  # they only explain a failure
+            "unread": [(n, type(x.first), x.shape is None) for n, x in self.unread.items()],
         }
         return repr(parts)
 
@@ -114,6 +137,7 @@ class Placement:
     def tables(self, table: Table) -> dict[str, dict[str, Shape]]:
         """The shapes of each holder's fields, given those of the abstract fields."""
         shapes: dict[str, Shape] = dict.fromkeys([*self.holders, *self.links], GIVEN)
+        table = self.with_unread(table)
         stored = [(self.path_of(n), n, s) for n, s in table.items() if not self.is_computed(n)]
         stored.sort(key=lambda each: each[1] not in self.paths)
         for path, name, shape in [*[(path, path, BUILT) for path in self.builders], *stored]:

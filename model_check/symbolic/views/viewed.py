@@ -85,7 +85,8 @@ class Viewed:
         shapes = {}
         for name in [*placement.properties, *placement.readers]:
             if name in placement.fields:
-                shapes[name] = table[name]
+                declared = placement.fields[name].type
+                shapes[name] = table.get(name) or shape_of_field(declared, ids, None)
             else:
                 shape = shape_of_field(placement.readers[name].result, ids, None)
                 shapes[name] = Guessed(shape, f"{placement.name}.{name}")

@@ -16,9 +16,11 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import partial
 from typing import Any
 
+from ionian.model_check.symbolic.code.loops import Frame
 from ionian.model_check.symbolic.paths.replay import Replay
 from ionian.model_check.symbolic.paths.universals import Universal
 from ionian.model_check.symbolic.shapes.constants import held_by
+from ionian.model_check.symbolic.shapes.helper_loops import frame_of_a_helper
 from ionian.model_check.symbolic.shapes.kinds import (
     GIVEN,
     Guessed,
@@ -32,6 +34,7 @@ from ionian.model_check.symbolic.shapes.objects import (
     check_listed,
     checking_shapes,
     containers_in,
+    is_changed_in_loops,
 )
 from ionian.model_check.symbolic.values.choices import Case, cases_of, truth, type_of
 from ionian.model_check.symbolic.values.containers import Mutable, OfAllNodes
@@ -203,11 +206,15 @@ class Viewer:
         """For a monitor: the abstract object for a copy of a real one, after the same checks."""
         shaped = Shaped(self.of(copy_of(real, self._view.package)), table, real)
         self.read(shaped)
-        check_listed(shaped.thing, table)
+        check_listed(shaped.thing, self._placement(real).with_unread(table))
         self._builders.claim([shaped], {})
         return shaped.thing
 
     # --- Loops
+
+    def frame_of_a_helper(self, names: Mapping[str, object]) -> Frame | None:
+        """The frame for a loop with these local names, if it stays within a helper object."""
+        return frame_of_a_helper(self._objects, names)
 
     def forget(self, shaped: Shaped, prefix: str, names: Collection[str] = ()) -> Free:
         """Give any values to these abstract fields, and to the private and the unlisted ones.
@@ -218,9 +225,13 @@ class Viewer:
         placement = viewed.placement
         free = set[tuple[int, str]]()
         paths = {placement.path_of(name) for name in names if not placement.is_computed(name)}
+        unread = {placement.path_of(name) for name, each in placement.unread.items() if each.shape}
         for holder, each in self._holders.of(shaped).items():
             table = self._objects.table_of(each)
             own = [name for name in table if within(holder, name) in paths]
+            # A counterexample often needs a timer's value. So these stay unless a loop needs them.
+            others = [name for name in table if within(holder, name) in unread and name not in own]
+            own += [name for name in others if is_changed_in_loops(each.thing, name)]
             free |= self._objects.forget(each, prefix + within(holder, ""), own)
             self._renewed |= {*own, *[n for n, shape in table.items() if type(shape) is Guessed]}
         for name, shape in viewed.computed_shapes(shaped.table, self._ids).items():

@@ -428,6 +428,10 @@ class PreState(Frame):
         now.run.observe(self.real)
         self.viewer.check(self._shaped)
 
+    def for_helper(self, names: Mapping[str, object]) -> Frame | None:
+        """The frame of a loop within an object that no clause reads."""
+        return self.viewer.frame_of_a_helper(names)
+
     def check(self) -> None:
         """Between the iterations of a loop, the spec has all messages so far."""
         self.viewer.read(self._shaped)

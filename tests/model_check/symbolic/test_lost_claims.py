@@ -5,6 +5,7 @@ from unittest.mock import MagicMock
 
 import pytest
 
+from ionian.model_check.symbolic.code.joins import join
 from ionian.model_check.symbolic.paths.search import Search
 from ionian.model_check.symbolic.proving import prover
 from ionian.model_check.symbolic.proving.changing_fields import prove_until_shapes_fit
@@ -199,3 +200,20 @@ def test_a_proof_with_wider_shapes_keeps_a_failed_claim():
     assert (
         prove_until_shapes_fit(target, lambda _: proofs.pop(0)).outcomes[0].failed_claim is failed
     )
+
+
+def test_a_recorded_join_that_forks_anew_loses_no_branch():
+    def action():
+        if flag("a"):
+            return is_second_run and bool(flag("b"))
+        return False
+
+    paths = Search(10, "", joins=True).paths()
+    is_second_run = False
+    with running(next(paths)):
+        join(action)
+        bool(flag("a later fork"))
+    is_second_run = True
+    with running(next(paths)), pytest.raises(Undecided) as raised:
+        join(action)
+    assert "runs differently" in raised.value.reason

@@ -323,7 +323,7 @@ def test_a_field_outside_its_inferred_shape_is_inconclusive_at_its_line(prove):
     assert doubt.reason == "Tally.total may hold a value outside its shape"
     assert dict(doubt.example)["holds"].startswith("Tally.total=")
     assert doubt.place.endswith(f":{TALLY.splitlines().index('        {init}') + 1}")
-    assert doubt.advice == "annotate the field with the type of all its values; add a shape"
+    assert doubt.advice == "annotate the field with the type of all its values"
 
 
 @pytest.mark.inside

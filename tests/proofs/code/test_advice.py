@@ -341,6 +341,7 @@ NO_REWRITES = [
     "let this line fit the code again",  # a line of the proof, and not of the core
     "read only this node's entries",  # as the shipped clauses do
     "make its Entries before",  # `test_holders.py` proves that form
+    "keep that object, and reset its fields",  # `test_unread_fields.py` proves that form
     "join its tests in one",  # `test_ordinary_python.py` proves that form
     "remove that guard", "remove that parameter",  # of a variant: see `test_composition.py`
     # About the machine, or a command. `tests/ionian/cli/advice` follows the options.
@@ -349,7 +350,7 @@ NO_REWRITES = [
     # The code is wrong, and the advice does not say what to write.
     "fix its constructor", "fix the code, or", "fix this line",
     # An edit of the proof. `test_refactors.py` and `test_scope.py` make such edits.
-    "give the field a shape", "add a clause", "strengthen the invariant", "look for clauses",
+    "say what the field holds", "add a clause", "strengthen the invariant", "look for clauses",
     "change its summary", "name it in", "refuse them, or add them", "if it is, call it",
     "delete it",
     # An edit of the view. `test_views.py` and `test_renames.py` make such edits.

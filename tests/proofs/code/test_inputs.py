@@ -186,7 +186,7 @@ def test_against_repeats_the_proof_for_each_file_that_it_reads(copy, file, varia
 
 DISGUISES = {
     "a rename": ("self._accepted", "self._acks"),
-    "a wrong annotation": ("self._wait = 0", "self._wait: bytes = 0"),
+    "a wrong annotation": ("self._value = b", "self._value: int = b"),
     "a new field": ("self._refusals += 1", "self._refusals += 1; self._rare = 0"),
 }
 

@@ -95,9 +95,9 @@ def test_a_field_that_is_read_as_another_class_refutes_nothing():
 
 
 def test_a_state_against_the_annotations_refutes_nothing(monkeypatch):
-    monkeypatch.setattr(ionian.impl.raft.Raft, "__annotations__", {"timeout": "bytes"})
+    monkeypatch.setattr(ionian.impl.raft.Raft, "__annotations__", {"term_start": "bytes"})
     doubts = _doubts_in("report_snapshot", "self.commit_index += 1")
-    assert "Raft.timeout a value of another type" in doubts
+    assert "Raft.term_start a value of another type" in doubts
 
 
 def test_a_config_that_its_class_refuses_refutes_nothing():

@@ -68,7 +68,7 @@ def test_a_node_that_forgets_its_write_is_noticed():
 def test_the_command_says_whether_it_held(capsys):
     assert run(["refine", "impl", "paxos", "--seeds", "2", "--stats"]) == 0
     assert "the invariant of `ionian prove impl paxos` held in " in capsys.readouterr().out
-    with edited(Edit("paxos.machine", "self.ignored_messages = 0", "self.ignored_messages = 0.0")):
+    with edited(Edit("paxos.proposer", 'self._proposed = b""', "self._proposed = 0.0")):
         assert run(["refine", "impl", "paxos", "--seeds", "2"]) == 0
     said = " ".join(capsys.readouterr().out.split())
-    assert "fails in a real state: Acceptor.ignored_messages may hold a value" in said
+    assert "fails in a real state: Proposer._proposed may hold a value" in said

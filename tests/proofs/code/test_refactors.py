@@ -377,8 +377,8 @@ def test_the_manual_adds_a_field(tmp_path):
         tmp_path,
         (
             "proofs/code/raft/fields.py",
-            '"timeout": NUMBER,',
-            '"timeout": NUMBER, "elections_won": NUMBER,',
+            '"term_start": NUMBER,',
+            '"term_start": NUMBER, "elections_won": NUMBER,',
         ),
         (
             "proofs/code/raft/invariant.py",

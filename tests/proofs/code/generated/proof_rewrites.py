@@ -19,7 +19,7 @@ def notice_an_empty_disk(code, _):
     code.edit("proposer", "self._wait = 0", "self._wait = 0; self._is_new = state is None")
     code.edit("proposer", "(self.state.round,", "(0 if self._is_new else self.state.round,")
     code.edit("proposer", "self.ballot = next", "self._is_new = False; self.ballot = next")
-    code.edit("proofs/code/paxos/fields.py", '"_wait":', '"_is_new": FLAG, "_wait":')
+    code.edit("proofs/code/paxos/fields.py", '"_value":', '"_is_new": FLAG, "_value":')
     code.edit("proofs/code/paxos/invariant.py", "# --- Learner", CLAUSE)
 
 
@@ -188,7 +188,7 @@ def keep_a_set_in_a_record(code, _):
     note = "if self._stall is not None: self._stall.answered.add(message.sender)"
     code.edit("proposer", "is_preparing = ", f"{note}\n        is_preparing = ")
     shape = "Optional(Record(Stall, answered=SetOf(acceptors)))"
-    code.edit(FIELDS, '"_wait":', f'"_stall": {shape}, "_wait":')
+    code.edit(FIELDS, '"_value":', f'"_stall": {shape}, "_value":')
     code.edit(FIELDS, "ADVICE =", "from ionian.impl.paxos.proposer import Stall\nADVICE =")
 
 
@@ -222,7 +222,7 @@ def count_the_promises(code, _):
         code.edit("proposer", "self._wait = 0", "self._wait = 0; self._count = 0")
         code.edit("proposer", "self.ballot = next", "self._count = 0; self.ballot = next")
         code.edit("proposer", "if votes else", "if self._count < 4 and votes else")
-        code.edit(FIELDS, '"_wait":', '"_count": NUMBER, "_wait":')
+        code.edit(FIELDS, '"_value":', '"_count": NUMBER, "_value":')
         code.edit("proofs/code/paxos/invariant.py", "# --- Learner", COUNTS)
 
 
