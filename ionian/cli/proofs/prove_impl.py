@@ -11,13 +11,19 @@ from ionian.cli.shared.files import json_option, write_json
 from ionian.cli.shared.help_with_pages import GroupedCommandWithPages
 from ionian.cli.shared.seconds import Seconds
 from ionian.conformance.code_proofs import DEFAULT_NODES, PROVABLE, prove_code
+from ionian.conformance.refactor_check.source_diff.uncommitted import (
+    present_code,
+    uncommitted_changes,
+)
 from ionian.former.options import NewerOption
 from ionian.model_check.shared.process.progress import live
 from ionian.model_check.shared.process.resources import SOLVER_BYTES, default_workers
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.model_check.symbolic.proving.obligations import SIZES, Settings
+from ionian.model_check.symbolic.proving.results import CodeProof
 from ionian.report.assertions.code_proof_result import CodeProofResult
 from ionian.report.implementations.code_proof import (
+    announce_first_doubt,
     bars,
     count_of,
     print_code_proof,
@@ -102,7 +108,7 @@ class _Name(click.Choice[str]):
 @click.option(
     "--full",
     is_flag=True,
-    help="Show more detail. Lists lemmas, unreached lines and open problems.",
+    help="Show more detail. Lists lemmas and unreached lines, and continues after an open problem.",
 )
 @click.option("--stats", cls=NewerOption, is_flag=True, help="Also show detailed statistics.")
 @json_option
@@ -137,12 +143,21 @@ def prove_impl(
     (--call).
     """
     workers = jobs or min(default_workers(SOLVER_BYTES), _USUAL_JOBS)
-    settings = Settings(timeout=timeout, seed=seed, jobs=workers, fresh=fresh, calls=calls)
+    settings = Settings(
+        timeout=timeout, seed=seed, jobs=workers, fresh=fresh, calls=calls, stops_early=not full
+    )
+    code = present_code()
     errors = console(stderr=True)
-    with live(errors, bars if errors.is_terminal else count_of, "reading the code") as progress:
+    with live(errors, bars if errors.is_terminal else count_of, "reading the code") as show:
+
+        def progress(proof: CodeProof) -> None:
+            announce_first_doubt(proof)
+            show(proof)
+
         proof = prove_code(
             name, nodes or DEFAULT_NODES, settings, progress, members=members, variant=variant
         )
     write_json(json_file, CodeProofResult(proof).to_json())
-    print_code_proof(console(), proof, full=full, stats=stats)
+    changes = uncommitted_changes(proof.subject.package, code) if proof.left_open else []
+    print_code_proof(console(), proof, full=full, stats=stats, changes=changes)
     return EXIT_STATUS[proof.verdict]

@@ -5,7 +5,7 @@
 - `answers.py`: the columns of `--show` for such a run, and for a trace.
 - `late_request.py`: what happened to the request for which a stuck cluster's client waits.
 - `refactor.py`: `refine impl --against`.
-- `code_proof.py`: `prove impl`.
+- `code_proof.py`: `prove impl`. `edits_of_a_doubt.py`: the edited lines of an open obligation.
 - `traces.py`, `histories.py`, `files.py`: `trace validate`, `linearize`, and their caveats.
 - `simulated_runs.py`, `latency.py`: `run` and `latency`.
 - `settings.py`: the options of `--set`, for all three commands that take it.

@@ -5,7 +5,7 @@ from __future__ import annotations
 import io
 import time
 from collections import Counter
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 from pathlib import Path
 
@@ -13,13 +13,16 @@ from rich.console import Console
 from rich.text import Text
 
 from ionian.conformance.code_proofs import DEFAULT_NODES, reproduction
+from ionian.conformance.refactor_check.source_diff.line_changes import Change
 from ionian.folders import path_of
+from ionian.model_check.shared.process.progress import announce
 from ionian.model_check.shared.words.wording import abridged, counted, duration, number
 from ionian.model_check.symbolic.proving.edits import Edits
 from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
 from ionian.model_check.symbolic.proving.results import CodeProof, Doubt, Outcome
 from ionian.page_paths import with_paths
 from ionian.platforms.shell import quoted
+from ionian.report.implementations.edits_of_a_doubt import print_edits_of
 from ionian.report.implementations.variants import print_new_actions, variant_option
 from ionian.report.shared.printing import console, print_next, put, verdict_line
 
@@ -38,16 +41,27 @@ _FEW_IDS = 4
 
 def bars(proof: CodeProof) -> Text:
     """A progress bar, with the calls that are running."""
-    done, count = proof.spec_progress or (len(proof.outcomes), len(proof.selected))
+    done, count = proof.spec_progress or (len(proof.proved), len(proof.selected))
     bar = ("#" * (_BAR * done // count)).ljust(_BAR, ".")
     seconds = time.perf_counter() - proof.began
-    return Text(f"[{bar}] {done} of {count}; {seconds:.0f} s so far{_running(proof)}", style="dim")
+    counts = f"{done} of {count}{_open(proof)}"
+    return Text(f"[{bar}] {counts}; {seconds:.0f} s so far{_running(proof)}", style="dim")
 
 
 def count_of(proof: CodeProof) -> Text:
     """The progress for an output that is not a terminal."""
-    done, count = proof.spec_progress or (len(proof.outcomes), len(proof.selected))
-    return Text(f"{done} of {count} obligations done{_running(proof)}")
+    done, count = proof.spec_progress or (len(proof.proved), len(proof.selected))
+    return Text(f"{done} of {count} obligations done{_open(proof)}{_running(proof)}")
+
+
+def announce_first_doubt(proof: CodeProof) -> None:
+    """Say beside the progress that an obligation is open. A later attempt may still settle it."""
+    if proof.first_doubt is not None:
+        announce(f"`{proof.first_doubt.call}` is open so far: {proof.first_doubt.text}")
+
+
+def _open(proof: CodeProof) -> str:
+    return f", {len(proof.left_open)} open" if proof.left_open else ""
 
 
 def _running(proof: CodeProof) -> str:
@@ -60,9 +74,17 @@ def _running(proof: CodeProof) -> str:
 
 
 def print_code_proof(
-    out: Console, proof: CodeProof, *, full: bool = False, stats: bool = False
+    out: Console,
+    proof: CodeProof,
+    *,
+    full: bool = False,
+    stats: bool = False,
+    changes: Sequence[Change] = (),
 ) -> None:
-    """Print the result. Without `full`, it fits a small terminal."""
+    """Print the result. Without `full`, it fits a small terminal.
+
+    `changes` are the uncommitted ones, which the report of an open obligation names.
+    """
     for note in proof.subject.view_notes:
         put(out, f"view: {note}", 2, first=0)
     if stats:
@@ -74,7 +96,7 @@ def print_code_proof(
     elif proof.verdict == "partly_proved":
         _print_calls(out, proof)
     else:
-        _print_doubts(out, proof, full)
+        _print_doubts(out, proof, full, changes)
 
 
 def _place(proof: CodeProof) -> str:
@@ -291,19 +313,21 @@ def print_lines_to_write(out: Console, doubts: Iterable[Doubt]) -> None:
         out.print(Text(f"\n{text}\n"), soft_wrap=True)
 
 
-def _print_doubts(out: Console, proof: CodeProof, full: bool) -> None:
+def _print_doubts(out: Console, proof: CodeProof, full: bool, changes: Sequence[Change]) -> None:
     doubts = list(proof.doubts.items())
     shown = doubts if full else doubts[:_MAX_DOUBTS]
-    for doubt, outcomes in shown:
+    for position, (doubt, outcomes) in enumerate(shown, 1):
         put(out, ": ".join(filter(None, [doubt.place, doubt.reason])), 0, style="bold")
         calls = list(dict.fromkeys(f"`{outcome.name}`" for outcome in outcomes))
         if calls:
             put(out, f"in {', '.join(calls if full else abridged(calls, 2))}", 2)
         if doubt.code_line and Path(doubt.code_line).parent != Path(doubt.place).parent:
             put(out, f"in the code: {doubt.code_line}", 2)
+        if full or position == 1:
+            print_edits_of(out, doubt, outcomes, changes, full)
         for label, text in doubt.example if full or proof.real_runs or doubt == shown[0][0] else ():
             _print_labelled(out, f"  {label}", text)
-        if calls or doubt == shown[-1][0]:  # all unreached lines have the same advice
+        if position == len(shown) or shown[position][0].advice != doubt.advice:
             put(out, f"to do: {with_paths(doubt.advice)}", 2)
     print_lines_to_write(out, dict(shown))
     if not full and len(doubts) > _MAX_DOUBTS:
@@ -320,8 +344,10 @@ def _print_doubts(out: Console, proof: CodeProof, full: bool) -> None:
     if proof.stopped:
         print_next(out, f"next: {_command(proof)} (continues with the open obligations)")
     elif any(doubt.needs_a_size for doubt in proof.doubts):
-        changes = " --membership-changes" if proof.subject.has_changes else ""
-        command = f"{_command(proof)}{changes} --nodes {_FEW_IDS}"
+        option = " --membership-changes" if proof.subject.has_changes else ""
+        command = f"{_command(proof)}{option} --nodes {_FEW_IDS}"
         print_next(out, f"next: {command} (a weaker claim: only {_FEW_IDS} ids)")
+    elif proof.unfinished or any(outcome.is_given_up for outcome in proof.outcomes):
+        print_next(out, f"next: {_command(proof)} --full (looks for further problems)")
     else:
         _print_next_test(out, proof)

@@ -79,7 +79,7 @@ def test_a_flag_is_true_or_false(flag, tmp_path):
 
 
 def test_a_limit_does_not_replace_an_open_claim(monkeypatch):
-    def attempt(_program, _target, which, *_):
+    def attempt(_program, _target, which, *_, **_options):
         return Outcome("call", 0, doubts=[Doubt("", "", is_open_claim=not which.nodes)])
 
     monkeypatch.setattr(prover, "_attempt", attempt)
