@@ -12,8 +12,8 @@ from __future__ import annotations
 
 from ionian.spec.abstract.consensus import Value
 from ionian.spec.abstract.voting import Acceptor, Ballot
-from ionian.spec.language import Quorum, Scope, action
-from ionian.spec.paxos import Paxos
+from ionian.spec.language import Quorum, Scope, action, quorums, witness
+from ionian.spec.paxos import Accepted, Paxos
 
 
 class Electing(Quorum[Acceptor]):
@@ -36,3 +36,18 @@ class FlexiblePaxos(Paxos, variant=True):
     def phase_2a(self, b: Ballot, v: Value, q: Electing) -> None:
         """The leader of ballot b has promises from q, and proposes v (phase 2a)."""
         super().phase_2a(b, v, q)
+
+    @witness
+    def a_vote_is_adopted(self) -> bool:
+        """A leader proposes the value of an earlier vote, of which it must have heard."""
+        return any(
+            # Each quorum that has reached its ballot has such a voter, so it had no free choice.
+            all(
+                any(Accepted(a, n.ballot, n.value) in self.accepteds for a in q)
+                for q in quorums(Electing)
+                if all(any(self.max_bal[a] == b for b in Ballot if m.ballot <= b) for a in q)
+            )
+            for m in self.accepts
+            for n in self.accepteds
+            if n.ballot < m.ballot and n.value == m.value
+        )

@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 
 from ionian import Protocol, Scope, check
+from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.spec.language.introspection.reused_names import added_properties
 from ionian.spec.paxos import Paxos
 from ionian.spec.paxos_family.flexible_paxos import FlexiblePaxos
@@ -18,6 +19,7 @@ from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 from ionian.spec.raft import Raft
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
 
+EXAMPLES = Path(__file__).parents[2] / "examples"
 TWO_NODES = Scope(node=2, term=2, index=1, value=1)
 TWO_BALLOTS = Scope(acceptor=3, ballot=2, value=1)
 ADOPTS = "and m.highest_vote.value == v"
@@ -158,6 +160,27 @@ def test_each_witness_has_a_removal(spec):
 def test_a_vote_is_adopted_with_any_quorums(electing, choosing):
     scope = TWO_BALLOTS.replace(acceptor=2, electing=electing, choosing=choosing)
     assert "a_vote_is_adopted" in reached(FlexiblePaxos(scope))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("spec", "sizes", "promises"),
+    [
+        ("paxos", {}, 2),
+        ("paxos", {"acceptor": 2}, 2),
+        ("multi-paxos", {"slot": 1}, 2),
+        ("flexible-paxos", {"electing": 1, "choosing": 3}, 1),
+        (f"{EXAMPLES}/variants/flexible_paxos.py", {"acceptor": 2, "choosing": 1}, 2),
+    ],
+    ids=["odd", "even", "slots", "flexible", "inherited"],
+)
+def test_a_vote_is_adopted_in_the_shortest_run_that_adopts_one(spec, sizes, promises):
+    steps = 2 * (1 + promises + 1) + 1  # two ballots up to their proposals, and one vote
+    protocol = find_protocol(spec)(TWO_BALLOTS.replace(**sizes))
+    found = check(
+        protocol, max_depth=steps, engine="interpreter", symmetry=True, rule_evidence=False
+    )
+    assert found.witnesses["a_vote_is_adopted"] == steps
 
 
 @pytest.mark.long

@@ -125,6 +125,7 @@ CORRECTIONS = {
     "EtcdRaft.a_follower_learns_of_the_commit": Correction(_etcd_follower_learns, 0xE4BBFF33),
     "EtcdRaft.a_member_is_removed": Correction(_etcd_member_is_removed, 0xA9D2D7A8),
     "EtcdRaft.a_learner_becomes_a_voter": Correction(_etcd_learner_votes, 0xC95440A0),
-    "Paxos.a_vote_is_adopted": Correction(_paxos_vote_is_adopted, 0x23CB72D9),
-    "MultiPaxos.a_vote_is_adopted": Correction(_multi_paxos_vote_is_adopted, 0x89E8402F),
+    "Paxos.a_vote_is_adopted": Correction(_paxos_vote_is_adopted, 0xDF6A9019),
+    "FlexiblePaxos.a_vote_is_adopted": Correction(_paxos_vote_is_adopted, 0xBBF2BB27),
+    "MultiPaxos.a_vote_is_adopted": Correction(_multi_paxos_vote_is_adopted, 0x61FE5D26),
 }

@@ -31,6 +31,7 @@ DIGESTS_OF_0_10_0 = {
     "durable-raft": "09aa05a4a4c0bd9be84055dd",
     "etcd-raft": "de7429e5c8286ba96ce19503",
     "paxos": "3b7bfcffc63f16c6a4b97dfe",
+    "flexible-paxos": "887706bd04ad1c930c4f1ca4",
     "multi-paxos": "99a1496d84144cc66d18a696",
 }
 OWN_INVARIANT = """
@@ -84,7 +85,7 @@ def test_a_new_search_resumes_with_the_present_body(tmp_path):
 
 def test_a_body_that_the_user_has_edited_is_not_replaced(load_spec):
     text = Path(paxos.__file__).read_text(encoding="utf-8")
-    edited = load_spec(text.replace("if b < m.ballot", "if b != m.ballot")).Paxos
+    edited = load_spec(text.replace("if n.ballot < m.ballot", "if n.ballot != m.ballot")).Paxos
     assert former_spec(edited) is edited
 
 
