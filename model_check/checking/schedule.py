@@ -13,6 +13,7 @@ from typing import TypeVar
 
 from ionian.model_check.as_written.sampling import Sample, compare_with_text
 from ionian.model_check.explore.common.effort import EFFORT_SPENT
+from ionian.model_check.explore.common.saved_lists import recomputation_of
 from ionian.model_check.explore.common.saved_properties import (
     corrected_properties,
     skipped_properties,
@@ -21,6 +22,7 @@ from ionian.model_check.explore.common.saved_properties import (
 from ionian.model_check.explore.common.stages import Request
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.explore.prepare.stage import without_lost_reductions
+from ionian.model_check.shared.process.progress import announce
 from ionian.model_check.shared.process.time_limit import one_clock
 from ionian.model_check.shared.running.evaluation import DEADLOCK, may_end
 from ionian.model_check.shared.running.trace import Origin
@@ -34,6 +36,11 @@ def run_schedule(
     request: Request, search: Callable[[Request], R], *then: Callable[[Request, R], R]
 ) -> R:
     """The result of a search, which each further part completes. They share one clock."""
+    if recomputation := recomputation_of(request.protocol, request.options.save):
+        announce(recomputation.warning)
+        options = replace(request.options, save=recomputation.save)
+        result = run_schedule(replace(request, options=options), search, *then)
+        return replace(result, warnings=[recomputation.warning, *result.warnings])
     began = time.perf_counter()
     whole = request.protocol
     skipped = skipped_properties(whole, request.options)

@@ -18,6 +18,13 @@ TIES_IN_LISTS = ContextVar("ties in lists", default=False)
 """Whether `next`, `min` and `max` ignore these keys, as a search that 0.10.0 has saved expects."""
 
 
+@dataclass(frozen=True)
+class OppositeLists(ir.Note):
+    """This compares an ascending list with a descending one, which 0.10.0 did as for two sets."""
+
+    place: ir.Place
+
+
 class Direction(enum.Enum):
     """The order of a type, or its reverse. An enumeration ascends as it is defined."""
 

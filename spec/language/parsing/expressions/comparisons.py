@@ -24,6 +24,8 @@ from ionian.spec.language.parsing.idioms.lists import (
     refuse_unlike_orders,
     set_types_in,
 )
+from ionian.spec.language.parsing.orders import OppositeLists
+from ionian.spec.language.parsing.sharing.notes import noted
 from ionian.spec.language.parsing.tuples import parts
 from ionian.spec.language.rewriting.conversions import Site
 from ionian.spec.language.rewriting.desugaring import Parsed
@@ -127,7 +129,7 @@ class Comparisons(Part):
             text = f"not ({text})"
         meant = expression(node, text, A=left, B=node.comparators[0])
         self.parser.replace(node, meant)
-        return self.parser.parse(meant, BOOL)
+        return noted(self.parser.parse(meant, BOOL), OppositeLists(self.source.place(node)))
 
     def _refuse_unlike_classes(
         self, node: ast.expr, a: ir.Expr, b: ir.Expr, is_order: bool = False
