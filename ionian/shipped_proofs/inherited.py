@@ -26,7 +26,6 @@ from ionian.model_check.shared.process.progress import announce
 from ionian.model_check.shared.running.trace import Trace, base_suffix, shipped_name, spec_reference
 from ionian.proofs import SHIPPED, proof_under_variants, shipped_proof
 from ionian.spec.language import Protocol, SpecError, ir
-from ionian.spec.language.errors import is_shipped
 from ionian.spec.language.introspection.inline_names import is_inline
 from ionian.spec.language.introspection.marks import is_generated
 from ionian.spec.language.introspection.parse_record import reading_of
@@ -127,7 +126,7 @@ def _dispensable(proof: Proof, inherited: Inheritance) -> tuple[str, ...]:
 
 def shipped_base(spec: type[Protocol]) -> str | None:
     """The name of the nearest base with a shipped proof. None if the class has its lemmas."""
-    if is_shipped(spec.ir.place.file) or extends_a_proof(spec):
+    if shipped_name(spec) in SHIPPED or extends_a_proof(spec):
         return None
     if spec.ir is not reading_of(spec).ir:
         return None  # a program has changed the IR, and a new class would lose that change

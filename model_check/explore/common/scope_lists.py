@@ -11,8 +11,8 @@ counter would hide the bug of Figure 8, which only Raft's second scope can show.
 
 from __future__ import annotations
 
-import inspect
 import math
+import sys
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -103,7 +103,26 @@ class ScopeList:
                 elif "default_scope" in vars(owner):
                     is_further.setdefault(entry.scope, False)
         marked = (scope for scope in is_further if is_further[scope])
-        return tuple(scope for scope in marked if not self.includes(default, scope))
+        further = [scope for scope in marked if not self.includes(default, scope)]
+        for scope in self._inherited_defaults(default):
+            if not any(self.includes(other, scope) for other in (default, *further)):
+                further.append(scope)
+        return tuple(further)
+
+    def _inherited_defaults(self, default: Scope) -> Iterator[Scope]:
+        """The default scopes of the bases that have a list, unless a nearer list includes them.
+
+        Two ballots test each rule of Paxos, but a leader that adopts the wrong vote needs three.
+        """
+        nearer = list[Scope]()
+        for owner in _owners(self.spec):
+            if not vars(owner)[scope_list_name(owner)]:
+                return  # an empty list declares that the scopes of the bases are too large
+            scope = _first_accepted(self.spec, _adapted(Scope(), owner, self.spec, default))
+            is_new = scope and not any(self.includes(other, scope) for other in (default, *nearer))
+            if scope and is_new and _can_begin(self.spec, scope):
+                yield scope
+            nearer += [each.scope for each in self._declared_by(owner, self.spec, default).entries]
 
     @property
     def author(self) -> type:
@@ -226,19 +245,18 @@ class ScopeList:
 def small_scope_of(spec: type[Protocol]) -> Scope | None:
     """The default scope. A variant that raises that of a shipped spec does not make it small."""
     own = spec.default_scope
-    known = _shipped_base(spec).default_scope
+    known = _unedited_base(spec).default_scope
     return own.replace(**known.sizes) if own and known else own
 
 
-def _shipped_base(spec: type[Protocol]) -> type[Protocol]:
-    bases = (base for base in spec.__mro__ if issubclass(base, Protocol))
-    return next(base for base in bases if base.__module__.startswith("ionian.spec."))
-
-
 def _unedited_base(spec: type[Protocol]) -> type[Protocol]:
-    """Reductions hide deadlocks, so an edit in place must not get them sooner than a copy."""
-    bases = (_shipped_base(base) for base in spec.__mro__ if issubclass(base, Protocol))
-    return next((base for base in bases if is_unedited(inspect.getfile(base))), Protocol)
+    """The nearest spec with a shipped text. Only for such a text is the cost of a scope known."""
+    for base in spec.__mro__:
+        file = getattr(sys.modules.get(base.__module__), "__file__", None)
+        is_spec = issubclass(base, Protocol) and not base.__module__.startswith("ionian.proofs.")
+        if is_spec and file and is_unedited(file):
+            return base
+    return Protocol
 
 
 def nearest_declared_scope(protocol: Protocol) -> Scope | None:

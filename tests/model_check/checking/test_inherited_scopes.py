@@ -1,13 +1,18 @@
 """A variant keeps its parent's scopes, or its verdict names the rules that stay untested."""
 
+import inspect
+from pathlib import Path
+
 import pytest
 
 from ionian import Scope, quorums
 from ionian.cli.main import run
 from ionian.model_check.checking import default_check, thorough
-from ionian.model_check.explore.common.scope_lists import ScopeList, quick_scopes
+from ionian.model_check.explore.common.scope_lists import ScopeList, quick_scopes, small_scope_of
 from ionian.model_check.rule_removal.experiments import experiments_for
 from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.shipped_proofs.inherited import shipped_base
+from ionian.spec.language import errors
 from ionian.spec.paxos import Acceptor, Ballot, Paxos, Value
 from tests.model_check.checking.test_default_check import CROWDED, SPEC
 
@@ -24,6 +29,19 @@ class Variant(Room, variant=True):
         self.visits = Count(0)
 """
 AT_MOST_THREE = COUNTED + "        require(len(Set({n for n in Node})) < 4)\n"
+TWO_BALLOTS = """
+from ionian.spec.paxos import *
+
+class Variant(Paxos, variant=True):
+    default_scope = Scope(acceptor=3, ballot=2, value=2)
+"""
+ADOPTS_ANY_VOTE = """
+    def safe_by_reports(self, b: Ballot, v: Value, q: Quorum[Acceptor]) -> bool:
+        return not any(self.reports(m, b, q) for m in self.promises) or any(
+            self.reports(m, b, q) and m.highest_vote is not None and m.highest_vote.value == v
+            for m in self.promises
+        )
+"""
 
 
 class AnyBallots(Paxos, variant=True):
@@ -111,7 +129,7 @@ class Variant(Raft):
     def few_commits(self) -> bool:
         return self.committed.last < Index({bound})
 """).Variant
-    assert ScopeList.of(variant).further_scopes(variant.default_scope) == (expected,)
+    assert ScopeList.of(variant).further_scopes(variant.default_scope)[0] == expected
 
 
 @pytest.mark.slow
@@ -135,3 +153,36 @@ def test_a_fallback_replaces_a_scope_that_does_not_finish(ionian_check, monkeypa
 @pytest.mark.long
 def test_thorough_refutes_a_paxos_that_counts_votes_across_ballots():
     assert run(["check", f"{__file__}:AnyBallots", "--thorough", "--workers", "1"]) == 1
+
+
+@pytest.mark.slow
+def test_a_smaller_default_scope_does_not_hide_a_bug(load_spec, capsys):
+    file = load_spec(TWO_BALLOTS + ADOPTS_ANY_VOTE).__file__
+    assert run(["check", f"{file}:Variant", "--workers", "1"]) == 1
+    assert "3 ballots" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize(
+    ("listed", "is_kept"),
+    [
+        ("ThoroughScope(Scope(value=3)),", True),
+        ("ThoroughScope(Scope(ballot=3)),", False),
+        ("", False),
+    ],
+)
+def test_only_a_list_that_says_so_drops_the_parents_default(listed, is_kept, load_spec):
+    variant = load_spec(f"{TWO_BALLOTS}    thorough_scopes = ({listed})\n").Variant
+    further = ScopeList.of(variant).further_scopes(variant.default_scope)
+    assert further == (Paxos.default_scope,) * is_kept
+
+
+@pytest.mark.parametrize(("edit", "ballots"), [("", 3), ("# edited\n", 9)])
+def test_the_text_of_a_base_decides_which_scope_is_small(edit, ballots, load_spec):
+    copy = load_spec(Path(inspect.getfile(Paxos)).read_text(encoding="utf-8") + edit)
+    text = TWO_BALLOTS.replace("ionian.spec.paxos", copy.__name__).replace("ballot=2", "ballot=9")
+    assert small_scope_of(load_spec(text).Variant).sizes["ballot"] == ballots
+
+
+def test_a_variant_among_the_shipped_specs_inherits_lemmas(monkeypatch):
+    monkeypatch.setattr(errors, "_is_among_the_shipped", lambda _: True)
+    assert (shipped_base(AnyBallots), shipped_base(Paxos)) == ("paxos", None)
