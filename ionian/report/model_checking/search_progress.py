@@ -14,7 +14,7 @@ from ionian.model_check.explore.common.contract import Progress
 from ionian.model_check.explore.common.estimate import DISK_BYTES, estimate
 from ionian.model_check.explore.common.method import Method
 from ionian.model_check.explore.confirm.result import Result
-from ionian.model_check.shared.process.progress import current_task, display
+from ionian.model_check.shared.process.progress import announced, current_task, display
 from ionian.model_check.shared.words.wording import counted, in_bytes, number
 from ionian.report.shared.printing import print_next
 
@@ -35,6 +35,7 @@ class SearchLine:
         self._idle = "starting"
         self._previous: Progress | None = None
         self._change = ""
+        self._warnings_at_update = 0
 
     def enter_scope(self, position: int, count: int, passed: int = 0) -> None:
         """Begin one of several scopes, counted from 1, after `passed` of them hold."""
@@ -52,6 +53,7 @@ class SearchLine:
             self._change = f"\nthe method has changed: now {_BY_METHOD[now.method]}"
         elif now.distinct_states < before.distinct_states:
             self._change = f"\na further pass has begun, {_BY_METHOD[now.method]}"
+        self._warnings_at_update = len(announced)
         self._latest = self._previous = now
 
     def text(self) -> Text:
@@ -61,7 +63,8 @@ class SearchLine:
         task, latest = current_task(), self._latest
         if task or latest:
             self._idle = "working"
-        if task:
+        # After a warning, the figures may be those of a method that has just given up.
+        if task or len(announced) > self._warnings_at_update:
             self._latest = None
         elif latest is not None:
             figures = progress_line(latest, seconds, is_brief=bool(heading))

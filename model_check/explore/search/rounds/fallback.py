@@ -23,7 +23,14 @@ def fix_for(reason: Exception, protocol: Protocol, otherwise: str = "") -> str:
     """What to write instead, if an edit is known to help. Empty if the user has written nothing."""
     if is_unedited(protocol.ir.place.file) and not claims_of(type(protocol)):
         return ""
-    return reason.fix.value if isinstance(reason, Unmet) and reason.fix else otherwise
+    if not isinstance(reason, Unmet) or not reason.fix:
+        return otherwise
+    if reason.fix is not Fix.GUARD:
+        return reason.fix.value
+    # Any edit that makes the boxes coarser can put an undefined case into any line.
+    if is_unedited(reason.place.file):
+        return f"{SMALLER_SCOPE}; that line is unedited, and the cause is unknown"
+    return f"{reason.fix}; if you have not changed that line, the cause is unknown"
 
 
 def fix_after_alarm(reason: Exception, protocol: Protocol) -> str:

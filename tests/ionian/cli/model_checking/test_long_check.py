@@ -75,3 +75,16 @@ def test_the_line_says_why_its_count_falls():
         "a further pass has begun, with sets of states",
         "the method has changed: now round by round",
     ]
+
+
+def test_the_line_forgets_a_method_that_has_given_up(monkeypatch):
+    warnings = set()
+    monkeypatch.setattr("ionian.report.model_checking.search_progress.announced", warnings)
+    line = SearchLine()
+    boxes = Progress(1, 500, 900, 1.0, 0, 0, "", cover=True, boxes=True)
+    line.update(boxes)
+    line.update(replace(boxes, rank=0))
+    warnings.add("the search cannot go round by round")
+    assert line.text().plain.startswith("working")
+    line.update(boxes)
+    assert line.text().plain.endswith("now with sets of states")

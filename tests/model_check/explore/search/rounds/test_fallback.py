@@ -7,6 +7,8 @@ import pytest
 from ionian import Scope, check
 from ionian.cli.main import run
 from ionian.model_check.explore.certify.checker.rounds import conditions
+from ionian.model_check.explore.certify.checker.rounds.fixes import Fix
+from ionian.model_check.explore.certify.checker.rounds.graph import UndefinedInBox
 from ionian.model_check.explore.choose import rounds
 from ionian.model_check.explore.common.contract import Stopped
 from ionian.model_check.explore.search.boxes import search as box_search
@@ -156,3 +158,13 @@ def test_a_loss_without_a_known_edit_names_commands_that_finish(load_spec, warni
     smaller, sampled = (shlex.split(line.partition(": ionian ")[2]) for line in commands)
     assert (smaller[0], sampled[0]) == ("check", "simulate")
     assert (run(smaller), run(sampled), len(warnings)) == (0, 0, 1)
+
+
+def test_no_guard_is_advised_for_an_unedited_line(load_spec):
+    own = load_spec(election()).Election()
+
+    def advice(spec):
+        return fallback.fix_for(UndefinedInBox("undefined", spec.ir.place, Fix.GUARD), own)
+
+    assert advice(Paxos).startswith("check a smaller scope; that line is unedited")
+    assert advice(own).startswith("add a guard")
