@@ -28,7 +28,10 @@ _KNOWN = {
 """The kinds of expressions that the prover translates, or rejects by name."""
 
 _NESTED_MAP = ("a map inside another type", "use a map with several keys, or several variables")
-_FOR_A_SUFFIX = "keep the whole sequence, and the position of its first unread entry"
+_FOR_A_SUFFIX = (
+    "keep the whole sequence, and the position of its first unread entry; to read s[n:], write "
+    "`s[i] for i in s.indices() if i > n`; to send it, use the Window `s.window(n, s.last)`"
+)
 _FOR_AN_ELEMENT = "let `init` take that element as a parameter, and store it"
 
 
