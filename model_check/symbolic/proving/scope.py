@@ -58,6 +58,7 @@ from ionian.model_check.symbolic.values.run import now, running
 from ionian.model_check.symbolic.values.signals import PathEnd, Unanswered, Undecided
 from ionian.model_check.symbolic.values.terms import all_of, flag, not_
 from ionian.model_check.symbolic.views.placement import View
+from ionian.model_check.symbolic.views.shapeless_fields import naming_new_fields
 from ionian.spec.language.errors import short_path
 
 T = TypeVar("T")
@@ -265,7 +266,7 @@ def with_view(target: ProofTarget, view: View) -> ProofTarget:
             now.path.search.dependencies.update(names)
         for guess in view.guesses:
             now.run.note_guess(guess)
-        with view.in_use():
+        with view.in_use(), naming_new_fields(view.drafts, offers_drafts=not target.variant):
             body()
 
     def in_use(obligation: Obligation) -> Obligation:

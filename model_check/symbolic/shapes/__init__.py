@@ -12,6 +12,7 @@ on variables, a *replay* is one on concrete values, and `Undecided` leaves the p
 
 - `kinds.py`: shapes, which say what a field may hold. `inference.py` finds those that no table has.
   `monitoring.py` has those for statistics. `declared.py`: the types that annotations name.
+  `id_tuples.py` has the shape for cached ids.
 - `objects.py` makes an object with such fields, and checks it after a call.
 - `helper_loops.py`: the invariant of a loop within an object that has only inferred shapes.
 - `records.py`: a tuple that the code may also write as a named tuple or a dataclass.

@@ -28,6 +28,7 @@ from ionian.model_check.symbolic.code.assignments import (
     declared_type,
     type_of_parameter,
 )
+from ionian.model_check.symbolic.shapes.id_tuples import IdTuple
 from ionian.model_check.symbolic.shapes.kinds import (
     BYTES,
     CONSTANT,
@@ -242,6 +243,11 @@ def shape_of_field(type_: object, ids: Sequence[int], maxlen: int | None) -> Sha
         return ListOf(shape_of(parts[0]), origin, maxlen)
     if origin is dict and parts in ((str, int), (type, int)):
         return AnyCounts(dict)
+    # Only the forms of a cache get this shape. A bare tuple of ids is usually a constant.
+    if type_ == tuple[int, ...] | None:
+        return Optional(IdTuple())
+    if type_ == dict[int, tuple[int, ...]]:
+        return DictOf(ids, IdTuple())
     if origin in (set, dict):
         keys = ids if parts[0] is int else _members_of(parts[0])
         return SetOf(keys) if origin is set else DictOf(keys, shape_of(parts[1]))

@@ -42,7 +42,7 @@ class Mutable(Symbolic):
         """Announce a change before making it, so that it can be refused, or undone later."""
         writes = now.path.writes
         if self.is_constant:
-            raise writes.constant(self.stands_for)
+            raise writes.constant(self.stands_for, self)
         if self.parts and type(getattr(self, self.parts[0])) is Opaque:
             self._lacks("this change")  # its items are elsewhere, so the change would be lost
         if self.born < writes.fence:

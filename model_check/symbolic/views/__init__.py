@@ -56,5 +56,6 @@ only a default line of the view. `placement.py` has the result. `drafts.py` writ
 are missing, and `likeness.py` helps both. `viewer.py` makes, reads and checks the objects of a
 run, and `rebuild.py` claims the rebuild. `plain.py` reads a node outside a proof.
 `unread.py` gives shapes to the fields that no clause reads.
+`shapeless_fields.py` words the report for a new field that has no shape.
 `inner_names.py` follows renamed classes, functions and methods, and says why that is sound too.
 """

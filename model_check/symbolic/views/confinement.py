@@ -10,6 +10,7 @@ from __future__ import annotations
 import traceback
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, nullcontext
+from functools import partial
 from typing import Any, NoReturn
 
 from ionian.model_check.symbolic.code import hooks
@@ -91,11 +92,18 @@ def run(function: Function, *given: object) -> Any:
     except Undecided:
         if hasattr(now, "run"):  # an optional reader needs no run
             show_input(function, given[0])
+            for before in filter(None, arguments[1:2]):
+                now.run.show("before", partial(fields_read_by, function, before))
         raise
 
 
 def show_input(function: Function, thing: object) -> None:
     """In a replay, show the fields that a function has got and mentions."""
+    now.run.show("given", partial(fields_read_by, function, thing))
+
+
+def fields_read_by(function: Function, thing: object) -> str:
+    """The fields of a plain object that a function or its helpers mention, with their values."""
 
     def mentioned(value: object, prefix: str) -> list[str]:
         found = []
@@ -104,7 +112,7 @@ def show_input(function: Function, thing: object) -> None:
                 found += mentioned(part, f"{prefix}{name}.") or [f"{prefix}{name}={shown(part)}"]
         return found
 
-    now.run.show("given", lambda: ", ".join(mentioned(thing, "")))
+    return ", ".join(mentioned(thing, "")) or "no field"
 
 
 def shown(value: object) -> str:

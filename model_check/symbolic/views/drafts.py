@@ -16,7 +16,8 @@ import re
 import sys
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from itertools import chain, count
 from types import NoneType
 from typing import Any, NamedTuple, get_args, get_origin
 
@@ -30,32 +31,59 @@ from ionian.model_check.symbolic.views.placement import Placement
 
 _SCALARS = (int, bool, bytes, float)
 _IF_FORGOTTEN = """
-    # If the code has forgotten this data, rebuild it from `before`, the
-    # abstract object before the call, and `m`, the call's message. Either may
-    # be None. If these do not determine it either, no view is possible."""
+    # or from `before` and `m`; if these do not suffice, no view is possible"""
 
 
 @dataclass(frozen=True)
 class Draft:
-    """Some lines of a view, and the names that they import, each with its module."""
+    """A function of a view, an entry of `MOVED`, or an expression."""
 
     text: str
+    """For a function: all that follows its name."""
     imports: tuple[tuple[str, str], ...] = ()
+    """The module and the name of each thing that it needs."""
     is_complete: bool = True
+    function: str = ""
+    """The name that a function gets, unless that is taken."""
+    decorator: str = ""
 
 
-def as_python(drafts: Iterable[Draft]) -> str:
-    """The lines to append to a view."""
-    drafts = list(drafts)
-    text = "\n\n".join(each.text for each in drafts)
-    marks = [(MARKS, mark.value) for mark in Mark if f"@{mark.value}(" in text]
-    imports = {*marks, *[pair for each in drafts for pair in each.imports]}
-    modules = sorted({module for module, _ in imports})
-    heads = [
-        f"from {module} import {', '.join(sorted(n for m, n in imports if m == module))}"
-        for module in modules
-    ]
-    return "\n".join(["from typing import Any\n", *heads, "", text]) if marks else text
+def as_python(drafts: Iterable[Draft], view: str = "") -> str:
+    """The lines to append to the text of a view. They define and import no function twice.
+
+    Classes that inherit a field get equal drafts, which become one function with two decorators.
+    """
+    decorators: dict[Draft, list[str]] = {}
+    for each in drafts:
+        decorators.setdefault(replace(each, decorator=""), []).append(each.decorator)
+    taken = _names_in(view)
+    needed = {pair for each in decorators for pair in each.imports}
+    parts = [_imports({(module, name) for module, name in needed if name not in taken})]
+    if moves := [f"    {each.text}" for each in decorators if not each.function]:
+        parts.append("\n".join(["MOVED = {", *moves, "}"]))
+    for each in [each for each in decorators if each.function]:
+        numbered = (f"{each.function}_{number}" for number in count(2))
+        name = next(name for name in chain([each.function], numbered) if name not in taken)
+        taken.add(name)
+        parts.append("\n".join([*decorators[each], f"def {name}{each.text}"]))
+    return "\n\n".join(filter(None, parts))
+
+
+def _names_in(view: str) -> set[str]:
+    names = set()
+    for statement in ast.parse(view).body:
+        if isinstance(statement, ast.FunctionDef):
+            names.add(statement.name)
+        elif isinstance(statement, ast.ImportFrom):
+            names.update(alias.asname or alias.name for alias in statement.names)
+    return names
+
+
+def _imports(pairs: Iterable[tuple[str, str]]) -> str:
+    names: dict[str, list[str]] = {}
+    for module, name in sorted(pairs):
+        names.setdefault(module, []).append(name)
+    return "\n".join(f"from {module} import {', '.join(names[module])}" for module in names)
 
 
 class _Record(NamedTuple):
@@ -88,11 +116,18 @@ class Drafter:
     Args:
         gone: The abstract fields that the code no longer stores. Some may be properties.
         new: The type of each real field that nothing explains.
+        is_shared: Whether other classes need drafts too. Their parameters then have one name.
     """
 
-    def __init__(self, placement: Placement, gone: list[str], new: Mapping[str, object]) -> None:
+    def __init__(
+        self,
+        placement: Placement,
+        gone: list[str],
+        new: Mapping[str, object],
+        is_shared: bool = False,
+    ) -> None:
         self._placement = placement
-        self._own = placement.name.lower()
+        self._own = "node" if is_shared else placement.name.lower()
         self._gone = {name: placement.fields[name].type for name in gone}
         self._new = dict(new)
 
@@ -101,26 +136,37 @@ class Drafter:
         found = [draft for path in [*self._new] for draft in self._packed(path)]
         found += [draft for name in [*self._gone] for draft in self._unpacked(name)]
         for name, type_ in self._gone.items():
-            hint = f"...  # the {_shown(type_)}, from the real {self._own}"
+            hint = f"...  # the {name_of_type(type_)}, from the real {self._own}"
             found += self._reader(name, hint + _IF_FORGOTTEN)
         return [*found, *map(self.builder, self._new)]
 
-    def _function(self, mark: Mark, name: str, body: str, result: str = "Any") -> Draft:
+    def _function(
+        self,
+        mark: Mark,
+        name: str,
+        body: str,
+        result: str = "Any",
+        imports: Iterable[tuple[str, str]] = (),
+    ) -> Draft:
         verb = "read" if mark is Mark.READS else "build"
         is_complete = not body.startswith("...")
         memory = ", before: Any, m: Any" if mark is Mark.READS and not is_complete else ""
-        head = f"def {verb}_{word_of(name)}({self._own}: Any{memory}) -> {result}:"
         body = f"return {body}" if is_complete else body
-        text = f'@{mark.value}("{self._placement.name}.{name}")\n{head}\n    {body}'
-        return Draft(text, is_complete=is_complete)
+        return Draft(
+            f"({self._own}: Any{memory}) -> {result}:\n    {body}",
+            (("typing", "Any"), (MARKS, mark.value), *imports),
+            is_complete,
+            function=f"{verb}_{word_of(name)}",
+            decorator=f'@{mark.value}("{self._placement.name}.{name}")',
+        )
 
-    def _reader(self, name: str, body: str) -> list[Draft]:
+    def _reader(self, name: str, body: str, imports: Iterable[tuple[str, str]] = ()) -> list[Draft]:
         use = self._placement.fields[name].use
         if use is Use.STORED:
-            text = f'MOVED = {{"{self._placement.name}.{name}": "..."}}  # its new path'
+            text = f'"{self._placement.name}.{name}": "...",  # its new path'
             return [Draft(text, is_complete=False)]
         is_needless = name in self._placement.properties or use is not Use.READ
-        return [] if is_needless else [self._function(Mark.READS, name, body)]
+        return [] if is_needless else [self._function(Mark.READS, name, body, imports=imports)]
 
     # --- Records
 
@@ -157,7 +203,7 @@ class Drafter:
                 empty = None if names.get(part) in switches else _empty(of_the_part)
                 body = f"{empty!r} if {real} is None else {body}"
             name = names.get(part, f"{word_of(path)}_{part.strip('.[]_')}")
-            private = [self._function(Mark.READS, name, body, _shown(of_the_part))]
+            private = [self._function(Mark.READS, name, body, name_of_type(of_the_part))]
             drafts += self._reader(name, body) if self._gone.pop(name, None) else private
             values.append(f"{self._own}.{name}")
         made = record.made_of(values)
@@ -166,7 +212,7 @@ class Drafter:
         elif is_optional:
             made = f"None if {self._own}.{switches[0]} is None else {made}"
         del self._new[path]
-        return [*drafts, Draft(self._function(Mark.BUILDS, path, made).text, record.imports)]
+        return [*drafts, self._function(Mark.BUILDS, path, made, imports=record.imports)]
 
     def _unpacked(self, name: str) -> list[Draft]:
         """A record has become a field for each part."""
@@ -180,7 +226,7 @@ class Drafter:
         if len(paths) < len(record.parts):
             return []
         made = record.made_of(f"{self._own}.{paths[part]}" for part in record.parts)
-        drafts = [Draft(each.text, record.imports) for each in self._reader(name, made)]
+        drafts = self._reader(name, made, record.imports)
         del self._gone[name]
         for part, path in paths.items():
             del self._new[path]
@@ -201,11 +247,11 @@ class Drafter:
         owner = f"{self._own}.{holder}".rstrip(".")
         values = [self._translated(each, module, name, owner) for module, each in statements]
         filled = {each for each in values if each != Draft("None")}
-        if len(filled) != 1 or (value := filled.pop()) is None:
-            hint = f"the {_shown(self._new[path])}, if the abstract {self._own} determines it"
-            return self._function(Mark.BUILDS, path, f"...  # {hint}")
         mark = Mark.CACHES if Draft("None") in values else Mark.BUILDS
-        return Draft(self._function(mark, path, value.text).text, value.imports)
+        if len(filled) != 1 or (value := filled.pop()) is None:
+            hint = f"the {name_of_type(self._new[path])}, if the abstract {self._own} determines it"
+            return self._function(mark, path, f"...  # {hint}")
+        return self._function(mark, path, value.text, imports=value.imports)
 
     def _translated(self, statement: ast.stmt, module: str, field: str, owner: str) -> Draft | None:
         """What a statement assigns to a field, as an expression of a builder."""
@@ -272,5 +318,6 @@ def _empty(type_: Any) -> object:
     return origin() if origin in (*_SCALARS, list, set, dict) else None
 
 
-def _shown(type_: object) -> str:
+def name_of_type(type_: object) -> str:
+    """A type as the code writes it, without the names of modules."""
     return type_.__name__ if isinstance(type_, type) else re.sub(r"\b(\w+\.)+", "", str(type_))

@@ -29,6 +29,7 @@ from ionian.spec.language.errors import SpecError, short_path
 from ionian.spec.language.source import decoded
 
 SECTION = '"Rename or restructure a field" in proofs/code/README.md'
+EXAMPLES = "the examples in proofs/code/new-fields.md"
 EDIT_THE_VIEW = f"edit the view; see {SECTION}"
 MARKS = "ionian.proofs.code.marks"
 _FOR_LINTERS = ("__future__", "typing", MARKS)

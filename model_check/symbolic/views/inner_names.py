@@ -152,7 +152,11 @@ class InnerNames:
         missing = [label for label, key in self.found.items() if not key]
         if set(missing) & set(needed or missing):
             reason = f"the code no longer has {listed(missing)}, which the proof needs"
-            lines = [f'MOVED = {{"{label}": "..."}}  # its new name' for label in missing]
+            lines = [
+                "MOVED = {",
+                *[f'    "{each}": "...",  # its new name' for each in missing],
+                "}",
+            ]
             advice = f"complete these lines in the view; see {SECTION}"
             _stop(self._problem or Undecided(reason, advice, self._view, "\n".join(lines)))
 

@@ -34,6 +34,7 @@ from ionian.model_check.symbolic.views.abstract import Abstraction, Use
 from ionian.model_check.symbolic.views.drafts import Drafter, as_python
 from ionian.model_check.symbolic.views.file import (
     EDIT_THE_VIEW,
+    EXAMPLES,
     SECTION,
     Function,
     Line,
@@ -68,10 +69,10 @@ def load_view(
         _check_classes(written, [each.name for each in view.all])
         matches = [_Match(view, each, written, short_path(str(file))) for each in view.all]
         if unfit := [each for each in matches if each.missing]:
-            lines = _lines_to_write(matches, short_path(str(file)))
+            lines = _lines_to_write(unfit, short_path(str(file)), view.text)
             lines.code_line = unfit[0].place_of_the_change()
             raise lines
-        view.drafts = {label: text for each in matches for label, text in each.builder_drafts()}
+        view.drafts = _builder_drafts(matches, short_path(str(file)), view.text)
     except Undecided as problem:
         view.problem = problem
     return view
@@ -349,17 +350,15 @@ class _Match:
 
     # --- Drafts
 
-    def drafter(self, gone: list[str]) -> Drafter:
+    def drafter(self, gone: list[str], is_shared: bool) -> Drafter:
         """What drafts the lines for these abstract fields, and for all new real ones."""
-        return Drafter(self.placement, gone, {path: self._type_at(path) for path in self.new})
+        new = {path: self._type_at(path) for path in self.new}
+        return Drafter(self.placement, gone, new, is_shared)
 
-    def builder_drafts(self) -> Iterator[tuple[str, str]]:
-        """A builder for each new field, in case a claim depends on it."""
-        for path in self.new:
-            owner, name = slot_at(self._sample, path)
-            label = f"{type(owner).__name__}.{name}"
-            head = f"# If other fields determine {label}, append this to {self._file}."
-            yield label, f"{head}\n{as_python([self.drafter([]).builder(path)])}"
+    def label_at(self, path: str) -> str:
+        """What a report calls a real field, as in `Log._cache`."""
+        owner, name = slot_at(self._sample, path)
+        return f"{type(owner).__name__}.{name}"
 
     def place_of_the_change(self) -> str:
         """The line of the first new field, or else of the class."""
@@ -374,19 +373,35 @@ class _Match:
         return not (self._is_a_property(name) or name in self.placement.leaves(self._sample))
 
 
-def _lines_to_write(matches: list[_Match], file: str) -> Undecided:
+def _builder_drafts(matches: list[_Match], file: str, view: str) -> dict[str, str]:
+    """A builder for each new field, in case a claim depends on it.
+
+    Fields with one name share a text, so that a report about both defines no function twice.
+    """
+    new = [(match, path) for match in matches for path in match.new]
+    head = f"# If other fields determine it, append this to {file}."
+    texts = {}
+    for match, path in new:
+        alike = [(other, at) for other, at in new if word_of(at) == word_of(path)]
+        drafts = [other.drafter([], is_shared=len(alike) > 1).builder(at) for other, at in alike]
+        texts[match.label_at(path)] = f"{head}\n{as_python(drafts, view)}"
+    return texts
+
+
+def _lines_to_write(matches: list[_Match], file: str, view: str) -> Undecided:
     """One message with all that is missing or new."""
     missing = []
     new = []
     lost = []
     drafts = []
-    for match in [each for each in matches if each.missing]:
+    for match in matches:
         name = match.placement.name
         fields = match.placement.fields
         missing += [f"{name}.{each}" for each in match.missing]
         lost += [f"{name}.{each}" for each in match.missing if match.is_lost(each)]
         new += [f"{name}.{path}" for path in match.new]
-        drafts += match.drafter([each for each in fields if each in match.missing]).all()
+        gone = [each for each in fields if each in match.missing]
+        drafts += match.drafter(gone, is_shared=len(matches) > 1).all()
     reason = f"the code no longer has {listed(missing)} in the form that the proof reads"
     reason += f". Its new fields are {listed(new)}" if new else ""
     steps = [f"keep {listed(lost)} as a field or a property, for callers"] if lost else []
@@ -394,5 +409,5 @@ def _lines_to_write(matches: list[_Match], file: str) -> Undecided:
         return Undecided(reason, "; ".join(steps) or EDIT_THE_VIEW, file)
     is_complete = all(each.is_complete for each in drafts)
     verb = "append these lines to" if is_complete else "complete these lines in"
-    steps.append(f"{verb} the view; see {SECTION}")
-    return Undecided(reason, "; ".join(steps), file, as_python(drafts))
+    steps.append(f"{verb} the view; see {EXAMPLES}")
+    return Undecided(reason, "; ".join(steps), file, as_python(drafts, view))

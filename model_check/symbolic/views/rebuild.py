@@ -16,6 +16,7 @@ import itertools
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import is_dataclass
+from functools import partial
 
 from ionian.model_check.symbolic.code.allowed_classes import is_python
 from ionian.model_check.symbolic.paths.replay import Replay
@@ -30,7 +31,7 @@ from ionian.model_check.symbolic.values.run import Fact, now
 from ionian.model_check.symbolic.values.signals import Rebuilt, Undecided
 from ionian.model_check.symbolic.values.terms import INDEX, KINDS, all_of, not_
 from ionian.model_check.symbolic.views.comparison import Comparison, Pair
-from ionian.model_check.symbolic.views.confinement import run, shown
+from ionian.model_check.symbolic.views.confinement import fields_read_by, run, shown
 from ionian.model_check.symbolic.views.file import Function, Mark
 from ionian.model_check.symbolic.views.placement import View, slot_at, value_at
 from ionian.model_check.symbolic.views.renewal import Free, Renewal
@@ -255,7 +256,16 @@ def _due(viewed: Viewed) -> dict[str, Function]:
 class Compared:
     """A real field, and the value that the view has for it."""
 
-    def __init__(self, label: str, place: str, real: object, expected: object) -> None:
+    def __init__(
+        self,
+        label: str,
+        place: str,
+        real: object,
+        expected: object,
+        inputs: Callable[[], str] | None = None,
+    ) -> None:
+        """`inputs` describes the fields from which a builder has computed its value."""
+        self._inputs = inputs
         self.label = label
         self._place = place
         self._real = real
@@ -277,6 +287,8 @@ class Compared:
             if real == expected:
                 but = "it shares its objects with other fields than the view says"
             current.mismatch = Rebuilt(f"{self.label} is {real}, but {but}", place=self._place)
+            if inputs := self._inputs:
+                current.show("view", lambda: f"then builds {self.label} from {inputs()}")
 
 
 def _compare(
@@ -285,7 +297,8 @@ def _compare(
     with _deferring_extremes():
         built = run(builder, node)
         real = value_at(viewed.real, path)
-        field = Compared(f"{viewed.placement.name}.{path}", builder.place, real, built)
+        inputs = partial(fields_read_by, builder, node)
+        field = Compared(f"{viewed.placement.name}.{path}", builder.place, real, built, inputs)
         filled = [(when, case) for when, case in cases_of(real) if case is not None]
         cases = filled if builder.mark is Mark.CACHES else [(True, real)]
         for when, case in cases:

@@ -208,7 +208,7 @@ IN_TALLY = [
         "for n in sorted({1, 2, 3, 4, 5, 6}): item += n",
     ),
     InTally(
-        "copy it, or keep it in a field that is not constant",
+        "change a copy of it",
         "xs = self.limits\nxs += [item]",
         "xs = list(self.limits)\nxs += [item]",
     ),
@@ -355,7 +355,7 @@ NO_REWRITES = [
     "delete it",
     # An edit of the view. `test_views.py` and `test_renames.py` make such edits.
     "write a comprehension there", "edit the view", "complete these lines in the view",
-    "put the right name there",
+    "put the right name there", "make the code and the view agree",
 ]  # fmt: skip
 
 
@@ -388,7 +388,15 @@ def _advice_in(file):
     for node in nodes:
         match node:
             case ast.Call(
-                ast.Name("Undecided" | "Unanswered" | "NeedsASize" | "Doubt" | "Fault"), [_, x, *_]
+                ast.Name(
+                    "Undecided"
+                    | "Unanswered"
+                    | "NeedsASize"
+                    | "Doubt"
+                    | "Fault"
+                    | "ConstantChanges"
+                ),
+                [_, x, *_],
             ):
                 pass
             case ast.Call(ast.Attribute(_, "approximate"), [x]):

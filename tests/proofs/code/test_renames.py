@@ -229,7 +229,8 @@ def test_one_message_has_the_line_for_each_name_that_cannot_be_guessed(tmp_path)
     ended = _ionian(tmp_path, "prove", "impl", "raft", "--jobs", "1")
     assert ended.returncode == 3
     assert ended.stdout.startswith("proofs/code/raft/view.py: the code no longer has Lease and has")
-    assert 'MOVED = {"Lease": "..."}' in ended.stdout
+    assert 'MOVED = {\n    "Lease": "...",' in ended.stdout
+    assert ended.stdout.count("MOVED =") == 1
     assert _ionian(tmp_path, "refine", "impl", "raft", "--seed", "3").returncode == 0
     into_moved(tmp_path, '"Lease": "ReadLease", "has_members": "any_change"')
     assert report_after(tmp_path, [], "raft", "batches", "start", nodes=0).startswith("proved")
