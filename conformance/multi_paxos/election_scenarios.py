@@ -190,6 +190,16 @@ def lagging_candidate_is_needed(c: MultiPaxosCluster) -> None:
     c.lead(3, 2)
 
 
+@with_settings(**_BRISK, max_batch_bytes=1)
+def only_a_lagging_candidate_ticks(c: MultiPaxosCluster) -> None:
+    """Its voter is up to date, but has never had a tick, and so will start no election."""
+    c.lead(1, 2)
+    for _ in range(4):
+        c.choose(1, 2)
+    c.isolate(3)
+    _demand_win(c, 3, 2)
+
+
 ELECTION_SCENARIOS = (
     only_candidates_tick,
     clocks_stop_after_an_election,
@@ -203,5 +213,6 @@ ELECTION_SCENARIOS = (
     leaders_duel,
     candidate_after_a_slow_election,
     lagging_candidate_is_needed,
+    only_a_lagging_candidate_ticks,
 )
 """The runs, for three nodes."""

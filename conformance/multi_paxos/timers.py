@@ -4,7 +4,7 @@ In the spec, a node may begin a ballot at any moment. These are the rules that R
 (`conformance/raft/refinement/rules/timers.py`):
 
 - A timer restarts only for a leader or a candidate that no promise forbids, or with a new role. A
-  follower starts an election after 1 to 2 times `election_ticks`. If the node shows `_elapsed`, a
+  follower starts an election after 1 to 2 times `election_ticks`. If the node shows its timer, a
   wrong restart is found at once.
 - With CheckQuorum, a leader that hears no quorum for two timeouts steps down.
 - Otherwise only a higher ballot deposes a leader. It never steps down within a timeout of its

@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Hashable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, fields, is_dataclass
 from random import Random
 from typing import Any, ClassVar
 
@@ -54,6 +54,13 @@ class Record:
     call: Call
     reads: tuple[str, ...]
     result: object
+
+    def kinds_of_work(self) -> tuple[str, ...]:
+        """The fields that are set, if the result is a Ready. A failed call may lose any of them."""
+        ready = self.result
+        if not is_dataclass(ready):
+            return ()
+        return tuple(field.name for field in fields(ready) if getattr(ready, field.name))
 
 
 class PlainCaller(ABC):
@@ -139,9 +146,14 @@ class Recording:
                 self.call(n, "tick")
             for n in nodes * _ROUNDS:
                 if self._callers[n].node.has_ready():
-                    self._work(n, cut_off)
+                    self.work(n, cut_off)
 
-    def _work(self, n: int, cut_off: int | None) -> None:
+    def pause(self, ticks: int) -> None:
+        """The clocks advance, but no node gets a tick."""
+        self._now += ticks
+
+    def work(self, n: int, cut_off: int | None = None) -> None:
+        """A node's next Ready is written, and its messages arrive."""
         ready = self.call(n, "ready")
         if isinstance(ready, type):
             return  # the checked runs explain such an error
@@ -152,12 +164,16 @@ class Recording:
                 self.call(m.receiver, "step", m)
 
     def demand_no_half_calls(self) -> None:
-        """Let each read fail. Of the calls that make the same reads, the first one is tried."""
+        """Let each read fail. Of the calls with the same reads and work, the first is tried."""
         tried: set[Hashable] = set()
         for n, records in self._records.items():
             for position, record in enumerate(records):
                 for failing, read in enumerate(record.reads):
-                    situation = str(record.call), record.reads[: failing + 1]
+                    situation = (
+                        str(record.call),
+                        record.kinds_of_work(),
+                        record.reads[: failing + 1],
+                    )
                     if situation not in tried:
                         tried.add(situation)
                         fault = next(self._faults(n, position, failing), "")

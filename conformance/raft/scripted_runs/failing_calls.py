@@ -66,11 +66,18 @@ def storage_or_clock_fails(c: RaftCluster) -> None:
     leader = run.leader()
     voter, learner = c.others(leader)
     run.serve(2, cut_off=learner)
+    run.pause(2 * _TIMEOUT)
+    run.call(leader, "read", b"without a lease")
     run.call(leader, "change_members", (leader, voter), (learner,))
     run.serve(2, cut_off=learner)
     run.call(leader, "compact")
     run.serve(2)
     run.call(leader, "report_snapshot", learner, True)
+    # The successor's next Ready has a new term, and reads a committed entry.
+    run.call(leader, "propose", b"last")
+    for n in (leader, voter, leader):
+        run.work(n)
     run.call(leader, "transfer_leadership", voter)
+    run.work(leader)
     run.serve(2)
     run.demand_no_half_calls()

@@ -63,6 +63,18 @@ def quorum_waits_for_a_snapshot(c: RaftCluster) -> None:
 
 
 @timed
+def crash_loses_a_delivered_snapshot(c: RaftCluster) -> None:
+    """The leader hears that its snapshot has arrived, but the follower has not written it."""
+    elect_at_once(c, 1)
+    snapshot_under_way(c, 1, 3)
+    c.deliver_all(1, 3)
+    c.report(1, 3)
+    c.reboot(3)
+    c.crash(2)
+    within(c, DEADLINE, applied_by(c, [3]), "n1 did not send its snapshot again")
+
+
+@timed
 def votes_are_slow(c: RaftCluster) -> None:
     """The votes, and then the first replies to the leader, take nearly a timeout."""
     c.campaign(1)
@@ -155,6 +167,7 @@ FIRST_ATTEMPTS = (
     *first_attempt.FIRST_ATTEMPTS,
     transfers_take_one_election,
     quorum_waits_for_a_snapshot,
+    crash_loses_a_delivered_snapshot,
     votes_are_slow,
     timeouts_vary,
     split_votes_end,

@@ -9,6 +9,7 @@ from ionian.conformance.oracles.liveness import World
 from ionian.conformance.raft.actions.situations import lose_all
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.scenarios.runs import with_settings
+from ionian.impl.raft.messages import InstallSnapshot
 
 _BRISK = {"election_ticks": 3, "pre_vote": False, "check_quorum": False}
 _LEASE = 8
@@ -96,6 +97,22 @@ def snapshot_is_answered_with_a_later_term(c: RaftCluster) -> None:
     c.pass_time([2], 1)
 
 
+@with_settings(**_BRISK)
+def snapshots_arrive_in_reverse(c: RaftCluster) -> None:
+    """A snapshot overtakes an older one. Their sender gets both reports after a restart."""
+    c.elect(1)
+    for _ in range(2):
+        c.replicate(1, (1, 2), 6)
+        c.compact(1)
+        c.offer_snapshot(1, 3)
+    c.reboot(1)
+    snapshots = [at for at, m in enumerate(c.links[1, 3]) if type(m) is InstallSnapshot]
+    for position in reversed(snapshots):
+        c.deliver(1, 3, position)
+        c.report(1, 3)
+        c.work(3)
+
+
 @with_settings(**_BRISK, max_inflight=1)
 def narrow_window(c: RaftCluster) -> None:
     """A follower's first batch fills its window, and is lost."""
@@ -151,6 +168,7 @@ STALE_STATE = {
         conflict_right_after_a_restart,
         snapshot_reaches_a_candidate,
         snapshot_is_answered_with_a_later_term,
+        snapshots_arrive_in_reverse,
         narrow_window,
         window_opens_at_compacted_entries,
     ),

@@ -105,6 +105,38 @@ def test_a_node_that_joined_later_may_stop_after_its_removal(then):
     assert [n for n in c.hosts if c[n].may_stop] == [4]
 
 
+def test_a_removed_leader_may_stop_only_after_it_has_handed_over():
+    c = Hosts()
+    c.do(ChangeMembers, 1, (2, 3))
+    c.until(lambda: not c[1].is_member and c[1].commit_index == c[1].log.last_index)
+    assert not c[1].may_stop
+    c.settle()
+    c.away = {1}
+    c.tick(1, 30)
+    assert c[1].may_stop
+
+
+def test_a_node_that_has_missed_the_commit_of_its_addition_may_stop_after_its_removal():
+    c = Hosts()
+    c.away = {2, 3}
+    c.change(1, (1, 2, 3), (4,))
+    c.away = {4}
+    c.tick(1)
+    c.change(1, (1, 2, 3))
+    c.away = set()
+    run(c)
+    assert c[4].may_stop
+
+
+def test_a_snapshot_without_a_change_brings_no_members():
+    c = Hosts()
+    c.compact(1)
+    c.do(ChangeMembers, 1, (1, 2, 3, 4))
+    c.until(lambda: c[4].commit_index > 0)
+    ready = c[4].ready()
+    assert (ready.snapshot.last_index, ready.members) == (1, None)
+
+
 def test_a_snapshot_brings_its_members_but_does_not_stop_a_joining_node():
     c = Hosts()
     c.change(1, (1, 2))
@@ -115,6 +147,20 @@ def test_a_snapshot_brings_its_members_but_does_not_stop_a_joining_node():
     assert c.hosts[4].writing.members == Members((1, 2))
     c.tick(4, 60)
     assert (c[4].is_member, c[4].leader, c[4].may_stop) == (False, None, False)
+
+
+def test_a_joining_node_with_a_part_of_the_log_does_not_take_itself_for_removed():
+    c = Hosts(max_batch_bytes=1, max_inflight=1)
+    c.change(1, (1, 2))
+    assert c.commits(1)
+    c.away = {2}
+    c.do(ChangeMembers, 1, (1, 2, 4))
+    c.until(lambda: c[4].members == Members((1, 2)))
+    c.work(4)
+    c.restart(4)
+    c.away = {1}
+    c.tick(4, 60)
+    assert not c[4].may_stop
 
 
 def test_a_node_whose_addition_is_lost_waits_for_the_next_attempt():

@@ -77,6 +77,7 @@ def test_a_storage_that_is_off_by_one_ends_the_node(message, shift, monkeypatch)
     node.step(message)
     with pytest.raises(StorageError, match="include both `first` and `last`"):
         [finish(node, storage) for _ in range(2)]
+    assert node.has_ready()
     with pytest.raises(NodeFailed, match="make a new one from its storage"):
         node.ready()
 
