@@ -26,6 +26,7 @@ Also in this folder:
 
 - `latency.py`: the output in docs/how-to/estimate-latency.md.
 - `mutation/`: which mechanical changes of the cores the refinement tests find.
+- `pairs.py`: how often their runs end each kind of pending work in each way.
 - `inference/`: specs for `prove --suggest`.
 - `deep_violation.py`: a spec on which to compare the two kinds of random walks.
 - `paxos_states.py`: counts the states of Paxos without a search.

@@ -4,6 +4,7 @@
 - `checker.py`: takes the steps of `conformance/paxos/acceptors.py` for each slot. It also checks
   the order of applied commands, reads, and what nodes report as chosen.
 - `leases.py`: the steps for time, commits and reads by lease. `timers.py`: election timers.
+- `queries.py`: what a caller may read from a node. `repetitions.py`: when a leader repeats.
 - `variants.py`: what a variant may use.
 - `cluster.py`, `scenarios.py`, `election_scenarios.py` and `lease_scenarios.py`: the runs.
 - `failing_calls.py`: a run in which the clock fails.

@@ -13,6 +13,7 @@ learns. So the checker demands more of a node:
 - *A read covers everything that was chosen when it arrived* (`conformance/oracles/reads.py`).
   A read by lease must be a step of the spec instead (`leases.py`).
 - *Election timers and CheckQuorum keep their bounds* (`timers.py`).
+- *What a caller may read agrees with the node's votes and messages* (`queries.py`).
 
 In the spec a promise is one message for each slot of the scope, so a run starts with few slots.
 When they are used up, its steps are taken again with twice as many. Slots are independent, so the
@@ -27,6 +28,7 @@ from typing import Any
 from ionian.conformance.mappings.variants import last_read
 from ionian.conformance.multi_paxos.leases import Leases
 from ionian.conformance.multi_paxos.mapping import CheckedNode, SpecMessage, slot, stored, translate
+from ionian.conformance.multi_paxos.queries import MultiPaxosQueries
 from ionian.conformance.multi_paxos.timers import ElectionTimer
 from ionian.conformance.multi_paxos.variants import CORE
 from ionian.conformance.oracles.checker import HUGE, Cells, Sent, WrongEvent
@@ -89,6 +91,9 @@ class Checker(PaxosChecker):
         self._shown: set[str] = set()
         self.promises = Promises()
         self._timers: dict[int, ElectionTimer] = {}
+        self._queries: dict[int, MultiPaxosQueries] = {}
+        if not variant:  # a variant may elect its leaders in another way
+            self._queries = {n: MultiPaxosQueries(host, self.promises) for n, host in hosts.items()}
 
     def check(self, event: events.Event) -> None:
         """Check the state after an event."""
@@ -111,10 +116,18 @@ class Checker(PaxosChecker):
             self._leases.follow(event, self._chosen)
         if self.promises.are_watched:
             self._follow_timer(event)
+        if self._queries and type(event) is not events.Crash:
+            if isinstance(event, events.Restart):
+                self._queries[event.host] = MultiPaxosQueries(self.hosts[event.host], self.promises)
+            self._queries[event.host].observe(event, len(self._chosen))
 
     def count_commands(self, event: events.Event) -> None:
         """Follow the commands that clients send and nodes forward."""
         self.command_counts.observe(event)
+        if type(event) is events.Propose and self._queries:
+            self._queries[event.host].accepts(event.command)
+        elif type(event) is events.ProposeBatch and self._queries:
+            self._queries[event.host].accepts(event.commands[-1])
 
     def records_in(self, message: messages.Message) -> Sent:
         """The messages of the spec that a node's message represents."""

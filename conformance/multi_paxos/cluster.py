@@ -7,14 +7,17 @@ from random import Random
 from typing import Any, ClassVar
 
 from ionian.conformance.multi_paxos.checker import Checker
+from ionian.conformance.multi_paxos.queries import OPEN_SLOTS
 from ionian.conformance.oracles.checks import (
     promise,
 )
 from ionian.conformance.oracles.liveness_adapter import RunAdapter
+from ionian.conformance.oracles.queries import KNOWN_LEADER
 from ionian.conformance.scenarios import cluster
+from ionian.conformance.scenarios.log_cluster import LogCluster
 from ionian.impl.host import events
 from ionian.impl.liveness_oracle.guarantee import LivenessGuarantee
-from ionian.impl.multi_paxos import ProposalRefused
+from ionian.impl.multi_paxos import NotLeader, Overloaded, ProposalRefused
 from ionian.platforms.engine_lock import exclusive_methods
 
 _ROOM = 1_000
@@ -44,7 +47,7 @@ class _Adapter(RunAdapter):
 
 
 @exclusive_methods
-class MultiPaxosCluster(cluster.ScriptedCluster):
+class MultiPaxosCluster(LogCluster):
     """Adds the events for clocks, and the steps that scripted runs share.
 
     With `lease_ticks`, time passes with each tick and with `pause`. The setting `max_clock_error`
@@ -57,6 +60,7 @@ class MultiPaxosCluster(cluster.ScriptedCluster):
     refusals = (ProposalRefused,)
     fields: ClassVar[Mapping[str, Callable[[Any], object]]] = {
         "max_bal": lambda node: node.max_bal,
+        "leader": lambda node: node.leader,
         "max_vote": lambda node: node._log.votes_from(1),
         "commit_index": lambda node: node.commit_index,
         "bound_to": lambda node: node._lease_voter.last_vote.ballot,
@@ -87,6 +91,27 @@ class MultiPaxosCluster(cluster.ScriptedCluster):
             # Sums of eighths are exact, so no rounding takes a clock beyond its bound.
             event.now = round(self._time * 8) / 8 + self._offsets[event.host]
         super()._handle(event)
+
+    def _accepts(self, request: events.Event) -> bool:
+        is_accepted = super()._accepts(request)
+        if not is_accepted and self._checks_queries():
+            self._check_refusal(request)
+        return is_accepted
+
+    def _check_refusal(self, request: events.Event) -> None:
+        """A refusal is no event, so the checker does not see it."""
+        n = request.host
+        host = self.hosts[n]
+        # Only then does the disk show all open slots. Commands may also wait for a lease.
+        is_written = not (n in self.writing or host.has_work() or self._lease_ticks)
+        if isinstance(self.refusal, NotLeader):
+            wrong = f"n{n} refuses a command, and names another node than its `leader`"
+            self.demand(self.refusal.leader == host.node.leader, wrong, KNOWN_LEADER)
+        elif isinstance(self.refusal, Overloaded) and is_written:
+            open_slots = len(host.disk.storage.log.votes_from(host.node.commit_index + 1))
+            wanted = len(request.commands) if isinstance(request, events.ProposeBatch) else 1
+            wrong = f"n{n} refuses commands for which max_open_slots has room"
+            self.demand(open_slots + wanted > host.config.max_open_slots, wrong, OPEN_SLOTS)
 
     def subject(self) -> RunAdapter:
         """The adapter for the liveness oracle."""

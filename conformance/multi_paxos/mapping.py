@@ -42,7 +42,7 @@ class CheckedNode(Protocol):
     config: Any
     """The node's Config: its timeouts, `check_quorum`, `lease_ticks` and `quorums`."""
     node: Any
-    """Its `role`, `leader` and `max_bal`; with leases, also `commit_index`. None if it is down."""
+    """Its public attributes, such as `role`, `leader` and `max_bal`. None if it is down."""
     max_clock_error: float
     """With leases: by how many ticks the time of an event may be wrong."""
     disk: MemoryDisk[MemoryStorage, Any]

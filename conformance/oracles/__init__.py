@@ -23,6 +23,7 @@ promise. `promises.py` lets a run continue after a broken promise, and `long_wai
 cluster from a stuck one. `failed_check.py` finds the check of an error.
 
 - `reads.py` checks that reads are linearizable, and `elections.py` that timers keep their bounds.
+- `queries.py` compares what a caller may read with the node's log and messages.
 - `commands.py` checks that no node makes a command take effect twice.
 - `safety.py` is a cross-check for Raft: a safety monitor that reads only the nodes.
 - `invariant_sampling.py` evaluates the invariant of the code's proof in some real states.

@@ -143,7 +143,8 @@ class DrivenCluster:
     def work(self, n: int) -> None:
         """The node writes its Ready to disk."""
         self.begin(n)
-        self.finish(n)
+        if n in self.writing:  # most nodes are idle, and a call is expensive
+            self.finish(n)
 
     def crash(self, n: int, surviving: int = 0) -> None:
         """The node crashes. Of an unfinished disk write, the given number of parts survives."""

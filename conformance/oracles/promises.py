@@ -14,7 +14,7 @@ The promises, by what they cover:
 - the steps of a transfer or a membership change: `transfer-target`, `transfer-ends`, `catch-up`,
   `removal-time`, `only-leaders-accept`
 - what a node sends: `heartbeats`, `max-inflight`, `max-batch-bytes`, `no-resend-loop`,
-  `reply-to-sender`, `replies-wait`, `one-answer`
+  `reply-to-sender`, `replies-wait`, `one-answer`, `repeats`
 - which requests a node accepts, forwards or answers alone: `backpressure`, `forward-proposals`,
   `lease-reads`
 - what a caller may read from a machine of Paxos: `public-fields`

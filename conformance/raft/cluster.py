@@ -14,6 +14,7 @@ from ionian.conformance.raft.refinement import auxiliary_events, sendable_messag
 from ionian.conformance.raft.refinement.checker import Checker
 from ionian.conformance.raft.refinement.mapping import members_of
 from ionian.conformance.scenarios import cluster
+from ionian.conformance.scenarios.log_cluster import LogCluster
 from ionian.conformance.scenarios.worst_case_caller import LaxRaftCaller, snapshot_hidden
 from ionian.impl.host import RaftHost, events
 from ionian.impl.host.host import CommandLog
@@ -41,7 +42,7 @@ _SHOW_TIMEOUTS = ("follower", "candidate")
 
 
 @exclusive_methods
-class RaftCluster(cluster.ScriptedCluster):
+class RaftCluster(LogCluster):
     """Adds the events for snapshots, leadership transfers, membership changes and clocks.
 
     The setting `spares` lets the members change. This many of the last nodes start as non-members.
@@ -57,6 +58,7 @@ class RaftCluster(cluster.ScriptedCluster):
     fields: ClassVar[Mapping[str, Callable[[Any], object]]] = {
         "current_term": lambda node: node.current_term,
         "voted_for": lambda node: node.voted_for,
+        "leader": lambda node: node.leader,
         "role": lambda node: node.role,
         "commit_index": lambda node: node.commit_index,
         "members": lambda node: node.members,
@@ -123,14 +125,6 @@ class RaftCluster(cluster.ScriptedCluster):
         return replaces or ready.snapshot is not None
 
     # --- Calls that `Replica` makes, and a simple caller does not
-
-    def begin_idle(self, n: int) -> None:
-        """The node hands out a Ready although it has no work. Its caller has data of its own."""
-        host = self.hosts[n]
-        if host.node is not None and n not in self.writing and not host.has_work():
-            self._note("begin_idle", n)
-            self.writing.add(n)
-            self._handle(events.BeginWrite(n))
 
     def ask_in_vain(self, n: int) -> None:
         """A node gets the transfers and the membership change that it must refuse."""

@@ -13,6 +13,7 @@ from ionian.conformance.raft.actions.diverging_logs import DivergingLogs
 from ionian.conformance.raft.actions.interrupted_changes import interrupt_changes
 from ionian.conformance.raft.actions.one_way_losses import one_way_losses
 from ionian.conformance.raft.actions.overlaps import overlap
+from ionian.conformance.raft.actions.pending_work import PendingRaftWork
 from ionian.conformance.raft.actions.situations import (
     SITUATIONS,
     snapshot_under_way,
@@ -313,6 +314,8 @@ RUNS = Runs(
     one_way_losses=one_way_losses,
     runs_with_ids=4,
     disturbances=(*DISTURBANCES, compaction_under_load),
+    pending_work=PendingRaftWork,
+    pending_runs=9,
     quick_runs=quick_runs.RAFT,
 )
 """How `impl/raft` is run."""

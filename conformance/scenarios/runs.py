@@ -42,6 +42,7 @@ from ionian.conformance.scenarios.random_runs.generator import (
     weights_of,
 )
 from ionian.conformance.scenarios.random_runs.ids import draw_ids, unfinished_ballots
+from ionian.conformance.scenarios.random_runs.pending_work import PendingWork
 from ionian.conformance.scenarios.random_runs.quorums import draw_quorums, draw_sizes
 from ionian.conformance.scenarios.random_runs.roles import with_roles
 from ionian.conformance.scenarios.random_runs.single_events import Situation
@@ -183,6 +184,8 @@ class Runs:
         order: Whether those and the scripted runs come first, or alone.
         quick_states: For each seed whose short test is over: `Outcome.quick_states`.
         disturbances: The scenarios of `recovery/`. Seed 0 has all, and each other seed two.
+        pending_work: Draws the runs that interrupt a node's pending work.
+        pending_runs: The number of those runs in a seed with 3 to 5 nodes.
         workload, guided_runs, full_seeds: Only programs for earlier releases use these.
     """
 
@@ -224,6 +227,8 @@ class Runs:
     order: Order = field(default=Order.AS_PLANNED, kw_only=True)
     quick_states: Mapping[int, Sequence[States]] = field(default_factory=dict, kw_only=True)
     disturbances: Sequence[Scenario] = field(default=(), kw_only=True)
+    pending_work: type[PendingWork[Any]] = field(default=PendingWork, kw_only=True)
+    pending_runs: int = field(default=0, kw_only=True)
 
     @property
     def name(self) -> str:
@@ -350,6 +355,10 @@ class Runs:
             yield partial(self.with_any_roles, number, seed, nodes)
         if self.disturbances and nodes >= 3:
             yield from self._plan_disturbances(seed, nodes)
+        # Fewer nodes have no quorum without the interrupted one, and more only add events.
+        if 3 <= nodes <= 5 and not self.variant:
+            for number in range(self.pending_runs):
+                yield partial(self.with_pending_work, number, seed, nodes)
 
     def _plan_disturbances(self, seed: int, nodes: int) -> Iterator[Planned]:
         if seed == 0:
@@ -530,6 +539,17 @@ class Runs:
         assert losses is not None, "the plan has such runs"
         schedule = replace(self.draw_start(random, nodes, _ROOMY), ending=LivenessCheck.ALL_NODES)
         return self.generated(schedule, lambda cluster: losses(cluster, random))
+
+    def with_pending_work(self, number: int, seed: int, nodes: int) -> Outcome:
+        """A run of `random_runs/pending_work.py`. Some end with a brief check of liveness."""
+        random = Random(f"pending work {number} of {seed}")
+        focus = Focus("propose", 1, features=0.5, settings=self.pending_work.draw_settings)
+        start = self.draw_start(random, nodes, focus)
+        if start.settings.get("spares"):  # a quorum must be possible without any one voter
+            start = replace(start, settings={**start.settings, "spares": int(nodes > 3)})
+        ending = random.choice([LivenessCheck.ALL_NODES, LivenessCheck.NONE])
+        schedule = replace(start, ending=ending)
+        return self.generated(schedule, lambda cluster: self.pending_work(cluster, random).play())
 
     def with_any_ids(self, number: int, seed: int, nodes: int) -> Outcome:
         """A random run whose nodes have ids from the whole allowed range."""

@@ -116,7 +116,7 @@ class Checker(RefinementChecker):
             for n, host in hosts.items()
         }
         self.comparison = Comparison(self.run, self.translation, self.nodes.values())
-        self.rules = Rules(run, hosts)
+        self.rules = Rules(run, hosts, is_variant=bool(variant))
         self.reads, self.beliefs = self.rules.reads, self.rules.beliefs
         self.promises = self.rules.promises
         self.safety = Safety()

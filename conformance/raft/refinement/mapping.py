@@ -58,7 +58,8 @@ class RaftNode(Protocol):
 
     A node may store everything else in any way.
 
-    What `rules/` reads besides is optional.
+    `rules/queries.py` also reads what the reference offers to callers. What the other rules read
+    besides is optional.
     """
 
     current_term: int

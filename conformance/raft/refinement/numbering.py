@@ -17,10 +17,13 @@ class Numbering:
         self._numbers = dict(zip(large, free, strict=True))
         # Wrong code may name a free number. It must not pass for the member that has got it.
         self._swapped = self._numbers | dict(zip(free, large, strict=True))
+        self._nodes: dict[int, Node] = {}
 
     def node(self, n: int) -> Node:
         """The spec's node for an id."""
-        return Node(self._swapped.get(n, n) - 1)
+        if n not in self._nodes:  # most events ask, and a node is expensive to make
+            self._nodes[n] = Node(self._swapped.get(n, n) - 1)
+        return self._nodes[n]
 
     def vote(self, n: int | None) -> Node | None:
         """The same for the value of `voted_for`."""

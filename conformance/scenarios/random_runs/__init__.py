@@ -13,4 +13,6 @@ is one of these:
 - for Raft, one of `conformance/raft/actions/`.
 
 Single-Decree Paxos also has runs with random roles (`roles.py`), which begin with `ballots.py`.
+
+Further runs of a replicated log interrupt the work that is pending at one node (`pending_work.py`).
 """

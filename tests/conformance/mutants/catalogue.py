@@ -27,6 +27,7 @@ from tests.conformance.mutants.lease_mutants import LEASES
 from tests.conformance.mutants.paxos_mutants import MERGED_FROM_THE_END, MULTI_PAXOS, PAXOS
 from tests.conformance.mutants.raft_mutants import BEYOND_TRACES, MUTANTS
 from tests.conformance.mutants.rule_mutants import BREAKING_RULES
+from tests.conformance.mutants.stale_mutants import STALE
 
 TABLE = Path(__file__).parent / "MUTANTS.md"
 LIMIT = 60
@@ -157,6 +158,7 @@ def with_rare_ones() -> list[Replacement]:
     groups += [recovery.LAX, recovery.CANDIDATES, recovery.UNDER_PERMANENT_FAULTS]
     groups += [recovery.OF_MULTI_PAXOS, recovery.LAX_OF_MULTI_PAXOS, OLD_EXCHANGES]
     groups += [load.UNANSWERED, load.OVERLAPS, load.SUPPORTED_CANDIDATES]
+    groups += [STALE.values()]
     groups += roles.BY_CHECK.values()
     return [mutant for group in groups for mutant in group]
 

@@ -74,6 +74,7 @@ REFACTORS = {
 
 
 OPTIONAL = ("election_elapsed", "votes", "progress", "read_round")
+FOR_CALLERS = ("leader", "ignored_messages", "refused_proposals")
 
 
 def assert_conforms(seeds):
@@ -173,7 +174,7 @@ def test_the_runs_read_only_the_documented_variables(monkeypatch):
 
     monkeypatch.setattr(State, "__getattribute__", noted)
     assert_conforms(())
-    assert read == {*RaftNode.__annotations__, "log"}
+    assert read == {*RaftNode.__annotations__, "log", *FOR_CALLERS}
 
 
 def test_a_read_may_be_answered_before_the_commit_index_rises():

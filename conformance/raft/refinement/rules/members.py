@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass
+from functools import cached_property
 
 from ionian.conformance.oracles.checker import WrongEvent
 from ionian.conformance.oracles.checks import (
@@ -54,6 +55,18 @@ class Change:
     index: int
     members: Members
     before: Members
+    earlier_nodes: frozenset[int] = frozenset()
+    """The nodes of all earlier configurations in its log."""
+
+    @cached_property
+    def nodes(self) -> frozenset[int]:
+        """The nodes of this configuration."""
+        return frozenset(self.members.nodes)
+
+    @property
+    def all_nodes_so_far(self) -> frozenset[int]:
+        """The nodes of this configuration, and of the earlier ones."""
+        return self.nodes | self.earlier_nodes
 
 
 class Changes:
@@ -77,7 +90,7 @@ class Changes:
             members = members_in(entry.command)
             if members is not None:
                 self._check_change(n, change, members)
-                change = Change(index, members, change.members)
+                change = Change(index, members, change.members, change.all_nodes_so_far)
             self._changes[entry.term, index] = change
 
     def check_used(self, n: int, latest: Members) -> None:

@@ -16,6 +16,7 @@ from ionian.conformance.raft.refinement.rules.leases import Lease
 from ionian.conformance.raft.refinement.rules.members import Changes
 from ionian.conformance.raft.refinement.rules.options import Options
 from ionian.conformance.raft.refinement.rules.peer_state import KINDS, READ_FROM, Belief, Beliefs
+from ionian.conformance.raft.refinement.rules.queries import RaftQueries
 from ionian.conformance.raft.refinement.rules.reads import Acknowledgements, Reads
 from ionian.conformance.raft.refinement.rules.removal_contexts import (
     REMOVAL_ANSWER,
@@ -51,7 +52,9 @@ _CALLS = (*_PROPOSALS, events.Transfer, events.ChangeMembers)
 class Rules:
     """The state that the rules keep for a whole run."""
 
-    def __init__(self, run: Run, hosts: Mapping[int, RaftHost]) -> None:
+    def __init__(self, run: Run, hosts: Mapping[int, RaftHost], is_variant: bool = False) -> None:
+        self.is_variant = is_variant
+        """A variant may give `leader` or `quorum` another meaning, so its queries are unchecked."""
         self.promises = Promises()
         self.beliefs = Beliefs(run, self.promises, Numbering(hosts))
         self.changes = Changes(hosts, self.promises)
@@ -76,6 +79,9 @@ class NodeMonitor:
         self.options = Options(host, node, rules.promises)
         self._candidates = Candidates(host.config, rules.promises)
         self._answers = Replies(host.id, rules.promises)
+        self._queries = None
+        if not rules.is_variant:
+            self._queries = RaftQueries(host, rules.changes, rules.promises)
         self._begin_term(view)
         rules.reads.waiting[host.id].clear()
 
@@ -98,6 +104,8 @@ class NodeMonitor:
             self._lease.observe(event.now, before, view)
         if watches_promises:
             self.timer.observe(event)
+        if self._queries is not None:
+            self._queries.observe(event, before, view, self._change)
         campaigns = view.current_term > before.current_term and view.role is Role.CANDIDATE
         if campaigns and self._config.pre_vote and type(message) is not TimeoutNow:
             rules.beliefs.check_pre_votes(n, view.current_term, self._change.members)
@@ -119,6 +127,8 @@ class NodeMonitor:
         if watches_promises:
             self._answers.hands_out(ready)
         self.options.hands_out(ready)
+        if self._queries is not None:
+            self._queries.hands_out(ready, self._view)
         if watches_promises:
             self._candidates.hands_out(ready)
             check_sizes(self._config, ready, self._rules.promises)
@@ -131,11 +141,13 @@ class NodeMonitor:
             asked = [m.receiver for m in sent if type(m) is TimeoutNow and m.term == term]
             self._transfers.hands_out(asked)
             self.flow.hands_out(ready)
-            self.flow.check_heartbeats(self._change.members.nodes)
+            self.flow.check_heartbeats(self._change.nodes)
 
     def refuses(self, refusal: Refusal, after: View) -> None:
         """Check a call that the node has refused."""
         self.options.refuses(refusal, self._view, after)
+        if self._queries is not None:
+            self._queries.refuses(refusal.error, after, self._change)
         if isinstance(refusal.error, LeadershipMoves) and after.role is Role.LEADER:
             self._transfers.refuses(refusal.error.target)
 
@@ -148,6 +160,8 @@ class NodeMonitor:
             self.options.reads_by_lease(event.context, self._lease.left(event.now, before))
         if appended is not None and (type(event) in _PROPOSALS or type(m) is Proposal):
             self.options.takes_commands(event, appended, before)
+            if not self._rules.is_variant:
+                self._transfers.takes_commands()
 
     def _follow_leader(self, event: events.Event, before: View, m: Message | None) -> None:
         if before.role is not Role.LEADER:
@@ -162,7 +176,7 @@ class NodeMonitor:
             self.flow.tick()
             self._transfers.tick()
             if self._host.writing is None and not self._host.has_work():
-                self.flow.check_heartbeats(self._change.members.nodes)
+                self.flow.check_heartbeats(self._change.nodes)
         elif type(event) is events.Transfer:
             self._transfers.begin(event.target)
             self.flow.begins_transfer()

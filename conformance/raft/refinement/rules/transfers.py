@@ -35,6 +35,8 @@ class Transfers:
         self._target: int | None = None
         self._ticks = 0
         """The age of the last transfer."""
+        self._ticks_left = 0
+        """For how long the leader must still wait for its successor."""
         self._picked: set[int] = set()
         """The successors among which the leader may have picked, while it was no voter."""
         self._caught_up: set[int] = set()
@@ -49,11 +51,22 @@ class Transfers:
 
     def begin(self, target: int) -> None:
         """The leader has accepted a transfer."""
+        # A repeated request may keep the deadline of a transfer that is still open.
+        is_new = target != self._target or self._ticks >= self._config.election_ticks
+        if is_new and not self._picked:
+            self._ticks_left = self._config.election_ticks - 1
         self._target, self._ticks = target, 0
 
     def tick(self) -> None:
         """The leader's clock has ticked."""
         self._ticks += 1
+        self._ticks_left -= 1
+
+    def takes_commands(self) -> None:
+        """The leader has appended commands, which would keep a successor from catching up."""
+        if self._ticks_left > 0 and self._target in self._members.voters:
+            wrong = f"n{self._config.id} accepts a command during its transfer to n{self._target}"
+            self._promises.fail(wrong, ENDS)
 
     def compare(self, acknowledged: Mapping[int, int], last_index: int) -> None:
         """The leader has an opportunity to send TimeoutNow."""
