@@ -269,6 +269,23 @@ def far_behind(c: MultiPaxosCluster) -> None:
     c.round_trip(5, 4)
 
 
+@with_settings(**SETTINGS, max_batch_bytes=1, max_open_slots=2)
+def new_leader_opens_too_many_slots(c: MultiPaxosCluster) -> None:
+    """A node without any vote wins. Its proposals to another such node are lost."""
+    c.tick_until(1, lambda: c.role(1) == "candidate")
+    c.round_trip(1, 2, 3)
+    for _ in range(6):
+        c.replicate(1, (1, 2, 3))
+    c.crash(1)
+    c.crash(2)
+    c.isolate(1)
+    c.tick_until(5, lambda: c.role(5) == "candidate")
+    c.round_trip(5, 3, 4)
+    c.work(5)
+    c.cut(5, 4)
+    c.recover(World(down=(1, 2), brief=True))
+
+
 def idle_leader(c: MultiPaxosCluster) -> None:
     """No client writes, and a refusal of the leader's first ballot arrives again."""
     c.lead(2, 3)
@@ -378,7 +395,7 @@ SCENARIOS = {
         batch_is_lost,
         late_lease_vote,
     ),
-    5: (far_behind,),
+    5: (far_behind, new_leader_opens_too_many_slots),
 }
 """The scenarios, by the number of nodes."""
 
@@ -405,7 +422,7 @@ RUNS = Runs(
     outage_runs=10,
     loaded_runs=1,
     has_lax_callers=True,
-    optional_checks={RESTARTS: f"{RESTARTS}, which no node showed in `_elapsed`"},
+    optional_checks={RESTARTS: f"{RESTARTS}, which no node showed in `_timer.elapsed`"},
     clock_bound="max_clock_error",
     runs_with_ids=3,
     disturbances=DISTURBANCES,
