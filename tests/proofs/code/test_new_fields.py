@@ -161,3 +161,32 @@ def test_a_type_without_a_shape_is_named_with_its_field():
     (doubt,) = doubts_with_receivers("list[int]", f"list({_RECEIVERS})")
     assert doubt.reason == "Acceptor._to changes, but its type `dict[int, list[int]]` has no shape"
     assert PAGE in doubt.advice
+
+
+# --- A cache in Raft
+
+_FILLS = """if self.hard is None:
+                self.hard = HardState(self.current_term, self.voted_for)
+            self._handed_hard_state = hard_state = self.hard"""
+
+
+@pytest.mark.long
+def test_a_cache_in_raft_gets_its_draft_without_the_slow_attempts(tmp_path):
+    copy = Repository(tmp_path / "copy")
+    for file, line, more in [
+        ("state", '"_handed_hard_state",', '"hard",'),
+        ("state", "SoftState(FOLLOWER, None)", "self.hard: HardState | None = None"),
+        ("state", "self.voted_for = term, None", "self.hard = None"),
+        ("election", "node.voted_for = m.sender", "node.hard = None"),
+    ]:
+        copy.edit(f"impl/raft/{file}.py", line, f"{line}\n        {more}")
+    builds = "self._handed_hard_state = hard_state = HardState(self.current_term, self.voted_for)"
+    copy.edit("impl/raft/core.py", builds, _FILLS)
+    script = """if True:
+        from ionian.cli.main import run
+        run(["prove", "impl", "raft", "--call", "ready, not leading", "--workers", "1"])"""
+    report = copy.python(script)
+    assert "no clause reads Raft.hard" in report
+    assert "return HardState(raft.current_term, raft.voted_for)" in report
+    assert "--full" in report
+    assert len(report.splitlines()) <= 24, report
