@@ -426,7 +426,7 @@ RUNS = Runs(
     clock_bound="max_clock_error",
     runs_with_ids=3,
     disturbances=DISTURBANCES,
-    pending_runs=5,
+    pending_runs=4,
     quick_runs=quick_runs.MULTI_PAXOS,
 )
 """How `impl/multi_paxos` is run."""

@@ -315,7 +315,7 @@ RUNS = Runs(
     runs_with_ids=4,
     disturbances=(*DISTURBANCES, compaction_under_load),
     pending_work=PendingRaftWork,
-    pending_runs=9,
+    pending_runs=8,
     quick_runs=quick_runs.RAFT,
 )
 """How `impl/raft` is run."""
