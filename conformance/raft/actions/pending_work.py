@@ -40,6 +40,7 @@ class PendingRaftWork(PendingWork[RaftCluster]):
         """Only the leader and the subject have the entry that adds the subject."""
         c = self.c
         self._establish(self.others[0], self.subject)
+        c.propose(self.leader)  # the next leader opens its term at this index
         c.change_members(self.leader, c.ids)
         c.talk([self.leader, self.subject], 4)
         c.tick(self.subject)
@@ -134,8 +135,10 @@ class PendingRaftWork(PendingWork[RaftCluster]):
             for command in entries_of(node, first, node.log.last_index).commands:
                 if members_in(command) is None:
                     c.propose(rival)
-                else:
+                elif self.subject in members_of(c.hosts[rival]).nodes:
                     c.reconfigure(rival)
+                else:  # unlike the lost change, this one leaves the subject out
+                    c.change_members(rival, tuple(sorted(self.others)))
         self._send_log(rival)
 
     def _snapshot(self) -> None:
