@@ -12,6 +12,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
+from math import prod
 from typing import NamedTuple, TypeAlias
 
 from ionian.model_check.symbolic.values.signals import Undecided
@@ -40,6 +41,12 @@ class Joined:
 Steps: TypeAlias = list[Decision | Joined]
 ALONE = Joined(())
 """The path takes a single branch, whose steps follow."""
+
+
+def paths_without_joins(steps: Steps) -> int:
+    """At most how many paths this one would be if no branches were joined."""
+    joins = [step for step in steps if isinstance(step, Joined) and step is not ALONE]
+    return prod(sum(map(paths_without_joins, each.ways)) for each in joins)
 
 
 @dataclass(slots=True)
