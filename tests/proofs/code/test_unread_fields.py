@@ -252,4 +252,4 @@ def test_a_window_that_decides_a_match_is_given_up(copy):
     copy.edit(PROGRESS, frees, f"{frees}; self.match_index += len(inflight)")
     found = copy.ionian("prove impl raft --workers 1 --call AppendReply,leading")
     assert "no clause reads Window._sent" in found.text
-    assert "--full (looks for further problems)" in found.text
+    assert "next: ionian prove impl raft --call AppendReply,leading --full" in found.text
