@@ -108,7 +108,8 @@ class _Name(click.Choice[str]):
 @click.option(
     "--full",
     is_flag=True,
-    help="Show more detail. Lists lemmas and unreached lines, and continues after an open problem.",
+    help="Show more detail. Lists lemmas, unreached lines and open problems, "
+    "and searches longer for a counterexample.",
 )
 @click.option("--stats", cls=NewerOption, is_flag=True, help="Also show detailed statistics.")
 @json_option

@@ -347,7 +347,7 @@ def _print_doubts(out: Console, proof: CodeProof, full: bool, changes: Sequence[
         option = " --membership-changes" if proof.subject.has_changes else ""
         command = f"{_command(proof)}{option} --nodes {_FEW_IDS}"
         print_next(out, f"next: {command} (a weaker claim: only {_FEW_IDS} ids)")
-    elif proof.unfinished or any(outcome.is_given_up for outcome in proof.outcomes):
-        print_next(out, f"next: {_command(proof)} --full (looks for further problems)")
+    elif any(outcome.is_given_up for outcome in proof.outcomes):
+        print_next(out, f"next: {_command(proof)} --full (searches longer)")
     else:
         _print_next_test(out, proof)

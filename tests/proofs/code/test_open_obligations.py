@@ -1,4 +1,4 @@
-"""An open obligation is announced at once, ends the proof, and is reported with its edit."""
+"""An open obligation is announced at once, and is reported with its edit."""
 
 import json
 from functools import partial
@@ -19,7 +19,7 @@ ACCEPTOR = "impl/paxos/acceptor.py"
 VOTE = "vote = self.state.max_vote\n        if"
 
 
-def test_the_command_stops_and_names_the_field_and_the_edit(tmp_path):
+def test_the_command_names_the_field_and_the_edit(tmp_path):
     copy = Repository(tmp_path / "copy")
     copy.edit(ACCEPTOR, VOTE, f"self.ignored_messages = None\n        {VOTE}")
     copy.edit("impl/paxos/learner.py", "self._votes.clear()", "self._votes = {}")
@@ -32,7 +32,8 @@ def test_the_command_stops_and_names_the_field_and_the_edit(tmp_path):
     assert "learner.py" not in found.text
     assert found.text.count("to do:") == 1
     assert found.fits_the_screen(), found.screen
-    assert json.loads((tmp_path / "result.json").read_text())["unfinished"]
+    # Another obligation might have shown a bug.
+    assert not json.loads((tmp_path / "result.json").read_text())["unfinished"]
 
 
 def test_the_progress_has_the_doubt_before_the_outcome_and_never_counts_it():

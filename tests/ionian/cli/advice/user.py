@@ -182,6 +182,11 @@ class User:
         self.patch.delenv("IONIAN_OBLIGATION_CACHE")
         self.patch.setenv("IONIAN_CACHE_DIR", str(Path.cwd() / "cache"))
 
+    def large_obligations(self):
+        """The long search of a really large one takes minutes."""
+        prover = import_module("ionian.model_check.symbolic.proving.prover")
+        self.patch.setattr(prover, "paths_without_joins", lambda _: 1_000)
+
     def proving_only(self, call):
         """The whole proof of a core takes minutes, so `prove impl` keeps the calls of one name."""
         code_proofs = import_module("ionian.conformance.code_proofs")

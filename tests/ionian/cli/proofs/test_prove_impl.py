@@ -132,11 +132,11 @@ def test_python_without_a_model_has_status_3_with_its_line(tmp_path):
     assert ended.returncode == 3, ended.stderr
     assert f"impl/paxos/acceptor.py:{line}: `print` is not modelled" in ended.stdout
     assert "to do: log it with `logging.getLogger(__name__)`" in ended.stdout
-    assert "INCONCLUSIVE  impl/paxos: 1 obligation open; stopped with " in ended.stdout
     assert ended.stdout.endswith(
-        " of 23 obligations, for 2 nodes\n"
+        "INCONCLUSIVE  impl/paxos: 1 of 23 obligations are open\n"
+        "checked: 22 of 23 obligations, for 2 nodes\n"
         "not covered: safety, which only a complete proof establishes\n"
-        "next: ionian prove impl paxos --nodes 2 --full (looks for further problems)\n"
+        "next: ionian refine impl paxos (looks for a failing run)\n"
     )
 
 
