@@ -68,6 +68,8 @@ progress.LONG = math.inf
 
 # No test may take an answer from another one, or leave a mutant's answer in the user's cache.
 os.environ["IONIAN_OBLIGATION_CACHE"] = "off"
+# A report must not depend on the developer's uncommitted changes.
+os.environ["IONIAN_NO_GIT"] = "1"
 
 settings.register_profile("reproducible", derandomize=not SEED, database=None, deadline=None)
 settings.load_profile("reproducible")
