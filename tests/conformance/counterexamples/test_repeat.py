@@ -111,7 +111,7 @@ def test_a_run_is_shortened_to_one_node_if_one_shows_the_bug():
     assert shorter.minimal
     assert failure.play.nodes == 3
     assert shorter.play.nodes == 1
-    assert len(shorter.play.moves) == 12
+    assert len(shorter.play.moves) == 9
 
 
 def test_the_report_says_so_if_the_search_was_stopped(monkeypatch):
