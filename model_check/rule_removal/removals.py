@@ -11,12 +11,14 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from ionian.model_check.checking.check import check
 from ionian.model_check.explore.common import effort
 from ionian.model_check.explore.common.contract import Progress
+from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.rule_removal.experiments import Experiment, RemovalResult, search_all
 from ionian.model_check.shared.verdicts.no_effect import unused_declarations
-from ionian.model_check.shared.verdicts.verdict import BaseResult, as_json
+from ionian.model_check.shared.verdicts.verdict import BaseResult, as_json, properties_of
 from ionian.model_check.shared.words.caveats import Caveat, naming
 from ionian.model_check.shared.words.wording import counted
 from ionian.spec.language import Protocol, Scope
@@ -57,6 +59,33 @@ class Removals(BaseResult):
             with effort.only((effort.limit(SECONDS_WITH_ALL_RULES),)):
                 result = search_all(intact, for_all_properties, workers, progress, engine)
             self.intact[experiment.scope] = result
+
+    def search_default_scopes(
+        self, workers: int, engine: str, progress: Callable[[Progress], None]
+    ) -> None:
+        """Search the scopes of a plain `check` with all rules.
+
+        A rule's scope is just large enough for that rule, so it may be too small for a new bug.
+        """
+        spec = self.protocol
+        if is_unedited(spec.ir.place.file) or spec.default_scope is None:
+            return
+        default = spec().scope
+        searched = [result.origin.scope for result in self.intact.values() if result]
+        for scope in (default, *ScopeList.of(spec).further_scopes(default)):
+            if self.violated is not None or self.is_interrupted:
+                return
+            if scope not in searched:
+                intact = spec(scope)
+                with effort.only((effort.limit(SECONDS_WITH_ALL_RULES),)):
+                    self.intact[scope] = check(
+                        intact,
+                        properties=properties_of(intact),
+                        engine=engine,
+                        workers=workers,
+                        progress=progress,
+                        rule_evidence=False,
+                    )
 
     @property
     def violated(self) -> Result | None:

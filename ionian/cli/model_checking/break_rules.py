@@ -111,6 +111,9 @@ def break_rules(
                 _print(spec, removal, stats, engine, cover)
             if removals.is_interrupted:
                 break
+        if not rules:
+            with live_progress(console(stderr=True), with_verdict=False) as progress:
+                removals.search_default_scopes(workers, engine, progress)
     violated = removals.violated
     if removals.found:
         _write_page(html_file, removals.found[0].result if violated is None else violated)

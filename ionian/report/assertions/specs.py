@@ -11,6 +11,8 @@ from dataclasses import replace
 from typing import Any
 
 from ionian.model_check.checking.check import check
+from ionian.model_check.checking.default_check import with_further_scopes
+from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.common.spec_digest import added_by_releases
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.prove.on_demand import prover
@@ -35,7 +37,22 @@ def assert_holds(
     violated, if the search did not finish, or if the search reached too little: a witness was not
     reached, an action was never possible because of the scope, or the first condition of a
     `@leads_to` was never true. `unreached` names those for which this is fine.
+
+    With only a class, the spec's further small scopes follow the default one, as for the command.
     """
+    __tracebackhide__ = True
+    result = _assert_in_one_scope(spec, scope, unreached, options)
+    if isinstance(spec, type) and scope is None and options.keys() <= {"workers"}:
+        return _assert_in_further_scopes(spec, result, options)
+    return result
+
+
+def _assert_in_one_scope(
+    spec: Protocol | type[Protocol],
+    scope: Scope | None,
+    unreached: Collection[str],
+    options: dict[str, Any],
+) -> Result:
     __tracebackhide__ = True
     protocol = searchable(spec, scope)
     result = check(protocol, **{"prover": prover, **options})
@@ -47,7 +64,7 @@ def assert_holds(
     missed = [name for name in needed if name not in unreached]
     if missed and result.rounds and options.get("rounds") is None:
         # Only a search without rounds can show that they are out of reach.
-        return assert_holds(spec, scope, unreached=unreached, **options | {"rounds": False})
+        return _assert_in_one_scope(spec, scope, unreached, options | {"rounds": False})
     if not result or missed:
         found = (
             _failure(result)
@@ -55,11 +72,37 @@ def assert_holds(
             else f"{'found no run to' if result.rounds else 'never reached'} {', '.join(missed)}. "
             f"Raise the scope, or allow it: unreached={missed}"
         )
-        text = io.StringIO()
-        with advice_in_python(protocol):
-            print_result(console(text), result)
-        raise AssertionError(f"{protocol!r}: {found}\n\n{text.getvalue()}")
+        raise _error(protocol, result, found)
     return result
+
+
+def _assert_in_further_scopes(
+    spec: type[Protocol], first: Result, options: dict[str, Any]
+) -> Result:
+    """Returns the first result, with a warning for each scope that has not finished."""
+    __tracebackhide__ = True
+
+    def search(protocol: Protocol, max_time: float | None) -> Result:
+        return check(protocol, prover=prover, max_time=max_time, rule_evidence=False, **options)
+
+    scopes = ScopeList.of(spec).further_scopes(first.origin.scope)
+    found = with_further_scopes(first, scopes, search)
+    if found.stopped == "interrupted":
+        raise KeyboardInterrupt
+    warnings = [*first.warnings]
+    for result in found.further:
+        if result.trace is not None:
+            raise _error(spec(result.origin.scope), result, _failure(result))
+        if not result:
+            warnings.append(f"{result.origin.scope} is not covered: {_failure(result)}")
+    return replace(first, warnings=warnings)
+
+
+def _error(protocol: Protocol, result: Result, headline: str) -> AssertionError:
+    text = io.StringIO()
+    with advice_in_python(protocol):
+        print_result(console(text), result)
+    return AssertionError(f"{protocol!r}: {headline}\n\n{text.getvalue()}")
 
 
 def _failure(result: Result) -> str:

@@ -71,7 +71,10 @@ class ScopeList:
                     entries.append(replace(entry, scope=completed))
                     spec._complete(fallback_of(entries[-1]) or completed)  # refuses a wrong name
                 elif scope := _first_accepted(spec, _adapted(entry.scope, owner, spec, default)):
-                    entries.append(replace(entry, scope=scope))
+                    # With the variant's sizes, two of the parent's entries may become the same.
+                    is_new = all(each.scope != scope for each in entries)
+                    if is_new or entry.shows or entry.by_default:
+                        entries.append(replace(entry, scope=scope))
                 else:
                     unfit.append(entry)
         except IonianError as error:

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from ionian import Scope, quorums
+from ionian import Scope, assert_holds, quorums
 from ionian.cli.main import run
 from ionian.model_check.checking import default_check, thorough
 from ionian.model_check.explore.common.scope_lists import ScopeList, quick_scopes, small_scope_of
@@ -156,9 +156,21 @@ def test_thorough_refutes_a_paxos_that_counts_votes_across_ballots():
 
 
 @pytest.mark.slow
-def test_a_smaller_default_scope_does_not_hide_a_bug(load_spec, capsys):
+def test_an_assertion_without_a_scope_has_the_further_scopes(load_spec, monkeypatch):
+    variant = load_spec(TWO_BALLOTS + ADOPTS_ANY_VOTE).Variant
+    assert assert_holds(variant, variant.default_scope).warnings == []
+    with pytest.raises(AssertionError, match=r"ballot=3.*violated, agreement"):
+        assert_holds(variant)
+    monkeypatch.setattr(default_check, "MAX_SECONDS", 0.0)
+    (warning,) = assert_holds(variant).warnings
+    assert "ballot=3, value=2) is not covered" in warning
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("command", ["check", "break"])
+def test_a_smaller_default_scope_does_not_hide_a_bug(command, load_spec, capsys):
     file = load_spec(TWO_BALLOTS + ADOPTS_ANY_VOTE).__file__
-    assert run(["check", f"{file}:Variant", "--workers", "1"]) == 1
+    assert run([command, f"{file}:Variant", "--workers", "1"]) == 1
     assert "3 ballots" in capsys.readouterr().out
 
 
@@ -181,6 +193,16 @@ def test_the_text_of_a_base_decides_which_scope_is_small(edit, ballots, load_spe
     copy = load_spec(Path(inspect.getfile(Paxos)).read_text(encoding="utf-8") + edit)
     text = TWO_BALLOTS.replace("ionian.spec.paxos", copy.__name__).replace("ballot=2", "ballot=9")
     assert small_scope_of(load_spec(text).Variant).sizes["ballot"] == ballots
+
+
+def test_no_inherited_scope_is_explored_twice(load_spec):
+    variant = load_spec("""
+from ionian.spec.paxos_family.multi_paxos import *
+
+class Variant(MultiPaxos, variant=True):
+    default_scope = Scope(acceptor=3, ballot=3, slot=1, value=2)
+""").Variant
+    assert [entry.scope.sizes["slot"] for entry in ScopeList.of(variant).entries] == [1, 2]
 
 
 def test_a_variant_among_the_shipped_specs_inherits_lemmas(monkeypatch):
