@@ -38,6 +38,8 @@ class Progress:
         """The last slot of its latest vote."""
         self.repeated_at = 0
         """When open runs were last repeated."""
+        self.repaired_slot = 0
+        """The last slot that was repeated because of a later vote."""
         self.awaited_slot = 0
         """A vote from this slot on shows that those copies are no longer under way."""
         self.batch: Batch | None = None
@@ -52,5 +54,5 @@ class Progress:
         return True
 
     def reset_timeout(self) -> None:
-        """No Accept is overdue. A single vote is not enough for this: a slow link stays slow."""
+        """No Accept is overdue, or a copy is lost. A vote is not enough: a slow link stays slow."""
         self._timeout = self._config.heartbeat_ticks

@@ -1,5 +1,6 @@
 """The runs on links with a capacity: the cores recover, and wasteful mutants do not."""
 
+from math import inf
 from random import Random
 
 import pytest
@@ -8,6 +9,7 @@ from ionian.conformance.campaign import IMPLEMENTATIONS
 from ionian.conformance.multi_paxos import MultiPaxosCluster
 from ionian.conformance.oracles.promises import promises_of
 from ionian.conformance.oracles.violation import ContractViolation
+from ionian.conformance.scenarios.cluster import hurried
 from ionian.conformance.scenarios.recovery.disturbances import burst_under_load
 from ionian.conformance.scenarios.recovery.links import LimitedLinks
 from tests.conformance.mutants.backlog_mutants import WASTEFUL
@@ -34,6 +36,30 @@ def test_a_message_waits_for_the_bytes_before_it():
         links.step()
         applied.append(len(c.hosts[leader].machine.commands))
     assert applied == [0, 0, 0, 1, 2, 3]
+
+
+def longest_wait(c, leader, links, rate):
+    """In ticks, if the leader gets `rate` commands of one byte in each of 60 ticks."""
+    backlog = 0
+    for proposed in range(1, 60 * rate + 1):
+        assert c.propose(leader, b"x")
+        for _ in range(links.steps // rate):
+            links.step()
+        backlog = max(backlog, proposed - len(c.hosts[leader].machine.commands))
+    return backlog / rate
+
+
+def test_multi_paxos_does_not_stall_on_a_lossy_link_while_a_node_is_down():
+    waits = []
+    for seed in range(8):
+        with hurried():
+            c = MultiPaxosCluster(3, seed)
+        leader = c.elect_among(c.ids)
+        c.crash(c.others(leader)[0])
+        links = LimitedLinks(c, Random(seed), capacity=inf, delay=1, steps=4)
+        links.loss = 0.2
+        waits.append(longest_wait(c, leader, links, rate=4))
+    assert sum(waits) / len(waits) < 15
 
 
 @pytest.mark.parametrize(("runs", "happens"), RUNS)
