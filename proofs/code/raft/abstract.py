@@ -117,6 +117,8 @@ class Progress(Abstract):
     fresh_round: Unread[int]
     withheld: Unread[int]
     reorders: Unread[bool]
+    full_length: Unread[int]
+    shuffles: Unread[bool]
     snapshot_failed: Unread[bool]
 
 

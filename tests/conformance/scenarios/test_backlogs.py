@@ -9,6 +9,7 @@ from ionian.conformance.campaign import IMPLEMENTATIONS
 from ionian.conformance.multi_paxos import MultiPaxosCluster
 from ionian.conformance.oracles.promises import promises_of
 from ionian.conformance.oracles.violation import ContractViolation
+from ionian.conformance.raft import RaftCluster
 from ionian.conformance.scenarios.cluster import hurried
 from ionian.conformance.scenarios.recovery.disturbances import burst_under_load
 from ionian.conformance.scenarios.recovery.links import LimitedLinks
@@ -47,6 +48,18 @@ def longest_wait(c, leader, links, rate):
             links.step()
         backlog = max(backlog, proposed - len(c.hosts[leader].machine.commands))
     return backlog / rate
+
+
+def test_raft_commits_promptly_on_a_fast_link_that_shuffles_small_batches():
+    waits = []
+    for seed in range(3):
+        with hurried():
+            c = RaftCluster(3, seed, max_batch_bytes=4)
+        leader = c.elect_among(c.ids)
+        links = LimitedLinks(c, Random(seed), capacity=inf, delay=1, steps=100)
+        links.jitter = 0.5
+        waits.append(longest_wait(c, leader, links, rate=10))
+    assert sum(waits) / len(waits) < 15
 
 
 def test_multi_paxos_does_not_stall_on_a_lossy_link_while_a_node_is_down():
