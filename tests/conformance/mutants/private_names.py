@@ -6,9 +6,9 @@ nothing reads, which looks like a missed one.
 
 import dis
 import re
+from contextlib import suppress
 from functools import cache
 from importlib import import_module
-from inspect import getclosurevars
 from itertools import pairwise
 from pathlib import Path
 from types import FunctionType
@@ -41,8 +41,10 @@ def _used_by(function):
             values += value
         elif _is_of_tests(value) and value not in visited:
             visited.add(value)
-            outer = getclosurevars(value)
-            values += [*outer.nonlocals.values(), *outer.globals.values()]
+            values += map(value.__globals__.get, value.__code__.co_names)
+            for cell in value.__closure__ or ():
+                with suppress(ValueError):  # the test assigns this variable only later
+                    values.append(cell.cell_contents)
             for code in (value.__code__, *nested_code(value.__code__)):
                 values += _attributes_and_constants(code)
     return {value for value in values if isinstance(value, str) and _PRIVATE.fullmatch(value)}

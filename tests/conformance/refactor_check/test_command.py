@@ -111,9 +111,8 @@ def test_the_proof_repeats_only_what_a_change_can_reach(tmp_path):
 
 @pytest.mark.slow
 def test_a_difference_is_shown_and_fails_only_with_same(repository, tmp_path):
-    repository.edit(
-        "impl/multi_paxos/node.py", "raise NotLeader(self.leader)", "raise NotLeader(None)"
-    )
+    # The timeouts have the same range, but each random number gives another one.
+    repository.edit("impl/multi_paxos/timer.py", "+ self._random(", "* 2 - 1 - self._random(")
     found = repository.ionian(MULTI_PAXOS)
     assert found.status == 0
     assert "impl/multi_paxos has no proof of its code" in found.text

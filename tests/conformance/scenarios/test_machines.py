@@ -89,6 +89,10 @@ def test_the_table_of_actions_causes_each_event_of_a_cluster(runs):
             for kind in weights_of(runs.actions, runs.cluster, start):
                 player.play(draw_action(random, kind, 3))
         events -= {move[0] for move in player.c.moves}
+    if runs.name == "multi_paxos":  # only the runs with pending work ask for an idle Ready
+        cluster = runs.cluster(3)
+        runs.pending_work(cluster, Random(0)).play()
+        events -= {"begin_idle"} & {move[0] for move in cluster.moves}
     assert events == set()
 
 

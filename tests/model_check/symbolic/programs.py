@@ -23,6 +23,7 @@ from ionian.model_check.symbolic.values.run import now, running
 from ionian.model_check.symbolic.values.signals import PathEnd, Unanswered, Undecided
 from ionian.model_check.symbolic.values.tables import members_of
 from ionian.model_check.symbolic.values.terms import all_of, not_
+from ionian.model_check.symbolic.values.writes import ConstantChanges
 
 KEYS = (1, 2, 3)
 _numbers = itertools.count()
@@ -104,6 +105,8 @@ def on_paths(function, arguments, joins=False):
                     value = hooks.callee(function)(*given)
                 except PathEnd:
                     continue
+                except ConstantChanges:
+                    value = Undecided
                 except (Undecided, Exception) as error:
                     value = type(error)
                 path.define(all_of(*pins))

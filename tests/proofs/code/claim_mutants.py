@@ -98,7 +98,7 @@ _OF_CALLS = [
      "0)\n        done"),
     ("reserved context", "read, leading", 1, "core", "if context in removal.CONTEXTS:",
      "$ return\n        if False:"),
-    ("refused call", "transfer_leadership, leading", 2, "transfer", "target, 0\n",
+    ("refused call", "transfer_leadership, leading", 2, "transfer", "elapsed = 0\n",
      "$    raise NotLeader(None)\n"),
     ("out of turn", ASKS, 1, "core", 'raise UsageError("advance:', 'return ("'),
     ("may stop only", ASKS, ANY, "removal", " and _latest_is_committed(node)", ""),

@@ -324,8 +324,8 @@ IN_CLASSES = {
     "compute it in a method or a property": (
         "raft", "transfer_leadership, leading",
         *[[("impl/raft/members.py", "    def encode(", f"{size}\n\n    def encode("),
-           ("impl/raft/transfer.py", "    node.transfer_target, ",
-            "    assert node.members.size\n    node.transfer_target, ")]
+           ("impl/raft/transfer.py", "    if target != ",
+            "    assert node.members.size\n    if target != ")]
           for size in ("    size = 1", "    @property\n    def size(self): return 1")],
     ),
 }  # fmt: skip

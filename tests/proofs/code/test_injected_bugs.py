@@ -299,7 +299,7 @@ WITH_THE_CALLER = [
     ),
     Bug(
         "a refused transfer takes place",
-        Edit("raft.transfer", "target, 0\n", "target, 0\n    raise NotLeader(None)\n"),
+        Edit("raft.transfer", "elapsed = 0\n", "elapsed = 0\n    raise NotLeader(None)\n"),
         "transfer_leadership, leading",
         "A refused call has no effect",
     ),

@@ -105,9 +105,7 @@ def test_an_empty_disk_does_not_show_that_a_node_has_sent_nothing(tmp_path):
     shutil.copytree(ROOT / "proofs", copy.folder / "proofs")
     copy.edit(PROPOSER, "state or ProposerState()", "state or ProposerState(1)")
     copy.edit(PROPOSER, "self._wait = 0", "self._wait = 0; self._is_new = state is None")
-    copy.edit(
-        "proofs/code/paxos/fields.py", '"_wait": NUMBER,', '"_wait": NUMBER, "_is_new": FLAG,'
-    )
+    copy.edit("proofs/code/paxos/fields.py", '"_refusals":', '"_is_new": FLAG, "_refusals":')
     copy.edit("proofs/code/paxos/invariant.py", "# --- Learner", NEW_PROPOSER)
     found = copy.ionian("prove impl paxos --call restart --workers 1")
     assert found.status == 1
