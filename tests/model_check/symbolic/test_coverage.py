@@ -199,7 +199,7 @@ def test_blocks_that_obligations_leave_to_each_other_are_those_of_the_plain_sear
         for add in ("sign(item)", "sign(0)", "sign(1)", "pass"):
             found = prove(add, sign, clear)
             with monkeypatch.context() as patch:
-                patch.setattr(runner, "prove", lambda *given: prover.prove(*given[:4]))
+                patch.setattr(runner, "prove", lambda *given, **_: prover.prove(*given[:4]))
                 patch.setattr(runner.Cache, "keep", lambda *_: None)
                 plain = prove(add, sign, clear, fresh=True)
             assert named_lines(found) == named_lines(plain)
