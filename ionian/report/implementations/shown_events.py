@@ -90,7 +90,8 @@ class ShownEvents:
 def _event_lines(effects: Sequence[Effect], groups: Sequence[Sequence[Effect]]) -> list[str]:
     """A line for each group of equal events."""
     positions = {id(effect): position for position, effect in enumerate(effects)}
-    lines, previous = [], -1
+    lines = []
+    previous = -1
     for same in groups:
         # A line of its own for each gap would leave little room for events.
         gap = "... " if positions[id(same[-1])] - previous > len(same) else ""
@@ -112,7 +113,8 @@ def _last_outdated(effects: Sequence[Effect]) -> Effect | None:
     Correct code ignores such a message. So if a run needs it, it is the likely cause.
     """
     node = next((effect.event.host for effect in reversed(effects) if effect.event), None)
-    found, heard = None, list[Any]()
+    found = None
+    heard = list[Any]()
     for effect in effects:
         if isinstance(effect.event, Deliver) and effect.event.host == node:
             epoch = term_or_ballot(effect.event.message)
