@@ -1,6 +1,6 @@
 """Cores of 3925216b and present ones form one cluster, although their flow control differs.
 
-The stored archive has that commit's cores, as `git archive` wrote them. Never write it again.
+The stored archive has that commit's `impl/`, as `git archive` wrote it. Never write it again.
 """
 
 import tarfile
@@ -19,8 +19,9 @@ pytestmark = pytest.mark.slow
 
 @pytest.fixture(scope="module")
 def old():
-    with tarfile.open(STORED.with_name("3925216b") / "cores.tar.xz") as archive:
-        files = {m.name: archive.extractfile(m).read() for m in archive if m.isfile()}
+    with tarfile.open(STORED.with_name("3925216b") / "impl.tar.xz") as archive:
+        members = [m for m in archive if m.isfile() and m.name.startswith("impl/")]
+        files = {m.name: archive.extractfile(m).read() for m in members}
     module = Copy(files).module
     assert not hasattr(module("ionian.impl.raft"), "NodeFailed"), "this is not the stored release"
     return module
