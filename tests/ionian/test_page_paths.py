@@ -30,7 +30,7 @@ PRINTED_ELSEWHERE = {
     "conformance/raft/refinement/variants.py": "core.example",
     "impl/runtime/replica/divergence/state_comparison.py": "ADVICE",
     "ionian/report/labs/rules.py": "page_for(failure.error, request.stage)",
-    "model_check/symbolic/proving/prover.py": "doubt.advice",
+    "model_check/symbolic/proving/retries.py": "doubt.advice",
     "model_check/symbolic/shapes/objects.py": "doubt.advice",
     "model_check/symbolic/values/signals.py": "doubt.advice",
     "model_check/symbolic/views/file.py": "doubt.advice",

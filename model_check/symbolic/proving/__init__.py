@@ -19,6 +19,7 @@ The files:
 - `obligations.py`: the classes and helpers with which a proof is written.
 - `scope.py`: what a proof covers, assumes and excludes. `interface.py`: what a caller can use.
 - `runner.py`: runs all obligations. `prover.py`: explores all paths of one obligation.
+- `retries.py`: tries an open obligation again, without joins and in small clusters.
 - `first_doubts.py`: tells the display early that an obligation is open.
 - `changing_fields.py`: repeats a proof that has taken a changing field for a constant.
 - `changed_constants.py`: notices if samples or imports change what the paths take for constants.

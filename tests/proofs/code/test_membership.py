@@ -8,7 +8,7 @@ from ionian.cli.main import run
 from ionian.conformance.code_proofs import DEFAULT_NODES, reproduction, subject_of
 from ionian.impl.raft import Raft
 from ionian.impl.raft.configurations import Configurations
-from ionian.model_check.symbolic.proving import prover
+from ionian.model_check.symbolic.proving import retries
 from ionian.proofs.code.raft.membership.obligations import SUFFIX
 from ionian.report.assertions.code_proof_result import CodeProofResult
 from tests.conformance.mutants.recovery_mutants import LAX
@@ -100,7 +100,7 @@ AS_LOOPS = {
 
 @pytest.mark.long
 def test_a_refactor_of_the_changes_is_proved_for_any_ids(monkeypatch):
-    monkeypatch.setattr(prover, "SIZES", ())
+    monkeypatch.setattr(retries, "SIZES", ())
     with edited(*[Edit("raft.membership", *pair) for pair in AS_LOOPS.items()]):
         proof = prove_calls(
             "raft", "change_members, leading", "ready, leading", nodes=DEFAULT_NODES
