@@ -65,14 +65,15 @@ def _waits_for_a_report(send_snapshot, node, p):
 
 
 def _forgets_any_snapshot(advance, node):
-    if node._writing[-1] is not None:
+    if node._writing is not None and node._writing[-1] is not None:
         node.log.snapshot = None
     advance(node)
 
 
 def _overlooks_replaced_entries(advance, node):
-    index, *_ = node._writing
+    writing = node._writing
     advance(node)
+    index, *_ = writing
     if index <= node.log.last_index:
         node.log.persisted(index, node.log.term(index) or 0)
 

@@ -11,7 +11,7 @@ def _trusts_the_whole_write_if(condition):
     """`advance` does not notice that the log has changed during the write."""
 
     def instead(advance, node):
-        if condition(node):
+        if node._writing is not None and condition(node):
             node.log.unchanged = LIMIT
         advance(node)
 
@@ -23,7 +23,7 @@ def _has_newer_snapshot(node):
 
 
 def _keeps_only_applied_entries(advance, node):
-    if node.log.unchanged < node._writing[0]:
+    if node._writing is not None and node.log.unchanged < node._writing[0]:
         node.log.unchanged = min(node.log.unchanged, node.handed_index)
     advance(node)
 
