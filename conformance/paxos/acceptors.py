@@ -9,7 +9,8 @@ It may also know less than the spec: knowledge only allows steps, and never forc
 took. An acceptor's ballots only rise, so their order is known: by ballots, and within a ballot by
 phases. A reply may leave after the acceptor has written a higher ballot. Then its step is taken
 where the acceptor could take it last: before its first step in a higher ballot. The steps after it
-are taken again, and must have the same effects.
+are taken again, and must have the same effects. Only a node's promise to itself may change, if no
+message has shown it: the checker has inferred that one in case a proposal needs it.
 
 **Why this misses no bug.** What remains is a behaviour of the spec in which each message was sent,
 and in which each acceptor is in the state that its disk holds. All that others can see of a node is
@@ -29,7 +30,7 @@ its messages, and after a crash its disk. So what the spec rules out has not hap
 from __future__ import annotations
 
 from abc import abstractmethod
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable
 from functools import partial
 from itertools import compress, islice
@@ -115,6 +116,7 @@ class PaxosChecker(RefinementChecker):
         self.mapped: MappedSteps | None = None
         """The mapping of a variant, if there is one."""
         self.false_clauses: set[str] = set()
+        self._sent_promises: dict[Acceptor, set[Ballot]] = defaultdict(set)
 
     def __call__(self, event: events.Event) -> None:
         """Check the state after an event."""
@@ -171,6 +173,9 @@ class PaxosChecker(RefinementChecker):
             stored: the acceptor's state on disk, as far as it can have changed.
         """
         run = self.run
+        for variable, m in sent:
+            if variable == "promises":
+                self._sent_promises[m.acceptor].add(m.ballot)
         missing = dict.fromkeys(
             (variable, m) for variable, m in sent if m not in run.peek(variable)
         )
@@ -356,13 +361,19 @@ class PaxosChecker(RefinementChecker):
         if start is None:
             return False
         end = [run.peek(*cell) for cell in cells]
-        known, later = run.added(start), self.undo(start)
+        known = [(name, m) for name, _, m in run.added(start) if not self._is_inferred(name, m)]
+        later = self.undo(start)
         is_same = take() and run.take_all(later) and end == [run.peek(*cell) for cell in cells]
-        if is_same and all(member in run.peek(name) for name, _, member in known):
+        if is_same and all(m in run.peek(name) for name, m in known):
             return True
         run.back(start)
         run.take_all(later)
         return False
+
+    def _is_inferred(self, variable: str, m: Any) -> bool:
+        """Whether this is a promise in a node's own ballot, which the node has not sent."""
+        is_own = variable == "promises" and self.translation.is_own(m.acceptor, m.ballot)
+        return is_own and m.ballot not in self._sent_promises[m.acceptor]
 
     # --- Violations
 

@@ -25,13 +25,14 @@ from ionian.conformance.paxos.scenarios import RUNS as PAXOS_RUNS
 from ionian.conformance.paxos.translation import Translation
 from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
 from ionian.impl.multi_paxos.leadership import Leadership
-from ionian.impl.paxos import weighted
+from ionian.impl.paxos import Accepted, weighted
 from ionian.impl.paxos.acceptor import Acceptor, AcceptorState
 from tests.conformance.mutants.paxos_changes import (
     CORRECT_MULTI_PAXOS,
     CORRECT_PAXOS,
     WRONG_MULTI_PAXOS,
     WRONG_PAXOS,
+    a_candidate_asks_at_every_tick,
     newest_reply_first,
     proposals_made_at_the_event,
 )
@@ -130,9 +131,22 @@ def changes(paxos_changes, multi_paxos_changes):
     )
 
 
+SLOW_UNDER_LOAD = {a_candidate_asks_at_every_tick: ("backlog-time", "no-resend-loop")}
+"""Acceptors ignore only a few requests of a lagging candidate. This one uses them up at once."""
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("change", SLOW_UNDER_LOAD)
+def test_a_safe_change_may_break_a_promise_under_load(change, monkeypatch):
+    change(monkeypatch)
+    failure = MULTI_PAXOS_RUNS.run(0, 3).failure or MULTI_PAXOS_RUNS.run(1, 3).failure
+    assert failure.check.name in SLOW_UNDER_LOAD[change]
+
+
 @pytest.mark.long
 @changes(CORRECT_PAXOS, CORRECT_MULTI_PAXOS)
 def test_a_correct_change_passes(runs, change, monkeypatch):
+    runs = replace(runs, waived=SLOW_UNDER_LOAD.get(change, ()))
     for seed in (0, 1):  # these have the scenarios, too
         with monkeypatch.context() as patch:
             change(patch)  # anew, so that a script's random losses do not depend on earlier runs
@@ -143,6 +157,7 @@ def test_a_correct_change_passes(runs, change, monkeypatch):
 @pytest.mark.long
 @changes(CORRECT_PAXOS, CORRECT_MULTI_PAXOS)
 def test_a_correct_change_passes_many_runs(runs, change, monkeypatch):
+    runs = replace(runs, waived=SLOW_UNDER_LOAD.get(change, ()))
     change(monkeypatch)
     for seed in range(2, 14):
         outcome = runs.run(seed, 3 + seed % 3)
@@ -161,6 +176,36 @@ def test_a_late_promise_may_report_a_vote_whose_reply_is_later_still(monkeypatch
     c.talk([5], 12)
     replies = [type(m).__name__ for m in c.sent if (m.sender, m.receiver) == (5, 2)]
     assert replies == ["Accepted", "Promise", "Accepted"]
+
+
+def with_two_proposals_for_node_3():
+    """n1 and n3 have proposed, each with one promise. The acceptor of n3 has heard nothing."""
+    c = paxos.PaxosCluster(3, phase_1_quorum=1, phase_2_quorum=3)
+    for proposer in (1, 3):
+        c.propose(proposer)
+        c.round_trip(proposer, 2)
+        c.work(proposer)
+    return c
+
+
+def test_a_late_vote_may_precede_one_in_the_own_ballot_that_had_no_promise(monkeypatch):
+    newest_reply_first(monkeypatch)
+    c = with_two_proposals_for_node_3()
+    for proposer in (1, 3):
+        c.deliver(proposer, 3, position=1)  # the Accept overtakes the Prepare
+    for _ in range(6):
+        c.work(3)
+    votes = [m for m in c.links[3, 2] if isinstance(m, Accepted)]
+    assert [m.ballot.proposer for m in votes] == [3, 1]
+
+
+def test_a_late_vote_must_not_contradict_a_sent_promise_in_the_own_ballot():
+    c = with_two_proposals_for_node_3()
+    c.receive(3, 3)
+    old = c.links[1, 3][1]
+    c.hosts[3].node.acceptor._outbox.append(Accepted(old.ballot, 3, 1, old.value))
+    with pytest.raises(RefinementViolation):
+        c.work(3)
 
 
 @pytest.mark.parametrize(
