@@ -2,6 +2,7 @@
 
 import re
 from contextlib import ExitStack
+from dataclasses import replace
 from pathlib import Path
 from random import Random
 
@@ -13,6 +14,7 @@ from ionian.conformance.oracles.liveness import Stuck, World
 from ionian.conformance.oracles.steady_load.clients import KINDS
 from ionian.conformance.oracles.steady_load.requests import Change, Command, Read, Transfer
 from ionian.conformance.raft import RaftCluster
+from ionian.conformance.raft.refinement.rules import transfers
 from ionian.conformance.scenarios.random_runs.generator import LivenessCheck
 from tests.conformance.mutants.injection import Replacement
 from tests.conformance.mutants.load_mutants import OVERLAPS, SUPPORTED_CANDIDATES, UNANSWERED
@@ -26,8 +28,8 @@ def is_loaded(focus):
     return LivenessCheck.STEADY_LOAD in focus.endings
 
 
-def failures(package, is_wanted, count):
-    runs = IMPLEMENTATIONS[package]
+def failures(package, is_wanted, count, waived=()):
+    runs = replace(IMPLEMENTATIONS[package], waived=waived)
     for seed in range(count):
         nodes = MIX[seed % len(MIX)]
         for focus in filter(is_wanted, runs.focuses(nodes)):
@@ -92,8 +94,10 @@ def test_a_correct_change_answers_every_request(name):
     cases(UNANSWERED, "only the latest round of reads counts", "a read replaces the last one"),
 )
 def test_an_unanswered_request_is_named(mutant):
+    # That rule objects to the command itself, before the transfer is overdue.
+    waived = (transfers.ENDS.name,) if "during a transfer" in mutant.name else ()
     with mutant.in_place():
-        failure = next(failures(mutant.package, is_loaded, 60))
+        failure = next(failures(mutant.package, is_loaded, 60, waived))
         assert type(failure.error) is Stuck
         assert UNANSWERED[mutant] in str(failure.error)
         with pytest.raises(Stuck):

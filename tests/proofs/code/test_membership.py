@@ -155,7 +155,7 @@ ELSEWHERE = [
     ("ready, not leading", "membership", "at(committed.last_index)", "latest"),
     ("read, leading", "reads", "node.voters.nodes ==", "node.members.voters =="),
     ("out_of_turn, not leading", "removal", "node.id in _known(node) and not", "not"),
-    ("ReadRequest, not leading", "removal", "= node.commit_index", "= node.log.last_index"),
+    ("ReadRequest, not leading", "removal", "x = node.commit_index", "x = node.log.last_index"),
     ("ReadRequest, not leading", "removal", "at(index).nodes", "at(index).voters"),
     ("AppendEntries, leading", "log", "max(entries.commands) >", "entries.commands[0] >"),
 ]

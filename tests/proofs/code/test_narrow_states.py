@@ -9,6 +9,8 @@ from tests.tiers import long_except
 pytestmark = [pytest.mark.inside, pytest.mark.slow]
 POST_INIT = "    def __post_init__(self) -> None:\n"
 HIDDEN = f"    weight = 1\n{POST_INIT}        object.__setattr__(self, 'weight', 2)\n"
+TICKS = "        self.election_elapsed += 1\n"
+FORGETS_THE_VOTE = "        if self.config.weight == 2:\n            self.voted_for = None\n"
 JITTER = "    jitter: float = field(default=0.0, metadata={'is_share': True})\n"
 
 
@@ -17,10 +19,10 @@ def with_hidden_attribute(module, cls):
 
 
 CASES = {
-    "an attribute of a Config": (
-        "raft --call config",
-        [("raft/config", POST_INIT, HIDDEN)],
-        "Config.weight is set, but not declared",
+    "an attribute of a Config": (  # the proof must see the derived value, not that of the class
+        "raft --call tick",
+        [("raft/config", POST_INIT, HIDDEN), ("raft/core", TICKS, FORGETS_THE_VOTE + TICKS)],
+        "REFUTED",
     ),
     "an attribute of a message": (
         "paxos --call Accept",
