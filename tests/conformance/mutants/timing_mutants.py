@@ -106,13 +106,15 @@ SPENT_TIMER = Replacement(
 Under steady writes, the leader's log then grows before the target's request for a vote arrives.
 So the target loses each election.
 """
-ENDLESS = (DRAWN_ONCE, ANY_SUCCESSOR, SPENT_TIMER)
+IGNORED_REFUSALS = Replacement(
+    "CheckQuorum ignores refusals", "replication.handle_append_reply", _ignores_refusals
+)
+"""A follower that needs a snapshot only refuses. So it seems to be down, and never gets one."""
+ENDLESS = (DRAWN_ONCE, ANY_SUCCESSOR, SPENT_TIMER, IGNORED_REFUSALS)
 """With these, every attempt can fail like the first, so they also break liveness."""
 
 NEEDLESS = {
-    Replacement(
-        "CheckQuorum ignores refusals", "replication.handle_append_reply", _ignores_refusals
-    ): "steps down, but has heard a quorum",
+    IGNORED_REFUSALS: "steps down, but has heard a quorum",
     Replacement(
         "a new leader keeps its candidate's timer",
         "election.become_leader",
