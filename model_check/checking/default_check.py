@@ -20,6 +20,7 @@ from ionian.model_check.explore.common import effort
 from ionian.model_check.explore.common.contract import ending_in_order
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.confirm.result import Result
+from ionian.model_check.shared.loading.conditions import nothing_found
 from ionian.model_check.shared.running.trace import Origin
 from ionian.model_check.shared.verdicts.gate import Grounds
 from ionian.model_check.shared.verdicts.verdict import EngineResult, as_json
@@ -68,7 +69,8 @@ class DefaultCheckResult(EngineResult):
 
     def so_far(self) -> str:
         """What was shown before Ctrl-C."""
-        return "no violation in the default scope; a further scope is not decided"
+        nothing = nothing_found(self.origin.protocol)
+        return f"{nothing} in the default scope; a further scope is not decided"
 
     def _of_further_scopes(self) -> Iterator[Caveat]:
         for result in self.further:

@@ -12,6 +12,7 @@ from ionian.model_check.explore.common import effort
 from ionian.model_check.explore.common.contract import ending_in_order
 from ionian.model_check.explore.common.scope_lists import EXAMPLE, NOT_SHOWN, ScopeList, fallback_of
 from ionian.model_check.explore.confirm.result import Result
+from ionian.model_check.shared.loading.conditions import nothing_found
 from ionian.model_check.shared.running.trace import Origin, spec_reference
 from ionian.model_check.shared.verdicts.gate import Grounds
 from ionian.model_check.shared.verdicts.verdict import EngineResult, as_json
@@ -76,7 +77,8 @@ class ThoroughResult(EngineResult):
     def so_far(self) -> str:
         """How many scopes have passed."""
         scopes = counted(len(self.scope_list.entries), "scope")
-        return f"no violation in {len(self.passed)} of {scopes}; the rest is not decided"
+        nothing = nothing_found(self.origin.protocol)
+        return f"{nothing} in {len(self.passed)} of {scopes}; the rest is not decided"
 
     def _of_scope_list(self) -> Iterator[Caveat]:
         scope_list = self.scope_list

@@ -7,9 +7,10 @@ import time
 
 import pytest
 
-from ionian import Scope, check, simulate
+from ionian import Scope, check, reach, simulate
 from ionian.model_check.explore.confirm.result import UNAUDITED
 from ionian.model_check.explore.search import endings
+from ionian.model_check.explore.search.decision_diagrams import search as diagrams
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.process import time_limit
 from ionian.model_check.shared.verdicts import verdict
@@ -90,6 +91,21 @@ def test_a_violation_is_not_reported_before_it_is_confirmed(monkeypatch):
     result = check(BROKEN, engine="interpreter", max_time=1)
     assert (result.verdict, result.trace) == ("inconclusive", None)
     assert "no time to confirm" in result.warnings[0]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("options", [{"engine": "interpreter"}, {"diagrams": True}])
+def test_a_stopped_search_for_a_witness_speaks_of_no_violation(options, monkeypatch):
+    def interrupted(*_):
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(verdict, "violation", for_ever)
+    monkeypatch.setattr(diagrams, "shortest_violation", interrupted)
+    limit = None if "diagrams" in options else 1
+    answer = reach(Consensus, "len(self.chosen) == 1", max_time=limit, **options)
+    assert answer.verdict == "inconclusive"
+    assert answer.checked.warnings[0].startswith("the witness seems reachable")
+    assert answer.caveats[0].fix == "no run to the witness so far"
 
 
 @pytest.mark.slow

@@ -10,6 +10,7 @@ from ionian.model_check.explore.common.contract import Outcome
 from ionian.model_check.explore.common.saved_properties import unsaved_caveats
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.common.stages import Cause
+from ionian.model_check.shared.loading.conditions import nothing_found
 from ionian.model_check.shared.running.evaluation import DEADLOCK
 from ionian.model_check.shared.running.fairness import Fairness, fair_actions
 from ionian.model_check.shared.running.history import unevaluated_updates
@@ -137,11 +138,12 @@ class Result(EngineResult, Outcome, Shown):
 
     def so_far(self) -> str:
         """What a search that was stopped has shown."""
+        nothing = nothing_found(self.origin.protocol)
         if self.stopped_in_audit and self.certify_seconds:
-            return "the search found no violation, but its certification did not finish"
+            return f"the search found {nothing}, but its certification did not finish"
         if self.stopped_in_audit:
-            return "the search found no violation, but its audit by CPython did not finish"
-        return "no violation so far" if self.distinct_states else "nothing was checked yet"
+            return f"the search found {nothing}, but its audit by CPython did not finish"
+        return f"{nothing} so far" if self.distinct_states else "nothing was checked yet"
 
     @property
     def total_seconds(self) -> float:

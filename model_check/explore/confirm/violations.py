@@ -11,6 +11,7 @@ from ionian.model_check.explore.confirm.refinement import refused_images
 from ionian.model_check.explore.interpreted.checks import RefinementMapping
 from ionian.model_check.explore.prepare.reduction.messages import MessageReduction
 from ionian.model_check.shared.explaining.explain import Explanation, name_only
+from ionian.model_check.shared.loading.conditions import unconfirmed_finding
 from ionian.model_check.shared.process.time_limit import in_time
 from ionian.model_check.shared.running.history import with_history
 from ionian.model_check.shared.running.trace import Origin, Trace, replay_path
@@ -49,7 +50,7 @@ def replayed(request: Request, entry: Entry, outcome: Outcome) -> Confirmation:
 
     found = in_time(options.max_time, replay)
     if found is None:
-        return _unconfirmed(options, name)
+        return _unconfirmed(request.protocol, options, name)
     if found.trace is not None:
         return confirmed(request, found.trace)
     if not options.ignored:
@@ -82,15 +83,16 @@ def confirmed(request: Request, trace: Trace | None) -> Confirmation:
         return Confirmation(*explain())
     brief = in_time(options.max_time, partial(explain, name_only))
     if brief is None:
-        return _unconfirmed(options, trace.violates)
+        return _unconfirmed(protocol, options, trace.violates)
     if explained := in_time(options.max_time, explain):
         return Confirmation(*explained)
     warning = "the time limit was reached before the false part of the property was found"
     return Confirmation(*brief, warnings=(warning,))
 
 
-def _unconfirmed(options: Options, name: str) -> Confirmation:
-    warning = f"`{name}` seems violated, but CPython had no time to confirm it; raise --max-time"
+def _unconfirmed(protocol: Protocol, options: Options, name: str) -> Confirmation:
+    finding = unconfirmed_finding(protocol, name)
+    warning = f"{finding}, but CPython had no time to confirm it; raise --max-time"
     return Confirmation(stopped=time_is_up(options.max_time), warnings=(warning,))
 
 

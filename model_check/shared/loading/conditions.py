@@ -159,6 +159,22 @@ def claims_of(spec: type[Protocol]) -> tuple[Claim, ...]:
     return claims
 
 
+def nothing_found(protocol: Protocol | None) -> str:
+    """What a stopped search reports. Whoever asks for a witness has stated nothing to violate."""
+    return "no run to the witness" if _seeks_a_witness(protocol) else "no violation"
+
+
+def unconfirmed_finding(protocol: Protocol, name: str) -> str:
+    """What a search reports if it has found a state, but has no confirmed run to it."""
+    is_witness = _seeks_a_witness(protocol)
+    return "the witness seems reachable" if is_witness else f"`{name}` seems violated"
+
+
+def _seeks_a_witness(protocol: Protocol | None) -> bool:
+    claims = () if protocol is None else claims_of(type(protocol))
+    return any(claim.condition.kind == "witness" for claim in claims)
+
+
 @contextmanager
 def errors_in(claims: Sequence[Claim]) -> Iterator[None]:
     """Let an error in a generated method point into the text that the user has written."""

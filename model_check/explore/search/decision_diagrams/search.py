@@ -37,6 +37,7 @@ from ionian.model_check.explore.search.decision_diagrams.task import (
 )
 from ionian.model_check.explore.search.program.engine import PROGRESS_SECONDS
 from ionian.model_check.explore.search.storing.heap import as_array
+from ionian.model_check.shared.loading.conditions import unconfirmed_finding
 from ionian.model_check.shared.running.evaluation import DEADLOCK, guarded, successors, well_typed
 from ionian.spec.language import Protocol, State
 
@@ -96,8 +97,9 @@ class DiagramSearch:
 
     def _find_run(self) -> None:
         out, name = self.outcome, self.engine.program.topics[min(self.sweep.examples)].name
+        finding = unconfirmed_finding(self.protocol, name)
         # This warning stays if a limit ends the search.
-        out.warnings.append(f"`{name}` seems violated, but no counterexample was built in time")
+        out.warnings.append(f"{finding}, but the search has stopped before it had a run")
         self.free_work += self.sweep.credit
         self.sweep = self._new_sweep(saturates=False)
         self.sweep.run()
