@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import ast
 import os
 import re
+import warnings
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -54,7 +56,9 @@ def solution_in(upload: Path, lab: str) -> Choice:
     archives = [file for file in files if _is_archive(file)]
     candidates = [file for file in files if file not in archives and _has_class(file, lab)]
     match _preferred(candidates, lab):
-        case [file]:
+        case [file] if not is_folder:
+            return Choice(file, _note_on_imports(file))
+        case [file] if not (archives and _is_skeleton(file, lab)):
             others = [other for other in (*candidates, *archives) if other != file]
             return Choice(
                 file, f"graded {names([file])}, but not {names(others)}" if others else ""
@@ -65,9 +69,17 @@ def solution_in(upload: Path, lab: str) -> Choice:
         raise IonianError(f"{names(archives[:1])} is an archive; unpack it")
     programs = [file for file in files if _is_python(file)]
     if len(programs) == 1:  # loading it gives a more exact error
-        return Choice(programs[0])
+        return Choice(programs[0], "" if is_folder else _note_on_imports(upload))
     found = "no file in this folder defines" if is_folder else "this file does not define"
     raise IonianError(f"{found} the class {owner}; ask for the student's my_{lab}.py")
+
+
+def _note_on_imports(file: Path) -> str:
+    """A file outside any subfolder can import its neighbours, which may be other students'."""
+    modules = re.findall(r"^\s*(?:from|import)\s+(\w+)", _text_of(file), re.MULTILINE)
+    neighbours = {file.with_name(f"{module}.py") for module in modules} - {file}
+    used = sorted(each.name for each in neighbours if os.path.isfile(each))
+    return f"imports {listed(used)}; check that this is the same student's work" if used else ""
 
 
 def _files_below(folder: Path) -> Iterator[Path]:
@@ -79,17 +91,32 @@ def _files_below(folder: Path) -> Iterator[Path]:
 def _has_class(file: Path, lab: str) -> bool:
     """Search the text, because a solution with a syntax error must be found too."""
     owner = FIRST_STAGES[lab].owner
-    if file.name == f"my_{lab}.py":  # it may import the class from the student's other modules
-        return bool(re.search(rf"\b{owner}\b|import\s*\*", _text_of(file)))
+    if file.name == f"my_{lab}.py":
+        # It may import the class, or misspell it. An older attempt must not be graded instead.
+        return bool(_text_of(file).strip())
     return bool(re.search(rf"^class\s+{owner}\b", _text_of(file), re.MULTILINE))
 
 
 def _preferred(candidates: list[Path], lab: str) -> list[Path]:
     """Apply each preference in turn, unless it would leave no file."""
-    skeleton = _text_of(Path(with_paths(SKELETONS[lab])))
-    edited = [file for file in candidates if _text_of(file) != skeleton] or candidates
+    code = [file for file in candidates if _is_python(file) or _parses(file)] or candidates
+    edited = [file for file in code if not _is_skeleton(file, lab)] or code
     programs = [file for file in edited if _is_python(file)] or edited
     return [file for file in programs if file.name == f"my_{lab}.py"] or programs
+
+
+def _is_skeleton(file: Path, lab: str) -> bool:
+    return _text_of(file) == _text_of(Path(with_paths(SKELETONS[lab])))
+
+
+def _parses(file: Path) -> bool:
+    """False for a README that only quotes the class."""
+    try:
+        with warnings.catch_warnings(action="ignore"):
+            ast.parse(_text_of(file))
+    except (SyntaxError, RecursionError, MemoryError):
+        return False
+    return True
 
 
 def _is_archive(file: Path) -> bool:

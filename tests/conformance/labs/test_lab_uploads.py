@@ -35,6 +35,9 @@ def uploaded(folder, files):
         ({"a/raft.py": NODE, "a/raft.py~": NODE}, "raft.py~"),
         ({"a/raft.py": NODE, "a/later.zip": b""}, "later.zip"),
         ({"a/my_raft.py": b"from node import *", "a/node.py": NODE}, "node.py"),
+        ({"a/my_raft.py": b"class Nod: pass", "a/old/first.py": NODE}, "old/first.py"),
+        ({"a/my_raft.py": SKELETON, "a/README.md": b"```\n" + NODE + b"```"}, "README.md"),
+        ({"a/solution.txt": NODE, "a/my_raft.py": SKELETON}, "my_raft.py"),
     ],
 )
 def test_the_first_file_is_the_solution(files, passed_over, tmp_path):
@@ -49,6 +52,7 @@ def test_the_first_file_is_the_solution(files, passed_over, tmp_path):
     [
         ({"a.ZIP": NODE}, "a.ZIP is an archive; unpack it"),
         ({"a/lab.tar.gz": b"", "a/run.py": b""}, "lab.tar.gz is an archive; unpack it"),
+        ({"a/lab.zip": b"", "a/my_raft.py": SKELETON}, "lab.zip is an archive; unpack it"),
         ({"a/b.py": b"", "a/c.py": b""}, "no file in this folder defines the class Node"),
         ({"a/b.py": NODE, "a/new/c.py": NODE}, "b.py and new/c.py each have the class Node"),
     ],
@@ -73,6 +77,15 @@ def test_a_document_gets_a_row_but_does_not_decide_the_status(
     assert run(["lab", "grade-all", "raft", str(tmp_path)]) == status
     reason = "b.zip is an archive" if status else "this file does not define the class Node"
     assert f"{name}, elections: {reason}" in capsys.readouterr().out
+
+
+@pytest.mark.parametrize("text", [b"from bob import Node", b"import os\nimport bob\n" + NODE])
+def test_a_file_that_imports_another_submission_gets_a_note(text, tmp_path):
+    (tmp_path / "ann.py").write_bytes(text)
+    (tmp_path / "bob.py").write_bytes(NODE)
+    ann, bob = submissions_in(tmp_path, "raft")
+    assert ann.note == "imports bob.py; check that this is the same student's work"
+    assert not bob.note
 
 
 def test_documents_alone_are_no_class(tmp_path, capsys):
