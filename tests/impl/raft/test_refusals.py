@@ -57,6 +57,34 @@ def test_a_caller_that_keeps_the_hard_state_elsewhere_still_gets_a_leader(term):
     assert node.leader == 1
 
 
+@pytest.mark.inside
+@pytest.mark.parametrize("message", [APPEND, InstallSnapshot(2, 2, 1, Snapshot(5, 2, b""), 0)])
+def test_a_storage_may_update_its_last_index_after_advance(message, monkeypatch):
+    node, storage = node_with_log([1, 1])
+    node.step(message)
+    persist(storage, node.ready())
+    with monkeypatch.context() as patch:
+        patch.setattr(MemoryStorage, "last_index", lambda _: 2)
+        node.advance()
+    assert node.log.stable_index == storage.last_index() > 2
+
+
+@pytest.mark.inside
+def test_advance_does_not_blame_the_caller_for_a_failing_read(monkeypatch):
+    def locked(*_):
+        raise OSError("database is locked")
+
+    node, storage = node_with_log([1, 1])
+    node.step(APPEND)
+    persist(storage, node.ready())
+    with monkeypatch.context() as patch:
+        patch.setattr(MemoryStorage, "term", locked)
+        with pytest.raises(OSError, match="locked"):
+            node.advance()
+    node.advance()
+    assert node.log.stable_index == 3
+
+
 def test_a_snapshot_needs_an_entry_that_a_ready_has_returned():
     node, storage = node_with_log([1, 1])
     node.step(COMMIT)
