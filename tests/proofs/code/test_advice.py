@@ -1,6 +1,7 @@
 """Each advice for a rewrite works: its example gets the advice, and the rewritten one is proved."""
 
 import ast
+import importlib
 import re
 from dataclasses import dataclass
 from pathlib import Path
@@ -356,6 +357,7 @@ NO_REWRITES = [
     # An edit of the view. `test_views.py` and `test_renames.py` make such edits.
     "write a comprehension there", "edit the view", "complete these lines in the view",
     "put the right name there", "make the code and the view agree",
+    "let the view handle each state",
 ]  # fmt: skip
 
 
@@ -385,6 +387,7 @@ def _advice_in(file):
     """The second argument of each doubt, and the rewrite of each rough model, as source."""
     nodes = list(ast.walk(ast.parse(file.read_text())))
     named = [node for node in nodes if isinstance(node, ast.Assign)]
+    named += _imported_texts(nodes)
     for node in nodes:
         match node:
             case ast.Call(
@@ -409,6 +412,17 @@ def _advice_in(file):
         for value in values or [x]:
             if isinstance(value, ast.Constant | ast.JoinedStr):
                 yield _spelled(value, named)
+
+
+def _imported_texts(nodes):
+    """An assignment for each imported string, since a piece of advice may live in another file."""
+    for node in nodes:
+        if isinstance(node, ast.ImportFrom) and (node.module or "").startswith("ionian."):
+            constants = vars(importlib.import_module(node.module))
+            for alias in node.names:
+                text = constants.get(alias.name)
+                if isinstance(text, str):
+                    yield ast.Assign([ast.Name(alias.asname or alias.name)], ast.Constant(text))
 
 
 def _spelled(value, named):
