@@ -36,7 +36,8 @@ def assert_the_sizes(code, _):
 
 
 def add_a_logger(code, _):
-    is_on = code.either("a logger's level", "True", "_LOG.isEnabledFor(logging.WARNING)")
+    """Without `bool`, the proof would try both values of the global, and not need its scan."""
+    is_on = code.either("a logger's level", "True", "bool(_LOG.isEnabledFor(logging.WARNING))")
     logger = "import logging\n_LOG = logging.getLogger(__name__)"
     _check_the_sizes_only_if(code, "_WARNS", f"{logger}\n_WARNS = {is_on}")
 

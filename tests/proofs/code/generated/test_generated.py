@@ -42,7 +42,7 @@ FOUND_BY = {
     "a restart always has a state": ("prove impl", "a reserved round", proof.notice_an_empty_disk),
     "an option outside the scope is only a note": (
         "--against",
-        "another role",
+        "one learner",
         design.add_an_unchecked_option,
     ),
     "a restart keeps the options": (
