@@ -150,7 +150,7 @@ FAULTS = {
         (
             "proofs/code/paxos/templates.py",
             "implies(is_member(ids[Learner]",
-            "all_of(is_member(ids[Learner]",
+            "implies(True, is_member(ids[Learner]",
         )
     ],
     "nothing overflows": [(f"{_ENGINE}/values/choices.py", "now.path.catches_overflow", "False")],
@@ -176,7 +176,11 @@ FAULTS = {
         ("proofs/code/paxos/pre_state.py", "frozen(unjoined(make))", "frozen(make())"),
     ],
     "a Config may refuse each modelled float": [
-        (f"{_ENGINE}/proving/scope.py", "not is_share or not SHARE.fits(default)", "False"),
+        (
+            f"{_ENGINE}/proving/scope.py",
+            "= shape_of_a_float(default,",
+            "= shape_of_a_float(0, True or",
+        ),
     ],
     "no id is negative": [
         (
