@@ -44,9 +44,11 @@ def test_one_call_of_one_refactor(tmp_path):
 
 
 @pytest.mark.long
-def test_all_calls_of_further_refactors(tmp_path):
+@pytest.mark.parametrize("seeds", [range(4), range(4, 7), range(7, 10)], ids=str)
+def test_all_calls_of_further_refactors(seeds, tmp_path):
+    """Each seed takes eight proofs, so all ten would exceed the time limit of one test."""
     roles = "acceptor", "proposer", "learner"
-    cases = map(drawn, shifted(range(10)))
+    cases = map(drawn, shifted(seeds))
     verdicts = {each for case in cases for each in _verdicts(case, tmp_path, *roles)}
     assert verdicts > {PASSED}
 
