@@ -134,6 +134,8 @@ class Scope:
     exclusions: tuple[Limit, ...]
     inner_class: str = ""
     """A base class whose methods only the package may call, by one of the assumptions."""
+    inputs: tuple[type, ...] = dataclasses.field(default=(), kw_only=True)
+    """Classes of messages that each get an obligation, although `proved` does not name them."""
 
     def subject(self, nodes: int, bodies_of: Callable[[str], Mapping[str, Body]]) -> ProofTarget:
         """The proof. `bodies_of` gives the obligations of a kind, by their names."""
@@ -240,11 +242,13 @@ class Scope:
     def _is_a_new_record(self, source: object) -> bool:
         """Whether this is a class that neither the scope nor an exported union names.
 
-        A new class in a union such as `Message` is an input, which needs an obligation.
+        A new class in a union such as `Message` is an input, which needs an obligation. One that
+        has its obligation may be exported like any other record.
         """
         exported = vars(importlib.import_module(self.package))
         known = [exported.get(_head_of(name)) for name in self.names]
-        known += [each for value in exported.values() for each in get_args(value)]
+        in_unions = [each for value in exported.values() for each in get_args(value)]
+        known += [each for each in in_unions if each not in self.inputs]
         return isinstance(source, type) and source not in known
 
     def demand_inside(self, is_inside: bool) -> None:

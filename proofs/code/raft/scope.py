@@ -7,6 +7,7 @@ here, run `python -m ionian.generate`.
 from __future__ import annotations
 
 from dataclasses import fields, replace
+from typing import get_args
 
 from ionian.impl.raft import Config, Raft, TraceLines, messages
 from ionian.model_check.symbolic.coverage.exclusions import Excluded
@@ -180,6 +181,7 @@ SCOPE = Scope(
         THE_IMPORT,
     ),
     inner_class=_STATE,
+    inputs=get_args(messages.Message),
 )
 CHANGES = Limit(
     "membership changes, and bytes that encode members",

@@ -19,6 +19,7 @@ from ionian.cli.main import run
 from ionian.generate.proof_scopes import PAGE, PAXOS, RAFT, TRUSTED_BASE, renewed
 from ionian.impl.paxos import Acceptor, AcceptorState, Nack
 from ionian.impl.raft import Config, Raft, Ready
+from ionian.impl.raft.messages import TimeoutNow
 from ionian.model_check.symbolic.proving.scope import interface_of
 from ionian.proofs.code.paxos.obligations import proof_target
 from ionian.proofs.code.raft.scope import FIXED_MEMBERS, is_covered, is_excluded
@@ -84,6 +85,17 @@ def test_a_new_record_passes_unless_it_is_a_message(is_a_message, monkeypatch):
         monkeypatch.setattr(ionian.impl.paxos, "Message", ionian.impl.paxos.Message | record)
     assert PAXOS._is_a_new_record(PAXOS.unknown_parts()["Final.ballot"]) != is_a_message
     assert not RAFT._is_a_new_record(Ready)
+
+
+@pytest.mark.slow
+def test_raft_may_export_a_message_only_if_that_has_an_obligation(monkeypatch):
+    other = dataclasses.make_dataclass("Final", ["term"])
+    monkeypatch.setattr(ionian.impl.raft, "Message", ionian.impl.raft.Message | other)
+    monkeypatch.setattr(ionian.impl.raft, "TimeoutNow", TimeoutNow, raising=False)
+    assert prove_calls("raft", "interface")
+    monkeypatch.setattr(ionian.impl.raft, "Final", other, raising=False)
+    (doubt,) = prove_calls("raft", "interface").doubts
+    assert "`Final.term` is public" in doubt.reason
 
 
 def test_an_unknown_part_leaves_the_proof_open():
