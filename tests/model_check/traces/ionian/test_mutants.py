@@ -60,8 +60,7 @@ SHOWN = {
     "a follower commits entries that AppendEntries did not cover": Shows(
         0, "handle_append_entries", "receive"
     ),
-    "compaction drops one entry too many": Shows(62, "restart", "start", long=True),
-    "a restored snapshot loses its last term": Shows(8, "restart", "start"),
+    "compaction drops one entry too many": Shows(117, "restart", "start", long=True),
     "half of the nodes count as a majority": Shows(0, "become_leader", "receive"),
     "the match indices are sorted the wrong way round": Shows(0, "advance_commit", "receive"),
     "the commit index can decrease": Shows(2, "handle_append_entries", "receive"),
@@ -105,6 +104,9 @@ NOT_SHOWN = {
     "a follower does not check prev_log_term": RARE,
     "an old snapshot replaces a newer state": RARE,
     "a snapshot replaces a longer log": RARE,
+    "a restored snapshot loses its last term": (
+        "`advance` refuses such a storage, which ends the run before a restart could show the term"
+    ),
     "a finished write counts for entries that replaced it": (
         "needs a leader whose own entries are replaced while it writes them, and that crashes then"
     ),
