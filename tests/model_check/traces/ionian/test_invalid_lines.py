@@ -207,6 +207,18 @@ def test_an_old_snapshot_does_not_take_a_longer_log_away(tmp_path: Path) -> None
     )
 
 
+def test_a_snapshot_keeps_its_last_term_over_a_restart(tmp_path: Path) -> None:
+    kept = start("a", term=1, voted_for="a", **X, commit_index=1, snapshot_index=1)
+    assert checked([HEADER, *REPLICATION, kept], tmp_path).verdict == "valid"
+    assert_refused(
+        [HEADER, *REPLICATION, kept | {"last_log_term": 0}],
+        tmp_path,
+        line=15,
+        action="restart",
+        conjunct="last_log_term == 1",
+    )
+
+
 def test_lines_out_of_order(tmp_path: Path) -> None:
     assert_refused(
         [HEADER, *ELECTION[1:4]], tmp_path, line=4, action="init", conjunct="event == start"

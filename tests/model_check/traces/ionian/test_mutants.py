@@ -105,7 +105,7 @@ NOT_SHOWN = {
     "an old snapshot replaces a newer state": RARE,
     "a snapshot replaces a longer log": RARE,
     "a restored snapshot loses its last term": (
-        "`advance` refuses such a storage, which ends the run before a restart could show the term"
+        "`advance` refuses such a storage first: a trace of it is in test_invalid_lines.py"
     ),
     "a finished write counts for entries that replaced it": (
         "needs a leader whose own entries are replaced while it writes them, and that crashes then"
