@@ -146,7 +146,8 @@ def a_difference(user):
 
 
 def repair(user, guide):
-    assert "Overwrite the values with a command" in (ROOT / guide).read_text(encoding="utf-8")
+    page = (ROOT / guide).read_text(encoding="utf-8")
+    assert "Overwrite the wrong values with a command" in page
     user.replicas[0].submit(2)
 
 
