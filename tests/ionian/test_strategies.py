@@ -16,6 +16,7 @@ from hypothesis import Phase, example, find, given, seed, settings
 from hypothesis import strategies as st
 
 from examples.file_storage import FileStorage
+from ionian.conformance.scenarios.random_runs.actions import Action
 from ionian.impl.host.host import CommandLog
 from ionian.impl.raft import HardState, MemoryStorage
 from ionian.spec.language import IonianError
@@ -259,6 +260,32 @@ def test_the_default_examples_blame_a_wrong_storage(kind, said, number):
     message = str(first_error(number, storage=opening(kind)))
     assert re.match(f"the storage {kind.__name__} of n. is wrong: .*{said}", message)
     assert len(message) < 500
+
+
+@pytest.mark.parametrize("nodes", [3, 4, 5])
+@pytest.mark.parametrize("check_quorum", [False, True])
+@pytest.mark.parametrize("pre_vote", [False, True])
+@pytest.mark.parametrize(
+    ("situation", "kind"),
+    [
+        ("entries_replace_a_longer_log", AppendKeepsTheTail),
+        ("snapshot_replaces_a_longer_log", RestoreKeepsTheTail),
+        ("vote_in_a_known_term", SkipsAVoteInAKnownTerm),
+    ],
+)
+def test_each_situation_can_cause_its_write(situation, kind, pre_vote, check_quorum, nodes):
+    action = Action(situation, node=0, peers=tuple(range(1, nodes + 1)), reach=0, hops=0)
+    options = {"pre_vote": pre_vote, "check_quorum": check_quorum}
+    # By chance, a second candidate may spoil the situation's election. So there are three runs.
+    runs = [
+        ClusterRun.of(
+            "raft", nodes=nodes, seed=number, settings=options, actions=[action], commands=[b"a"]
+        )
+        for number in range(3)
+    ]
+    assert not any(failure_of(run, storage=opening(InMemory)) for run in runs)
+    failures = [failure_of(run, storage=opening(kind)) for run in runs]
+    assert any(failure.startswith(f"the storage {kind.__name__} of") for failure in failures)
 
 
 @pytest.mark.parametrize("number", SEEDS)

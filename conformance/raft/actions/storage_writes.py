@@ -30,14 +30,20 @@ def _leave_behind(c: RaftCluster, leader: int, other: int) -> None:
 
 
 def vote_in_a_known_term(c: RaftCluster, leader: int, other: int) -> None:
-    """A node writes a term as it refuses a candidate, and later a vote for another candidate."""
+    """A node writes a term without a vote, and later a vote in that term."""
     c.replicate(leader, c.others(other))
     c.isolate(other)
     for n in c.ids:
         c.reboot(n)
     for candidate in (other, leader):
         c.campaign(candidate)
-    for candidate in (other, leader):
+    # The voters learn the term as they refuse `other` for its short log. Then they elect `leader`.
+    turns = [other, leader]
+    if c.role(leader) == "pre-candidate":
+        # A pre-vote changes no voter's term. So `leader` wins both of its rounds first, and `other`
+        # learns the term from the refusals, before the request of `leader` reaches it.
+        turns = [leader, leader, other]
+    for candidate in turns:
         c.round_trip(candidate, *c.others(leader, other))
     c.calm(3)
 
