@@ -47,20 +47,11 @@ def test_an_interrupted_proof_reports_what_it_has_discharged(tmp_path) -> None:
             "no violation within",
             "; no violation within",
         ),
+        # A fast machine answers all goals before any progress is shown. So the search for state 0
+        # has a limit on memory in place of its few seconds, which leaves time to interrupt it.
         (
-            [
-                "induct",
-                "raft",
-                "--nodes",
-                "3",
-                "--terms",
-                "4",
-                "--index",
-                "3",
-                "--max-set-size",
-                "8",
-            ],
-            "inductive",
+            ["induct", "raft", "--nodes", "3", "--terms", "4", "--max-memory", "4GB"],
+            "inductive|searching for a run",
             "election_safety",
         ),
     ],
@@ -71,7 +62,7 @@ def test_a_bounded_check_says_how_far_it_came(
 ) -> None:
     file = tmp_path / "result.json"
     status, shown = interrupted(
-        [*command, "--json", str(file)], tmp_path, lambda shown: begun in shown
+        [*command, "--json", str(file)], tmp_path, lambda shown: bool(re.search(begun, shown))
     )
     assert status == 3
     assert "INCONCLUSIVE  stopped: interrupted" in shown

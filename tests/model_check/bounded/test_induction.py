@@ -197,6 +197,18 @@ def test_the_search_for_the_first_state_has_a_limit(monkeypatch: pytest.MonkeyPa
     assert "memory limit" in found.counterexample.searched
 
 
+def test_an_interrupt_keeps_the_goals_so_far() -> None:
+    answered = []
+
+    def progress(goal: str, word: str) -> None:
+        answered.append(goal)
+        raise KeyboardInterrupt
+
+    found = induct(Paxos(Scope(acceptor=2, ballot=2, value=2)), progress=progress)
+    assert (found.verdict, found.stopped) == ("inconclusive", "interrupted")
+    assert list(found.goals) == answered == ["agreement"]
+
+
 def test_an_interrupted_search_for_the_first_state_is_said(monkeypatch: pytest.MonkeyPatch) -> None:
     search = induction._Attempt._searched
     monkeypatch.setattr(
