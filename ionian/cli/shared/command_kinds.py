@@ -78,7 +78,6 @@ class SpecCommand(GroupedCommand):
 
     def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
         """Add the scope's options for the SPEC in the arguments, then parse as usual."""
-        ctx.meta["words"] = list(args)
         reference = self._reference(ctx, args)
         of_scope = [] if reference is None else scope_options(find_protocol(reference))
         ctx.meta["spec_named"] = [] if reference is None else [reference]

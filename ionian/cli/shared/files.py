@@ -13,13 +13,14 @@ from typing import Any
 
 import click
 
-from ionian.cli.shared.overwriting import reason_to_keep
+from ionian.cli.shared.overwriting import MAY_BE_ARGUMENT, may_be_misplaced, reason_to_keep
 from ionian.cli.shared.piped_json import piped_json
 from ionian.former.json_keys import with_former_keys
 from ionian.model_check import __version__
 from ionian.model_check.shared.process.files import check_writable, is_special, write_file
 from ionian.model_check.shared.running import itf
 from ionian.model_check.shared.running.trace import Trace
+from ionian.platforms.shell import quoted
 from ionian.spec.language import IonianError, Protocol
 
 Decorator = Callable[[Callable[..., Any]], Callable[..., Any]]
@@ -65,11 +66,14 @@ def _refuse_an_input(ctx: click.Context, param: click.Parameter, path: Path) -> 
     takes_many_files = any(
         each.nargs == -1 and isinstance(each.type, click.Path) for each in ctx.command.params
     )
-    reason = reason_to_keep(path, option, may_be_argument=takes_many_files)
+    is_suspect = takes_many_files and may_be_misplaced(path, option, ctx.meta["words"])
+    reason = reason_to_keep(path, option, may_be_argument=is_suspect)
     if reason is None:
         return
     fix = f"name a new file after {option}"
-    if option == "--json":
+    if reason == MAY_BE_ARGUMENT:
+        fix += f", or write {quoted(f'{option}={path}')} to replace this one"
+    elif option == "--json":
         fix += ", or write `--json -` to print the result"
     raise IonianError(f"{option} would overwrite {path}, which {reason}; {fix}")
 

@@ -91,6 +91,11 @@ def _brief(meaning: str) -> str:
 class GroupedCommand(TwoLevelHelp):
     """A command whose help has a section for each group of options."""
 
+    def parse_args(self, ctx: click.Context, args: list[str]) -> list[str]:
+        """Keep the arguments as they were written, because click does not, and parse them."""
+        ctx.meta["words"] = list(args)
+        return super().parse_args(ctx, args)
+
     def format_options(self, ctx: click.Context, formatter: click.HelpFormatter) -> None:
         """Write the sections. A few options stay in one list."""
         records = {

@@ -1,8 +1,6 @@
 """No output option replaces a user's history, trace or spec. Earlier output is replaced."""
 
-import gzip
 import json
-import lzma
 import shutil
 from pathlib import Path
 
@@ -10,28 +8,7 @@ import pytest
 
 from ionian.cli.main import run
 from ionian.cli.shared.overwriting import reason_to_keep
-
-DATA = Path(__file__).parents[3] / "data"
-WRITE = {"client": 1, "operation": "write", "arguments": [1], "invoked": 0, "returned": 1}
-WRITE |= {"outcome": "ok"}
-HISTORY = json.dumps(WRITE) + "\n"
-INPUTS = {
-    "one-operation.json": HISTORY.encode(),
-    "array.json": json.dumps([WRITE | {"verdict": "valid", "version": 2}], indent=1).encode(),
-    "from-powershell.txt": HISTORY.encode("utf-16"),
-    "server.log": f"starting\nINFO {HISTORY}".encode(),
-    "history.gz": gzip.compress(HISTORY.encode(), mtime=0),
-    "history.xz": lzma.compress(HISTORY.encode()),
-    "jepsen": b"{:process 0, :type :invoke, :f :read, :value nil}\n",
-    "trace": b'{"format": "ionian", "version": 1, "nodes": [1]}\n',
-    "etcd": (DATA / "etcd" / "plain-2.ndjson.gz").read_bytes(),
-    "unknown-fields.jsonl": b'{"who": 1}\n',
-    "quint.itf.json": b'{"#meta": {"format": "ITF"}, "vars": [], "states": []}',
-    "MINE.PY": b"from ionian import Protocol\n",
-    "Mine.tla": b"---- MODULE Mine ----\n====\n",
-}
-BROKEN = "paxos --acceptors 1 --ballots 1 --without one-value-per-ballot --engine interpreter"
-SIMULATED = "run raft --seed 1 --duration 1 --clients 1"
+from tests.ionian.cli.shared.input_files import BROKEN, DATA, HISTORY, INPUTS, SIMULATED, WRITE
 
 
 @pytest.fixture(autouse=True)
@@ -70,6 +47,51 @@ def test_unknown_contents_are_kept_only_if_the_command_might_check_them():
     assert Path("other").read_text() == "damaged"
     assert run(["check", "consensus", "--engine", "interpreter", "--json", "other"]) == 0
     assert json.loads(Path("other").read_text())["verdict"] == "holds"
+
+
+@pytest.mark.parametrize(
+    ("arguments", "name", "contents"),
+    [
+        ("--json=out.log good.log", "out.log", "pending"),
+        ("good.log --json out", "out", "pending"),
+        ("--json out.json good.log", "out.json", "pending"),
+        ("--json out.log good.log", "out.log", '{"verdict": "pending", "errors": []}'),
+        ("--json out.jsonl good.log", "out.jsonl", "{ }\n"),
+    ],
+)
+def test_a_placeholder_is_replaced(arguments, name, contents):
+    Path("good.log").write_text(HISTORY)
+    Path(name).write_text(contents)
+    assert run(f"linearize --model register {arguments}".split()) == 0
+    assert json.loads(Path(name).read_text())[0]["verdict"] == "linearizable"
+
+
+@pytest.mark.parametrize(
+    ("arguments", "name", "contents"),
+    [
+        ("--json a.log good.log", "a.log", "damaged"),
+        ("good.log --json a.log", "a.log", "damaged"),
+        ("--json a.txt good.log", "a.txt", "damaged"),
+        ("--json a.log good.log", "a.log", '{"events": [{"who": 1}]}'),
+        ("--json=a.log good.log", "a.log", HISTORY),
+    ],
+)
+def test_what_may_be_a_history_is_no_placeholder(arguments, name, contents, capsys):
+    Path("good.log").write_text(HISTORY)
+    Path(name).write_text(contents)
+    assert run(f"linearize --model register {arguments}".split()) == 2
+    assert f"would overwrite {name}" in capsys.readouterr().err
+    assert Path(name).read_text() == contents
+
+
+def test_a_result_that_a_script_has_wrapped_is_replaced_although_it_quotes_an_operation():
+    Path("good.json").write_text(HISTORY)
+    command = ["linearize", "--model", "register", "--json", "out.json", "good.json"]
+    assert run(command) == 0
+    result = json.loads(Path("out.json").read_text())
+    Path("out.json").write_text(json.dumps({"build": 7, "results": result, "last": WRITE}))
+    assert run(command) == 0
+    assert isinstance(json.loads(Path("out.json").read_text()), list)
 
 
 @pytest.mark.slow
