@@ -12,8 +12,9 @@ from dataclasses import replace
 from typing import TypeVar
 
 from ionian.model_check.as_written.sampling import Sample, compare_with_text
+from ionian.model_check.explore.common.contract import NotCompilable
 from ionian.model_check.explore.common.effort import EFFORT_SPENT
-from ionian.model_check.explore.common.saved_lists import recomputation_of
+from ionian.model_check.explore.common.saved_lists import recomputation_of, recomputation_past_ties
 from ionian.model_check.explore.common.saved_properties import (
     corrected_properties,
     skipped_properties,
@@ -27,7 +28,7 @@ from ionian.model_check.shared.process.time_limit import one_clock
 from ionian.model_check.shared.running.evaluation import DEADLOCK, may_end
 from ionian.model_check.shared.running.trace import Origin
 from ionian.model_check.shared.verdicts.precedence import preferred_to
-from ionian.spec.language import IonianError, Protocol
+from ionian.spec.language import IonianError, Protocol, SpecError
 
 R = TypeVar("R", bound=Result)
 
@@ -36,11 +37,23 @@ def run_schedule(
     request: Request, search: Callable[[Request], R], *then: Callable[[Request, R], R]
 ) -> R:
     """The result of a search, which each further part completes. They share one clock."""
-    if recomputation := recomputation_of(request.protocol, request.options.save):
-        announce(recomputation.warning)
-        options = replace(request.options, save=recomputation.save)
-        result = run_schedule(replace(request, options=options), search, *then)
-        return replace(result, warnings=[recomputation.warning, *result.warnings])
+    recomputation = recomputation_of(request.protocol, request.options.save)
+    if recomputation is None:
+        try:
+            return _run_parts(request, search, *then)
+        except (NotCompilable, SpecError):
+            recomputation = recomputation_past_ties(request.protocol, request.options.save)
+            if recomputation is None:
+                raise
+    announce(recomputation.warning)
+    options = replace(request.options, save=recomputation.save)
+    result = _run_parts(replace(request, options=options), search, *then)
+    return replace(result, warnings=[recomputation.warning, *result.warnings])
+
+
+def _run_parts(
+    request: Request, search: Callable[[Request], R], *then: Callable[[Request, R], R]
+) -> R:
     began = time.perf_counter()
     whole = request.protocol
     skipped = skipped_properties(whole, request.options)

@@ -31,10 +31,18 @@ def test_an_edited_condition_is_still_refused(load_spec, tmp_path):
         check(spec, save=stored("search-unique", tmp_path))
 
 
-def test_a_tie_that_ended_the_old_search_ends_no_new_one(load_spec, tmp_path):
+def test_a_search_resumes_past_a_tie(load_spec, tmp_path):
     spec = load_spec(LOOKUPS).Ambiguous
-    with pytest.raises(IonianError, match="undefined"):
-        check(spec, save=stored("search-ambiguous", tmp_path))
-    assert check(spec, engine="interpreter").distinct_states == 48
+    plain = check(spec, engine="interpreter")
+    assert plain.distinct_states == 48
+    save = stored("search-ambiguous", tmp_path)
+    for _ in range(2):
+        resumed = check(spec, save=save)
+        assert (resumed.verdict, resumed.levels) == ("holds", plain.levels)
+        assert "the states are recomputed" in resumed.warnings[0]
+
+
+def test_a_tie_ends_no_new_search(load_spec, tmp_path):
+    spec = load_spec(LOOKUPS).Ambiguous
     check(spec, save=Save(tmp_path / "new"), max_depth=1)
     assert check(spec, save=Save(tmp_path / "new", resume=True)).distinct_states == 48

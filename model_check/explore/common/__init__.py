@@ -15,6 +15,6 @@
 - `saved_digest.py`: lets that search recognize its spec, whichever release has saved it.
 - `saved_properties.py`: lets that search resume after the spec has gained properties.
 - `former_specs.py`, `former_witnesses.py`: let it resume with the IR that an earlier release had.
-- `saved_lists.py`: recomputes a saved search whose release has misread a comparison of lists.
+- `saved_lists.py`: recomputes a saved search whose release has ignored the order of a list.
 - `ir_copies.py`: copies parts of the IR, with values in place of names.
 """

@@ -1,8 +1,11 @@
-"""Resumes a search of 0.10.0 or earlier whose spec compares lists in opposite orders.
+"""Resumes a search of 0.10.0 or earlier that ignored the order of a list.
 
-Those releases compared only the members, which is wrong if there are several. Whether that has
-happened shows only if each saved state is expanded again. So the states are computed once more,
-into a folder within the old one. The old files stay as they are.
+In two cases, the states are computed once more, into a folder within the old one:
+
+- The spec compares lists in opposite orders. Those releases compared only the members, which is
+  wrong if there are several. Whether that has happened shows only if each saved state is expanded.
+- The spec takes `next`, `min` or `max` of a list, whose entries tied in 0.10.0. The search
+  continues with those ties (`former_specs.py`), until it meets entries that tie but differ.
 """
 
 from __future__ import annotations
@@ -11,7 +14,12 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
 from ionian.model_check.explore.common.contract import Save
-from ionian.model_check.explore.common.saved_options import ORDERED_LISTS, asked_of
+from ionian.model_check.explore.common.former_specs import former_spec
+from ionian.model_check.explore.common.saved_options import (
+    ORDERED_LISTS,
+    asked_of,
+    has_ties_in_lists,
+)
 from ionian.spec.language import Protocol, ir
 from ionian.spec.language.errors import shown_place
 from ionian.spec.language.parsing.orders import OppositeLists
@@ -26,23 +34,47 @@ class Recomputation:
 
 
 def recomputation_of(protocol: Protocol, save: Save | None) -> Recomputation | None:
-    """None unless the folder has an old search of such a spec, in the protocol's scope."""
-    if save is None or not save.resume:
-        return None
-    asked = asked_of(save)
-    is_same = asked.get("spec") == protocol.ir.name and asked.get("scope") == protocol.scope.sizes
-    if ORDERED_LISTS in asked or not is_same:
+    """None if the search can continue from the saved states, or if there is none to resume."""
+    if save is None or not _is_old_search_of(protocol, save):
         return None
     place = next(_comparisons(protocol.ir), None)
     if place is None:
-        return None
-    inner = Save(save.folder / "recomputed")
-    warning = (
+        return recomputation_past_ties(protocol, save) if _inner(save).resume else None
+    cause = (
         f"{shown_place(place.file, place.line)}: the release that saved {save.folder} ignored the "
-        "order of these lists, so its states may be wrong; they are recomputed, and the search "
-        f"continues in {inner.folder}"
+        "order of these lists, so its states may be wrong; they are recomputed"
     )
-    return Recomputation(replace(inner, resume=inner.about.exists()), warning)
+    return _recomputation(save, cause)
+
+
+def recomputation_past_ties(protocol: Protocol, save: Save | None) -> Recomputation | None:
+    """For a resumed search that has failed. None if ties cannot be the cause."""
+    if save is None or not _is_old_search_of(protocol, save) or not has_ties_in_lists(save):
+        return None
+    spec = type(protocol)
+    if former_spec(spec, with_ties=True).ir == former_spec(spec).ir:
+        return None
+    cause = (
+        f"the release that saved {save.folder} ignored the order of a list in `next`, `min` and "
+        "`max`, and its search cannot continue; the states are recomputed"
+    )
+    return _recomputation(save, cause)
+
+
+def _is_old_search_of(protocol: Protocol, save: Save) -> bool:
+    asked = asked_of(save) if save.resume else {}
+    is_same = asked.get("spec") == protocol.ir.name and asked.get("scope") == protocol.scope.sizes
+    return is_same and ORDERED_LISTS not in asked
+
+
+def _inner(save: Save) -> Save:
+    inner = Save(save.folder / "recomputed")
+    return replace(inner, resume=inner.about.exists())
+
+
+def _recomputation(save: Save, cause: str) -> Recomputation:
+    inner = _inner(save)
+    return Recomputation(inner, f"{cause}, and the search continues in {inner.folder}")
 
 
 def _comparisons(spec: ir.ProtocolIR) -> Iterator[ir.Place]:
