@@ -43,6 +43,7 @@ from ionian.spec.language.execution.action_arguments import initial_choices, val
 from ionian.spec.language.execution.set_order import AscendingSet, ascending, order_matters
 from ionian.spec.language.execution.states import OverflowedState, State, Step, within_scope
 from ionian.spec.language.introspection.cross_check import compare, compare_instance
+from ionian.spec.language.introspection.deep_syntax import refusing_deep_syntax
 from ionian.spec.language.introspection.lazy_parsing import is_unread, read_on_request
 from ionian.spec.language.introspection.marks import generated
 from ionian.spec.language.introspection.parse_record import (
@@ -462,6 +463,7 @@ def joined_class(
     return made
 
 
+@refusing_deep_syntax()
 def _read(cls: type[Protocol]) -> None:
     """Parse a class, and give it its IR."""
     reading = read_protocol(cls, Protocol)

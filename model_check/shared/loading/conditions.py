@@ -237,7 +237,10 @@ def _of_expression(condition: Condition, name: str) -> Claim:
     text = condition.text.strip()
     tree = _parsed(condition.kind, text)
     # A comment would swallow the rest of the method's line.
-    text = ast.unparse(tree) if "#" in text or "\\" in text else " ".join(text.split())
+    try:
+        text = ast.unparse(tree) if "#" in text or "\\" in text else " ".join(text.split())
+    except RecursionError:
+        raise _error(condition.kind, text, 1, "it is nested too deeply; shorten it") from None
     uses = [n for n in ast.walk(tree) if isinstance(n, ast.Name) and n.id == "after"]
     on_step = bool(uses) and all(isinstance(use.ctx, ast.Load) for use in uses)
     return Claim(Condition(condition.kind, text), name, on_step, text)

@@ -7,9 +7,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 from ionian.spec.language import Protocol, SpecError, ir
-
-_SURELY_FITS = 60
-"""A stack overflow on a spec that is no deeper than this is a bug in Ionian."""
+from ionian.spec.language.introspection.deep_syntax import SURELY_FITS
 
 
 @contextmanager
@@ -36,7 +34,7 @@ def nesting_behind(overflow: RecursionError) -> SpecError | None:
 def _blame(protocol: ir.ProtocolIR, other_fix: str) -> SpecError | None:
     parts: list[ir.Action | ir.Property] = [protocol.init, *protocol.actions, *protocol.properties]
     deepest = max(parts, key=_depth)
-    if _depth(deepest) <= _SURELY_FITS:
+    if _depth(deepest) <= SURELY_FITS:
         return None
     return deepest.place.error(
         f"`{deepest.name}` and its helpers are nested {_depth(deepest)} deep, "

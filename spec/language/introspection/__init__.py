@@ -19,4 +19,5 @@ that each was compiled from.
 - `value_classes.py`: the cross-check for sorts, enumerations and records.
 - `record_classes.py`: the options and special methods that a record may have.
 - `bytecode.py`: compares running code with its text.
+- `deep_syntax.py`: refuses a function that is nested too deeply to be read.
 """

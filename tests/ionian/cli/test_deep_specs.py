@@ -29,3 +29,11 @@ def test_the_error_names_the_deepest_part(command, tmp_path, capsys):
     assert run([command, str(tmp_path / "deep.py")]) == 2
     error = " ".join(capsys.readouterr().err.split())
     assert "deep.py:15:5: `either` and its helpers are nested 404 deep" in error
+
+
+def test_a_function_that_is_too_deep_to_read_is_named(tmp_path, capsys):
+    text = SPEC.replace("not " * 400, "not " * 850)
+    (tmp_path / "deeper.py").write_text(text, encoding="utf-8")
+    assert run(["check", str(tmp_path / "deeper.py")]) == 2
+    error = " ".join(capsys.readouterr().err.split())
+    assert "deeper.py:15:5: `either` is nested" in error

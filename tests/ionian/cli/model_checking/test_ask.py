@@ -273,6 +273,8 @@ def test_a_spawned_worker_builds_the_same_claim(ask):
         ("self.owner == node12", "node12", "write any(... for node in Node)"),
         ("self.owner == s1", "s1", "use a parameter"),
         pytest.param("(" * 200 + "True" + ")" * 200, "(", "nested", id="deep"),
+        pytest.param("not " * 850 + "True", "not", "nested", id="long"),
+        pytest.param("1 + " * 850 + "1 > 0 # sum", "1 +", "nested", id="long with a comment"),
         ("(yield)", "yield", "write one expression"),
         ("open('made', 'w')", "open", "open"),
     ],
