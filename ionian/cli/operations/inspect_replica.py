@@ -209,11 +209,15 @@ def _of_node(status: Status) -> Iterator[str]:
     if status.not_compared:
         yield f"state: not compared at the last attempt, since {status.not_compared}"
     yield f"problem: {_problem(status) or 'none'}"
+    if status.may_stop:
+        yield "removed; this node may stop"
 
 
 def _problem(status: Status) -> str:
     if status.error or status.difference:
         return status.error or str(status.difference)
+    if status.leader is None and status.may_stop:
+        return "the node is no longer a member"
     if status.leader is None:
         return "the node does not know of a leader"
     return "some members are unreachable" if status.unreachable else ""

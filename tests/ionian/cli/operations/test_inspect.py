@@ -84,6 +84,19 @@ async def test_a_running_node(cluster, capsys, with_tls):
 
 
 @with_cluster
+async def test_a_removed_node_says_that_it_may_stop(cluster, capsys):
+    await cluster.start(1, 2, 3)
+    await cluster[1].submit("first")
+    _, report = await inspect(capsys, cluster.addresses[3])
+    assert "may stop" not in report
+    await cluster[1].remove_member(3)
+    await until(lambda: cluster[3].status().may_stop)
+    _, report = await inspect(capsys, cluster.addresses[3])
+    assert report.rstrip().endswith("removed; this node may stop")
+    assert "does not know of a leader" not in report
+
+
+@with_cluster
 async def test_bad_input(cluster, capsys):
     for words, message in [
         ([cluster.root], "has no file raft-log"),
