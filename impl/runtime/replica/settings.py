@@ -79,7 +79,7 @@ class Settings:
     join: bool = False
     """With an empty folder: join the cluster that runs at `members`, and do not found one."""
     from_backup: AnyPath | None = None
-    """With an empty folder: found a cluster with the state in this file."""
+    """With an empty folder: found a cluster with the state in this file. A restart ignores it."""
     listen: str | None = None
     """Where to listen, if not at the node's address in `members`."""
     tls: TLS | None = None

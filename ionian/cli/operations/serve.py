@@ -110,7 +110,12 @@ def _overridden(context: click.Context) -> Iterator[str]:
     "Hours, a time like 30m, or revisions (default: 0, keep all).",
     metavar="AMOUNT",
 )
-@click.option("--restore", type=_FILE, help="Create a cluster from `etcdctl snapshot save`.")
+@click.option(
+    "--restore",
+    type=click.Path(readable=False, path_type=Path),  # a restart does not need the file
+    metavar="FILE",
+    help="Create a cluster from `etcdctl snapshot save`.",
+)
 @click.option(
     "--trace",
     "--record",

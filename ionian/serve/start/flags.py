@@ -96,12 +96,22 @@ class Config:
         return tuple(replace(u, host=host) if u.host in ANY_HOST else u for u in self.http_urls)
 
 
+def _check_restore(flags: Flags) -> None:
+    """Only a first start needs the file of `--restore`."""
+    if flags.restore is None or os.path.exists(flags.restore):
+        return
+    if not os.path.exists(_data_dir(flags) / IDENTITY_FILE):
+        fix = "name a file that `etcdctl snapshot save` has written"
+        raise StartError(f"--restore {flags.restore}: the file does not exist; {fix}")
+
+
 def configure(flags: Flags) -> Config:
     """The configuration of one member. Raises StartError."""
     if not flags.name or set(flags.name) & set(",="):
         raise StartError(f"--name must be a string without ',' or '='; got {flags.name!r}")
     if flags.restore and flags.initial_cluster_state == "existing":
         raise StartError("--restore founds a new cluster; a member that joins must leave it out")
+    _check_restore(flags)
     tls = _client_tls(flags)
     clients = _listening(flags, "listen_client_urls", tls) or (CLIENT_URL,)
     http = _listening(flags, "listen_client_http_urls", tls)

@@ -38,7 +38,7 @@ def configure_all(flags: Flags, count: int) -> list[Config]:
     for name in (field.name for field in fields(Flags) if field.name not in _SHARED_FLAGS):
         if getattr(flags, name) != getattr(Flags, name):
             raise StartError(f"--local sets {flag(name)} itself; leave one of the two out")
-    first, *others = configure(flags).client_urls
+    first, *others = configure(replace(flags, restore=None)).client_urls
     if others or first.port + _PORT_STEP * count > 65536:
         raise StartError(f"--local needs one URL in --listen-client-urls, like {CLIENT_URL}")
 

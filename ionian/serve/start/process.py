@@ -27,6 +27,7 @@ _WORDS = {
     "new cluster from a backup": "new cluster with --restore",
     "from_backup, not join": "--restore, not --initial-cluster-state existing",
     "from_backup": "--restore",
+    "name a new folder": "name a new --data-dir",
 }
 
 

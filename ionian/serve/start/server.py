@@ -40,7 +40,8 @@ async def serve(config: Config, on_ready: Callable[[Member], object]) -> None:
     stored = identity.stored(config)
     who = stored or await identity.first(config)
     if config.restore and who.joins:
-        raise StartError(f"{config.data_dir} has other data; --restore needs an empty folder")
+        fix = "To keep it, start without --restore. To restore the backup, name a new --data-dir"
+        raise StartError(f"{config.data_dir} already has a member's data. {fix}")
     server = _Server(config, who)
     async with AsyncExitStack() as opened:
         server.bind(opened)
@@ -56,6 +57,29 @@ async def serve(config: Config, on_ready: Callable[[Member], object]) -> None:
         if stored is not None:
             identity.store(who, config.data_dir)  # a lone member may have got a port
         await server.run(on_ready)
+
+
+class _LazyBackup:
+    """The path of the backup within a saved snapshot, which is unpacked on its first use.
+
+    A replica asks for the path only if its folder is new, and does so in a thread. So a restart
+    does not depend on the file of `--restore`, which the next snapshot may have replaced.
+    """
+
+    def __init__(self, saved: Path, unpacked: Path) -> None:
+        self._saved = saved
+        self._unpacked = unpacked
+        self._is_unpacked = False
+
+    def __fspath__(self) -> str:
+        if not self._is_unpacked:
+            try:
+                self._unpacked.parent.mkdir(exist_ok=True)
+                backups.unpack(self._saved, self._unpacked)
+            except (ValueError, OSError) as error:
+                raise StartError(f"cannot restore {self._saved}: {error}") from None
+            self._is_unpacked = True
+        return str(self._unpacked)
 
 
 class _Server:
@@ -82,7 +106,7 @@ class _Server:
             members=who.members or None,
             cluster=who.cluster,
             join=who.joins,
-            from_backup=self._unpacked if config.restore else None,
+            from_backup=_LazyBackup(config.restore, self._unpacked) if config.restore else None,
             listen=config.peers.listen,
             tls=config.peers.tls,
             insecure=config.peers.insecure,
@@ -128,22 +152,13 @@ class _Server:
         ]
 
     async def open(self, opened: AsyncExitStack) -> None:
-        """Start the replica, from the file of `--restore` if there is one."""
+        """Start the replica, from the file of `--restore` if its folder is new."""
         try:
-            if self._config.restore is not None:
-                await asyncio.to_thread(self._unpack, self._config.restore)
             await opened.enter_async_context(self.replica)
         finally:
             with suppress(OSError):
                 self._unpacked.unlink()
         await self._backups.tidy()
-
-    def _unpack(self, saved: Path) -> None:
-        try:
-            self._unpacked.parent.mkdir(exist_ok=True)
-            backups.unpack(saved, self._unpacked)
-        except (ValueError, OSError) as error:
-            raise StartError(f"cannot restore {saved}: {error}") from None
 
     async def run(self, on_ready: Callable[[Member], object]) -> None:
         """Serve. At the end, streams are closed, and other calls get a moment to finish."""

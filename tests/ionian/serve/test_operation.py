@@ -125,7 +125,7 @@ def test_a_restored_cluster_has_all_and_ends_its_leases(tmp_path):
             client.LeaseGrant(ID=8, TTL=2)
             file.write_bytes(saved(client))
         node.kill()
-        assert "--restore needs an empty folder" in failure(cluster, node, restore)
+        assert "To keep it, start without --restore" in failure(cluster, node, restore)
         wrong = ("--data-dir=empty", f"--restore={node.log}")
         assert "cannot restore" in failure(cluster, node, *wrong)
     with Cluster(IONIAN, tmp_path / "new", 3, restore) as cluster:
@@ -137,11 +137,15 @@ def test_a_restored_cluster_has_all_and_ends_its_leases(tmp_path):
             assert len(client.MemberList().members) == 3
             until(lambda: client.LeaseTimeToLive(ID=8).TTL == -1)
             client.LeaseRevoke(ID=7)
-        node.kill()
-        cluster.start(node)  # the flag is still there, and must not undo anything
-        until(node.is_healthy)
-        with Client(node.client) as client:
-            assert not client.Range(**EVERYTHING).kvs
+            file.write_bytes(saved(client))
+            client.Put(key=b"later", value=b"than each backup")
+        for _ in ("replaced", "deleted"):
+            node.kill()
+            cluster.start(node)  # the flag is still there, and must not undo anything
+            until(node.is_healthy)
+            with Client(node.client) as client:
+                assert [pair.key for pair in client.Range(**EVERYTHING).kvs] == [b"later"]
+            file.unlink(missing_ok=True)
 
 
 @pytest.mark.parametrize(

@@ -18,10 +18,10 @@ from ionian.impl.runtime.errors import REPLACE_IT, DamagedFile, NotApplied, Wron
 from ionian.impl.runtime.network.frames import Handshake
 from ionian.impl.runtime.replica.divergence.marker_file import read_verdict
 from ionian.impl.runtime.replica.divergence.quarantine import read_quarantine
-from ionian.impl.runtime.replica.settings import Settings
+from ionian.impl.runtime.replica.settings import AnyPath, Settings
 from ionian.impl.runtime.roster import LEVEL, Roster
 from ionian.impl.runtime.system.current import system
-from ionian.impl.runtime.tasks import in_thread
+from ionian.impl.runtime.tasks import in_thread, logger
 
 
 async def open_log(settings: Settings, version: int, shapes: bytes, opened: ExitStack) -> Log:
@@ -30,19 +30,39 @@ async def open_log(settings: Settings, version: int, shapes: bytes, opened: Exit
     `opened` gets what must be closed.
     """
     log = await in_thread(lambda: read_folder(Path(settings.folder), opened))
-    origin = await in_thread(lambda: _origin(settings))
     roster = log.roster
-    if roster is not None and (len(roster.folders) > 1 or log.storage.hard_state().current_term):
-        _check_owner(settings, log, roster, origin)
+    backup = settings.from_backup
+    if roster is not None and _has_data(log):
+        _check_owner(settings, log, roster)
+        if backup is not None:
+            _warn_of_ignored_backup(settings)
+        backup = None  # the file may be gone, or the next backup may have replaced it
     else:  # it has promised nothing, so wrong arguments of a first start can still be corrected
+        origin = await in_thread(lambda: _origin(backup))
         roster = _first_roster(settings, roster, origin)
         if settings.join:
             roster = await _join(settings, roster)
     roster = roster.with_life(system().microseconds(), shapes)
     roster = roster.started_with(dict(settings.dialing.addresses))
     renewed = replace(roster, version=version, level=LEVEL, lease=settings.lease)
-    await in_thread(lambda: _begin_incarnation(settings, log, renewed))
+    await in_thread(lambda: _begin_incarnation(backup, log, renewed))
     return log
+
+
+def _has_data(log: Log) -> bool:
+    """Whether the node has met a peer, voted or stored an entry."""
+    has_met_a_peer = log.roster is not None and len(log.roster.folders) > 1
+    return has_met_a_peer or log.storage.hard_state().current_term > 0
+
+
+def _warn_of_ignored_backup(settings: Settings) -> None:
+    """This is for someone who has meant to restore a newer backup into the same folder."""
+    logger.warning(
+        "node %d: %s was restored earlier and keeps its data, so from_backup is ignored; "
+        "to restore again, name a new folder",
+        settings.id,
+        settings.folder,
+    )
 
 
 def read_folder(path: Path, opened: ExitStack) -> Log:
@@ -76,26 +96,29 @@ def _snapshot_name(log: Log) -> str:
     return "" if snapshot is None else snapshot.state.decode()
 
 
-def _origin(settings: Settings) -> str:
-    if settings.from_backup is None:
+def _origin(backup: AnyPath | None) -> str:
+    if backup is None:
         return ""
     digest = hashlib.sha256()
-    for part in snapshots.parts_of(Path(settings.from_backup), snapshots.BACKUP):
+    for part in snapshots.parts_of(Path(backup), snapshots.BACKUP):
         digest.update(part)
     return digest.hexdigest()
 
 
-def _check_owner(settings: Settings, log: Log, roster: Roster, origin: str) -> None:
+def _check_owner(settings: Settings, log: Log, roster: Roster) -> None:
     configurations = Configurations(roster.founders)
     configurations.load(log.storage, log.storage.snapshot())
     members = configurations.latest
     unknown = settings.dialing.addresses.keys() - {roster.node, *roster.addresses}
     if roster.node != settings.id:
-        problem = f"belongs to node {roster.node}, not to node {settings.id}"
+        fix = "to keep its data, pass that id"
+        problem = f"belongs to node {roster.node}, not to node {settings.id}; {fix}"
     elif roster.cluster != settings.cluster:
-        problem = f"belongs to the cluster {roster.cluster!r}, not to {settings.cluster!r}"
-    elif origin and origin != roster.origin:
-        problem = "has other data; from_backup needs an empty folder"
+        fix = "to keep its data, pass that name"
+        problem = f"belongs to the cluster {roster.cluster!r}, not to {settings.cluster!r}; {fix}"
+    elif settings.from_backup is not None and not roster.origin:
+        fix = "To keep it, start without from_backup. To restore the backup, name a new folder"
+        problem = f"already has a member's data. {fix}"
     elif settings.members is None and members.nodes != (roster.node,):
         problem = f"belongs to a cluster of the nodes {members.nodes}; pass members"
     elif unknown and members.voters == (roster.node,):  # it would lead before a peer could object
@@ -150,7 +173,7 @@ async def _ask(settings: Settings, own: Roster, peer: int) -> Roster:
     return theirs
 
 
-def _begin_incarnation(settings: Settings, log: Log, roster: Roster) -> None:
+def _begin_incarnation(backup: AnyPath | None, log: Log, roster: Roster) -> None:
     log.repair()
     needed = _snapshot_name(log)
     for name in log.folder.names():
@@ -158,10 +181,10 @@ def _begin_incarnation(settings: Settings, log: Log, roster: Roster) -> None:
             log.folder.remove(name)
     log.write(roster)
     log.sync()
-    if settings.from_backup is not None and log.storage.hard_state().current_term == 0:
+    if backup is not None and log.storage.hard_state().current_term == 0:
         name = snapshots.new_name(1)
         with closing(snapshots.SnapshotWriter(log.folder, name)) as writer:
-            writer.add(snapshots.parts_of(Path(settings.from_backup), snapshots.BACKUP))
+            writer.add(snapshots.parts_of(Path(backup), snapshots.BACKUP))
             writer.finish()
         log.write(HardState(1))
         log.write(Snapshot(1, 1, name.encode()))

@@ -12,7 +12,6 @@ from contextlib import ExitStack, closing, suppress
 from itertools import count, product
 from pathlib import Path
 from random import Random
-from types import SimpleNamespace
 from typing import NamedTuple
 
 from ionian.impl.raft import Entries, HardState, Snapshot
@@ -25,7 +24,6 @@ from ionian.impl.runtime.system.current import PRESENT, System
 from tests.impl.runtime.crashes.file_system import Image, ModelFiles
 
 ROSTER = Roster("", (1,), "", 1, 1, {1: "folder"}, {})
-SETTINGS = SimpleNamespace(from_backup=None)
 
 
 class State(NamedTuple):
@@ -156,7 +154,7 @@ class Process(System):
         assert state in self._allowed, f"{self._story}: lost {set(self._allowed)}, found {state}"
         if operations is None:
             return
-        startup._begin_incarnation(SETTINGS, log, ROSTER)
+        startup._begin_incarnation(None, log, ROSTER)
         self._promise(log, state)
         for number, operation in enumerate(operations, 1):
             if number == len(operations):

@@ -2,7 +2,6 @@
 
 from contextlib import ExitStack, suppress
 from pathlib import Path
-from types import SimpleNamespace
 
 import pytest
 from msgspec.structs import replace
@@ -35,8 +34,7 @@ class Starting(Process):
             opened.callback(PRESENT.reset, reset)
             folder = startup.read_folder(Path("/data"), opened)
             if life is not None:
-                settings = SimpleNamespace(from_backup=backup)
-                startup._begin_incarnation(settings, folder, replace(ROSTER, life=life))
+                startup._begin_incarnation(backup, folder, replace(ROSTER, life=life))
             self.found = (folder.roster and folder.roster.life, state_in(folder))
         self._note_end()
 

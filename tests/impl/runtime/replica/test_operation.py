@@ -163,9 +163,8 @@ async def test_a_backup_founds_a_new_cluster(cluster):
         await replica.backup(backup / "within a file")
     assert await replica.submit("not saved") == 2
     await cluster.kill(1)
-    await is_refused(
-        cluster, 1, "needs an empty folder", folder=cluster.folder("old"), from_backup=backup
-    )
+    advice = "To keep it, start without from_backup"
+    await is_refused(cluster, 1, advice, folder=cluster.folder("old"), from_backup=backup)
     await cluster.start(1, 2, from_backup=backup)
     await is_refused(cluster, 3, "same backup")
     await cluster[1].submit("new")
@@ -175,6 +174,29 @@ async def test_a_backup_founds_a_new_cluster(cluster):
     backup.write_bytes(backup.read_bytes()[:-21])
     with pytest.raises(DamagedFile):
         await cluster.start(5, members=None, join=False, from_backup=backup)
+
+
+@pytest.mark.parametrize("fate", ["replaced", "damaged", "deleted"])
+@with_cluster
+async def test_a_restored_node_restarts_whatever_has_happened_to_the_backup(cluster, fate, caplog):
+    backup = cluster.root / "backup"
+    replica = await cluster.start(1, members=None, folder=cluster.folder("old"))
+    await replica.submit("saved")
+    await replica.backup(backup)
+    await cluster.kill(1)
+    replica = await cluster.start(1, members=None, from_backup=backup)
+    await replica.submit("in the next backup")
+    await replica.backup(backup)
+    await replica.submit("in no backup")
+    await cluster.kill(1)
+    if fate == "damaged":
+        backup.write_bytes(b"damaged")
+    elif fate == "deleted":
+        backup.unlink()
+    assert "is ignored" not in caplog.text
+    replica = await cluster.start(1, members=None, from_backup=backup)
+    assert await replica.read(items) == ["saved", "in the next backup", "in no backup"]
+    assert "from_backup is ignored" in caplog.text
 
 
 @in_virtual_time
