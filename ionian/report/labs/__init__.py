@@ -7,4 +7,5 @@
 - `proof.py` proves the handlers of Paxos.
 - `submissions.py` grades a class, and `class_table.py` shows its grades.
 - `uploads.py` finds the solution among a student's files.
+- `archives.py` recognizes an archive that is already unpacked.
 """

@@ -6,6 +6,7 @@ import csv
 import io
 from collections.abc import Sequence
 from dataclasses import asdict
+from pathlib import Path
 
 from rich.console import Console
 from rich.table import Table
@@ -22,7 +23,9 @@ _BYTE_ORDER_MARK = "\ufeff"
 
 
 def print_grades(out: Console, submissions: Sequence[Submission], seed: int) -> None:
-    """The table, and the reason for each submission's first failure."""
+    """The table, the reason for each submission's first failure, and the other files."""
+    others = _other_files(submissions)
+    submissions = _students(submissions)
     table = Table(box=None, pad_edge=False)
     table.add_column("submission", overflow="fold")
     for stage in submissions[0].stages:
@@ -38,6 +41,8 @@ def print_grades(out: Console, submissions: Sequence[Submission], seed: int) -> 
     for each in submissions:
         if each.note:
             put(out, _one_line(f"{each.name}: {each.note}"), 0)
+    for file, reason in others.items():
+        put(out, _one_line(f"not graded: {file.name}: {reason}"), 0)
     total, passed = counted(len(submissions), "submission"), len(submissions) - len(failed)
     put(out, f"checked: {total} with seed {seed}, of which {passed} passed all stages", 0)
     put(out, "not covered: other runs; CONFORMS is a test, and no proof", 0)
@@ -55,9 +60,14 @@ def as_json(submissions: Sequence[Submission], seed: int) -> dict[str, object]:
             "note": each.note,
             "stages": [asdict(result) | {"passed": result.passed} for result in each.results],
         }
-        for each in submissions
+        for each in _students(submissions)
     ]
-    return {"lab": submissions[0].stages[0].lab, "seed": seed, "submissions": rows}
+    others = [
+        {"name": file.name, "file": str(file), "reason": reason}
+        for file, reason in _other_files(submissions).items()
+    ]
+    lab = submissions[0].stages[0].lab
+    return {"lab": lab, "seed": seed, "submissions": rows, "other_files": others}
 
 
 def as_csv(submissions: Sequence[Submission], *, for_excel: bool = True) -> str:
@@ -66,12 +76,21 @@ def as_csv(submissions: Sequence[Submission], *, for_excel: bool = True) -> str:
     writer = csv.writer(text, lineterminator="\n", quoting=csv.QUOTE_NONNUMERIC)
     stages = [stage.name for stage in submissions[0].stages]
     writer.writerow(["submission", *stages, "stages passed", "first failure"])
-    for each in submissions:
+    for each in _students(submissions):
         verdicts = [result.verdict for result in each.results]
         passed = sum(result.passed for result in each.results)
         message = each.first_failure.message if each.first_failure else ""
         writer.writerow([_text_cell(each.name), *verdicts, passed, _text_cell(message)])
     return (_BYTE_ORDER_MARK if for_excel else "") + text.getvalue()
+
+
+def _students(submissions: Sequence[Submission]) -> list[Submission]:
+    return [each for each in submissions if not each.is_document]
+
+
+def _other_files(submissions: Sequence[Submission]) -> dict[Path, str]:
+    """Each file that has nothing to grade, with the reason."""
+    return {each.file: each.results[0].message for each in submissions if each.is_document}
 
 
 def _one_line(text: str) -> str:

@@ -21,6 +21,7 @@ from ionian.conformance.labs.stages import Stage, stages_of
 from ionian.model_check.shared.process.children import Child, start_method
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.platforms.standard_output import disconnect_streams
+from ionian.report.labs.archives import is_unpacked
 from ionian.report.labs.grade import Request, graded
 from ionian.report.labs.uploads import is_document, is_visible, solution_in
 from ionian.report.shared.printing import console
@@ -60,7 +61,7 @@ class Submission:
     note: str = field(default="", kw_only=True)
     """Names the other files that could have been the solution."""
     is_document: bool = field(default=False, kw_only=True)
-    """It may be a student's or the teacher's, so it gets a row, but does not decide the status."""
+    """It has nothing to grade, like a note or an unpacked archive, so it is listed apart."""
 
     @property
     def remaining(self) -> Sequence[Stage]:
@@ -100,8 +101,13 @@ def _submission(upload: Path, lab: str) -> Submission:
         choice = solution_in(upload, lab)
     except IonianError as error:
         ungraded = Submission(upload.name, upload, stages_of(lab))
-        ungraded.is_document = is_document(upload, lab)
-        ungraded.end(ERROR, str(error))
+        reason = str(error)
+        if is_document(upload, lab):
+            ungraded.is_document = True
+        elif is_unpacked(upload):
+            ungraded.is_document = True
+            reason = "this archive is already unpacked"
+        ungraded.end(ERROR, reason)
         return ungraded
     return Submission(upload.name, choice.file, stages_of(lab), note=choice.note)
 

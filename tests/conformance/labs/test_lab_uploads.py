@@ -1,6 +1,9 @@
-"""Each upload of a class gets a row, and the right file of it is graded."""
+"""Each upload of a class is reported, and the right file of it is graded."""
 
 import csv
+import json
+import shutil
+from pathlib import Path
 
 import pytest
 
@@ -63,20 +66,81 @@ def test_an_upload_without_a_single_solution_gets_the_reason(files, reason, tmp_
     assert submission.first_failure.message.startswith(reason)
 
 
-@pytest.mark.parametrize(("name", "status"), [("README.md", 0), ("b.pdf", 0), ("b.zip", 1)])
-def test_a_document_gets_a_row_but_does_not_decide_the_status(
-    name, status, tmp_path, monkeypatch, capsys
-):
+@pytest.fixture
+def grade(tmp_path, monkeypatch, capsys):
+    """Grades the folder `class`, in which `a.py` passes. Returns the status and the JSON."""
+
     def pass_all(submissions, **_):
         for each in submissions:
             each.end("conforms", "")
 
+    def graded():
+        status = run(["lab", "grade-all", "raft", "class", "--json", "json", "--csv", "csv"])
+        result = json.loads(Path("json").read_text())
+        rows = [row[0] for row in csv.reader(Path("csv").read_text("utf-8").splitlines())]
+        assert rows[1:] == [each["name"] for each in result["submissions"]]
+        report = " ".join(capsys.readouterr().out.split())
+        for each in result["other_files"]:
+            assert f"not graded: {each['name']}: {each['reason']}" in report
+        return status, result
+
     monkeypatch.setattr("ionian.cli.implementations.lab.grade_all", pass_all)
-    (tmp_path / "a.py").write_bytes(NODE)
-    (tmp_path / name).write_bytes(b"\xff")
-    assert run(["lab", "grade-all", "raft", str(tmp_path)]) == status
-    reason = "b.zip is an archive" if status else "this file does not define the class Node"
-    assert f"{name}, elections: {reason}" in capsys.readouterr().out
+    monkeypatch.chdir(tmp_path)
+    Path("class").mkdir()
+    Path("class/a.py").write_bytes(NODE)
+    return graded
+
+
+def names(rows):
+    return [row["name"] for row in rows]
+
+
+@pytest.mark.parametrize("name", ["README.md", "b.pdf"])
+def test_a_document_is_listed_apart_and_does_not_decide_the_status(name, grade):
+    Path("class", name).write_bytes(b"\xff")
+    status, result = grade()
+    assert (status, names(result["submissions"])) == (0, ["a.py"])
+    (other,) = result["other_files"]
+    assert other["name"] == name
+    assert "this file does not define the class Node" in other["reason"]
+
+
+def packed(form, files):
+    for name, content in files.items():
+        Path("packed", name).parent.mkdir(parents=True, exist_ok=True)
+        Path("packed", name).write_bytes(content)
+    return Path(shutil.make_archive("class/download", form, "packed"))
+
+
+@pytest.mark.parametrize("form", ["zip", "gztar"])
+@pytest.mark.parametrize("place", ["class", "class/download"])
+def test_an_unpacked_archive_is_listed_apart(form, place, grade):
+    archive = packed(form, {"b/my_raft.py": NODE, "__MACOSX/b": b"deleted"})
+    shutil.unpack_archive(archive, place)
+    shutil.rmtree(Path(place, "__MACOSX"))
+    status, result = grade()
+    assert (status, len(result["submissions"])) == (0, 2)
+    assert names(result["other_files"]) == [archive.name]
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        {"a.py": NODE, "b.py": NODE},
+        {"a.py": NODE.replace(b"pass", b"x=12")},
+        {".hidden": b""},
+        None,
+    ],
+    ids=["partly unpacked", "another version", "empty", "damaged"],
+)
+def test_any_other_archive_is_a_submission_that_fails(files, grade):
+    if files is None:
+        Path("class/download.zip").write_bytes(b"\xff")
+    else:
+        packed("zip", files)
+    status, result = grade()
+    assert (status, names(result["submissions"])) == (1, ["a.py", "download.zip"])
+    assert "download.zip is an archive" in result["submissions"][1]["stages"][0]["message"]
 
 
 @pytest.mark.parametrize("text", [b"from bob import Node", b"import os\nimport bob\n" + NODE])
