@@ -5,6 +5,7 @@ If this fails, add an alias: never edit a record.
 
 import pkgutil
 import sys
+from importlib import import_module
 from typing import get_origin
 
 import pytest
@@ -44,9 +45,17 @@ def is_kept(member, present):
     return present_name(member, present) in present
 
 
+def resolved(name):
+    """As `from module import name` does, which imports a submodule that is no attribute yet."""
+    try:
+        return pkgutil.resolve_name(name)
+    except AttributeError:
+        return import_module(name.replace(":", "."))
+
+
 def lost_of(name, recorded):
     try:
-        value = pkgutil.resolve_name(name)
+        value = resolved(name)
     except (ImportError, AttributeError):
         return [name]
     present = surface.describe(value, anywhere=True)
