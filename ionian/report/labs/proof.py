@@ -58,11 +58,6 @@ class _Obstacle(Exception):
         self.proof = proof
 
 
-def prove_handlers(out: Console, solution: Solution, seed: int) -> str:
-    """The verdict of `grade_proof`."""
-    return grade_proof(out, solution, seed).verdict
-
-
 def grade_proof(out: Console, solution: Solution, seed: int) -> Grade:
     """Within `loaded`, after the runs: prove any size of cluster, or else each small one."""
     if not solution.file.endswith(".py"):

@@ -474,14 +474,6 @@ class Union(OfAllNodes):
         return any_of(*[rows.has_id(item) for rows in self.groups])
 
 
-def watched_in(values: Iterable[T]) -> list[T]:
-    """All items, or those of the watched nodes. A claim must be about one of them at a time."""
-    found: object = values
-    if not isinstance(found, PerNodeContainer):
-        return list(values)
-    return [cast("T", item) for present, item in found.watched_items() if present]
-
-
 def size_of(values: Collection[object]) -> int:
     """`len(values)`, for a claim. It does not count as a quorum."""
     found: object = values

@@ -147,12 +147,6 @@ class Operators(Part):
         return unwrap(value) if expected is None and is_shown else value
 
 
-def in_sum(node: ast.expr) -> str:
-    """The text of an expression as the right operand of `+` or `-`."""
-    is_sum = isinstance(node, ast.BinOp) and isinstance(node.op, ast.Add | ast.Sub)
-    return f"({ast.unparse(node)})" if is_sum or isinstance(node, ast.IfExp) else ast.unparse(node)
-
-
 def _is_always_true(type_: Type) -> bool:
     """Whether Python treats all values of a type as true. It does not for the term 0."""
     if not isinstance(type_, SortType | RecordType):
