@@ -27,6 +27,7 @@ RELEASES = (
     "0.8.0",
     "0.9.0",
     "0.10.0",
+    "0.11.0",
 )
 RECORDERS = ("surface", "returned", "spec_members")
 """Each of these scripts prints the entries of the record that has its name."""
