@@ -103,6 +103,7 @@ def is_refused(name, fault):
     "name",
     [pytest.param(n, marks=pytest.mark.long if n == "raft" else pytest.mark.slow) for n in SHIPPED],
 )
+@pytest.mark.one_in(2)
 def test_the_verdict_states_each_theorem_and_its_assumptions(name, capsys):
     assert run(["prove", name, "--liveness", "--jobs", "1"]) == 0
     printed = " ".join(capsys.readouterr().out.split())
@@ -120,7 +121,7 @@ def test_the_same_theorems_hold_in_a_small_scope(words):
     assert run(["check", *words.split(), "--liveness"]) == 0
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_the_links_of_the_chain_for_raft_hold():
     spec = find_liveness_proof("raft")
     assert not stays_open(spec, theorems_of(spec)["once_faults_end"])

@@ -97,6 +97,7 @@ def test_an_own_member_replaces_no_helper_of_the_spec(tmp_path, kind, variant):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", [*OF_SPECS, *OF_PROOFS])
+@pytest.mark.one_in(3)
 def test_an_own_helper_changes_no_lemma_and_no_history(tmp_path, name):
     spec = subclass(tmp_path / "own.py", "helper", name, variant=False)
     proof, shipped = with_inherited(lambda: spec), shipped_proof("deployed-raft")
@@ -115,6 +116,7 @@ def test_an_own_helper_changes_no_lemma_and_no_history(tmp_path, name):
         ("DeployedRaft", "raft.deployed", "DeployedRaftProof", "shared_is_greatest"),
     ],
 )
+@pytest.mark.one_in(3)
 def test_a_copy_of_advance_commit_gets_the_history(tmp_path, base, home, proof, lemma, is_explicit):
     text = f"from ionian.proofs.{home}.proof import {proof}\n" + COPY.replace("BASE", base)
     text += PROOF.replace("PROOF", proof)

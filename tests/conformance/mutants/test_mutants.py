@@ -27,7 +27,6 @@ pytestmark = pytest.mark.inside
 
 QUICK = (
     "a candidate leads with one vote too few",
-    "CheckQuorum counts silent followers that are up to date",
     "a learner takes a value with one vote as chosen",
     "Promise leaves before the promise is on disk",
 )

@@ -45,7 +45,7 @@ pytestmark = pytest.mark.inside
 @pytest.mark.slow
 @pytest.mark.parametrize(
     "seed_and_nodes",
-    long_except([(0, 3), (1, 5), (2, 1), (3, 4)], product(range(4), [1, 3, 4, 5])),
+    long_except([(2, 1), (3, 4)], product(range(4), [1, 3, 4, 5])),
     ids=str,
 )
 @pytest.mark.parametrize("runs", [PAXOS_RUNS, MULTI_PAXOS_RUNS], ids=["paxos", "multi_paxos"])

@@ -48,13 +48,14 @@ def cases(table, *in_ci):
     return [pytest.param(name, marks=() if name in in_ci else LONG) for name in table]
 
 
-@pytest.mark.parametrize("name", cases(CORRECT, "chosen"))
+@LONG
+@pytest.mark.parametrize("name", CORRECT)
 def test_a_correct_change_is_proved(name, tmp_path):
     status, said = CORRECT[name].run(tmp_path, "prove impl paxos")
     assert (status, "for any number of nodes" in said) == (0, True), said
 
 
-@pytest.mark.parametrize("name", cases(CORRECT, "proposal", "promise", "variable"))
+@pytest.mark.parametrize("name", cases(CORRECT, "promise"))
 def test_a_correct_change_conforms(name, tmp_path):
     status, said = CORRECT[name].run(tmp_path, RUNS)
     assert (status, "real state" in said) == (0, False), said

@@ -45,7 +45,7 @@ def contents(folder):
     return {file: (file.read_bytes(), file.stat().st_mtime_ns) for file in files}
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_correct_refactor_conforms_and_nothing_is_written(repository):
     repository.edit(PROPOSER, "max(votes).value", "max(votes, key=lambda vote: vote.ballot).value")
     before = contents(repository.folder)
@@ -141,7 +141,7 @@ def test_a_bug_that_no_run_reaches_is_refuted(repository):
     assert found.fits_the_screen()
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_reshaped_field_keeps_the_proof_away_and_unreached_lines_decide(repository, tmp_path):
     repository.edit(PROPOSER, 'self._proposed = b""', 'self._offered = [b""]')
     repository.edit(PROPOSER, "_proposed", "_offered[0]")

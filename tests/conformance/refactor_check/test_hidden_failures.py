@@ -34,6 +34,7 @@ def test_the_claims_after_a_misfit_are_tried(edits, status):
     assert bool(summary.failed_claim) == (status is Status.OPEN)
 
 
+@pytest.mark.long
 def test_such_a_bug_does_not_conform_although_no_run_finds_it(tmp_path):
     repository, file = Repository(tmp_path / "clone"), "impl/paxos/proposer.py"
     repository.edit(file, MISFIT.old, MISFIT.new)

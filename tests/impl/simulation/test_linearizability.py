@@ -183,6 +183,7 @@ FIRST_SEED = {"Raft: reads without confirmation": 32}
 
 @pytest.mark.slow
 @pytest.mark.parametrize("bug", BUGS)
+@pytest.mark.one_in(3)
 def test_an_injected_bug_is_seen_by_clients(bug, monkeypatch, tmp_path):
     place, name, replacement, protocol, model = BUGS[bug]
     monkeypatch.setattr(place, name, replacement)

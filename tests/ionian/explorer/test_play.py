@@ -87,7 +87,7 @@ def test_figure_8_is_found_and_its_link_is_shared(raft: str, page: Any) -> None:
     look(page, "figure-8")
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_promise_is_broken_only_without_the_rule(explore: Any, page: Any) -> None:
     page.goto(explore("play", "paxos"))
     follow(page.get_by_role("link", name="5", exact=True))

@@ -188,6 +188,7 @@ def test_the_scope_of_the_code_covers_what_the_shipped_proofs_rest_on():
     assert not hasattr(shipped_proof("flexible-paxos"), "rests_on")
 
 
+@pytest.mark.long
 def test_the_verdict_repeats_what_nothing_discharges(tmp_path):
     found = prove_impl("paxos", nodes=1, variant=variant(tmp_path, "rests_on = ('disks work',)"))
     assert found.verdict == "proved"

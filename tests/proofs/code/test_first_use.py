@@ -26,6 +26,7 @@ def test_a_constructor_must_not_change_its_config(tmp_path):
     assert "a dict changes, but counts as a constant" in found.text
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("old", "new", "expected"),
     [
@@ -34,7 +35,6 @@ def test_a_constructor_must_not_change_its_config(tmp_path):
     ],
     ids=["in the class", "in a field"],
 )
-@pytest.mark.one_in(2)
 def test_a_sample_machine_must_not_fill_a_shared_cache(old, new, expected, tmp_path):
     copy = Repository(tmp_path / "copy")
     copy.edit(LEARNER, old, f"{new}\n{old}")

@@ -42,6 +42,7 @@ REPLACEMENTS = {
 
 
 @pytest.mark.parametrize("case", long_except(["a number", "a function", "a swap"], REPLACEMENTS))
+@pytest.mark.one_in(3)
 def test_a_new_tally_for_each_ballot(case, tmp_path):
     statement, expected = REPLACEMENTS[case]
     copy = Repository(tmp_path / "copy")

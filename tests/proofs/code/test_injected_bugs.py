@@ -424,7 +424,7 @@ def _case(bug):
 
 
 @pytest.mark.parametrize("bug", [_case(bug) for bug in BUGS])
-@pytest.mark.one_in(3)
+@pytest.mark.one_in(12)
 def test_a_bug_is_refuted(bug):
     prove = prove_calls if bug.mark == "long" else refute_calls
     with edited(bug.edit):

@@ -60,6 +60,7 @@ def test_of_impl_a_proof_reads_only_its_core_and_the_options(name):
     assert "ionian.model_check.symbolic.proving.cache" in found
 
 
+@pytest.mark.long
 def test_the_range_of_an_option_is_in_the_key(copy):
     def is_reused():
         found = json_of(copy, "prove impl paxos --call has_ready --workers 1")
@@ -155,8 +156,8 @@ def test_an_obligation_depends_on_the_names_that_its_view_uses(copy):
     assert not is_reused()
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("new", ["self, m: Nack | Accepted", "self: Nack, m"])
-@pytest.mark.one_in(2)
 def test_against_repeats_the_proof_for_a_type_which_the_import_may_read(copy, new):
     copy.edit("impl/paxos/proposer.py", "self, m: Nack", new)
     assert json_of(copy, f"{AGAINST} --nodes 1")["against"]["proof"]["status"] == "proved"

@@ -108,7 +108,7 @@ def test_a_refactor_of_the_changes_is_proved_for_any_ids(monkeypatch):
     assert proof, str(CodeProofResult(proof))
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_tick_that_reads_a_half_written_storage_is_refuted(monkeypatch):
     """As 0.3.0 had it: the method has another parameter than its summary."""
     guard = "if self.snapshot is not None:\n            return  # the caller"
@@ -166,18 +166,19 @@ ELSEWHERE = [
     ("call", "module", "old", "new"),
     [*IN_SUMMARIZED_CODE, *[pytest.param(*case, marks=pytest.mark.long) for case in ELSEWHERE]],
 )
+@pytest.mark.one_in(3)
 def test_a_wrong_edit_is_refuted(call, module, old, new):
     with edited(Edit(f"raft.{module}", old, new)):
         assert refuted(call)
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_notice_has_its_claim_whichever_object_holds_its_context():
     with edited(Edit("raft.removal", "ANSWER, index)", 'MARK + b"you are none", index + 1)')):
         assert "told of its removal" in refuted("ReadRequest, not leading")
 
 
-@pytest.mark.slow
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("call", "old", "new"),
     [
@@ -186,7 +187,6 @@ def test_a_notice_has_its_claim_whichever_object_holds_its_context():
         ("out_of_turn", "(index - 1, term)", "(index, term)"),
     ],
 )
-@pytest.mark.one_in(3)
 def test_the_receiver_of_a_notice_has_its_claims(call, old, new):
     with edited(Edit("raft.removal", old, new)):
         assert "notice" in refuted(f"{call}, not leading")
@@ -205,6 +205,7 @@ def test_a_notice_answers_no_read():
     "test",
     ["list(voters) and list(voters)", "list(voters) and not learners"],
 )
+@pytest.mark.one_in(2)
 def test_an_iterable_is_also_a_collection(test):
     first = "membership.change_members("
     with edited(Edit("raft.core", first, f"if {test}: self.commit_index += 1\n        {first}")):
@@ -229,7 +230,7 @@ def test_the_learners_may_be_omitted(defaults, monkeypatch):
         ("p.sent_commit = None", "outside its shape"),
     ],
 )
-@pytest.mark.one_in(3)
+@pytest.mark.one_in(6)
 def test_a_peer_that_may_become_a_follower_has_all_claims(wrong, reason):
     make = f"def _new(*given):\n    p = Progress(*given)\n    {wrong}\n    return p\n\n"
     with edited(

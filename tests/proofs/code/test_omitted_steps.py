@@ -96,6 +96,7 @@ def counts(m: messages.TimeoutNow, spec):
 """
 
 
+@pytest.mark.long
 def test_the_messages_to_unseen_nodes_take_steps_in_raft(tmp_path, monkeypatch):
     monkeypatch.setattr(reads, "TimeoutNow", messages.TimeoutNow, raising=False)
     old = "    if m.context in removal.CONTEXTS:\n"

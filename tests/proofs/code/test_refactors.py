@@ -111,6 +111,7 @@ PAXOS = [
 ]
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("edits", "calls"),
     [
@@ -190,7 +191,7 @@ def test_a_renamed_private_field_is_followed_unless_its_old_name_is_used(files, 
     assert ended.stdout.strip() == ("proved" if "core" in files else "inconclusive"), ended.stderr
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_true_assert_is_open_until_it_has_the_offered_clause(monkeypatch):
     counts = "        self.election_elapsed += 1\n"
     with edited(Edit("raft.core", counts, f"{counts}        assert self.election_elapsed > 0\n")):

@@ -76,7 +76,7 @@ def test_the_trusted_files_import_only_public_names():
     assert [name for file in files for name in inner_names(file.read_text())] == []
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_renamed_classes_functions_and_modules_need_no_edit(tmp_path):
     rename(tmp_path, "raft", CLASSES | OTHERS, MODULES)
     calls = "interface", "batches", "report_snapshot, leading"

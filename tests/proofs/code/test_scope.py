@@ -105,7 +105,7 @@ def test_an_unknown_part_leaves_the_proof_open():
     assert "proofs/code/paxos/scope.py" in doubt.advice
 
 
-@pytest.mark.slow
+@pytest.mark.long
 def test_a_new_value_of_an_option_leaves_the_proof_open():
     with edited(Edit("raft.config", "getattr(self, name) < 1", "getattr(self, name) < 0")):
         (doubt,) = prove_calls("raft", "config").doubts

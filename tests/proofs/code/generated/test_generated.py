@@ -212,6 +212,7 @@ FOUND_BY = {
 """For each fault: the command that passes unsafe code, the bug, and the rewrites."""
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("bug", long_except(["an assumed size"], FIXED_CASES))
 def test_only_the_correct_twin_passes(bug, tmp_path):
     trial = Trial(first_case(bug, *FIXED_CASES[bug]), tmp_path)
