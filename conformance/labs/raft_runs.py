@@ -32,8 +32,8 @@ KEEPS_ITS_LEADER = (
     "(Raft, section 5.2)."
 )
 COMMITS = (
-    "A leader retries until its followers hold all entries, commits with a majority, and tells "
-    "the followers (Raft, section 5.3)."
+    "A leader retries until its followers hold all entries, commits an entry of its own term once "
+    "a majority holds it, and tells the followers (Raft, section 5.3)."
 )
 APPLIES = "Each node applies all entries up to its commitIndex (Raft, Figure 2, all servers)."
 _LONG_BATCH = 16

@@ -159,8 +159,9 @@ _RAFT = (
         "Save a value",
         "n1 leads. A client sends it a value, and n1 writes it into its log, a list of entries. "
         "The message AppendEntries copies entries to other nodes. "
-        "The value is safe once two of three nodes have it. Then the leader commits it: "
-        "the value is final, and its entry gets a solid frame. "
+        "The leader commits the value only after two of three nodes have it. "
+        "That is enough here, because the entry is of the leader's own term. "
+        "A committed value is final, and its entry gets a solid frame. "
         "The commit index counts these entries.",
         "Let the client send v1 to n1. Then n1 sends v1 to another node, hears that it has "
         "arrived, and commits it.",

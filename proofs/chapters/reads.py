@@ -89,7 +89,7 @@ class Reads(OnePageRaftProof):
 
 
 class ReadIndex(Reads):
-    """A leader answers a read after a quorum has confirmed that it still leads."""
+    """A leader answers a read only after a quorum has confirmed that it still leads."""
 
     confirmed: Set[Node]
     """The nodes that have confirmed the leader since the read arrived."""

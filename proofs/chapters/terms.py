@@ -135,6 +135,13 @@ TERMS = (
         spec="paxos",
     ),
     Term(
+        "learner",
+        "In Paxos, a node that finds out the chosen value. It collects the acceptors' votes, until "
+        "a quorum has voted for one value in the same ballot.",
+        PAXOS,
+        spec="paxos",
+    ),
+    Term(
         "promise",
         "An acceptor that promises a ballot will never again vote in a lower one.",
         PAXOS,
@@ -198,8 +205,9 @@ TERMS = (
     ),
     Term(
         "ReadIndex",
-        "A leader notes its commit index when a read arrives, and answers after a quorum has "
-        "confirmed that it is in no later term. This needs no clocks.",
+        "A leader notes its commit index when a read arrives, and answers only after a quorum has "
+        "confirmed that it is in no later term. A new leader must also commit an entry of its own "
+        "term first. This needs no clocks.",
         READS,
         spec="deployed-raft",
         actions=("begin_read", "confirm_read", "answer_read"),
@@ -363,8 +371,8 @@ FEATURES = (
     ),
     Term(
         "learner",
-        "A node that receives the log, but does not vote. A new node starts as one, so that it "
-        "delays no commit while it catches up.",
+        "In Raft, a node that receives the log, but does not vote. A new node starts as one, so "
+        "that it delays no commit while it catches up.",
         f"{IMPLEMENTATION}#membership-changes",
         spec="deployed-raft",
     ),
@@ -372,10 +380,17 @@ FEATURES = (
 """The features of `impl/raft` that no chapter defines."""
 
 
-def find_term(text: str) -> Term | None:
-    """The term with this name. Case, punctuation, an article and a plural do not matter."""
-    named = (t for t in (*TERMS, *FEATURES) if _key(text) in map(_key, (t.name, *t.other_names)))
-    return next(named, None)
+def find_terms(text: str) -> list[Term]:
+    """All meanings of a name. Case, punctuation, an article and a plural do not matter."""
+    return [t for t in (*TERMS, *FEATURES) if _key(text) in map(_key, (t.name, *t.other_names))]
+
+
+def find_term(text: str, spec: str = "") -> Term | None:
+    """The meaning of a name in a spec. If that spec has none, a feature of Raft comes first."""
+    meanings = find_terms(text)
+    preferred = [term for term in meanings if term.spec == spec]
+    preferred += [term for term in meanings if term in FEATURES]
+    return next(iter(preferred + meanings), None)
 
 
 def term_with_property(name: str) -> Term | None:

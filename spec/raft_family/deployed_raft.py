@@ -110,7 +110,7 @@ class DeployedRaft(RaftWithReads):
 
     @action
     def advance_commit(self, n: Node, i: Index) -> None:
-        """Leader n commits its next entry, because a majority holds entry i, at or after it."""
+        """Leader n commits its next entry, because a majority holds entry i of its own term."""
         super().advance_commit(n, i)
         # If the others are a quorum, the leader does not need its own copy.
         self.counted[n] = max(

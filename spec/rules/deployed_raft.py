@@ -105,7 +105,7 @@ END_THE_JOINT = Rule(
 
 BOTH_MAJORITIES = Rule(
     "a joint configuration needs both majorities",
-    says="A joint configuration decides with a majority of the old voters and one of the new.",
+    says="A joint configuration decides only with majorities of both the old and the new voters.",
     paper="Raft, section 6",
     why=(
         "During a change, some nodes still count only the old voters. Without their majority, "
@@ -127,7 +127,7 @@ ONE_VOTER = Rule(
 
 READ_MAJORITY = Rule(
     "a read needs a majority",
-    says="A leader answers a read after a majority has answered a later heartbeat.",
+    says="A leader answers a read only after a majority has answered a later heartbeat.",
     paper="dissertation, section 6.4",
     why="A leader may be deposed without knowing it. Its successor may have committed more.",
     breaks_at=_A_READ,

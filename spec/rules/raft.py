@@ -95,7 +95,7 @@ UP_TO_DATE = Rule(
     says="A node votes only for a candidate whose log is at least as up to date as its own.",
     paper="Raft, section 5.4.1",
     why=(
-        "A leader commits an entry of its own term when a majority holds it, so every later "
+        "A leader commits an entry of its own term only if a majority holds it, so every later "
         "election asks a node that holds it. A log without that entry is less up to date than "
         "this node's, so the node refuses it. Otherwise the new leader would overwrite the entry."
     ),
@@ -112,8 +112,11 @@ UP_TO_DATE = Rule(
 
 MAJORITY_OF_COPIES = Rule(
     "commit needs a majority",
-    says="A leader commits an entry when a majority of the nodes hold it.",
-    paper="Raft, section 5.3",
+    says=(
+        "A leader commits an entry only if a majority holds it. That is enough only for an entry "
+        "of its own term."
+    ),
+    paper="Raft, sections 5.3 and 5.4.2",
     why=(
         "If fewer nodes hold the entry, the others are a majority. They can elect a leader that "
         "lacks it."

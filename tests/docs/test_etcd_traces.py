@@ -15,8 +15,8 @@ DOCUMENT = section("how-to/validate-traces.md", "Traces of etcd/raft")
 JOINT_COMMIT = """\
 node 4 must not commit entry 12: it is known to be on only 2 of 4 old voters (1
   and 4), and a majority is 3.
-  rule: A joint configuration decides with a majority of the old voters and one
-    of the new (Raft, section 6).
+  rule: A joint configuration decides only with majorities of both the old and
+    the new voters (Raft, section 6).
   line 437, and 2 lines like it: 443, 450
 """
 

@@ -39,7 +39,7 @@ RULES = {
     "dqlite": "A node votes for at most one candidate in a term",
     "willemt-raft": "A node's term never falls",
     "consensual": "A leader counts replicas only for entries of its own term",
-    "pyraftlog": "A leader commits an entry when a majority of the nodes hold it",
+    "pyraftlog": "A leader commits an entry only if a majority holds it",
     "liferaft": "RequestVote carries the index and term of the candidate's last entry",
 }
 # zmq-raft's ZeroMQ has no build for later versions of Node.js.

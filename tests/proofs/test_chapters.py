@@ -96,7 +96,9 @@ def test_the_chapters_link_every_rule_and_the_records_link_the_chapters(spec):
 def test_why_knows_exactly_the_terms_that_a_chapter_defines(page):
     prose = re.sub(r"```.*?```", "", TEXTS[page], flags=re.DOTALL)
     in_italics = re.findall(r"(?<!\*)\*(\w[^*]*)\*(?!\*)", prose)
-    assert set(map(find_term, in_italics)) == {t for t in TERMS if ROOT / t.chapter == page}
+    spec = "paxos" if "paxos" in page.name else "raft"
+    found = {find_term(name, spec) for name in in_italics}
+    assert found == {t for t in TERMS if ROOT / t.chapter == page}
 
 
 @pytest.mark.slow

@@ -22,7 +22,14 @@ from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.process.progress import live_line
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.proofs import SHIPPED, find_proof
-from ionian.proofs.chapters.terms import FEATURES, TERMS, Term, find_term, term_with_property
+from ionian.proofs.chapters.terms import (
+    FEATURES,
+    TERMS,
+    Term,
+    find_term,
+    find_terms,
+    term_with_property,
+)
 from ionian.report.counterexamples.broken_lemmas import print_broken_lemmas
 from ionian.report.explanations.definition import (
     print_definition,
@@ -95,14 +102,18 @@ class Explainer:
 
     def explain(self, text: str) -> int:
         """Explain a name. If it has several meanings, list them."""
-        names, term = names_of(self.proof), find_term(text)
+        names = names_of(self.proof)
+        term = find_term(text, self.spec)
         try:
             meanings = names.find(text, self.spec if self._is_shipped else "")
         except SpecError:
             if term is None:
                 raise
             self._write({"term": term.name, "says": term.says, "chapter": term.chapter})
-            self._print_term(term, [])
+            for number, meaning in enumerate(find_terms(text)):
+                if number:
+                    self.out.print()
+                self._print_term(meaning, [])
             return 0
         # In another proof, a name such as `choosable` may mean something else.
         if term is not None and term.spec == self.spec:

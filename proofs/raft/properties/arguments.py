@@ -147,7 +147,7 @@ LEADER_COMPLETENESS = Property(
     ),
     argument=(
         Claim(
-            "A leader commits when a majority has an entry of the leader's term. That entry is "
+            "A leader commits only if a majority has an entry of the leader's term. That entry is "
             "choosable forever.",
             paper="5.4.2",
             lemmas=("commit_points_are_justified",),

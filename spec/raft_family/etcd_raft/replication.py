@@ -213,9 +213,9 @@ class EtcdLogs(EtcdDisks):
 
     @action
     def advance_commit(self, n: Node, i: Index) -> None:
-        """Leader n commits entries that a quorum has on disk (sections 3.6.2 and 4.3).
+        """Leader n commits up to an entry of its own term that a quorum has on disk.
 
-        A quorum includes a majority of each set of voters.
+        A quorum includes a majority of each set of voters (sections 3.6.2 and 4.3).
         """
         require(self.role[n] == Role.LEADER)
         require(self.recount[n])

@@ -256,7 +256,7 @@ RARE = {
     ),
     CountsRepliesOfEarlierTerms: (
         acknowledgement_of_replaced_entries,
-        "A leader commits an entry when a majority",
+        "A leader commits an entry only if a majority",
     ),
 }
 """Bugs that show only in a situation: the situation, and the beginning of the rule."""

@@ -167,6 +167,19 @@ def test_a_term_of_the_chapters_gets_its_meaning_and_its_chapter(why, term):
     assert shown.startswith(f"{term.name} {term.says} chapter: {term.chapter}")
 
 
+@pytest.mark.slow
+def test_a_learner_has_both_meanings(why, tmp_path):
+    shown = why("learner", "--json", str(tmp_path / "term.json"))
+    assert re.findall(r"In (\w+), a node", shown) == ["Paxos", "Raft"]
+    assert "In Raft" in (tmp_path / "term.json").read_text()
+    assert re.findall(r"In (\w+), a node", why("learner", "--spec", "paxos")) == ["Paxos"]
+
+
+def test_a_majority_is_not_said_to_be_enough_for_a_commit(why):
+    shown = " ".join(why("commit needs a majority").split())
+    assert "only if a majority holds it. That is enough only for an entry of its own term" in shown
+
+
 def test_a_term_in_another_form_or_another_proof(why, tmp_path):
     assert why("Inductive-Invariants", "--spec", "voting").startswith("inductive invariant\n")
     assert "def choosable(" in why("choosable", "--full")
