@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from copy import copy
-from pathlib import Path
 
 import click
 
@@ -51,9 +50,6 @@ search_option = click.option(
 )
 resume_option = click.option(
     "--resume", is_flag=True, hidden=True, expose_value=False, callback=_note_resume
-)
-smt_option = click.option(
-    "--smt", "smt_folder", type=click.Path(file_okay=False, path_type=Path), hidden=True
 )
 why_option = click.option("--why", is_flag=False, flag_value=ALL_NAMES, hidden=True)
 disk_option = click.option(

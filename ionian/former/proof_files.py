@@ -1,4 +1,4 @@
-"""Files of `ionian prove`: `--graph` as .dot and .json, and the queries of `--smt`."""
+"""Files of `ionian prove`: `--graph` as .dot and .json."""
 
 from __future__ import annotations
 
@@ -8,12 +8,7 @@ from pathlib import Path
 from ionian.former.dot import digraph, quoted
 from ionian.model_check.prove.lemma_dependencies.graph import Graph, proof_graph, write_proof_graph
 from ionian.model_check.prove.result import Proof
-from ionian.model_check.prove.solving.prover import Prover
-from ionian.model_check.shared.process.files import check_replaceable, write_file
-from ionian.platforms.own_files import FileKind
-from ionian.spec.language import IonianError
-
-_QUERY = FileKind(beginning=rb"\(set-logic ALL\)\n; benchmark generated")
+from ionian.model_check.shared.process.files import write_file
 
 
 def write_graph(proof: Proof, path: Path) -> None:
@@ -46,22 +41,3 @@ def _dot(graph: Graph) -> str:
     ]
     edges = [f"{quoted(name)} -> {quoted(other)}" for name, other in graph.edges]
     return digraph(graph.name, clusters + edges)
-
-
-def write_queries(proof: Proof, folder: Path) -> None:
-    """Write each query of each proved obligation as SMT-LIB: `ACTION.LEMMA.PATH.smt2`."""
-    from ionian.generate.second_solver import script  # noqa: PLC0415  # it reads all shipped proofs
-
-    try:
-        folder.mkdir(parents=True, exist_ok=True)
-    except OSError as error:
-        raise IonianError(f"{folder}: cannot be written: {error.strerror}") from None
-    prover = Prover(proof.protocol, proof.without, proof.limits)
-    for outcome in proof.outcomes:
-        if not outcome.discharged:
-            continue
-        name = f"{outcome.obligation.action}.{outcome.obligation.lemma}"
-        for path, query in enumerate(prover.encoding.queries(outcome.obligation)):
-            file = folder / f"{name}.{path}.smt2"
-            check_replaceable(file, _QUERY, "--smt")
-            write_file(file, script(prover, query, outcome.support[path]))

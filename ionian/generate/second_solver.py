@@ -1,6 +1,6 @@
-"""A second solver, cvc5, checks the obligations of a proof, written as SMT-LIB.
+"""A second solver, cvc5, checks the files that `ionian prove --smt` writes.
 
-`python -m ionian.generate.second_solver` renews the table in `proofs/trusted-base.md`. With
+`python -m ionian.generate.second_solver` regenerates the table in `proofs/trusted-base.md`. With
 `--deployed`, it asks about AnyRaft, whose queries include those of DeployedRaft, and with
 `--durable` about DurableRaft. cvc5 is an optional extra: `pip install -e '.[second-solver]'`. The
 proof hints say which lemmas each query assumes.
@@ -8,9 +8,10 @@ proof hints say which lemmas each query assumes.
 
 from __future__ import annotations
 
+import re
 import time
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from importlib.metadata import version
 from itertools import product
@@ -21,8 +22,9 @@ import z3
 from ionian.folders import folder_of
 from ionian.generate.clone import require_clone
 from ionian.generate.lemma_pages import supports
-from ionian.model_check.prove.proof_obligations.obligations import UNTOUCHED, Obligation, Query
-from ionian.model_check.prove.solving.prover import Discharge, Limits, Prover, Support
+from ionian.model_check.prove.proof_obligations.obligations import Obligation, Query
+from ionian.model_check.prove.smt_lib.query_files import QueryFiles
+from ionian.model_check.prove.solving.prover import Discharge, Prover, Support
 from ionian.model_check.shared.process.extras import install_command
 from ionian.model_check.shared.process.files import write_file
 from ionian.proofs import shipped_proof
@@ -59,7 +61,7 @@ class Opinion:
 
 
 def script(prover: Prover, query: Query, support: Support, order: int = 1) -> str:
-    """One path's query as an SMT-LIB script.
+    """A query as Z3 prints it, for the proofs of liveness, which have no export.
 
     It must be unsatisfiable. `order=-1` reverses the formulas, which decides some hard queries.
     """
@@ -93,26 +95,36 @@ def ask(text: str, options: tuple[str, ...], seconds: float) -> str:
 
 
 def opinions(protocol: type[Protocol], seconds: float = SECONDS) -> Iterator[Opinion]:
-    """cvc5's opinion on each path of each obligation."""
-    prover, known = Prover(protocol, frozenset(), Limits()), supports(protocol)
-    for obligation in prover.encoding.obligations:
-        queries = prover.encoding.queries(obligation)
-        hinted = prover.hinted(
-            Discharge(obligation, "unsat", 0, known.get(obligation, ())), len(queries)
-        )
-        for path, query in enumerate(queries):
-            if query is UNTOUCHED:
-                continue
+    """cvc5's opinion on each file of a proof, except those that just assert `false`."""
+    queries = QueryFiles(protocol)
+    known = supports(protocol)
+    outcomes = (
+        Discharge(obligation, "unsat", 0, known.get(obligation, ()))
+        for obligation in queries.encoding.obligations
+    )
+    for file in queries.of_all(outcomes):
+        if file.needs_solver:
             began = time.process_time()
-            answer, strategy = decide(prover, query, hinted[path] or (), seconds)
-            yield Opinion(obligation, path, answer, time.process_time() - began, strategy)
+            answer, strategy = _first_answer((file.text, _reversed(file.text)), seconds)
+            yield Opinion(file.obligation, file.path, answer, time.process_time() - began, strategy)
 
 
 def decide(prover: Prover, query: Query, support: Support, seconds: float) -> tuple[str, str]:
     """cvc5's answer to one query, and the last strategy that it has tried."""
+    return _first_answer([script(prover, query, support, order) for order in (1, -1)], seconds)
+
+
+def _reversed(text: str) -> str:
+    """A file with its assertions in the opposite order, which decides some hard queries."""
+    declarations, *assertions = re.split(r"(?m)^(?=\(assert)", text.removesuffix("(check-sat)\n"))
+    return "".join([declarations, *reversed(assertions), "(check-sat)\n"])
+
+
+def _first_answer(forms: Sequence[str], seconds: float) -> tuple[str, str]:
+    """Try each strategy on each form of a query."""
     # A strategy that decides a query mostly does so at once.
-    for limit, order, options in product(sorted({min(1.0, seconds), seconds}), (1, -1), STRATEGIES):
-        answer = ask(script(prover, query, support, order), options, limit)
+    for limit, text, options in product(sorted({min(1.0, seconds), seconds}), forms, STRATEGIES):
+        answer = ask(text, options, limit)
         if answer != "unknown":
             break
     return answer, " ".join(options) or "default"

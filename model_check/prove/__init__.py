@@ -70,6 +70,7 @@ failure. `implied_properties.py` proves the properties that would cost a search 
 `on_demand.py` loads it lazily. `record_files.py` locates a proof's generated files. Each subfolder
 imports only from those below it:
 
+- `smt_lib/`: writes the queries of a proof as files that a person or another solver can check.
 - `lemma_dependencies/`: which lemma needs which others, for `ionian why` and the proof graph.
 - `hints/`: reads and writes proof hints.
 - `solving/`: discharges obligations with Z3.

@@ -72,7 +72,7 @@ class _Refusals(symbolic.Steps):
                 # Such a function would have to differ for each choice of the arguments.
                 found = "a proof of liveness cannot use this guard after a change of a whole map"
                 raise statement.place.error(f"{found}; put the guards before the changes")
-            for refused in self._assume(statement.condition, False, path.fork()):
+            for refused in self._branch(statement.condition, False, path, statement.place):
                 self._found.append(fold_and(refused.facts))
         return super().effect(statement, path)
 

@@ -21,6 +21,7 @@ from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.shipped_proofs.liveness import SHIPPED, find_liveness_proof
 from ionian.spec.raft import Raft
 from ionian.spec.raft_family.pre_vote import RaftWithPreVote
+from tests.second_solver import require_cvc5
 
 RAFT = Scope(node=3, term=4, index=3, value=1)
 SMALLER = {
@@ -197,7 +198,7 @@ def test_the_switch_changes_nothing_while_it_is_off():
 @pytest.mark.long
 @pytest.mark.parametrize("name", SHIPPED)
 def test_cvc5_contradicts_no_query(name):
-    pytest.importorskip("cvc5", reason="pip install -e '.[second-solver]'")
+    require_cvc5()
     answers = list(liveness_hints.second_opinions(find_liveness_proof(name)))
     assert "sat" not in answers
     assert answers.count("unsat") >= 0.95 * len(answers)

@@ -38,7 +38,6 @@ def in_empty_folder(tmp_path, monkeypatch):
         ("check", "--search"),
         ("latency", "--disk"),
         ("prove", "--resume"),
-        ("prove", "--smt"),
         ("prove", "--why"),
     ],
 )

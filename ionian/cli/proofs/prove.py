@@ -19,13 +19,13 @@ from ionian.cli.proofs.why import answer
 from ionian.cli.proofs.why_answers import Explainer
 from ionian.cli.shared.broken_lemmas import show_broken_lemmas
 from ionian.cli.shared.conditions import asking_prove, invariant_option
-from ionian.cli.shared.files import json_option, output_option, write_json
+from ionian.cli.shared.files import json_option, output_option, writable_folder, write_json
 from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.cli.shared.output import stats_option
 from ionian.cli.shared.questions import show_option
 from ionian.cli.shared.seconds import Seconds
 from ionian.cli.shared.size_synonyms import same_size
-from ionian.former.options import ALL_NAMES, NewerOption, resume_option, smt_option, why_option
+from ionian.former.options import ALL_NAMES, NewerOption, resume_option, why_option
 from ionian.model_check.prove.proof import Watcher
 from ionian.model_check.prove.proof_obligations.obligations import Obligation
 from ionian.model_check.prove.proof_obligations.selection import Selection
@@ -49,6 +49,16 @@ from ionian.shipped_proofs.missing_lemmas import proof_of_same_text
 from ionian.spec.language import SpecError
 
 _UNDECIDED = ("not_proved", "inconclusive")
+
+smt_option = click.option(
+    "--smt",
+    "smt_folder",
+    type=click.Path(file_okay=False, path_type=Path),
+    callback=writable_folder,
+    metavar="DIR",
+    help="Write the solver's queries as commented SMT-LIB files, with an index, so that you can "
+    "read them or check them with another solver.",
+)
 
 
 class ProveCommand(GroupedCommand):
@@ -204,8 +214,8 @@ class _Request:
     help="Stop after this time. Only with --suggest; default: 360.",
 )
 @json_option
-@resume_option
 @smt_option
+@resume_option
 @why_option
 def prove(**options: Any) -> int:
     """Prove a spec for clusters of any size.
@@ -313,8 +323,7 @@ def _prove_safety(asked: _Request, workers: int) -> Proof:
 
 def _report(asked: _Request, proof: Proof) -> int:
     write_json(asked.json_file, proof.to_json())
-    if asked.graph_file is not None or asked.smt_folder is not None:
-        _write_files(proof, asked.graph_file, asked.smt_folder)
+    _write_files(proof, asked.graph_file, asked.smt_folder)
     print_proof(console(), proof, asked.stats)
     if claims := claims_of(proof.protocol):
         print_next(console(), _next_for_claims(asked.spec, proof, claims))
@@ -395,9 +404,13 @@ class _ProgressLine:
 
 
 def _write_files(proof: Proof, graph_file: Path | None, smt_folder: Path | None) -> None:
-    from ionian.former.proof_files import write_graph, write_queries  # noqa: PLC0415  # networkx takes long to import
-
     if graph_file is not None:
+        from ionian.former.proof_files import write_graph  # noqa: PLC0415  # networkx takes long to import
+
         write_graph(proof, graph_file)
     if smt_folder is not None:
-        write_queries(proof, smt_folder)
+        from ionian.model_check.prove.smt_lib.folder import write_queries  # noqa: PLC0415  # few proofs need it
+
+        with live_line(console(stderr=True), "writing the queries"):
+            index = write_queries(proof, smt_folder)
+        click.echo(f"the queries are listed in {index}", err=True)

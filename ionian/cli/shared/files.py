@@ -6,6 +6,8 @@ Each is checked before the work begins, and then written completely or not at al
 from __future__ import annotations
 
 import json
+import os
+import tempfile
 from collections.abc import Callable, Mapping
 from functools import reduce
 from pathlib import Path
@@ -58,6 +60,19 @@ def writable(ctx: click.Context, param: click.Parameter, value: Path | None) -> 
     if value.resolve() in taken and not is_special(value):
         raise click.BadParameter(f"{value}: another option writes the same file", ctx, param)
     taken.add(value.resolve())
+    return value
+
+
+def writable_folder(ctx: click.Context, param: click.Parameter, value: Path | None) -> Path | None:
+    """Callback of an option for an output folder. Rejects one that cannot be made or written."""
+    if value is None:
+        return None
+    existing = next(path for path in (value, *value.absolute().parents) if os.path.exists(path))
+    try:
+        tempfile.TemporaryFile(dir=existing).close()
+    except OSError as error:
+        problem = f"{value}: cannot be written: {error.strerror}"
+        raise click.BadParameter(problem, ctx, param) from None
     return value
 
 

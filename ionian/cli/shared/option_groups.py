@@ -60,7 +60,9 @@ GROUPS = {
         cert-file key-file trusted-ca-file client-cert-auth insecure
         peer-cert-file peer-key-file peer-trusted-ca-file peer-client-cert-auth
         """,
-    "Output": "full show stats broken-lemmas json csv itf html graph plot history trace skeleton",
+    "Output": """
+        full show stats broken-lemmas json csv itf html graph smt plot history trace skeleton
+        """,
     "Limits": """
         max-time max-memory max-depth max-states timeout
         quota-backend-bytes max-request-bytes max-txn-ops

@@ -10,6 +10,7 @@
 - `sort_bounds.py`: sorts with a greatest element.
 - `configurations.py`, `opaque_helpers.py`: a configuration is a constant, and its tests relations.
 - `relevant_axioms.py`: the axioms that a query needs.
+- `labels.py`: where each fact and constant comes from, for exported queries.
 - `unsupported.py`, `refusals.py`: reject the constructs that cannot be translated.
 
 Every proof trusts this translation. These checks guard it:

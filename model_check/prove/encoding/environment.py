@@ -12,6 +12,7 @@ from typing import TypeAlias
 
 import z3
 
+from ionian.model_check.prove.encoding.labels import Label, Reason
 from ionian.model_check.prove.encoding.opaque_helpers import is_opaque
 from ionian.model_check.prove.encoding.sorts import (
     FALSE,
@@ -121,6 +122,13 @@ class Ground:
     """The elements of the loops around a statement. A name may differ for each of them."""
     has_functions: bool = False
     """Whether some name differs between those elements."""
+    labels: dict[int, Label] = field(default_factory=dict)
+    """Where each fact comes from, by its position."""
+
+    def add(self, fact: z3.BoolRef, label: Label) -> None:
+        """Add a fact."""
+        self.labels[len(self.facts)] = label
+        self.facts.append(fact)
 
     @contextmanager
     def within_loop(self, *turns: z3.ExprRef) -> Iterator[None]:
@@ -141,7 +149,9 @@ class Ground:
 
     def copy(self, goal: bool = False) -> Ground:
         """A copy for a longer path, or for a goal."""
-        return Ground(list(self.facts), dict(self.named), goal, self.turns, self.has_functions)
+        facts = list(self.facts)
+        labels = dict(self.labels)
+        return Ground(facts, dict(self.named), goal, self.turns, self.has_functions, labels)
 
 
 class Naming:
@@ -167,13 +177,14 @@ class Naming:
         if held is not None:
             return held[1]
         term = self.universe.fresh(sort, kind)
+        self.universe.names.defined(term, kind, key)
         fact = facts(term)
         if turns := [turn for turn in self._known.turns if mentions(fact, turn)]:
             constant, term = term, self._known.for_each(turns, term)
             fact = forall(turns, z3.substitute(fact, (constant, term)))
         # Keep the key. Z3 would otherwise reuse its number for another term.
         self._known.named[kind, key.get_id()] = (key, term)
-        self._known.facts.append(fact)
+        self._known.add(fact, Label(Reason.DEFINITION, constant=term, kind=kind))
         if self.ground is None:
             self._variables.append(term)
         return term

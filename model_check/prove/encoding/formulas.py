@@ -16,6 +16,7 @@ import z3
 from ionian.model_check.prove.encoding.comparisons import Comparisons
 from ionian.model_check.prove.encoding.configurations import passes
 from ionian.model_check.prove.encoding.environment import Frame, Ground, Later, Lookup, Naming
+from ionian.model_check.prove.encoding.labels import Label, Reason
 from ionian.model_check.prove.encoding.min_max import (
     FOUND,
     RingStep,
@@ -262,7 +263,7 @@ class Formulas(Comparisons):
         binder, *rest = binders
         parts = []
         only = witnesses.get(binder.name) if witnesses else None
-        for variables, within, value in self.range(binder.domain, binder.type, frame, only):
+        for variables, within, value in self.cases(binder, frame, only):
             inner, known = (
                 frame.bind(binder.name, value),
                 ground if not (variables and universal) else None,
@@ -278,6 +279,13 @@ class Formulas(Comparisons):
                 claim = fold_and([*limits, body])
                 parts.append(claim if known is not None else exists(variables, claim))
         return fold_and(parts) if universal else fold_or(parts)
+
+    def cases(self, binder: ir.Binder, frame: Frame, only: z3.ExprRef | None = None) -> list[Case]:
+        """The `range` of a name in the spec."""
+        found = self.range(binder.domain, binder.type, frame, only)
+        for variables, _, value in found:
+            self.universe.names.bound(binder.name, variables, value)
+        return found
 
     def range(
         self, domain: ir.Domain, type_: Type, frame: Frame, only: z3.ExprRef | None = None
@@ -610,10 +618,12 @@ class Formulas(Comparisons):
             instead = "compare its fields, or make it in a statement of an action, such as a `for`"
             self.refuse(expr, what, instead)
         made = self.universe.fresh(self.universe.sort(type_), type_.name.lower())
+        self.universe.names.bound(f"new_{type_.name}", (made,))
         made = naming.ground.for_each(naming.ground.turns, made)
         for name, held in self.signature.record(type_, made).fields.items():
             fact = self._equal(held, fields[name], True, naming)
-            naming.ground.facts.append(forall(naming.ground.turns, fact))
+            label = Label(Reason.DEFINITION, expr.place, constant=made)
+            naming.ground.add(forall(naming.ground.turns, fact), label)
         return Scalar(type_, made)
 
 

@@ -15,6 +15,7 @@ from typing import cast
 
 import z3
 
+from ionian.model_check.prove.encoding.labels import NameListener
 from ionian.model_check.shared.process.z3_context import allow_frees_from_any_thread
 from ionian.spec.language import SpecError, ir
 from ionian.spec.language.scope_bounds.capping import Sums
@@ -167,13 +168,27 @@ class Universe:
         self._counter = itertools.count()
         self._collecting: list[list[z3.ExprRef]] = []
         self.axioms: list[z3.BoolRef] = []
+        self.descriptions: dict[int, str] = {}
+        """Each axiom in words, by its id in Z3."""
+        self.names = NameListener()
         self.roomy = {sort.name for sort in roomy_sorts(protocol, Sums.ORDERED)}
         """The sorts whose Z3 sort continues beyond their elements (`sort_bounds.py`)."""
         for sort in protocol.sorts:
             self._declare(sort)
         alone = ((ir.QuorumDomain(kind.sort, kind.cls),) for kind in protocol.quorum_kinds)
         for group in (*protocol.meetings, *alone):
-            self.axioms.append(self._meeting(group))
+            kinds = ", ".join(one.cls.__name__ for one in group)
+            says = f"any quorums, one for each of ({kinds}), have a member in common"
+            self.assume(self._meeting(group), says)
+
+    def described(self, axiom: z3.BoolRef, says: str) -> z3.BoolRef:
+        """Note what an axiom says, and return it."""
+        self.descriptions[axiom.get_id()] = says
+        return axiom
+
+    def assume(self, axiom: z3.BoolRef, says: str) -> None:
+        """Add an axiom."""
+        self.axioms.append(self.described(axiom, says))
 
     def _meeting(self, group: ir.Meeting) -> z3.BoolRef:
         """Any quorums, one of each of some kinds, have a member in common."""
@@ -187,18 +202,25 @@ class Universe:
         self._sorts[sort.name] = declared
         if sort.ordered:
             x, y, w = (z3.Const(f"{sort.name.lower()}{i}", declared) for i in range(3))
-            self.axioms += [
-                z3.ForAll(
-                    [x], z3.Function(f"le_{sort.name}", declared, declared, z3.BoolSort())(x, x)
+            at_most = z3.Function(f"le_{sort.name}", declared, declared, z3.BoolSort())
+            laws = {
+                "is reflexive": z3.ForAll([x], at_most(x, x)),
+                "is total": z3.ForAll([x, y], z3.Or(le(x, y), le(y, x))),
+                "is antisymmetric": z3.ForAll(
+                    [x, y], z3.Implies(z3.And(le(x, y), le(y, x)), x == y)
                 ),
-                z3.ForAll([x, y], z3.Or(le(x, y), le(y, x))),
-                z3.ForAll([x, y], z3.Implies(z3.And(le(x, y), le(y, x)), x == y)),
-                z3.ForAll([x, y, w], z3.Implies(z3.And(le(x, y), le(y, w)), le(x, w))),
-                z3.ForAll([x], le(self.zero(sort), x)),
-            ]
+                "is transitive": z3.ForAll(
+                    [x, y, w], z3.Implies(z3.And(le(x, y), le(y, w)), le(x, w))
+                ),
+                "has a least element": z3.ForAll([x], le(self.zero(sort), x)),
+            }
+            for says, law in laws.items():
+                self.assume(law, f"the order of {sort.name} {says}")
             if sort.name in self.roomy:
                 downwards = z3.Implies(z3.And(le(x, y), self.inside(y)), self.inside(x))
-                self.axioms += [self.inside(self.zero(sort)), z3.ForAll([x, y], downwards)]
+                self.assume(self.inside(self.zero(sort)), f"the least {sort.name} is in bounds")
+                says = f"below a {sort.name} that is in bounds, all are in bounds"
+                self.assume(z3.ForAll([x, y], downwards), says)
 
     def inside(self, x: z3.ExprRef) -> z3.BoolRef:
         """Whether a term is an element of its sort, and not beyond its bounds."""
@@ -222,11 +244,12 @@ class Universe:
             self._sorts[name] = z3.DeclareSort(name)
             q, r = (z3.Const(n, self._sorts[name]) for n in "qr")
             x = z3.Const("x", self.sort(sort))
-            self.axioms.append(
+            self.assume(
                 z3.ForAll(
                     [q, r],
                     z3.Exists([x], z3.And(self.in_quorum(sort, q, x), self.in_quorum(sort, r, x))),
-                )
+                ),
+                f"any two quorums of {sort.name} have a member in common",
             )
         return self._sorts[name]
 

@@ -25,6 +25,7 @@ from ionian.model_check.prove.encoding.environment import (
     State,
 )
 from ionian.model_check.prove.encoding.formulas import Formulas
+from ionian.model_check.prove.encoding.labels import Label, Reason
 from ionian.model_check.prove.encoding.opaque_helpers import translated
 from ionian.model_check.prove.encoding.sort_bounds import body_of, in_scope
 from ionian.model_check.prove.encoding.sorts import (
@@ -54,6 +55,7 @@ from ionian.model_check.prove.encoding.values import (
 )
 from ionian.model_check.prove.encoding.values import replace as replace_term
 from ionian.spec.language import ir
+from ionian.spec.language.ir.expressions import NOWHERE, Place
 from ionian.spec.language.parsing.checks import accesses
 from ionian.spec.language.scope_bounds.steps import history_checks
 from ionian.spec.language.types import BOOL, INT, MapType, OptionType, SetType, SortType
@@ -82,12 +84,12 @@ class Path:
         """A copy that can take further conditions."""
         return replace(self, ground=self.ground.copy())
 
-    def assume(self, formula: z3.BoolRef) -> list[Path]:
+    def assume(self, formula: z3.BoolRef, label: Label) -> list[Path]:
         """The path with one more condition; no path if the condition is plainly false."""
         if z3.is_false(formula):
             return []
         if not z3.is_true(formula):
-            self.ground.facts.append(formula)
+            self.ground.add(formula, label)
         return [self]
 
     def bind(self, name: str, value: Value | Later | Lookup) -> Path:
@@ -126,22 +128,27 @@ class Steps:
             return
         if isinstance(binder.domain, ir.SubsetDomain):
             group = new_group(self.universe, SetType(binder.domain.sort))
+            self.universe.names.bound(binder.name, (group.name,))
             chosen = replace(
                 path.fork().bind(binder.name, group),
                 parameters=(*path.parameters, (binder.name, group)),
             )
             yield from self._within_sorts(binder, chosen)
             return
-        for _, within, value in self.formulas.range(binder.domain, binder.type, path.frame):
+        sets = (part for part in ir.children(binder.domain) if isinstance(part, ir.Expr))
+        place = next((each.place for each in sets), NOWHERE)
+        label = Label(Reason.GUARD, place, part=place)
+        for _, within, value in self.formulas.cases(binder, path.frame):
             new = replace(
                 path.fork().bind(binder.name, value),
                 parameters=(*path.parameters, (binder.name, value)),
             )
-            yield from new.assume(within(True, new.ground))
+            yield from new.assume(within(True, new.ground), label)
 
     def _within_sorts(self, binder: ir.Binder, path: Path) -> list[Path]:
         """The path on which no part of a parameter is beyond the bounds of its sort."""
-        return self._assume(in_scope(binder, self.universe.roomy), True, path)
+        label = Label(Reason.PARAMETER_FITS)
+        return self._assume(in_scope(binder, self.universe.roomy), True, path, label)
 
     def _any_value(self, binder: ir.Binder) -> Value | Lookup:
         """A parameter of `init` with any value of its type: new functions, without facts."""
@@ -164,7 +171,9 @@ class Steps:
         def demand(check: ir.Within) -> ir.Expr | None:
             return check.condition if self.trusts_history or not check.of_history else None
 
-        if not path.assume(self.stays(statement, path.frame, path.ground, demand)):
+        stays = self.stays(statement, path.frame, path.ground, demand)
+        reason = Reason.BOUNDS if isinstance(statement, ir.Within) else Reason.EACH_ITERATION
+        if not path.assume(stays, Label(reason, statement.place)):
             return []
         if not isinstance(statement, ir.If) and history_checks(statement):
             path = replace(path, recorded=(*path.recorded, (statement, path.frame)))
@@ -228,22 +237,20 @@ class Steps:
                 return (
                     [path]
                     if rule and rule in self.formulas.without
-                    else self._assume(condition, True, path)
+                    else self._assume(condition, True, path, _label_of(statement))
                 )
             case ir.Within():
                 return [path]
             case ir.Let(name=name, value=value):
-                return self._let(name, value, path)
+                return self._let(name, value, path, statement.place)
             case ir.If(condition=ir.Constant(), then=[ir.Store(keys=[_, *_])], otherwise=[]) if (
                 _is_harmless(statement)
             ):
                 # Each switch would double the number of paths.
                 return [path.store(self._merged((statement,), path.frame, path.ground))]
             case ir.If(condition=condition, then=then, otherwise=otherwise):
-                applies, fails = (
-                    self._assume(condition, True, path.fork()),
-                    self._assume(condition, False, path.fork()),
-                )
+                applies = self._branch(condition, True, path, statement.place)
+                fails = self._branch(condition, False, path, statement.place)
                 return [
                     self._leave(path, p)
                     for p in (*self.block(then, *applies), *self.block(otherwise, *fails))
@@ -265,8 +272,13 @@ class Steps:
         """The path with the names of the outer block."""
         return replace(inner, frame=replace(inner.frame, names=outer.frame.names))
 
-    def _assume(self, condition: ir.Expr, truth: bool, path: Path) -> list[Path]:
-        return path.assume(self.formulas.holds(condition, path.frame, truth, path.ground))
+    def _assume(self, condition: ir.Expr, truth: bool, path: Path, label: Label) -> list[Path]:
+        return path.assume(self.formulas.holds(condition, path.frame, truth, path.ground), label)
+
+    def _branch(self, condition: ir.Expr, truth: bool, path: Path, place: Place) -> list[Path]:
+        """A fork of the path, on which a condition has this truth value."""
+        label = Label(Reason.IS_TRUE if truth else Reason.IS_FALSE, place)
+        return self._assume(condition, truth, path.fork(), label)
 
     def _argument(self, expr: ir.Expr, path: Path) -> Value | Later:
         if isinstance(expr.type, SetType | MapType) or expr.type in (BOOL, INT):
@@ -279,7 +291,7 @@ class Steps:
         """The value with names for its related elements, so that it means the same everywhere."""
         return Scalar(value.type, naming.term(value)) if isinstance(value, Related) else value
 
-    def _let(self, name: str, value: ir.Expr, path: Path) -> list[Path]:
+    def _let(self, name: str, value: ir.Expr, path: Path, place: Place) -> list[Path]:
         if isinstance(value, ir.First):
             return self._first(name, value, path)
         if value.type == BOOL:
@@ -287,7 +299,7 @@ class Steps:
             for truth in (True, False):
                 found += [
                     p.bind(name, Scalar(BOOL, z3.BoolVal(truth)))
-                    for p in self._assume(value, truth, path.fork())
+                    for p in self._branch(value, truth, path, place)
                 ]
             return found
         return [path.bind(name, self._argument(value, path))]
@@ -305,18 +317,19 @@ class Steps:
             return [formulas.holds(f, inner, truth, ground) for f in binder.filters]
 
         none, some = path.fork(), path.fork()
-        ((variables, within, value),) = formulas.range(binder.domain, binder.type, frame)
+        ((variables, within, value),) = formulas.cases(binder, frame)
         rejected = fold_or(
             [within(False, None), *passes(frame.bind(binder.name, value), False, None)]
         )
-        none.ground.facts.append(z3.ForAll(list(variables), rejected))
+        none.ground.add(z3.ForAll(list(variables), rejected), Label(Reason.NO_MATCH, first.place))
         ((chosen,), lies_within, least) = formulas.range(binder.domain, binder.type, frame)[0]
-        some.ground.facts += [
-            lies_within(True, some.ground),
-            *passes(frame.bind(binder.name, least), True, some.ground),
-        ]
-        some.ground.facts.append(
-            z3.ForAll(list(variables), fold_or([le(chosen, variables[0]), rejected]))
+        self.universe.names.bound(name, (chosen,))
+        is_candidate = lies_within(True, some.ground)
+        for fact in (is_candidate, *passes(frame.bind(binder.name, least), True, some.ground)):
+            some.ground.add(fact, Label(Reason.MATCH, first.place))
+        some.ground.add(
+            z3.ForAll(list(variables), fold_or([le(chosen, variables[0]), rejected])),
+            Label(Reason.NO_EARLIER_MATCH, first.place),
         )
         return [
             none.bind(name, Optional(type_, TRUE, anything(self.universe, type_.of))),
@@ -487,6 +500,13 @@ def _key_positions(loop: ir.ForEach) -> dict[str, set[int]]:
         if not isinstance(item, ir.Read):
             found[item.variable] = found.get(item.variable, own) & own
     return found
+
+
+def _label_of(guard: ir.Require) -> Label:
+    """The parser splits most conjunctions into several guards."""
+    is_whole = isinstance(guard.condition, ir.Junction) and guard.condition.operator == "and"
+    part = NOWHERE if is_whole else guard.condition.place
+    return Label(Reason.GUARD, guard.place, part, guard.rule)
 
 
 def _is_harmless(statement: ir.Statement) -> bool:

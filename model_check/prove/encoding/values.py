@@ -316,6 +316,9 @@ class Signature:
         self.totality: dict[str, z3.BoolRef] = {}
         self._declared: dict[str, z3.FuncDeclRef] = {}
 
+    def _assume(self, axiom: z3.BoolRef, says: str) -> None:
+        self.axioms.append(self.universe.described(axiom, says))
+
     def _declare(
         self, name: str, keys: tuple[z3.SortRef, ...], result: z3.SortRef
     ) -> z3.FuncDeclRef:
@@ -390,23 +393,28 @@ class Signature:
             relation = self._declare(name, (*sorts, of), z3.BoolSort())
             keys = [z3.Const(f"k{i}", s) for i, s in enumerate(sorts)]
             x, y = z3.Const("x", of), z3.Const("y", of)
-            self.axioms.append(
+            self._assume(
                 z3.ForAll(
                     [*keys, x, y],
                     z3.Implies(z3.And(relation(*keys, x), relation(*keys, y)), x == y),
-                )
+                ),
+                f"{name} has at most one value for each key",
             )
             if type_.ordered:
                 above = self._declare(f"{name}.above", (*sorts, of), z3.BoolSort())
-                self.axioms += [
+                self._assume(
                     z3.ForAll(
                         [*keys, x, y], z3.Implies(relation(*keys, x), above(*keys, y) == lt(y, x))
                     ),
+                    f"if {name} is x, then {name}.above holds of y exactly if y < x",
+                )
+                self._assume(
                     z3.ForAll(
                         [*keys, x, y],
                         z3.Implies(z3.And(above(*keys, x), le(y, x)), above(*keys, y)),
                     ),
-                ]
+                    f"if {name} is above x, it is also above any y <= x",
+                )
         return self._declared[name]
 
     def _exists(
@@ -451,11 +459,12 @@ class Signature:
         last = self._declare(f"{name}.last", sorts, positions)
         if isinstance(type_, WindowType) and f"{name}.after" not in self._declared:
             bound = [z3.Const(f"k{i}", s) for i, s in enumerate(sorts)]
-            self.axioms.append(
+            self._assume(
                 forall(
                     bound,
                     le(self._declare(f"{name}.after", sorts, positions)(*bound), last(*bound)),
-                )
+                ),
+                f"{name} does not end before it begins",
             )
 
         def after(*owner: z3.ExprRef) -> z3.ExprRef:

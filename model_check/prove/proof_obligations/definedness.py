@@ -20,6 +20,7 @@ import z3
 
 from ionian.model_check.prove.encoding.environment import Frame, Ground, Naming, State
 from ionian.model_check.prove.encoding.formulas import Formulas
+from ionian.model_check.prove.encoding.labels import Label, Reason
 from ionian.model_check.prove.encoding.min_max import has_values
 from ionian.model_check.prove.encoding.sort_bounds import as_in_a_scope, equal_lengths, in_scope
 from ionian.model_check.prove.encoding.sorts import FALSE, fold_and, fold_not, fold_or, le, lt, same
@@ -121,7 +122,7 @@ class Definedness:
             for part in ir.children(binder.domain)
             if isinstance(part, ir.Expr)
         ]
-        for _, within, value in self.formulas.range(binder.domain, binder.type, frame):
+        for _, within, value in self.formulas.cases(binder, frame):
             inner, limits = frame.bind(binder.name, value), [within(True, ground)]
             for condition in binder.filters:
                 parts.append(fold_and([*limits, self.undefined(condition, inner, ground)]))
@@ -205,9 +206,10 @@ class WatchedSteps(Steps):
             after = {} if variable.kind == "history" else path.frame.state
             for held in dict.fromkeys(s[variable.name] for s in (before, after) if s):
                 frame = Frame({}, {variable.name: held})
-                ground.facts.append(self.formulas.holds(is_short, frame, True, None))
+                ground.add(self.formulas.holds(is_short, frame, True, None), Label(Reason.SHORT))
         for same_length in equal_lengths(protocol) if before else ():
-            ground.facts.append(self.formulas.holds(same_length, Frame({}, before), True, ground))
+            are_equal = self.formulas.holds(same_length, Frame({}, before), True, ground)
+            ground.add(are_equal, Label(Reason.SAME_LENGTH))
         return ground, fold_not(fits)
 
     def block(self, statements: tuple[ir.Statement, ...], *starts: Path) -> list[Path]:

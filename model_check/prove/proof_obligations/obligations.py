@@ -11,7 +11,7 @@ lemma after it. Then the obligation is discharged.
 from __future__ import annotations
 
 import functools
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
 import z3
@@ -19,6 +19,7 @@ import z3
 from ionian.model_check.prove.encoding.configurations import as_hypothesis
 from ionian.model_check.prove.encoding.environment import Frame, Ground, State
 from ionian.model_check.prove.encoding.formulas import Formulas
+from ionian.model_check.prove.encoding.labels import Label, NameListener
 from ionian.model_check.prove.encoding.relevant_axioms import Relevance
 from ionian.model_check.prove.encoding.sort_bounds import body_of, in_scope
 from ionian.model_check.prove.encoding.sort_order import order_of
@@ -83,6 +84,13 @@ class Query:
     goal: z3.BoolRef
     is_arithmetic: bool = False
     """Whether it reads no state, and so needs no axioms."""
+    labels: Mapping[int, Label] = field(default_factory=dict, compare=False, kw_only=True)
+    """Where each fact comes from, by its position."""
+
+    @classmethod
+    def of(cls, ground: Ground, goal: z3.BoolRef) -> Query:
+        """The query with the facts that a path and its goal have collected."""
+        return cls(tuple(ground.facts), goal, labels=ground.labels)
 
 
 UNTOUCHED = Query((), FALSE)
@@ -150,6 +158,7 @@ class Encoding:
     """
 
     signature_class: type[Signature] = Signature
+    names = NameListener()
 
     def __init__(self, protocol: type[Protocol], without: frozenset[str] = frozenset()) -> None:
         refuse_unknown(protocol.ir)
@@ -158,6 +167,7 @@ class Encoding:
         self._reads = _reads_of_lemmas(self.ir)
         self._relevance = Relevance()
         self.universe = Universe(self.ir, order_of(protocol), without)
+        self.universe.names = self.names
         self.universe.axioms.extend(threshold_axioms(self.universe))
         self.signature = self.signature_class(self.universe)
         self.formulas = Formulas(self.universe, self.signature, without)
@@ -167,15 +177,16 @@ class Encoding:
             p.name for p in self.ir.of_kind("invariant") if p.name not in protocol.theorems
         ]
         self.theorems = protocol.theorems
+        self.impossible: dict[str, list[Path]] = {}
+        """For each action so far: the paths whose conditions Z3 has found contradictory."""
         self.properties = {p.name: p for p in self.ir.safety_properties}
         self.arithmetic = arithmetic_of(protocol, without)
         self.facts = {fact.name: fact for fact in self.ir.counting_facts}
         self.abstractions = {r.name: Abstraction(self.formulas, r) for r in self.ir.refinements}
         for variable in self.ir.variables if self.universe.roomy else ():
             fits = in_scope(variable, self.universe.roomy)
-            self.universe.axioms.append(
-                self.formulas.holds(fits, Frame({}, self.state), True, None)
-            )
+            axiom = self.formulas.holds(fits, Frame({}, self.state), True, None)
+            self.universe.assume(axiom, f"the values in {variable.name} are in bounds")
         # Declare everything before the first query, so that every query has the same axioms.
         for name in (*self.lemmas, *self.theorems):
             self.hypothesis(name)
@@ -225,11 +236,10 @@ class Encoding:
             elif action == INITIATION:
                 found = self.steps.paths(self.ir.init, {})
             else:
-                found = [
-                    p
-                    for p in self.steps.paths(self.ir.action(action), self.state)
-                    if self._possible(p)
-                ]
+                found = []
+                self.impossible[action] = []
+                for path in self.steps.paths(self.ir.action(action), self.state):
+                    (found if self._possible(path) else self.impossible[action]).append(path)
             return found, next(names)
 
     def _possible(self, path: Path) -> bool:
@@ -252,7 +262,7 @@ class Encoding:
         with self.universe.names_from(free):
             if obligation.lemma == DEFINED:
                 return [
-                    Query(tuple(ground.facts), claim)
+                    Query.of(ground, claim)
                     for ground, claim in self._undefined(obligation, paths)
                     if not z3.is_false(claim)
                 ]
@@ -263,7 +273,7 @@ class Encoding:
                     continue
                 ground = path.ground.copy(goal=True)
                 goals = self._negated_goals(obligation, path.frame.state, ground)
-                found += [Query(tuple(ground.facts), goal) for goal in goals]
+                found += [Query.of(ground, goal) for goal in goals]
             return found
 
     def _leaves_alone(self, obligation: Obligation, path: Path) -> bool:

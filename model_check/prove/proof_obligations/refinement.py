@@ -195,7 +195,9 @@ class Abstraction:
         formula = self._differ(end.state, after, trial)
         if any(mentions(fact, x) for fact in (formula, *trial.facts) for x in bound):
             return self._differ(end.state, after, None)
-        ground.facts, ground.named = trial.facts, trial.named
+        ground.facts = trial.facts
+        ground.named = trial.named
+        ground.labels = trial.labels
         return formula
 
     def _choices(
@@ -210,7 +212,7 @@ class Abstraction:
             yield frame, (), ()
             return
         binder, *rest = binders
-        for variables, within, value in self.formulas.range(binder.domain, binder.type, frame):
+        for variables, within, value in self.formulas.cases(binder, frame):
             candidates = [[t for t in mentioned if t.sort() == x.sort()] or [x] for x in variables]
             for terms in itertools.product(*candidates):
                 chosen = value

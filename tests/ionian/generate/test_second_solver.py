@@ -16,6 +16,7 @@ from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.proofs.paxos.proof import PaxosProof
 from ionian.proofs.paxos.voting.proof import VotingProof
 from ionian.proofs.raft.proof import RaftProof
+from tests.second_solver import require_cvc5
 
 
 def read_back(text: str) -> z3.CheckSatResult:
@@ -69,24 +70,22 @@ def test_a_support_that_does_not_suffice_is_not_refuted():
 
 @pytest.mark.slow
 @pytest.mark.parametrize(
-    "protocol", [VotingProof, PaxosProof, pytest.param(RaftProof, marks=pytest.mark.long)]
+    "protocol",
+    [
+        VotingProof,
+        *(pytest.param(each, marks=pytest.mark.long) for each in (PaxosProof, RaftProof)),
+    ],
 )
 def test_the_second_solver_confirms(protocol):
     """cvc5 refutes every query, too."""
-    pytest.importorskip(
-        "cvc5",
-        reason="cvc5, an optional extra, is not installed: pip install -e '.[second-solver]'",
-    )
+    require_cvc5()
     assert {
         (o.obligation, o.path): o.answer for o in opinions(protocol) if o.answer != "unsat"
     } == {}
 
 
 def test_the_second_solver_finds_a_model_where_lemmas_are_missing():
-    pytest.importorskip(
-        "cvc5",
-        reason="cvc5, an optional extra, is not installed: pip install -e '.[second-solver]'",
-    )
+    require_cvc5()
     prover = Prover(PaxosProof, frozenset(), Limits())
     obligation = Obligation("phase_2b", "votes_bind")
     (query,) = prover.encoding.queries(obligation)
@@ -100,7 +99,7 @@ def test_the_second_solver_finds_a_model_where_lemmas_are_missing():
 )
 def test_the_command_renews_only_its_rows(options, proofs, tmp_path, monkeypatch):
     """With two queries of each proof."""
-    pytest.importorskip("cvc5", reason="needs pip install -e '.[second-solver]'")
+    require_cvc5()
     stored = second_solver.PAGE.read_text()
     page = tmp_path / "page.md"
     page.write_text(stored)

@@ -19,6 +19,7 @@ from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.proofs.paxos.multi_paxos.proof import MultiPaxosProof
 from ionian.spec.language.introspection.reused_names import added_properties
 from ionian.spec.paxos_family.multi_paxos import MultiPaxos
+from tests.second_solver import require_cvc5
 
 LEMMAS = [
     p.name
@@ -132,5 +133,5 @@ def test_without_a_lemma_an_obligation_is_open(name, monkeypatch):
 
 @pytest.mark.slow
 def test_the_second_solver_confirms_every_query():
-    pytest.importorskip("cvc5", reason="cvc5 is not installed: pip install -e '.[second-solver]'")
+    require_cvc5()
     assert {found.answer for found in opinions(MultiPaxosProof)} == {"unsat"}

@@ -47,8 +47,11 @@ if TYPE_CHECKING:
 
 def threshold_axioms(universe: Universe) -> list[z3.BoolRef]:
     """The facts of a proof. None is about a Z3 sort that continues beyond its elements."""
-    facts = facts_of(universe.protocol).named.values()
-    return [fact.axiom(universe) for fact in facts if fact.sort.name not in universe.roomy]
+    return [
+        universe.described(fact.axiom(universe), f"{name}, which a query of its own proves")
+        for name, fact in facts_of(universe.protocol).named.items()
+        if fact.sort.name not in universe.roomy
+    ]
 
 
 @dataclass(frozen=True)

@@ -1,0 +1,44 @@
+"""Writes the queries of a proof and their index into a folder, which may have other files too."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+from ionian.model_check.prove.result import Proof
+from ionian.model_check.prove.smt_lib.index import FIRST_LINE, index_of
+from ionian.model_check.prove.smt_lib.query_files import SIGNATURE, QueryFiles
+from ionian.model_check.shared.process.files import check_replaceable, write_file
+from ionian.platforms.engine_lock import exclusive
+from ionian.platforms.own_files import FileKind
+from ionian.spec.language import IonianError
+
+_WITHOUT_COMMENTS = r"\(set-logic ALL\)\n; benchmark generated"
+"""How the queries of earlier releases begin."""
+_QUERY = FileKind(beginning=rf"; Claim: .*\n(;.*\n)*; {SIGNATURE}|{_WITHOUT_COMMENTS}".encode())
+_INDEX = FileKind(beginning=re.escape(FIRST_LINE).encode())
+
+
+@exclusive
+def write_queries(proof: Proof, folder: Path) -> Path:
+    """Write each query of each proved obligation as `ACTION.LEMMA.PATH.smt2`. Returns the index.
+
+    Raises IonianError, before it writes anything, if that would replace a file of the user's.
+    """
+    queries = QueryFiles(proof.protocol, proof.without)
+    files = list(queries.of_all(proof.outcomes))
+    index = folder / "index.md"
+    if not _INDEX.may_replace(index):
+        index = folder / "index-of-queries.md"
+    check_replaceable(index, _INDEX, "--smt")
+    for file in files:
+        check_replaceable(folder / file.name, _QUERY, "--smt")
+    try:
+        folder.mkdir(parents=True, exist_ok=True)
+    except OSError as error:
+        raise IonianError(f"{folder}: cannot be written: {error.strerror}") from None
+    for file in files:
+        write_file(folder / file.name, file.text)
+    others = {path.name for path in folder.glob("*.smt2")} - {file.name for file in files}
+    write_file(index, index_of(proof, queries.encoding, files, sorted(others)))
+    return index
