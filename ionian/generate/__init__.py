@@ -11,6 +11,7 @@
   page of an inherited lemma.
 - `chapters.py`: the formulas and tables in `proofs/chapters/`.
 - `chapter_models.py`: those of them that come from a chapter's own model.
+- `chapter_query.py`: the exported query that chapter 1 explains.
 - `proof_scopes.py`: what the proofs of the code assume and exclude, in docs/explanation/evidence.md
   and proofs/trusted-base.md.
 - `parts.py`: the table of parts in ARCHITECTURE.md.

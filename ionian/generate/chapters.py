@@ -13,6 +13,7 @@ replaced, so that it cannot differ from the source:
 - `model-run NAME`: a run from `proofs/chapters/runs.py`.
 - `model-rules module:Class ...`: where the code enforces the rules of a chapter's own models.
 - `code module:name ...`: functions of `impl/raft`.
+- `query module:Class ACTION LEMMA PART ...`: parts of an exported query.
 """
 
 from __future__ import annotations
@@ -22,7 +23,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from ionian.folders import folder_of
-from ionian.generate import chapter_models, rule_pages
+from ionian.generate import chapter_models, chapter_query, rule_pages
 from ionian.generate.clone import require_clone
 from ionian.model_check.explain_proofs.definitions import defined
 from ionian.model_check.explain_proofs.markdown import Section, as_code, table
@@ -128,6 +129,7 @@ _KINDS: dict[str, Callable[..., str]] = {
     "model-run": chapter_models.run_table,
     "model-rules": chapter_models.rules_table,
     "code": chapter_models.code,
+    "query": chapter_query.excerpt,
 }
 
 

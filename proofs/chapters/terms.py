@@ -82,6 +82,36 @@ TERMS = (
         INDUCTION,
     ),
     Term(
+        "query",
+        "The formulas that the solver gets for one path of an obligation. They describe a "
+        "counterexample. The answer `unsat` means that there is none, and `sat` that there is one.",
+        INDUCTION,
+        ("queries", "sat", "unsat", "SMT-LIB"),
+    ),
+    Term(
+        "Z3",
+        "The solver that checks the proofs: a program that finds values which satisfy some "
+        "formulas, or shows that there are none. docs/how-to/check-a-proof.md shows how to read "
+        "its queries, and how to check them with another solver.",
+        INDUCTION,
+        ("solver", "SMT", "SMT solver"),
+    ),
+    Term(
+        "PROVED",
+        "The verdict that Z3 has found every query of a proof unsatisfiable: the lemmas are true "
+        "initially, and no step breaks one. No query fixes the number of nodes, so the properties "
+        "hold for any cluster size, under the assumptions that the report lists.",
+        INDUCTION,
+    ),
+    Term(
+        "trusted base",
+        "All that must be correct for PROVED to be true: the solver, the axioms, the argument by "
+        "induction, and the translation of the spec into formulas. proofs/trusted-base.md lists "
+        "it.",
+        INDUCTION,
+        ("trusted computing base", "TCB"),
+    ),
+    Term(
         "history variable",
         "A variable that records what has happened, so that lemmas can speak of the past. No "
         "guard reads it, so it changes no run.",

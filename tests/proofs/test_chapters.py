@@ -18,6 +18,7 @@ from ionian.proofs.raft.one_page.runs import BY_NAME
 from ionian.shipped_proofs.catalogue import anchor
 from ionian.shipped_proofs.properties import BY_SPEC
 from tests.docs.pages import assert_shown, transcripts
+from tests.model_check.prove.smt_lib.same_formulas import answer_of_z3
 from tests.proofs.test_properties import graph_of
 
 pytestmark = pytest.mark.inside
@@ -123,6 +124,31 @@ def test_n2_wins_term_4_unless_an_entry_of_term_3_is_committed(name, can_win):
     enabled = [str(step) for step, _ in cluster.successors(last)]
     assert any(step.startswith("elect(n=n2") for step in enabled) == can_win
     assert any(step.startswith("commit") for step in enabled) != can_win
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("brief_cross_check")
+def test_chapter_1_shows_a_whole_query_and_what_its_assertions_are_needed_for(tmp_path, monkeypatch):
+    monkeypatch.chdir(ROOT)
+    text = TEXTS[PAGES[0]]
+    (command,) = re.findall(r"(?m)^ionian (prove .* --smt) queries$", text)
+    assert run([*command.split(), str(tmp_path), "--workers", "1"]) == 0
+    assert f"give {len(list(tmp_path.glob('*.smt2')))} files" in text
+    (name,) = set(re.findall(r"\$ z3 queries/(.*)", text))
+    query = (tmp_path / name).read_text(encoding="utf-8")
+    assert "\n".join(re.findall(r"```lisp\n(.*?)```", text, re.DOTALL)) == query
+    assert query.count("; Axiom") == 10
+    lemmas = re.findall(r"; Lemma \w+", query)
+    assert [lemma.split()[-1] for lemma in lemmas] == [
+        "election_safety",
+        "one_vote_per_term",
+        "leaders_were_elected",
+        "counted_votes_were_cast",
+    ]
+    assert answer_of_z3(query) == "unsat"
+    for comment in (*lemmas[1:], "; Axiom: any two quorums"):
+        kept = [block for block in query.split("\n\n") if not block.startswith(comment)]
+        assert answer_of_z3("\n\n".join(kept)) == "sat", comment
 
 
 @pytest.mark.long

@@ -21,6 +21,7 @@ from ionian.model_check.prove.solving.prover import Limits
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.process.progress import live_line
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
+from ionian.page_paths import with_paths
 from ionian.proofs import SHIPPED, find_proof
 from ionian.proofs.chapters.terms import (
     FEATURES,
@@ -124,7 +125,7 @@ class Explainer:
     def _print_term(self, term: Term, following: list[Meaning]) -> None:
         """Print a term, and those of its actions and rules that do not follow anyway."""
         put(self.out, term.name, 0, style="bold")
-        put(self.out, term.says, 0, first=2)
+        put(self.out, with_paths(term.says), 0, first=2)
         self._print_page_of(term)
         left = {m.name for m in names_of(self.proof).all} - {m.name for m in following}
         related = {"actions": term.actions, "rules": term.rules, "properties": term.properties}
