@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import posixpath
 import textwrap
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -23,51 +24,48 @@ from ionian.spec.language import Protocol
 
 @dataclass(frozen=True)
 class Page:
-    """A page of rules. Each part has a heading, and the own rules of one spec."""
+    """The page with the rules that a spec does not inherit."""
 
     title: str
     papers: str
-    parts: dict[str, str]
-    """The heading for the name of each spec."""
 
+
+_RAFT = (
+    '"Raft" is [the extended paper](https://raft.github.io/raft.pdf) of Ongaro and Ousterhout '
+    "(2014)."
+)
+_DISSERTATION = '"Dissertation" is Ongaro\'s "Consensus: Bridging Theory and Practice" (2014).'
+_PAXOS = 'The paper is Lamport\'s "Paxos Made Simple" (2001).'
+_SPANNER = '"Spanner" is the paper of Corbett et al. (2012).'
 
 PAGES = {
-    "raft": Page(
-        "The rules of Raft",
-        '"Raft" is [the extended paper](https://raft.github.io/raft.pdf) of Ongaro and Ousterhout '
-        '(2014). "Dissertation" is Ongaro\'s "Consensus: Bridging Theory and Practice" (2014).',
-        {
-            "raft": "The rules of Figure 2",
-            "deployed-raft": "The rules of membership changes, reads and leases",
-            "durable-raft": "The rules of asynchronous disk writes",
-        },
+    "raft": Page("The rules of Raft's Figure 2", _RAFT),
+    "deployed-raft": Page(
+        "The rules of membership changes, reads and leases", f"{_RAFT} {_DISSERTATION}"
     ),
-    "paxos": Page(
-        "The rules of Paxos",
-        'The paper is Lamport\'s "Paxos Made Simple" (2001). "Spanner" is the paper of Corbett '
-        "et al. (2012).",
-        {"paxos": "Single-Decree Paxos", "multi-paxos": "Multi-Paxos", "voting": "Voting"},
-    ),
+    "durable-raft": Page("The rules of asynchronous disk writes", f"{_RAFT} {_DISSERTATION}"),
+    "paxos": Page("The rules of Single-Decree Paxos", _PAXOS),
+    "multi-paxos": Page("The rules of Multi-Paxos", f"{_PAXOS} {_SPANNER}"),
+    "voting": Page("The rules of Voting", _PAXOS),
 }
+"""By the name of the spec. Each protocol's basic spec precedes its other ones."""
 
 
 def file_of(name: str) -> str:
     """The name of a page's file in `proofs/`."""
-    return f"{name}/rules.md"
+    return f"{HOMES[name]}/rules.md"
 
 
 def has_rules(spec: str) -> bool:
     """Whether the rules of a shipped spec are on a page."""
-    specs = (find_protocol(part) for chosen in PAGES.values() for part in chosen.parts)
-    return issubclass(find_protocol(spec), tuple(specs))
+    return issubclass(find_protocol(spec), tuple(map(find_protocol, PAGES)))
 
 
 def link_to(protocol: type[Protocol], rule: str) -> str:
     """The address of a rule of a shipped proof, relative to its protocol's folder."""
     return next(
-        f"rules.md#{anchor(_heading(name, spec, rule))}"
-        for name, chosen in PAGES.items()
-        for spec in chosen.parts
+        f"{file_of(spec).partition('/')[2]}#{anchor(rule)}"
+        for spec in PAGES
         if issubclass(protocol, find_protocol(spec)) and rule in own_rules(find_protocol(spec))
     )
 
@@ -75,54 +73,54 @@ def link_to(protocol: type[Protocol], rule: str) -> str:
 def page(name: str) -> str:
     """The text of a page of `PAGES`."""
     chosen = PAGES[name]
-    by_spec = {spec: _own_cards(spec) for spec in chosen.parts}
+    needs = Needs(shipped_proof(name))
+    cards = [card(needs, rule) for rule in own_rules(find_protocol(name))]
     introduction = (
-        "Each rule is listed with its place in the paper, its lines in the spec and the code, "
-        "the lemmas that depend on it, and a counterexample without it. "
+        f"Each rule of the spec `{name}` is listed with its place in the paper, its lines in the "
+        "spec and the code, the lemmas that depend on it, and a counterexample without it. "
         f'`ionian why "RULE" --spec {name} --full` shows the same in a terminal. '
         "`python -m ionian.generate` writes this page."
     )
     parts = [f"# {chosen.title}", _wrapped(introduction), _wrapped(chosen.papers)]
-    parts.append("\n".join(_index(name, by_spec)))
-    for spec, cards in by_spec.items():
-        parts.append(f"## {chosen.parts[spec]}")
-        for found in cards:
-            parts += _section(found, _heading(name, spec, found.name), spec)
+    parts += ["\n".join(_index(cards)), *_other_pages(name)]
+    for found in cards:
+        parts += _section(found, name)
     return "\n\n".join(parts) + "\n"
 
 
-def _own_cards(spec: str) -> list[Card]:
-    needs = Needs(shipped_proof(spec))
-    return [card(needs, rule) for rule in own_rules(find_protocol(spec))]
+def _address(spec: str, file: str) -> str:
+    """A file of the repository, relative to the page of a spec."""
+    return posixpath.relpath(file, f"proofs/{HOMES[spec]}")
 
 
-def _heading(name: str, spec: str, rule: str) -> str:
-    """A rule's name. If the page's first spec has a rule of this name too, the spec's follows."""
-    is_repeated = spec != name and rule in own_rules(find_protocol(name))
-    return f"{rule} ({spec})" if is_repeated else rule
+def _index(cards: list[Card]) -> Iterator[str]:
+    yield "| rule | paper |\n|---|---|"
+    for found in cards:
+        paper = found.record.paper if found.record else ""
+        yield f"| [{found.name}](#{anchor(found.name)}) | {paper or 'none'} |"
 
 
-def _index(name: str, by_spec: dict[str, list[Card]]) -> Iterator[str]:
-    yield "| rule | spec | paper |\n|---|---|---|"
-    for spec, cards in by_spec.items():
-        for found in cards:
-            paper = found.record.paper if found.record else ""
-            target = anchor(_heading(name, spec, found.name))
-            yield f"| [{found.name}](#{target}) | `{spec}` | {paper or 'none'} |"
+def _other_pages(name: str) -> Iterator[str]:
+    family = HOMES[name].partition("/")[0]
+    others = [spec for spec in PAGES if spec != name and HOMES[spec].partition("/")[0] == family]
+    yield "Related specs have their own pages, and no page repeats an inherited rule:"
+    yield "\n".join(
+        f"- [{PAGES[spec].title}]({_address(name, f'proofs/{file_of(spec)}')})" for spec in others
+    )
 
 
-def _section(found: Card, heading: str, spec: str) -> Iterator[str]:
+def _section(found: Card, spec: str) -> Iterator[str]:
     record = found.record
     assert record is not None, "each rule of a shipped spec has a record"
-    yield f"### {heading}"
+    yield f"## {found.name}"
     yield _wrapped(f"**{record.says}** " + (f"({record.paper})" if record.paper else ""))
     yield _wrapped(record.why)
     for excerpt in found.spec:
-        yield from _excerpt("Spec", excerpt)
+        yield from _excerpt("Spec", excerpt, spec)
     if record.is_assumption:
         yield f"**Spec:** {ASSUMED}"
     for excerpt in found.code:
-        yield from _excerpt("Code", excerpt)
+        yield from _excerpt("Code", excerpt, spec)
     if record.not_in_code:
         yield _wrapped(f"**Code:** no line is needed. {record.not_in_code}")
     for action, lemmas in found.breaks.items():
@@ -137,13 +135,13 @@ def _section(found: Card, heading: str, spec: str) -> Iterator[str]:
 
 
 def _link_to_lemma(spec: str, lemma: str) -> str:
-    lemmas_page = f"{HOMES[home_of(spec, lemma)]}/lemmas.md".partition("/")[2]
+    lemmas_page = _address(spec, f"proofs/{HOMES[home_of(spec, lemma)]}/lemmas.md")
     return f"[`{lemma}`]({lemmas_page}#{lemma})"
 
 
-def _excerpt(part: str, excerpt: Excerpt) -> Iterator[str]:
+def _excerpt(part: str, excerpt: Excerpt, spec: str) -> Iterator[str]:
     file = excerpt.file.relative_to(ROOT).as_posix()
-    yield f"**{part}:** `{excerpt.function}` in [{file}](../../{file}#L{excerpt.line})"
+    yield f"**{part}:** `{excerpt.function}` in [{file}]({_address(spec, file)}#L{excerpt.line})"
     yield f"```python\n{excerpt.text}\n```"
 
 

@@ -2,15 +2,15 @@
 
 `Stage1` is the election of `spec/raft.py`, without logs, so that a whole state fits on a few lines.
 Each stage up to `Stage7` adds one lemma, and all but one are those of the real proof, from
-`proofs/raft/log_matching.py`. `Stage8` has exactly the real proof's lemmas. Run one:
+`proofs/raft/election_safety.py`. `Stage8` has exactly the real proof's lemmas. Run one:
 
     ionian prove proofs/chapters/elections.py:Stage1
 """
 
 from __future__ import annotations
 
+from ionian.proofs.raft.election_safety import RaftElections
 from ionian.proofs.raft.history import Vote
-from ionian.proofs.raft.log_matching import RaftLogs
 from ionian.spec.abstract.replicated_log import Term
 from ionian.spec.language import (
     History,
@@ -123,25 +123,25 @@ class Stage1(Protocol):
 class Stage2(Stage1):
     """A leader has the votes of a quorum."""
 
-    leaders_were_elected = RaftLogs.leaders_were_elected
+    leaders_were_elected = RaftElections.leaders_were_elected
 
 
 class Stage3(Stage2):
     """A candidate counts only real votes."""
 
-    counted_votes_were_cast = RaftLogs.counted_votes_were_cast
+    counted_votes_were_cast = RaftElections.counted_votes_were_cast
 
 
 class Stage4(Stage3):
     """A reply reports a real vote."""
 
-    grants_are_votes = RaftLogs.grants_are_votes
+    grants_are_votes = RaftElections.grants_are_votes
 
 
 class Stage5(Stage4):
     """No node votes twice in a term."""
 
-    one_vote_per_term = RaftLogs.one_vote_per_term
+    one_vote_per_term = RaftElections.one_vote_per_term
 
 
 class Stage6(Stage5):
@@ -156,11 +156,11 @@ class Stage6(Stage5):
 class Stage7(Stage6):
     """A node remembers its vote. This closes the proof."""
 
-    vote_is_remembered = RaftLogs.vote_is_remembered
+    vote_is_remembered = RaftElections.vote_is_remembered
 
 
 class Stage8(Stage7):
     """The stronger `votes_within_terms` of the real proof, and the lemma that it needs."""
 
-    votes_within_terms = RaftLogs.votes_within_terms
-    requests_within_terms = RaftLogs.requests_within_terms
+    votes_within_terms = RaftElections.votes_within_terms
+    requests_within_terms = RaftElections.requests_within_terms

@@ -3,8 +3,9 @@
 - `history.py`: all votes, the log of each term's leader, acknowledgements and commitments. No guard
   may read them, and the parser checks this. So the protocol is still that of `spec/raft.py`.
 - `copied_commit.py`: the same history for a variant that has copied `advance_commit`.
-- `log_matching.py`: the lemmas of election safety and log matching.
-- `proof.py`: the lemmas of leader completeness and state machine safety, in the class `RaftProof`.
+- `election_safety.py`, `log_matching.py`, `leader_completeness.py`: each has a theorem, a sketch of
+  its proof, and its lemmas. The last also has those of state machine safety.
+- `proof.py`: the whole proof, `RaftProof`, with the list of claims that need no induction.
 - `properties/`: the argument for each property, and runs that break it.
 - `one_page/`: the proof of Raft without messages, which shows the idea of the whole proof.
 - `deployed/`, `any_raft/`: the proofs of the specs that code and traces are compared with.

@@ -1,190 +1,47 @@
-"""Why a term of Raft has one leader, and therefore one log.
+"""Log Matching: two logs that share an entry agree up to it (Raft paper, section 5.3).
 
-The lemmas are about votes, logs, messages and acknowledgements.
+The theorem is `log_matching` in `spec/raft.py`. Two logs share an entry if they have the same term
+at an index:
 
-This is the first half of the proof of Raft. The second half is `proofs/raft/proof.py`.
+    all(
+        self.log[n][j] == self.log[p][j]
+        for n in Node
+        for p in Node
+        if n != p
+        for i in self.log[n].indices()
+        if i <= self.log[p].last and self.log[n][i].term == self.log[p][i].term
+        for j in self.log[n].indices()
+        if j <= i
+    )
+
+Sketch, in which `leader_log[t]` is the log of the leader of term t (`history.py`):
+
+1. A term is won only once (`winner_is_first`, in `election_safety.py`), and has no log before that
+   (`no_leader_no_log`).
+2. Only its leader writes that log, and only appends (`leader_has_its_log`).
+3. An AppendEntries comes from that leader (`append_entries_come_from_leaders`). By 2, however late
+   it arrives, it carries a slice of the term's log (`append_entries_are_slices`), and the term of
+   the entry before the slice (`append_entries_show_the_entry_before`).
+4. Up to an entry of term t, every log equals the log of term t. This is an induction for nodes
+   (`logs_follow_leaders`) and for terms (`leader_logs_follow_leaders`) together: a follower that
+   passes the consistency check has a copy up to the slice, and by 3 the slice extends it.
+5. By 4, two logs with an entry of term t at index i are copies of the same log up to i.
+
+The other lemmas here, about the order of terms and about acknowledgements, prepare
+`leader_completeness.py`. `proofs/chapters/2-log-matching.md` explains this proof, and
+`ionian prove raft --property log_matching` checks it.
 """
 
 from __future__ import annotations
 
-from ionian.proofs.raft.history import RaftHistory, Vote
+from ionian.proofs.raft.election_safety import RaftElections
 from ionian.spec.abstract.replicated_log import Term
-from ionian.spec.language import is_quorum, lemma
+from ionian.spec.language import lemma
 from ionian.spec.raft import Leadership, Node, Role
 
 
-class RaftLogs(RaftHistory):
+class RaftLogs(RaftElections):
     """Lemmas that show one leader, and one log, for each term."""
-
-    # --- Terms and votes
-
-    @lemma("terms and votes")
-    def votes_within_terms(self) -> bool:
-        """Every vote has a term of at least 1, which its voter and its candidate have reached.
-
-        A node casts a vote only in its current term: for itself in `timeout`, or on a RequestVote,
-        whose candidate has reached that term (`requests_within_terms`). Terms never decrease, so
-        this stays true. It follows that a node which enters a term has not voted in it yet
-        (`one_vote_per_term`).
-        """
-        return all(
-            x.term > 0
-            and x.term <= self.current_term[x.voter]
-            and x.term <= self.current_term[x.candidate]
-            for x in self.votes
-        )
-
-    @lemma("terms and votes")
-    def one_vote_per_term(self) -> bool:
-        """A node votes for at most one candidate in a term.
-
-        Two actions cast votes. `timeout` enters a new term, in which the node has not voted
-        (`votes_within_terms`). `handle_request_vote` grants a vote only if `voted_for` names no
-        other candidate, and `voted_for` would name any earlier vote of the term
-        (`vote_is_remembered`). Quorums overlap, so this gives `election_safety` (section 5.2).
-        """
-        return all(
-            x.candidate == y.candidate
-            for x in self.votes
-            for y in self.votes
-            if x.term == y.term and x.voter == y.voter
-        )
-
-    @lemma("terms and votes")
-    def vote_is_remembered(self) -> bool:
-        """If a node has voted in its current term, `voted_for` names the candidate that it chose.
-
-        Each vote sets `voted_for`, and `restart` keeps it. It is cleared only when the node enters
-        a later term, in which it has not voted yet (`votes_within_terms`). So `handle_request_vote`
-        needs to read nothing else to preserve `one_vote_per_term`.
-        """
-        return all(
-            self.voted_for[x.voter] == x.candidate
-            for x in self.votes
-            if x.term == self.current_term[x.voter]
-        )
-
-    @lemma("terms and votes")
-    def remembered_vote_was_cast(self) -> bool:
-        """If `voted_for` names a candidate, the node has voted for it in its current term.
-
-        The two actions that put a candidate into `voted_for` also cast that vote, and a later term
-        clears it. So if `handle_request_vote` grants the same request again, after the node's log
-        has changed, this is no new vote (`choosable_is_in_candidates`).
-        """
-        return all(
-            Vote(self.current_term[n], n, c) in self.votes
-            for n in Node
-            for c in Node
-            if self.voted_for[n] == c
-        )
-
-    @lemma("terms and votes")
-    def requests_within_terms(self) -> bool:
-        """Every RequestVote has a term of at least 1, and its candidate has reached that term.
-
-        Only `timeout` sends a RequestVote, with the term that the candidate has just entered. Terms
-        never decrease. So no old RequestVote has the term that a candidate enters next
-        (`requests_show_the_log`).
-        """
-        return all(
-            m.term > 0 and m.term <= self.current_term[m.candidate] for m in self.vote_requests
-        )
-
-    @lemma("terms and votes")
-    def grants_are_votes(self) -> bool:
-        """If a reply grants a vote, the voter has cast that vote.
-
-        Only `handle_request_vote` sends such a reply, in the step in which it casts the vote, and
-        `votes` never loses a vote. So `handle_vote_reply` may trust a reply of any age
-        (`counted_votes_were_cast`).
-        """
-        return all(
-            Vote(m.term, m.voter, m.candidate) in self.votes
-            for m in self.vote_replies
-            if m.vote_granted
-        )
-
-    @lemma("terms and votes")
-    def counted_votes_were_cast(self) -> bool:
-        """Every vote that a candidate counts was cast for this candidate in its current term.
-
-        `timeout` starts the count again, with the candidate's own vote. `handle_vote_reply` adds a
-        voter only for a reply to this candidate in its current term, and such a reply reports a
-        real vote (`grants_are_votes`). `become_leader` relies on this count
-        (`leaders_were_elected`).
-        """
-        return all(
-            Vote(self.current_term[n], v, n) in self.votes
-            for n in Node
-            if self.role[n] == Role.CANDIDATE
-            for v in self.votes_granted[n]
-        )
-
-    @lemma("terms and votes")
-    def leaders_were_elected(self) -> bool:
-        """Every leader got the votes of a quorum in its term.
-
-        Only `become_leader` adds a leader. It requires that the counted votes are a quorum, and all
-        of them were cast (`counted_votes_were_cast`). With `one_vote_per_term`, this gives
-        `election_safety`: two winners of a term share a voter (section 5.2).
-        """
-        return all(
-            is_quorum({v for v in Node if Vote(x.term, v, x.node) in self.votes}, Node)
-            for x in self.leaders
-        )
-
-    @lemma("terms and votes")
-    def leaders_within_terms(self) -> bool:
-        """A node that was elected in a term has reached that term.
-
-        `become_leader` records the node's current term, and terms never decrease. So `timeout`
-        enters a term in which the node has not been elected (`candidate_not_elected`).
-        """
-        return all(x.term <= self.current_term[x.node] for x in self.leaders)
-
-    @lemma("terms and votes")
-    def leader_was_elected(self) -> bool:
-        """Every node in the role of leader was elected in its current term.
-
-        Only `become_leader` gives a node this role, and it records the election in `leaders`. A
-        node that enters a later term loses the role. So `append_entries` sends only for an elected
-        leader (`append_entries_come_from_leaders`).
-        """
-        return all(
-            Leadership(self.current_term[n], n) in self.leaders
-            for n in Node
-            if self.role[n] == Role.LEADER
-        )
-
-    @lemma("terms and votes")
-    def candidate_not_elected(self) -> bool:
-        """No candidate has been elected in its current term.
-
-        `timeout` makes a node a candidate in a term that is new to it, and so in one that it has
-        not won (`leaders_within_terms`). The step that elects the node also ends its candidacy. So
-        no node wins the same term twice (`winner_is_first`).
-        """
-        return all(
-            Leadership(self.current_term[n], n) not in self.leaders
-            for n in Node
-            if self.role[n] == Role.CANDIDATE
-        )
-
-    @lemma("terms and votes")
-    def winner_is_first(self) -> bool:
-        """If a candidate has the votes of a quorum, its term has had no leader yet.
-
-        An earlier leader of the term would share a voter with the candidate
-        (`leaders_were_elected`, `counted_votes_were_cast`). By `one_vote_per_term` it would be the
-        same node, which `candidate_not_elected` excludes. So `become_leader` never replaces the log
-        of a term (`logs_follow_leaders`).
-        """
-        return all(
-            not self.started(self.current_term[n])
-            for n in Node
-            if self.role[n] == Role.CANDIDATE and is_quorum(self.votes_granted[n], Node)
-        )
 
     # --- Shape of logs
 

@@ -1,5 +1,6 @@
 """The chapters show the present source, and their commands print what is shown."""
 
+import importlib
 import re
 import shlex
 from itertools import pairwise
@@ -9,6 +10,7 @@ import pytest
 
 from ionian.cli.main import run
 from ionian.generate.chapters import FOLDER, filled
+from ionian.model_check.explain_proofs.definitions import defined
 from ionian.model_check.explain_proofs.stored_runs import take
 from ionian.proofs import shipped_proof
 from ionian.proofs.chapters import split_votes
@@ -128,7 +130,9 @@ def test_n2_wins_term_4_unless_an_entry_of_term_3_is_committed(name, can_win):
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("brief_cross_check")
-def test_chapter_1_shows_a_whole_query_and_what_its_assertions_are_needed_for(tmp_path, monkeypatch):
+def test_chapter_1_shows_a_whole_query_and_what_its_assertions_are_needed_for(
+    tmp_path, monkeypatch
+):
     monkeypatch.chdir(ROOT)
     text = TEXTS[PAGES[0]]
     (command,) = re.findall(r"(?m)^ionian (prove .* --smt) queries$", text)
@@ -149,6 +153,18 @@ def test_chapter_1_shows_a_whole_query_and_what_its_assertions_are_needed_for(tm
     for comment in (*lemmas[1:], "; Axiom: any two quorums"):
         kept = [block for block in query.split("\n\n") if not block.startswith(comment)]
         assert answer_of_z3("\n\n".join(kept)) == "sat", comment
+
+
+@pytest.mark.parametrize("name", ["election_safety", "log_matching", "leader_completeness"])
+def test_a_file_opens_with_its_theorem_and_a_sketch_of_lemmas_that_its_proof_uses(name):
+    head = importlib.import_module(f"ionian.proofs.raft.{name}").__doc__
+    shown = re.search(r"\n\n((?: {4}.*\n)+)", head)[1]
+    stated = defined(shipped_proof("raft"), name).texts[-1].source.partition("return ")[2]
+    assert shown.split() == stated.split()
+    steps = re.search(r"\n\n(1\. .*?)\n\n", head, re.DOTALL)[1]
+    named = set(re.findall(r"`(\w+)`", steps))
+    assert len(named) > 5
+    assert named <= nx.descendants(graph_of("raft"), name)
 
 
 @pytest.mark.long
