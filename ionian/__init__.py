@@ -63,7 +63,6 @@ if TYPE_CHECKING:
     from ionian.impl.runtime.replica.status import Status as Status
     from ionian.impl.runtime.roster import Lease as Lease
     from ionian.impl.runtime.testing.determinism import assert_replicates as assert_replicates
-    from ionian.model_check.checking.answers import reach as reach
     from ionian.model_check.checking.check import check as check
     from ionian.model_check.checking.refine import refine as refine
     from ionian.model_check.checking.state_graph import state_graph as state_graph
@@ -79,6 +78,7 @@ if TYPE_CHECKING:
     from ionian.report.assertions.proofs import prove as prove
     from ionian.report.assertions.proofs import prove_impl as prove_impl
     from ionian.report.assertions.specs import assert_holds as assert_holds
+    from ionian.shipped_proofs.proof_names import reach as reach
     from ionian.shipped_proofs.questions import values_along as values_along
     from ionian.spec.language import *  # noqa: F403  # everything that a protocol needs
     from ionian.spec.language.values import Undefined as Undefined
@@ -95,7 +95,7 @@ _finder.install()  # `ionian.pth` looks for this name
 _NOT_FOR_SPECS = (
     "ionian.impl.",
     "ionian.conformance.",
-    "ionian.model_check.checking.answers",
+    "ionian.shipped_proofs.proof_names",
     "ionian.report.assertions.labs",
     "ionian.report.assertions.own_raft",
     "ionian.shipped_proofs.questions",

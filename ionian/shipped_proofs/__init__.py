@@ -4,6 +4,7 @@
 - `named.py`: resolves the names that users give to `--property` and `--without`.
 - `inherited.py`: gives the lemmas to a subclass of a shipped spec.
 - `conditions.py`: proves the conditions of `--invariant` with the lemmas.
+- `proof_names.py`: lets the conditions of `check` use the helpers and history of the proof.
 - `missing_lemmas.py`: finds the lemmas that `induct`, or a proof of a spec's own file, lacks.
 - `code_variants.py`: proves a core against a variant, and then that variant.
 - `catalogue.py`, `property_cards.py`, `rules/`: what is shown of a lemma, a property and a rule.

@@ -15,16 +15,14 @@ from ionian.model_check.checking.answers import Answer
 from ionian.model_check.shared.loading.conditions import (
     Claim,
     Condition,
-    UnknownPropertyError,
     claims_for,
 )
 from ionian.model_check.shared.process.files import write_file
 from ionian.model_check.shared.running import itf
-from ionian.model_check.shared.running.trace import spec_reference
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
-from ionian.platforms.shell import joined
 from ionian.report.model_checking.answer import print_answer, reason_for_page
 from ionian.report.shared.printing import console, print_next
+from ionian.shipped_proofs.proof_names import with_names_for
 from ionian.spec.language import Protocol, SpecError
 
 
@@ -44,21 +42,23 @@ def claims_asked(
     if invariants and properties:
         found = "--invariant also takes the name of a safety property"
         raise click.UsageError(f"{found}; write it instead of --property, or use two commands")
-    conditions = [Condition("witness", text) for text in witnesses]
-    conditions += [Condition("invariant", text) for text in invariants]
-    try:
-        return claims_for(spec, conditions) if conditions else ()
-    except UnknownPropertyError as error:
-        _refuse_lemma(spec, error.condition.text)
-        raise
+    conditions = _conditions(witnesses, invariants)
+    return claims_for(spec, conditions) if conditions else ()
 
 
-def _refuse_lemma(spec: type[Protocol], name: str) -> None:
-    from ionian.shipped_proofs.inherited import with_all_lemmas  # noqa: PLC0415  # imports Z3
+def protocol_to_ask(
+    protocol: Protocol, witnesses: Sequence[str], invariants: Sequence[str]
+) -> Protocol:
+    """The protocol, or its proof if the question uses one of the proof's names."""
+    conditions = _conditions(witnesses, invariants)
+    return with_names_for(protocol, conditions) if conditions else protocol
 
-    if any(each.name == name for each in with_all_lemmas(spec).ir.safety_properties):
-        arguments = joined([spec_reference(spec), "--invariant", name])
-        raise SpecError(f"`{name}` is a lemma of the proof; run `ionian prove {arguments}`")
+
+def _conditions(witnesses: Sequence[str], invariants: Sequence[str]) -> list[Condition]:
+    return [
+        *(Condition("witness", text) for text in witnesses),
+        *(Condition("invariant", text) for text in invariants),
+    ]
 
 
 def finish_answer(output: Output, answer: Answer, if_stopped: str) -> int:

@@ -10,7 +10,7 @@ from typing import Any
 import click
 from rich.console import Console
 
-from ionian.cli.model_checking.ask import claims_asked, finish_answer
+from ionian.cli.model_checking.ask import claims_asked, finish_answer, protocol_to_ask
 from ionian.cli.model_checking.check_liveness import CheckCommand, liveness_option
 from ionian.cli.model_checking.long_check import quicker_commands
 from ionian.cli.model_checking.thorough import (
@@ -158,7 +158,8 @@ def check(
     3 inconclusive, 4 internal error.
     """  # noqa: D301  # \b is for click
     spec = type(protocol)
-    if claims := claims_asked(spec, witnesses, invariants, properties):
+    protocol = protocol_to_ask(protocol, witnesses, invariants)
+    if claims := claims_asked(type(protocol), witnesses, invariants, properties):
         protocol = claiming(protocol, claims)
         properties = tuple(dict.fromkeys(claim.name for claim in claims))
     settings = _settings(protocol, properties, estimate, asked)

@@ -55,14 +55,6 @@ class Condition:
         return [f"--{self.kind}", self.text]
 
 
-class UnknownPropertyError(SpecError):
-    """A condition is a single name, and the spec has no such property."""
-
-    def __init__(self, message: str, condition: Condition) -> None:
-        super().__init__(message)
-        self.condition = condition
-
-
 @dataclass(frozen=True)
 class Claim:
     """The safety property that decides a condition."""
@@ -230,7 +222,7 @@ def _unknown(spec: type[Protocol], condition: Condition, name: str) -> SpecError
     known = [each.name for each in spec.ir.properties]
     known += [f"self.{each.name}" for each in spec.ir.variables]
     found = f"{spec.ir.name} has no {condition.kind} `{name}`"
-    return UnknownPropertyError(f"{found}; {nearest_or(name, known, otherwise)}", condition)
+    return SpecError(f"{found}; {nearest_or(name, known, otherwise)}")
 
 
 def _of_expression(condition: Condition, name: str) -> Claim:

@@ -16,6 +16,7 @@ from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.shared.loading.conditions import Condition, claims_for
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.report.model_checking.search_progress import SearchLine
+from ionian.spec.abstract.one_page_raft import OnePageRaft
 from ionian.spec.paxos import Paxos
 
 pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("brief_cross_check")]
@@ -170,6 +171,34 @@ def test_a_consequence_of_a_lemma_is_not_proved_without_that_lemma_or_its_rule(a
         assert "NOT PROVED" in ask(
             f"prove door.py --without {removed} --invariant", ALONE, status=3
         )
+
+
+CHOOSABLE = (
+    "any(self.choosable(t, i, q) for t in Term for i in self.leader_log[t].indices() "
+    "for q in quorums(Node))"
+)
+
+
+def test_a_question_may_use_the_names_of_the_proof(ask):
+    command = f"check one-page-raft {PLAIN} --terms 1 --itf run.itf.json --witness"
+    assert "REACHED  yes, this can happen after 2 steps" in ask(command, CHOOSABLE)
+    assert "2 steps of one-page-raft" in ask("replay run.itf.json")
+    assert len(ionian.reach(OnePageRaft, CHOOSABLE, engine="interpreter").trace.steps) == 2
+    plain = ionian.reach(OnePageRaft, "a_leader_follows_a_commit", engine="interpreter")
+    assert plain.origin.spec == "one-page-raft"
+
+
+def test_a_lemma_is_checked_by_its_name_also_in_a_variant_and_without_a_rule(ask):
+    Path("mine.py").write_text("from ionian.spec.paxos import Paxos\nclass Mine(Paxos): pass\n")
+    command = f"check mine.py {PLAIN} --acceptors 2 --ballots 2 --invariant"
+    assert "HOLDS  yes" in ask(command, "proposals are safe")
+    removed = f"{command} proposals_are_safe --without"
+    assert "VIOLATED  proposals_are_safe" in ask(removed, "promises from a quorum", status=1)
+
+
+def test_a_mistake_beside_a_name_of_the_proof_is_reported_as_such(capsys):
+    assert run(["check", "one-page-raft", "--witness", "any(self.choosable(t) for t in Term)"]) == 2
+    assert "`choosable` takes 3 arguments" in capsys.readouterr().err
 
 
 def test_a_variant_has_the_names_and_the_lemmas_of_its_base(ask):

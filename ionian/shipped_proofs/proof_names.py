@@ -1,0 +1,60 @@
+"""Lets a question to the model checker use the names of a spec's proof, such as `choosable`.
+
+A shipped proof is a subclass of its spec. It adds lemmas, helpers and history variables, and no
+guard reads these, so it has the same runs. A question that needs one of its names is therefore
+asked of the proof. Any other question stays with the spec, which has fewer states.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from typing import Any
+
+from ionian.model_check.checking import answers
+from ionian.model_check.shared.loading.conditions import Condition, claims_for, with_claims
+from ionian.model_check.shared.loading.scope_limits import searchable
+from ionian.model_check.shared.running.derived import instance_like
+from ionian.platforms.engine_lock import exclusive
+from ionian.spec.language import Protocol, SpecError
+from ionian.spec.language.source import sources_of
+
+
+def with_names_for(protocol: Protocol, conditions: Sequence[Condition]) -> Protocol:
+    """The protocol, or its proof in the same scope if only that knows a name in the conditions."""
+    spec = type(protocol)
+    try:
+        with_claims(spec, claims_for(spec, conditions))
+    except SpecError:
+        from ionian.shipped_proofs.inherited import with_all_lemmas  # noqa: PLC0415  # imports Z3
+
+        proof = with_all_lemmas(spec)
+        if _words_in(conditions) & (_names_of(proof) - _names_of(spec)):
+            return instance_like(protocol, proof)
+    return protocol  # the check itself reports any mistake in the conditions
+
+
+def _words_in(conditions: Sequence[Condition]) -> set[str]:
+    """A whole condition counts too, because a lemma may be written as `one vote per term`."""
+    words = set()
+    for condition in conditions:
+        parts = re.findall(r"\w+", condition.text)
+        words |= {*parts, "_".join(parts).lower().removeprefix("not_")}
+    return words
+
+
+def _names_of(spec: type[Protocol]) -> set[str]:
+    in_files = (name for source in sources_of(spec) for name in source.names)
+    return {*dir(spec), *(variable.name for variable in spec.ir.variables), *in_files}
+
+
+@exclusive
+def reach(protocol: Protocol | type[Protocol], witness: str, **options: Any) -> answers.Answer:
+    """Look for a run to a witness, which is the name of a `@witness` or an expression.
+
+    An example is `reach(Paxos, "a_value_is_chosen").trace`. The expression may use the helpers and
+    history variables of the spec's proof. The options are those of `check`, except `properties` and
+    `deadlock`. Raises SpecError for a wrong name or expression.
+    """
+    asked = with_names_for(searchable(protocol), [Condition("witness", witness)])
+    return answers.reach(asked, witness, **options)
