@@ -16,7 +16,7 @@ first. Z3 discharges each obligation, unless the user's cache has its answer for
 For each lemma that is needed, it also stores a counterexample to induction that only this lemma
 excludes.
 
-After changing a proof, run `python -m ionian.generate`, which renews only what is stale.
+After changing a proof, run `python -m ionian.generate`, which regenerates only what is stale.
 """
 
 from __future__ import annotations

@@ -48,11 +48,11 @@ PARTS = (
     ),
     Part("runtime and etcd's API", ("impl/runtime", "ionian/serve"), "extra"),
     Part(
-        "checks of other Rafts",
+        "trace validation, checks of other Rafts",
         ("model_check/traces", "conformance/own_raft", "spec/raft_family/etcd_raft"),
-        "extra",
+        "refactor, extra",
     ),
-    Part("simulators", ("impl/simulation", "impl/latency"), "extra"),
+    Part("simulators", ("impl/simulation", "impl/latency"), "refactor, extra"),
     Part("linearizability checker", ("model_check/histories",), "extra"),
     Part("aliases of former names", ("ionian/former",), "extra"),
 )

@@ -80,7 +80,7 @@ def print_why_briefly(out: Console, found: Why, records: Sequence[Property]) -> 
             put(out, f"{relation}: {', '.join(abridged(distinct, _MAX_NEIGHBOURS))}", 0)
     put(
         out,
-        "--full adds the formula, the whole lists, and what fails without this lemma",
+        "--full adds the formula, the complete lists, and what fails without this lemma",
         0,
         style="dim",
     )

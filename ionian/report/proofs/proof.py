@@ -141,7 +141,7 @@ def first_counterexample(proof: Proof, width: int) -> str:
     """The open obligations of a proof that is still running, with a counterexample to induction."""
     text = io.StringIO()
     print_open(console(text, width=width), proof)
-    return f"{text.getvalue()}The other obligations are still being tried; Ctrl-C ends that."
+    return f"{text.getvalue()}The other obligations are still being tried; press Ctrl-C to stop."
 
 
 def _print_false_lemma(out: Console, proof: Proof, found: Refutation) -> None:

@@ -54,7 +54,7 @@ def look(page: Any, picture: str = "", height: int = 720) -> None:
             path=Path(folder, f"{picture}.png"),
             clip={"x": 0, "y": 0, "width": 1280, "height": height},
         )
-    for width in (390, 1280):
+    for width in (375, 1280):
         page.set_viewport_size({"width": width, "height": 720})
         page.wait_for_function("width => innerWidth === width", arg=width)
         assert page.evaluate("document.documentElement.scrollWidth") == width
