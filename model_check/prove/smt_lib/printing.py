@@ -16,7 +16,7 @@ from ionian.model_check.prove.smt_lib.terms import (
     Variable,
 )
 
-WIDTH = 96
+WIDTH = 80
 _MAX_REPEATED = 40
 """A repeated part with more nodes gets a `let`. Otherwise a text could grow exponentially."""
 _MAX_ALIGNED = 4
@@ -37,19 +37,21 @@ def _group(head: str, *parts: _Group | str) -> _Group:
     return _Group(head, parts, f"({' '.join(filter(None, (head, *texts)))})")
 
 
-def _indented(part: _Group | str, column: int) -> str:
+def _indented(part: _Group | str, column: int, closing: int = 0) -> str:
+    """The text of a part that begins in a column. `closing` parentheses will follow it."""
     if isinstance(part, str):
         return part
-    if column + len(part.flat) <= WIDTH:
+    if column + len(part.flat) + closing <= WIDTH:
         return part.flat
     if len(part.head) <= _MAX_ALIGNED:
         opening = f"({part.head} " if part.head else "("
         column += len(opening)
-        lines = (_indented(each, column) for each in part.parts)
-        return opening + f"\n{' ' * column}".join(lines) + ")"
-    column += 2
-    lines = (f"\n{' ' * column}{_indented(each, column)}" for each in part.parts)
-    return f"({part.head}{''.join(lines)})"
+    else:
+        column += 2
+        opening = f"({part.head}\n{' ' * column}"
+    lines = [_indented(each, column) for each in part.parts[:-1]]
+    lines.append(_indented(part.parts[-1], column, closing + 1))
+    return opening + f"\n{' ' * column}".join(lines) + ")"
 
 
 @dataclass(frozen=True)

@@ -23,7 +23,7 @@ from ionian.model_check.prove.smt_lib.terms import Sort, Symbol, Term
 
 _SORTS = "Sorts. A declared sort is any non-empty set: nothing fixes its size."
 _STATE = "The state, orders and quorums. The solver may interpret them in any way."
-_UNKNOWNS = "Unknowns: the step's parameters, and other values that the assertions mention."
+_UNKNOWNS = "Unknowns: the step's parameters, and other values in the assertions."
 
 
 @dataclass(frozen=True)
