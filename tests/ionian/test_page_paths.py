@@ -41,7 +41,12 @@ PRINTED_ELSEWHERE = {
     "spec/language/parsing/expressions/operators.py": "REFERENCE",
 }
 """Files with names in constants, and what `with_paths` gets where such a constant is printed."""
-WRITE_PAGES = ("ionian/generate/", "model_check/explain_proofs/markdown.py", "ionian/page_paths.py")
+WRITE_PAGES = (
+    "ionian/generate/",
+    "model_check/explain_proofs/markdown.py",
+    "model_check/prove/smt_lib/folder.py",
+    "ionian/page_paths.py",
+)
 
 
 @cache
