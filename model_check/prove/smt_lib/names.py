@@ -26,17 +26,17 @@ _MAX_CHARACTERS = 64
 """A longer expression would be no help as a name."""
 
 _KEYWORDS = """
-    _ as exists forall lambda let match par assert echo exit include pop push reset simplify
+    _ as choice exists forall lambda let match par assert echo exit include pop push reset simplify
     BINARY DECIMAL HEXADECIMAL NUMERAL STRING
     and distinct equals equiv false if iff implies ite not or true xor
-    abs div divisible iand is_int mod piand rem to_int to_real
+    abs div div_total divisible iand is_int mod mod_total piand rem to_int to_real
     arccos arccot arccsc arcsec arcsin arctan cos cot csc exp pi sec sin sqrt tan
     bag char concat const eqrange extract fp is pto repeat select sep store tuple update wand
     rotate_left rotate_right sign_extend zero_extend to_fp int2bv int_to_bv sbv_to_int ubv_to_int
     RNA RNE RTN RTP RTZ NaN
     Array Bag BitVec Bool FiniteField FiniteSet Float16 Float32 Float64 Float128 FloatingPoint Int
     List Nullable Proof Real RegEx RegLan Relation RoundingMode Seq Set String StringSequence Table
-    Tuple Unicode UnitTuple bool bv
+    Tuple Unicode UnitTuple Complex bool bv
 """
 _THEORIES = "bag|char|dt|ff|fp|int|nullable|re|real|rel|sep|seq|set|str|table|tuple"
 _RESERVED = re.compile(

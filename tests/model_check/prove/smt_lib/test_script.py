@@ -15,7 +15,21 @@ from tests.second_solver import require_cvc5
 from tests.seeds import shifted
 
 NAMES = (
-    *("x", "x!1", "x!2", "x_2", "part", "x.term", "x!", "größe", "a b", "a|b", "1st", ".x"),
+    *(
+        "x",
+        "x!1",
+        "x!2",
+        "x_2",
+        "part",
+        "x.term",
+        "x!",
+        "größe",
+        "choice",
+        "a b",
+        "a|b",
+        "1st",
+        ".x",
+    ),
     *("and", "let", "select", "store", "exp", "set.card", "seq.len", "tuple", "bvadd", "_", "is"),
 )
 SORTS = ("Node", "Set", "String", "Table", "Kind!kind", "Kind_kind", "Größe")
