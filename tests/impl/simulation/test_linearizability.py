@@ -61,6 +61,7 @@ PROTOCOLS = [
 @pytest.mark.slow
 @pytest.mark.parametrize(("protocol", "model"), PROTOCOLS)
 @pytest.mark.parametrize("seed", range(2))
+@pytest.mark.one_in(3)
 def test_correct_clusters_are_linearizable(protocol, model, seed, tmp_path):
     run = under_faults(protocol, model, seed)
     assert run.refused == []

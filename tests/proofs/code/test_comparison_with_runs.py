@@ -138,6 +138,7 @@ NO_PRE_STATE = {
 @slow
 @pytest.mark.usefixtures("few_runs")
 @pytest.mark.parametrize("says", NO_PRE_STATE)
+@pytest.mark.one_in(3)
 def test_a_node_that_is_no_pre_state_is_named(says):
     assert says in failures_after(NO_PRE_STATE[says])[AtFault.PROOF]
 

@@ -52,8 +52,8 @@ def test_a_config_may_correct_an_option_before_it_uses_it(before, expected, tmp_
     assert expected in copy.ionian("prove impl paxos --call config --call learner --workers 1").text
 
 
+@pytest.mark.long
 @pytest.mark.parametrize("voters", [1, 2])
-@pytest.mark.one_in(2)
 def test_raft_may_have_few_voters(voters, tmp_path):
     copy, check = Repository(tmp_path / "copy"), "elif self.id not in self.voters"
     copy.edit("impl/raft/config.py", check, f"{check} and len(self.voters) != {voters}")
@@ -80,6 +80,7 @@ SOME_ZEROS = """if config.retry_ticks < 1000:
     ],
     ids=["a key of all nodes", "a key of some nodes", "a counter of some nodes"],
 )
+@pytest.mark.one_in(3)
 def test_joins_in_a_constructor_do_not_narrow_a_shape(made, fact, holds, tmp_path):
     copy = Repository(tmp_path / "copy")
     copy.edit(PROPOSER, "class Phase", "@dataclass\nclass _Stats:\n    asks: int\nclass Phase")

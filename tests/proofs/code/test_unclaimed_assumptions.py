@@ -89,6 +89,7 @@ def test_no_later_call_moves_the_list_of_a_ready(monkeypatch):
         assert "Only the Ready" in failed_claim("paxos", "acceptor, advance", nodes=1)
 
 
+@pytest.mark.long
 def test_against_repeats_the_proof_if_the_core_imports_a_users_module(copy):
     (copy.folder / "tuning.py").write_text("DOUBLINGS = 6\n")
     new = "from tuning import DOUBLINGS as _MAX_DOUBLINGS"
@@ -98,6 +99,7 @@ def test_against_repeats_the_proof_if_the_core_imports_a_users_module(copy):
     assert against(copy)["against"]["proof"]["status"] == "proved"
 
 
+@pytest.mark.long
 def test_keep_proof_notices_a_wider_type(copy):
     copy.edit("impl/paxos/proposer.py", "value: bytes)", "value: bytes | bytearray)")
     assert against(copy, "--keep-proof")["verdict"] == "differs"

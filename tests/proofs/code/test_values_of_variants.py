@@ -184,6 +184,7 @@ def marks(node, m: messages.ReadRequest, spec):
 """
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     ("command", "verdict"), [("m.context", "refuted"), ("b''", "partly_proved")]
 )

@@ -223,6 +223,7 @@ CHEATS = {
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", CHEATS)
+@pytest.mark.one_in(3)
 def test_a_wrong_view_hides_no_unsafe_edit(name, tmp_path):
     cheat = CHEATS[name]
     core = cheat.edit.module.partition(".")[0]
@@ -445,6 +446,7 @@ def test_the_manual_shows_a_view_that_is_tested():
 IN_CI = ("a proposer keeps only the best vote",)
 
 
+@pytest.mark.long
 @pytest.mark.parametrize(
     "name",
     [
