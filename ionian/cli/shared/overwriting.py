@@ -78,7 +78,7 @@ def reason_to_keep(path: Path, option: str, *, may_be_argument: bool) -> str | N
         return f"is {recording.value}{author}"
     if any(suffix in _SUFFIXES_OF_RECORDINGS for suffix in suffixes):
         return "may be a history or a trace"
-    if may_be_argument and not _is_placeholder(_json_in(path)):
+    if may_be_argument and not _is_placeholder(path):
         return MAY_BE_ARGUMENT
     return None
 
@@ -138,8 +138,12 @@ def _wraps_a_result(document: object) -> bool:
     return False
 
 
-def _is_placeholder(document: object) -> bool:
-    """One flat object, such as `{"verdict": "pending"}`, has no room for a sequence of events."""
-    if not isinstance(document, dict):
+def _is_placeholder(path: Path) -> bool:
+    """One flat object, such as `{"verdict": "pending"}`, has no room for a sequence of events.
+
+    It could be a log of a single event, so its name or a key must also fit a result.
+    """
+    document = _json_in(path)
+    if not isinstance(document, dict) or not (path.suffix == ".json" or "verdict" in document):
         return False
     return not any(isinstance(value, dict | list) and value for value in document.values())

@@ -56,11 +56,13 @@ def test_unknown_contents_are_kept_only_if_the_command_might_check_them():
         ("good.log --json out", "out", "pending"),
         ("--json out.json good.log", "out.json", "pending"),
         ("--json out.log good.log", "out.log", '{"verdict": "pending", "errors": []}'),
+        ("--json out.json good.json", "out.json", '{"status": "running"}'),
         ("--json out.jsonl good.log", "out.jsonl", "{ }\n"),
     ],
 )
 def test_a_placeholder_is_replaced(arguments, name, contents):
     Path("good.log").write_text(HISTORY)
+    Path("good.json").write_text(HISTORY)
     Path(name).write_text(contents)
     assert run(f"linearize --model register {arguments}".split()) == 0
     assert json.loads(Path(name).read_text())[0]["verdict"] == "linearizable"
@@ -73,6 +75,7 @@ def test_a_placeholder_is_replaced(arguments, name, contents):
         ("good.log --json a.log", "a.log", "damaged"),
         ("--json a.txt good.log", "a.txt", "damaged"),
         ("--json a.log good.log", "a.log", '{"events": [{"who": 1}]}'),
+        ("--json a.log good.log", "a.log", '{"who": 1, "input": "put x 1"}'),
         ("--json=a.log good.log", "a.log", HISTORY),
     ],
 )
