@@ -7,6 +7,7 @@ asked of the proof. Any other question stays with the spec, which has fewer stat
 
 from __future__ import annotations
 
+import difflib
 import re
 from collections.abc import Sequence
 from typing import Any
@@ -19,6 +20,8 @@ from ionian.platforms.engine_lock import exclusive
 from ionian.spec.language import Protocol, SpecError
 from ionian.spec.language.source import sources_of
 
+_MIN_SIMILARITY = 0.85
+
 
 def with_names_for(protocol: Protocol, conditions: Sequence[Condition]) -> Protocol:
     """The protocol, or its proof in the same scope if only that knows a name in the conditions."""
@@ -29,7 +32,9 @@ def with_names_for(protocol: Protocol, conditions: Sequence[Condition]) -> Proto
         from ionian.shipped_proofs.inherited import with_all_lemmas  # noqa: PLC0415  # imports Z3
 
         proof = with_all_lemmas(spec)
-        if _words_in(conditions) & (_names_of(proof) - _names_of(spec)):
+        own = _names_of(spec)
+        known = own | _names_of(proof)
+        if any(_meant_by(word, known) - own for word in _words_in(conditions)):
             return instance_like(protocol, proof)
     return protocol  # the check itself reports any mistake in the conditions
 
@@ -41,6 +46,11 @@ def _words_in(conditions: Sequence[Condition]) -> set[str]:
         parts = re.findall(r"\w+", condition.text)
         words |= {*parts, "_".join(parts).lower().removeprefix("not_")}
     return words
+
+
+def _meant_by(word: str, known: set[str]) -> set[str]:
+    """The word, or the name that it misspells. The error can then suggest a name of the proof."""
+    return set(difflib.get_close_matches(word, known, n=1, cutoff=_MIN_SIMILARITY))
 
 
 def _names_of(spec: type[Protocol]) -> set[str]:

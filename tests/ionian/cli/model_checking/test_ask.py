@@ -196,6 +196,15 @@ def test_a_lemma_is_checked_by_its_name_also_in_a_variant_and_without_a_rule(ask
     assert "VIOLATED  proposals_are_safe" in ask(removed, "promises from a quorum", status=1)
 
 
+@pytest.mark.parametrize(
+    ("text", "meant"),
+    [("proposal_are_safe", "proposals_are_safe"), ("len(self.acepts) > 0", "accepts")],
+)
+def test_a_misspelled_name_gets_the_nearest_one_of_the_spec_or_the_proof(text, meant, capsys):
+    assert run(["check", "paxos", "--invariant", text]) == 2
+    assert f"did you mean `{meant}`?" in " ".join(capsys.readouterr().err.split())
+
+
 def test_a_mistake_beside_a_name_of_the_proof_is_reported_as_such(capsys):
     assert run(["check", "one-page-raft", "--witness", "any(self.choosable(t) for t in Term)"]) == 2
     assert "`choosable` takes 3 arguments" in capsys.readouterr().err
