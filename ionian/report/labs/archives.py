@@ -34,24 +34,29 @@ def is_unpacked(archive: Path) -> bool:
     """Whether each file of a zip or tar archive has an equal copy beside that archive.
 
     Depending on the tool, the copies are in the archive's folder, or in a subfolder of its name.
+    The teacher may also have moved them out of the archive's top folder.
     """
     if not os.path.isfile(archive):  # reading a pipe would block
         return False
     subfolder = archive.with_name(archive.stem.removesuffix(".tar"))
     try:
-        return _is_unpacked_in(archive.parent, archive) or _is_unpacked_in(subfolder, archive)
+        return any(
+            _is_unpacked_in(folder, archive, skipped_levels)
+            for folder in (archive.parent, subfolder)
+            for skipped_levels in (0, 1)
+        )
     except _UNREADABLE:
         return False
 
 
-def _is_unpacked_in(folder: Path, archive: Path) -> bool:
+def _is_unpacked_in(folder: Path, archive: Path, skipped_levels: int) -> bool:
     has_a_file = False
     for member in _members(archive):
         if member.name.is_absolute() or ".." in member.name.parts:
             return False
         if not all(map(is_visible, member.name.parts)):
             continue
-        copy = folder / member.name
+        copy = folder.joinpath(*member.name.parts[skipped_levels:])
         # The sizes come first, so that no more is decompressed than the folder already holds.
         if not copy.is_file() or copy.stat().st_size != member.size:
             return False

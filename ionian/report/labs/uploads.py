@@ -40,7 +40,13 @@ def is_visible(name: str) -> bool:
 def is_document(upload: Path, lab: str) -> bool:
     """Whether it is a file without code for the lab, such as a PDF or the teacher's notes."""
     may_have_code = upload.is_dir() or _is_python(upload) or _is_archive(upload)
-    return not (may_have_code or _has_class(upload, lab))
+    return not (may_have_code or _has_class(upload, lab) or _is_misnamed_program(upload))
+
+
+def _is_misnamed_program(file: Path) -> bool:
+    """Such as `ann.py.txt`. A page that only quotes some code has the suffix of a document."""
+    is_plain = file.suffix.lower() in ("", ".txt")
+    return is_plain and bool(re.search(r"^\s+def \w+\(self\b", _text_of(file), re.MULTILINE))
 
 
 def solution_in(upload: Path, lab: str) -> Choice:

@@ -105,6 +105,13 @@ def test_a_document_is_listed_apart_and_does_not_decide_the_status(name, grade):
     assert "this file does not define the class Node" in other["reason"]
 
 
+@pytest.mark.parametrize("name", ["b.py.txt", "b"])
+def test_a_misnamed_solution_with_a_typo_keeps_its_row(name, grade):
+    Path("class", name).write_bytes(b"clas Node:\n    def on_timeout(self): pass\n")
+    status, result = grade()
+    assert (status, names(result["submissions"])) == (1, ["a.py", name])
+
+
 def packed(form, files):
     for name, content in files.items():
         Path("packed", name).parent.mkdir(parents=True, exist_ok=True)
@@ -121,6 +128,12 @@ def test_an_unpacked_archive_is_listed_apart(form, place, grade):
     status, result = grade()
     assert (status, len(result["submissions"])) == (0, 2)
     assert names(result["other_files"]) == [archive.name]
+
+
+def test_the_files_may_have_left_the_top_folder_of_their_archive(grade):
+    archive = packed("zip", {"week 5/a.py": NODE})
+    status, result = grade()
+    assert (status, names(result["other_files"])) == (0, [archive.name])
 
 
 @pytest.mark.parametrize(
