@@ -160,6 +160,18 @@ def tail_insert(
     return length + 1, total + mix(word)
 
 
+def tail_remove(
+    rows: Array[Word], start: Word, length: Word, word: Word, total: Hash
+) -> tuple[Word, Hash]:
+    """Remove a word from a sorted tail. Returns the new length and hash."""
+    for j in range(length):
+        if rows[start + j] == word:
+            for k in range(j, length - 1):
+                rows[start + k] = rows[start + k + 1]
+            return length - 1, total - mix(word)
+    return length, total
+
+
 def tail_clear(
     rows: Array[Word], start: Word, length: Word, tag: Word, total: Hash
 ) -> tuple[Word, Hash]:
