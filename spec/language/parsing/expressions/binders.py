@@ -18,6 +18,7 @@ from ionian.spec.language.parsing.expressions.coercions import as_number
 from ionian.spec.language.parsing.expressions.fixed_values import FixedValues
 from ionian.spec.language.parsing.expressions.names import entry_of, unpacked
 from ionian.spec.language.parsing.idioms import lists
+from ionian.spec.language.parsing.idioms.position_advice import instead_of_range
 from ionian.spec.language.parsing.idioms.rewrites import simplified, sorted_values
 from ionian.spec.language.parsing.sharing.notes import Iterated, Listed, noted
 from ionian.spec.language.parsing.tuples import tuple_of
@@ -476,7 +477,7 @@ def range_binder(parser: Parser, name: str, call: ast.Call) -> ir.Binder:
         source.error(call, problem, "iterate over the sort: `for i in Index if i <= last`")
     if sort.position and not (starts and parser.written_number(call.args[0]) != 0):
         problem = "begins at 0, but positions count from 1"
-        source.refuse(call, problem, f"write range(1, {ast.unparse(call.args[-1])} + 1)")
+        source.refuse(call, problem, instead_of_range(call.args[-1]))
     last = _before(stop)
     source.edits[Site.of(call)] = conversion_of_range(sort, includes_bound=last is not None)
 

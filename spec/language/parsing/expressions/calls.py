@@ -33,6 +33,8 @@ from ionian.spec.language.parsing.expressions.usage import (
     usage_of_method,
 )
 from ionian.spec.language.parsing.idioms.defaults import Default, of_factory
+from ionian.spec.language.parsing.idioms.lists import may_be_listed
+from ionian.spec.language.parsing.idioms.position_advice import refuse_index_call
 from ionian.spec.language.parsing.idioms.rewrites import simplified, with_defaults
 from ionian.spec.language.parsing.signatures import arguments_given
 from ionian.spec.language.rewriting.conversions import Site
@@ -52,6 +54,7 @@ from ionian.spec.language.types import (
     SeqType,
     SetType,
     SortType,
+    TupleType,
     Type,
     WindowType,
     are_channels,
@@ -296,7 +299,7 @@ class Calls(Part):
         if not isinstance(members.type, SetType):
             text = ast.unparse(node.args[0])
             problem = f"`Set` takes a set, got `{text}` of type {members.type}"
-            self.source.error(node, problem, f"write Set({{{text}}})")
+            self.source.error(node, problem, f"write {_as_set(node.args[0], members.type)}")
         return members
 
     def _construct(self, node: ast.Call, cls: type) -> ir.Expr:
@@ -443,16 +446,26 @@ class Calls(Part):
                     problem = f"only a variable can change in place, not `{own}`"
                     self.source.error(node, problem, instead)
                 self.source.error(node, "an expression cannot change a sequence", instead)
-            case "index", [entry] if isinstance(node.func, ast.Attribute):
-                whole, value = ast.unparse(node.func.value), ast.unparse(entry)
-                problem = "would count from 0, but positions count from 1"
-                least = f"min(at for at in {whole}.indices() if {whole}[at] == {value})"
-                self.source.refuse(node, problem, f"write {least}")
+            case "index", [_]:
+                is_list = may_be_listed(self.parser, sequence)
+                refuse_index_call(self.parser, node, is_list=is_list, as_position=False)
         if has_method(type_, name):
             self.source.error(node, other_form(node), usage_of_method(name))
         problem = f"a sequence has no `.{name}(...)` with {arguments_given(node)}"
         methods = "append(entry), part(first, last), window(after, last), splice(at, window)"
         self.source.error(node, problem, f"it has {methods}, extend(window), indices()")
+
+
+def _as_set(given: ast.expr, type_: Type) -> str:
+    """What Python's `set` makes of a value that is no set. It refuses a single value."""
+    if isinstance(type_, TupleType):
+        values = (f"{text_as_owner(given)}[{number}]" for number in range(len(type_.fields)))
+        return f"{{{', '.join(values)}}}"
+    if isinstance(type_, MapType) and len(type_.keys) == 1:
+        return f"set({type_.keys[0]})"
+    if isinstance(type_, MapType):
+        return "a comprehension over the sorts of its keys"
+    return f"Set({{{ast.unparse(given)}}})"
 
 
 def _defaults_of(record: type) -> dict[str, Default | None]:

@@ -10,10 +10,12 @@ import ast
 
 from ionian.spec.language import ir, values
 from ionian.spec.language.declarations.annotations import read_type
+from ionian.spec.language.errors import SpecError
 from ionian.spec.language.parsing.context import Parser, Part
 from ionian.spec.language.parsing.expressions.coercions import moved
 from ionian.spec.language.parsing.expressions.slices import FURTHEST_FROM_END, slice_of
 from ionian.spec.language.parsing.idioms import lists
+from ionian.spec.language.parsing.idioms.position_advice import index_call_in, refuse_index_call
 from ionian.spec.language.source import text_as_owner
 from ionian.spec.language.types import SeqType, SortType, Type, WindowType, content_of
 
@@ -56,8 +58,25 @@ class Sequences(Part):
             problem = f"positions count from 1, so `{ast.unparse(node)}` is not the last entry"
             instead = f"write {text}[-1] for the last entry, or {text}[-2] for the one before it"
             self.source.error(node, problem, instead)
-        position = self.position(node.slice, type_.index)
+        try:
+            position = self.position(node.slice, type_.index)
+        except SpecError:
+            self._refuse_index_call(node.slice)
+            raise
         return ir.At(type=type_.of, sequence=sequence, position=position)
+
+    def _refuse_index_call(self, index: ast.expr) -> None:
+        """Here, `.index` needs other advice than in a slice."""
+        call = index_call_in(index)
+        if call is None or not isinstance(call.func, ast.Attribute):
+            return
+        try:
+            searched = self.parser.trial(call.func.value)
+        except SpecError:
+            return  # a method of the protocol may be called `index` too
+        if isinstance(searched.type, SeqType):
+            is_list = lists.may_be_listed(self.parser, searched)
+            refuse_index_call(self.parser, call, is_list=is_list, as_position=True)
 
     def position(self, node: ast.expr, index: SortType, least: int = 1) -> ir.Expr:
         """A position in a sequence."""

@@ -7,15 +7,19 @@ from __future__ import annotations
 
 import ast
 
+from ionian.spec.language.parsing.idioms.position_advice import ONE_HIGHER
 from ionian.spec.language.types import MapType, SeqType, SetType, Type
 
 _PAIRS = "in a `for` with a name for each value, as in for a, b in"
 _FUNCTIONS = {
     "abs": "write abs(x) for one number",
-    "combinations": "write itertools.permutations(s, 2) for pairs, else subsets(Node)",
+    "combinations": (
+        "there is no equivalent; itertools.permutations(s, 2) has each pair in both orders, "
+        "and subsets(Node) has sets of any size"
+    ),
     "copy": "write set(x) for a fixed set, or Map(x) for a table",
     "deepcopy": "write set(x) for a fixed set, or Map(x) for a table",
-    "enumerate": "positions count from 1: write for i, entry in enumerate(log, 1)",
+    "enumerate": (f"positions count from 1: {ONE_HIGHER}; write for i, entry in enumerate(log, 1)"),
     "filter": "write set(filter(function, s)) with a function of one value",
     "map": "write set(map(function, s)) with a function of one value",
     "permutations": f"use it {_PAIRS} itertools.permutations(s, 2)",
@@ -47,7 +51,9 @@ def usage_of(call: ast.Call) -> str:
     """How to use a function of the language. Empty for any other function."""
     name, given = ast.unparse(call.func).rpartition(".")[2], ", ".join(map(ast.unparse, call.args))
     if name in ("list", "tuple"):
-        return f"write set({given})" if given else "write []"
+        return (
+            f"if order and repetitions do not matter, write set({given})" if given else "write []"
+        )
     return _FUNCTIONS.get(name, "")
 
 

@@ -6,6 +6,7 @@ import ast
 
 from ionian.spec.language.errors import SpecWarning
 from ionian.spec.language.parsing.context import Parser
+from ionian.spec.language.parsing.idioms.position_advice import index_call_in
 from ionian.spec.language.rewriting.desugaring import used_as
 from ionian.spec.language.rewriting.origins import ORIGINS, origin_of
 from ionian.spec.language.rewriting.templates import assignment, rest_after
@@ -79,6 +80,8 @@ def _instead_of_deleting_entry(parser: Parser, target: ast.Subscript) -> str:
         case int(index) if index < 0:
             return f"write {owner} = {owner}[:{index}] + {owner}[{index + 1}:]"
     position = ast.unparse(target.slice)
+    if index_call_in(target.slice):  # it counts from 0, and so does its own rewrite in a slice
+        return f"write {owner} = {owner}[:{position}] + {owner}[{position} + 1:]"
     before = ast.unparse(ast.BinOp(target.slice, ast.Sub(), ast.Constant(1)))
     return f"positions count from 1: write {owner} = {owner}[:{before}] + {owner}[{position}:]"
 

@@ -41,8 +41,17 @@ from ionian.spec.language.rewriting.desugaring import (
 from ionian.spec.language.rewriting.origins import copy_tree
 from ionian.spec.language.rewriting.templates import expression
 from ionian.spec.language.scope_bounds.conditions import assertion, choice, compare, exists
-from ionian.spec.language.source import without_docstring
-from ionian.spec.language.types import BOOL, MapType, SeqType, SetType, Type, are_channels
+from ionian.spec.language.source import text_as_owner, without_docstring
+from ionian.spec.language.types import (
+    BOOL,
+    MapType,
+    SeqType,
+    SetType,
+    TupleType,
+    Type,
+    WindowType,
+    are_channels,
+)
 
 _SET_UPDATES = {"difference_update": "-=", "intersection_update": "&="}
 _IN_PLACE = {
@@ -256,7 +265,7 @@ class Statements(Part):
                 case SetType(), _:
                     instead = f"write {owner} |= other, -= other or &= other"
                 case SeqType(), "extend":
-                    instead = f"write {owner} += {given}, or assign the result for a window"
+                    instead = self._instead_of_extending(owner, call)
                 case _:
                     self.parser.parse(call)  # raises the error of a method that does not exist
                     instead = f"write {owner} = {ast.unparse(call)}"
@@ -265,6 +274,18 @@ class Statements(Part):
             if call.func.attr in _IN_PLACE:
                 found = "changes a collection in a way that a spec cannot use"
         self.source.refuse(call, found, instead)
+
+    def _instead_of_extending(self, owner: str, call: ast.Call) -> str:
+        """A sequence and a list display are accepted, so the argument is something else."""
+        match call.args:
+            case [ast.Tuple() as entries]:
+                return f"write {owner} += {ast.unparse(entries)}"
+            case [more] if isinstance(type_ := self.parser.type_of(more), TupleType):
+                values = (f"{text_as_owner(more)}[{n}]" for n in range(len(type_.fields)))
+                return f"write {owner} += [{', '.join(values)}]"
+            case [more] if isinstance(self.parser.type_of(more), WindowType):
+                return f"write {owner} = {ast.unparse(call)}"
+        return "it takes a sequence or a list such as [a, b], and there is no rewrite for others"
 
     def _require(self, call: ast.Call) -> ir.Statement:
         rule = next((k.value for k in call.keywords if k.arg == "rule"), None)

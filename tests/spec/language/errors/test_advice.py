@@ -197,10 +197,10 @@ CASES = [
         ),
     ),
     (
-        "write min(at for at in self.log.indices() if self.log[at] == m)",
+        "write min(at - 1 for at in self.log.indices() if self.log[at] == m)",
         doing(
             "m = self.log.head; x = «self.log.index(m)»"
-            "min(at for at in self.log.indices() if self.log[at] == m)»"
+            "min(at - 1 for at in self.log.indices() if self.log[at] == m)»"
         ),
     ),
     (

@@ -169,7 +169,7 @@ CASES = [
     ),
     (
         "for i, m in «enumerate(self.log): pass",
-        "`enumerate(self.log)` is not a form of `enumerate` that a spec can use here; positions count from 1: write for i, entry in enumerate(log, 1)",
+        "`enumerate(self.log)` is not a form of `enumerate` that a spec can use here; positions count from 1: the new i is one higher, so keep log[i], but subtract 1 elsewhere, as in log[: i - 1]; write for i, entry in enumerate(log, 1)",
         "for i, m in enumerate(self.log, 1): require(self.log[i] == m)",
     ),
     (
@@ -184,7 +184,7 @@ CASES = [
     ),
     (
         "for i in «range(len(self.log)): pass",
-        "`range(len(self.log))` begins at 0, but positions count from 1; write range(1, len(self.log) + 1)",
+        "`range(len(self.log))` begins at 0, but positions count from 1; the new i is one higher, so keep log[i], but subtract 1 elsewhere, as in log[: i - 1]; write range(1, len(self.log) + 1)",
     ),
     (
         "x = {(n, n) if self.flag else None}\nfor «a, b in x: pass",
