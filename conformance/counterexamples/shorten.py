@@ -33,6 +33,7 @@ from ionian.conformance.oracles.search import brief_searches, is_brief
 from ionian.conformance.oracles.violation import RefinementViolation, Unwritten
 from ionian.conformance.scenarios.cluster import ScriptedCluster, hurried
 from ionian.conformance.scenarios.limits import limits_restored
+from ionian.conformance.scenarios.log_driver import LogDriver
 from ionian.conformance.scenarios.outcome import Failure
 from ionian.conformance.scenarios.random_runs.quorums import Weighted
 from ionian.conformance.scenarios.random_runs.roles import with_renamed_roles
@@ -86,6 +87,8 @@ def shorten(failure: Failure, runs: Runs, haste: int = 1) -> Failure:
     Ctrl-C ends the search with the shortest run so far. With `haste`, each event counts this many
     times.
     """
+    if issubclass(failure.play.make, LogDriver):
+        return _without_needless_calls(failure)
     kind, check = type(failure.error), failure.check
     # A shorter run must not trade its failure for a broken promise, or one promise for another.
     others = tuple(name for name in promises_of(runs.cluster.protocol) if name != check.name)
@@ -114,6 +117,32 @@ def shorten(failure: Failure, runs: Runs, haste: int = 1) -> Failure:
         if len(failure.play.moves) == len(search.found[-1].moves):  # the false alarm was no shorter
             start, needs_search = replace(failure.play, waived=start.waived), False
     return failure
+
+
+def _without_needless_calls(failure: Failure) -> Failure:
+    """A test of the log alone has no messages or timers to keep in step, so omissions suffice."""
+    shortest = failure
+
+    def failing(moves: list[Move]) -> list[Move] | None:
+        nonlocal shortest
+        error, made = replace(failure.play, moves=moves).replay()
+        if error is None or not _is_like(error, failure):
+            return None
+        shortest = replace(failure, error=error, play=replace(failure.play, moves=made))
+        return made
+
+    with suppress(KeyboardInterrupt), hurried():
+        shrink(failure.play.moves, failing, [lambda move: move[0]])
+        for name in failure.play.settings:
+            settings = {**shortest.play.settings}
+            del settings[name]
+            simpler = replace(shortest.play, settings=settings)
+            with suppress(Exception):  # incompatible settings
+                error, made = simpler.replay()
+                if error is not None and _is_like(error, failure):
+                    shortest = replace(shortest, error=error, play=replace(simpler, moves=made))
+        return replace(shortest, minimal=True)
+    return shortest
 
 
 def _is_like(error: Exception | None, failure: Failure) -> bool:

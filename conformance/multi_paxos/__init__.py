@@ -8,8 +8,10 @@
 - `variants.py`: what a variant may use.
 - `cluster.py`, `scenarios.py`, `election_scenarios.py` and `lease_scenarios.py`: the runs.
 - `failing_calls.py`: a run in which the clock fails.
+- `log_driver.py`: tests the log against a plain list.
 """
 
 from ionian.conformance.multi_paxos.cluster import MultiPaxosCluster
+from ionian.conformance.multi_paxos.log_driver import MultiPaxosLogDriver
 
-__all__ = ["MultiPaxosCluster"]
+__all__ = ["MultiPaxosCluster", "MultiPaxosLogDriver"]

@@ -12,6 +12,7 @@ from typing import Any
 from ionian.conformance.multi_paxos.cluster import MAX_TICKS, MultiPaxosCluster
 from ionian.conformance.multi_paxos.election_scenarios import ELECTION_SCENARIOS
 from ionian.conformance.multi_paxos.lease_scenarios import LEASE_SCENARIOS, draw_leases
+from ionian.conformance.multi_paxos.log_driver import MultiPaxosLogDriver
 from ionian.conformance.oracles.checks import (
     promise,
 )
@@ -427,6 +428,7 @@ RUNS = Runs(
     runs_with_ids=3,
     disturbances=DISTURBANCES,
     pending_runs=4,
+    log_driver=MultiPaxosLogDriver,
     quick_runs=quick_runs.MULTI_PAXOS,
 )
 """How `impl/multi_paxos` is run."""

@@ -20,6 +20,7 @@ from ionian.conformance.raft.actions.situations import (
     terms_ahead_of_the_longest_log,
 )
 from ionian.conformance.raft.cluster import RaftCluster
+from ionian.conformance.raft.log_driver import RaftLogDriver
 from ionian.conformance.raft.model_based_runs.follow import stored_routes
 from ionian.conformance.raft.refinement.rules.monitor import OPTIONAL_CHECKS
 from ionian.conformance.raft.scripted_runs.contract import CONTRACT_RUNS
@@ -316,6 +317,7 @@ RUNS = Runs(
     disturbances=(*DISTURBANCES, compaction_under_load),
     pending_work=PendingRaftWork,
     pending_runs=8,
+    log_driver=RaftLogDriver,
     quick_runs=quick_runs.RAFT,
 )
 """How `impl/raft` is run."""

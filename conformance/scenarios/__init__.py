@@ -7,6 +7,7 @@
 - `arguments.py` names the other arguments of a core that the runs have not varied.
 - `cluster.py` is the cluster, and `replay.py` replays and prints its calls.
 - `log_cluster.py` adds an event for Raft and Multi-Paxos.
+- `log_driver.py` tests their logs without a cluster.
 - `random_runs/` is the generator of random runs.
 - `contract.py`, `first_attempt.py` and `resource_use.py` are scripted runs, which only seeds 0 and
   1 have. They check what the spec does not: the limits of the Config, a quick recovery from one

@@ -92,6 +92,8 @@ class ScriptedCluster(AdaptableCluster):
     """Whether it has no checker, because of its class or of `hurrying`."""
     cost: ClassVar[int] = 1
     """The weight of one event in the budget of the shrinker."""
+    description: str = ""
+    """For a report: what the last call has done, if no event of a host says that."""
 
     def __init__(
         self,

@@ -166,10 +166,12 @@ class Play:
             before = {n: cluster.role(n) for n in cluster.hosts}
             effect = Effect(move, found[-1].number if found else 0)
             found.append(effect)
+            cluster.description = ""
             with suppress(Exception):  # the expected failure
                 effect.message = cluster.message_of(move)
                 if name not in _WAITS:  # it is the last call, and would take long
                     getattr(cluster, name)(*arguments)
+            effect.description = cluster.description
             effect.roles = [
                 f"n{n} becomes {role}"
                 for n in cluster.hosts
@@ -190,6 +192,7 @@ class Effect:
         message: What is delivered or lost.
         roles: The nodes whose role changes.
         attempted: The event, if the node raised an error in it.
+        description: The call in words, if its event does not describe it.
     """
 
     move: Move
@@ -198,16 +201,19 @@ class Effect:
     message: Any = None
     roles: list[str] = field(default_factory=list)
     attempted: events.Event | None = None
+    description: str = field(default="", kw_only=True)
 
     def comment(self) -> str:
         """What the call itself does not show."""
         if self.message is not None:
             return "; ".join([describe_message(self.message), *self.roles])
-        comment = "" if self.event is None else comment_on_event(self.event)
+        comment = self.description or ("" if self.event is None else comment_on_event(self.event))
         return "; ".join([*([comment] if comment else []), *self.roles])
 
     def is_minor(self) -> bool:
         """Whether a short description of the run can leave it out."""
+        if self.description:
+            return False
         if self.event is None:  # a message is lost, or a command refused
             return bool(self.move[0] not in (*_WAITS, "pause", "drift", "skew"))
         return isinstance(self.event, events.BeginWrite) and not self.event.messages
@@ -228,7 +234,7 @@ class Effect:
                 return f"{describe_message(self.message, short=True)} to n{receiver} is lost"
         happened = self.event or self.attempted
         what = as_call(self.move) if happened is None else describe_event(happened, short=True)
-        return "; ".join([what, *self.roles])
+        return "; ".join([self.description or what, *self.roles])
 
 
 def as_call(move: Move) -> str:

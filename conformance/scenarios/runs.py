@@ -19,6 +19,7 @@ from ionian.conformance.oracles.violation import ContractViolation
 from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.conformance.scenarios.enabled_logging import logging_names
 from ionian.conformance.scenarios.execution import SCRIPTED, Scenario, execute
+from ionian.conformance.scenarios.log_driver import LogDriver, drive_log
 from ionian.conformance.scenarios.option_values import with_feature_options
 from ionian.conformance.scenarios.outcome import Outcome, States
 from ionian.conformance.scenarios.quick_runs import Order
@@ -29,6 +30,14 @@ from ionian.conformance.scenarios.random_runs.actions import (
     situation_kind,
 )
 from ionian.conformance.scenarios.random_runs.ballots import InterruptedBallots
+from ionian.conformance.scenarios.random_runs.focuses import (
+    ANY,
+    LOADED,
+    ROOMY,
+    WITH_IDS,
+    WITH_ROLES,
+    few_spares,
+)
 from ionian.conformance.scenarios.random_runs.generator import (
     SHORT_TIMEOUTS,
     Corpus,
@@ -57,6 +66,9 @@ from ionian.spec.language.errors import IonianError
 
 _SCENARIO_SEEDS = 2
 """The first seeds have the scenarios, too. By default, they have clusters of 3 and of 5 nodes."""
+_FIRST_LOG_SEQUENCES = 250
+"""The test of the log alone is longest in seed 0, because only that one is in the short test."""
+_LOG_SEQUENCES = 25
 UNDECIDED = "undecided"
 """Counted in `Outcome.covered`."""
 WITHOUT_DEMANDS = "scripted runs with other settings"
@@ -74,18 +86,6 @@ _CONTINUATION = 10
 """The number of actions after such a state, or after a route."""
 _LONGEST_PREFIX = 600
 """A state that takes more events is too expensive to return to."""
-_ANY = Focus("propose", 1)
-_ROOMY = Focus("propose", 1, features=0, settings=lambda random, drawn: random.choice([{}, drawn]))
-"""Half of these runs have the default limits, with which each command is accepted."""
-_WITH_IDS = Focus("elect", 1, (8,), (1, 3), (LivenessCheck.ALL_NODES,), features=0.5, stabilized=0)
-"""Ids matter most where nodes are counted, so these runs have many elections."""
-_WITH_ROLES = Focus(
-    "elect",
-    1,
-    repeats=(0, 0, 2),
-    endings=(LivenessCheck.NONE, LivenessCheck.ALL_NODES, LivenessCheck.BARE_MAJORITY),
-    stabilized=0,
-)
 
 Planned: TypeAlias = "partial[Outcome]"
 """A method of `Runs` with its arguments, which determine the run."""
@@ -104,29 +104,6 @@ def with_settings(**settings: Any) -> Callable[[Scenario], Scenario]:
         return scenario
 
     return note
-
-
-def _long_timeouts(random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
-    """Messages can take ticks. Half of the runs have the default limits."""
-    timers = {"election_ticks": 20, "heartbeat_ticks": random.choice([1, 1, 2])}
-    return random.choice([{}, drawn]) | timers
-
-
-def _few_spares(nodes: int, random: Random, drawn: dict[str, Any]) -> dict[str, Any]:
-    """Members can change, and mostly a quorum can do without one of them."""
-    settings = random.choice([{}, drawn]) | {"election_ticks": 5, "heartbeat_ticks": 1}
-    return settings | {"spares": random.choice([0, 0, nodes // 2])}
-
-
-_LOADED = Focus(
-    "propose",
-    0,
-    others=(0, 0, 3, 8),
-    endings=(LivenessCheck.STEADY_LOAD,),
-    features=0.6,
-    settings=_long_timeouts,
-    boost=2,
-)
 
 
 class Route(typing.Protocol):
@@ -186,6 +163,7 @@ class Runs:
         disturbances: The scenarios of `recovery/`. Seed 0 has all, and each other seed two.
         pending_work: Draws the runs that interrupt a node's pending work.
         pending_runs: The number of those runs in a seed with 3 to 5 nodes.
+        log_driver: Tests the log by itself, in the last run of each seed.
         workload, guided_runs, full_seeds: Only programs for earlier releases use these.
     """
 
@@ -229,6 +207,7 @@ class Runs:
     disturbances: Sequence[Scenario] = field(default=(), kw_only=True)
     pending_work: type[PendingWork[Any]] = field(default=PendingWork, kw_only=True)
     pending_runs: int = field(default=0, kw_only=True)
+    log_driver: type[LogDriver] | None = field(default=None, kw_only=True)
 
     @property
     def name(self) -> str:
@@ -304,6 +283,8 @@ class Runs:
         def is_quick(planned: Planned) -> bool:
             if getattr(planned, "func", None) == self.scenario:
                 return True
+            if getattr(planned, "func", None) == self.log_alone:
+                return seed == 0
             return next(positions) in self.quick_runs[seed] and not isinstance(planned, _Variation)
 
         return is_quick
@@ -359,6 +340,8 @@ class Runs:
         if 3 <= nodes <= 5 and not self.variant:
             for number in range(self.pending_runs):
                 yield partial(self.with_pending_work, number, seed, nodes)
+        if self.log_driver is not None and not self.variant:
+            yield partial(self.log_alone, seed)
 
     def _plan_disturbances(self, seed: int, nodes: int) -> Iterator[Planned]:
         if seed == 0:
@@ -429,8 +412,8 @@ class Runs:
             cold("change_leader", self.undefended_runs, (8,), settings=small_batches, boost=3),
             cold("split_vote", 0 if self.make_node else 3, boost=10),
             changing("propose", 0.2 if mixed else 0, endings=steady, settings=roomy, boost=8),
-            _LOADED._replace(runs=self.loaded_runs),
-            short("overlap", 3, (3,), features=0.3, settings=partial(_few_spares, nodes), boost=2),
+            LOADED._replace(runs=self.loaded_runs),
+            short("overlap", 3, (3,), features=0.3, settings=partial(few_spares, nodes), boost=2),
             cold("diverge_logs", 25 if nodes >= 5 else 2, boost=3),  # it rarely works with fewer
             changing("interrupt_changes", 6 if nodes < 5 else 0),
         ]
@@ -442,7 +425,7 @@ class Runs:
         start = self.draw_start(random, nodes, focus)
         return draw_focused(random, focus, weights_of(self.actions, self.cluster, start), start)
 
-    def draw_start(self, random: Random, nodes: int, focus: Focus = _ANY) -> Schedule:
+    def draw_start(self, random: Random, nodes: int, focus: Focus = ANY) -> Schedule:
         """A schedule with random settings and no actions."""
         settings = focus.settings(random, self._settings(random, nodes))
         if self.draw_features is not None and random.random() < focus.features:
@@ -537,7 +520,7 @@ class Runs:
         """A run that begins with `one_way_losses`. Then all nodes must apply a command."""
         losses, random = self.one_way_losses, Random(f"one-way losses {number} of {seed}")
         assert losses is not None, "the plan has such runs"
-        schedule = replace(self.draw_start(random, nodes, _ROOMY), ending=LivenessCheck.ALL_NODES)
+        schedule = replace(self.draw_start(random, nodes, ROOMY), ending=LivenessCheck.ALL_NODES)
         return self.generated(schedule, lambda cluster: losses(cluster, random))
 
     def with_pending_work(self, number: int, seed: int, nodes: int) -> Outcome:
@@ -551,10 +534,22 @@ class Runs:
         schedule = replace(start, ending=ending)
         return self.generated(schedule, lambda cluster: self.pending_work(cluster, random).play())
 
+    def log_alone(self, seed: int) -> Outcome:
+        """A run of `log_driver.py`."""
+        driver = self.log_driver
+        assert driver is not None, "the plan has such runs"
+
+        def settings(random: Random) -> dict[str, Any]:
+            return self._completed(
+                random, self.draw_settings(random) | driver.draw_features(random)
+            )
+
+        return drive_log(driver, seed, _LOG_SEQUENCES if seed else _FIRST_LOG_SEQUENCES, settings)
+
     def with_any_ids(self, number: int, seed: int, nodes: int) -> Outcome:
         """A random run whose nodes have ids from the whole allowed range."""
         random = Random(f"ids {number} of {seed}")
-        schedule = self.draw(random, _WITH_IDS, nodes)
+        schedule = self.draw(random, WITH_IDS, nodes)
         if "quorums" in schedule.settings:  # such a system names the nodes 1, 2 and so on
             return self.generated(schedule)
         ids = draw_ids(random, self.cluster.protocol, nodes)
@@ -566,7 +561,7 @@ class Runs:
     def with_any_roles(self, number: int, seed: int, nodes: int) -> Outcome:
         """A run of Single-Decree Paxos with random roles, which begins with interrupted ballots."""
         random = Random(f"roles {number} of {seed}")
-        schedule = self.draw(random, _WITH_ROLES, nodes)
+        schedule = self.draw(random, WITH_ROLES, nodes)
         settings = {**schedule.settings}
         if "quorums" not in settings and random.random() < 0.2:
             settings["ids"] = draw_ids(random, self.cluster.protocol, nodes)

@@ -19,7 +19,7 @@ from ionian.cli.main import run
 from ionian.conformance.multi_paxos import MultiPaxosCluster
 from ionian.conformance.own_raft import OwnRaftCluster
 from ionian.conformance.paxos import PaxosCluster
-from ionian.conformance.raft import RaftCluster
+from ionian.conformance.raft import RaftCluster, RaftLogDriver
 from ionian.impl.simulation.cluster import SimulatedCluster
 from ionian.impl.simulation.latency import SECOND, Constant
 from ionian.impl.simulation.network import Link
@@ -167,6 +167,14 @@ def elected(make, **settings):
     return cluster.moves, [cluster.role(n) for n in cluster.ids]
 
 
+def driven():
+    driver = RaftLogDriver(3, 1)
+    driver.win_election()
+    driver.append(2)
+    driver.read_entries(1, 2, 100)
+    return driver.moves
+
+
 def simulated():
     cluster = SimulatedCluster("raft", nodes=3, link=Link(Constant(1_000)), disk=Constant(300))
     simulation = Simulation(cluster, Workload(clients=1), [], seed=7)
@@ -235,6 +243,7 @@ OTHERS = {
     "assert_stage": graded,
     "assert_replicates": lambda: ionian.assert_replicates(Adder, [1, -5]),
     "RaftCluster": partial(elected, RaftCluster),
+    "RaftLogDriver": driven,
     "PaxosCluster": partial(elected, PaxosCluster),
     "MultiPaxosCluster": partial(elected, MultiPaxosCluster),
     "OwnRaftCluster": partial(elected, OwnRaftCluster, make_node=OWN_RAFT),

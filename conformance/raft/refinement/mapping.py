@@ -50,7 +50,10 @@ class RaftLog(Protocol):
         """The index of the first entry that no snapshot has replaced."""
 
     def entries(self, first: int, last: int, max_bytes: int) -> Entries:
-        """The entries from `first` on, at most up to `last`, and at least one."""
+        """The entries from `first` on, at most up to `last`, and at least one.
+
+        The tests ask for any entries that the log holds, at any time and in any role.
+        """
 
 
 class RaftNode(Protocol):

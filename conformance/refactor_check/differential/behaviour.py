@@ -20,6 +20,7 @@ from ionian.conformance.refactor_check.differential.paired_hosts import (
     PairedHosts,
 )
 from ionian.conformance.scenarios.cluster import ScriptedCluster
+from ionian.conformance.scenarios.log_driver import LogDriver
 from ionian.conformance.scenarios.outcome import Failure, Outcome
 from ionian.conformance.scenarios.replay import Play
 from ionian.conformance.scenarios.runs import Runs
@@ -89,7 +90,9 @@ class Behaviour:
         """The same runs, executed on both versions."""
         given = {part.name: getattr(runs, part.name) for part in fields(runs)}
         given["cluster"] = _paired(runs.cluster, self)
-        return _WatchedRuns(**given, behaviour=self, plain=runs.cluster)
+        if runs.log_driver is not None:
+            given["log_driver"] = _paired(runs.log_driver, self)
+        return _WatchedRuns(**given, behaviour=self)
 
     def shorten_example(self, runs: Runs) -> None:
         """Replace the examples by one short run. Ctrl-C ends the search early."""
@@ -146,6 +149,7 @@ class _Search(Behaviour):
 
 class _Paired(ScriptedCluster):
     behaviour: ClassVar[Behaviour]
+    plain: ClassVar[type[ScriptedCluster]]
 
     def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
         self._enter: Callable[[Event], None] = super()._handle
@@ -153,7 +157,9 @@ class _Paired(ScriptedCluster):
         for probes in self.behaviour.probes:
             probes.begin_run(has_features=bool(self.optional_events()))
         end = partial(self.behaviour.end_run, self.play)
-        self._pairs = self.behaviour.pair(self.hosts, self.play(), end)
+        # A driver calls the log directly, which the old host would miss. It only needs the probes.
+        hosts = {} if isinstance(self, LogDriver) else self.hosts
+        self._pairs = self.behaviour.pair(hosts, self.play(), end)
 
     def _handle(self, event: Event) -> None:
         self._pairs.follow(event, self._enter)
@@ -181,15 +187,16 @@ def _paired_raft() -> type[_Paired]:
 
 
 def _paired(plain: type[ScriptedCluster], behaviour: Behaviour) -> type[ScriptedCluster]:
-    bases = (_paired_raft(),) if plain.protocol == "raft" else (_Paired, plain)
+    is_raft_cluster = plain.protocol == "raft" and not issubclass(plain, LogDriver)
+    bases = (_paired_raft(),) if is_raft_cluster else (_Paired, plain)
     # A run that is printed as Python imports its class from that module's package.
-    return type(plain.__name__, bases, {"behaviour": behaviour, "__module__": plain.__module__})
+    names = {"behaviour": behaviour, "plain": plain, "__module__": plain.__module__}
+    return type(plain.__name__, bases, names)
 
 
 @dataclass(frozen=True, kw_only=True)
 class _WatchedRuns(Runs):
     behaviour: Behaviour
-    plain: type[ScriptedCluster]
 
     def make(self, planned: Callable[[], Outcome]) -> Outcome:
         """A failing run is returned without old hosts and probes, so that it shrinks as usual."""
@@ -197,5 +204,7 @@ class _WatchedRuns(Runs):
             outcome = super().make(planned)
         if outcome.failure is None:
             return outcome
-        play = replace(outcome.failure.play, make=self.plain)
+        paired = outcome.failure.play.make
+        assert issubclass(paired, _Paired), "`watching` has replaced each class"
+        play = replace(outcome.failure.play, make=paired.plain)
         return replace(outcome, failure=replace(outcome.failure, play=play))

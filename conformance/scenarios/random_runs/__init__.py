@@ -2,8 +2,8 @@
 
 A random run is a schedule: settings, a list of actions, and a final liveness check. `generator.py`
 draws schedules from the table in `actions.py`, with swarm testing (`swarm.py`) and coverage
-feedback. Some have other quorums than majorities (`quorums.py`), or any ids (`ids.py`). An action
-is one of these:
+feedback. Each favours one kind of action (`focuses.py`). Some have other quorums than majorities
+(`quorums.py`), or any ids (`ids.py`). An action is one of these:
 
 - a small step with the messages that it causes, such as an election, a command or a restart.
 - a burst of single events in any order (`single_events.py`).

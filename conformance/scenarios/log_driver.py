@@ -1,0 +1,149 @@
+"""Tests a log by itself: drawn operations on one log, with reads that a plain list must confirm.
+
+In a cluster, a log is read only where its node happens to need it. Suppose that a cache holds
+entry 3, and survives a conflict at entry 2. That does harm only if the next read is for entry 3
+again, and nearly any other read replaces the cache first. Here reads come at arbitrary places, and
+often repeat an earlier one. Without peers and without the spec, an operation is also cheap.
+
+Raft and Multi-Paxos each have a subclass of `LogDriver`. It is a cluster in which only the driver
+acts, so a failing sequence is replayed, printed and reported like any other run.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass, replace
+from random import Random
+from typing import Any, ClassVar
+
+from ionian.conformance.oracles.checker import CHECK_OFF
+from ionian.conformance.oracles.checks import safety
+from ionian.conformance.oracles.describe import describe_event
+from ionian.conformance.oracles.violation import ContractViolation
+from ionian.conformance.scenarios.cluster import ScriptedCluster, hurried
+from ionian.conformance.scenarios.limits import limits_restored
+from ionian.conformance.scenarios.outcome import Failure, Outcome
+from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
+from ionian.conformance.scenarios.replay import Play
+from ionian.impl.host import events
+from ionian.model_check.shared.given_steps.run import Run
+from ionian.model_check.traces.reasons import Reason
+from ionian.platforms.engine_lock import exclusive_methods
+from ionian.spec.language.errors import IonianError
+
+LOG_RUNS = "runs of the log alone"
+"""Counted in `Outcome.covered`."""
+_LIKE_A_LIST = safety("log-reads", "A log returns what a plain list would, wherever it is read.")
+_OPERATIONS = 80
+"""The length of a sequence. Each starts from an empty log, so a failing one is short."""
+_WITH_SMALL_LIMITS = 6
+"""One sequence in this many lowers the limits in the code, such as the size of a cache."""
+
+
+@dataclass
+class _IdleChecker:
+    """Has the spec's first state for a report, and ignores all events."""
+
+    checker: Any
+
+    @property
+    def run(self) -> Run:
+        found: Run = self.checker.run
+        return found
+
+    def __call__(self, event: events.Event) -> None:
+        pass
+
+
+@exclusive_methods
+class LogDriver(ScriptedCluster):
+    """Operates on the log of node 1, and on a list beside it.
+
+    An operation that is not possible does nothing, and a place counts back from the end of the log.
+    So a sequence keeps its meaning when the search for a shorter one drops earlier operations.
+    """
+
+    size: ClassVar[int]
+    """The number of nodes in the configuration."""
+    frequencies: ClassVar[Mapping[str, float]]
+    """The mean weight of each kind of operation that `operate` knows."""
+
+    def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
+        super().__init__(nodes, seed, **settings)
+        self.checker = _IdleChecker(self.checker)
+        self._events = 0
+        self._last_event: events.Event | None = None
+
+    @classmethod
+    def why_off(cls) -> str:
+        """What the report lists as not covered if the driver does not fit the code; else empty."""
+        return ""
+
+    @classmethod
+    def draw_features(cls, _random: Random, /) -> dict[str, Any]:
+        """The settings of a sequence, besides the options that every run draws."""
+        return {}
+
+    def operate(self, kind: str, random: Random) -> None:
+        """Make an operation of some kind, with drawn arguments."""
+        raise NotImplementedError
+
+    def _note(self, *move: Any) -> None:
+        super()._note(*move)
+        self.description = ""
+
+    def _observe(self, event: events.Event) -> None:
+        self._events += 1
+        self._last_event = event
+        self.checker(event)
+
+    def _mismatch(self, wrong: str) -> ContractViolation:
+        event = self.description or (describe_event(self._last_event) if self._last_event else "")
+        return ContractViolation(self._events, event, reason=Reason(wrong, _LIKE_A_LIST))
+
+
+def drive_log(
+    driver: type[LogDriver],
+    seed: int,
+    sequences: int,
+    draw_settings: Callable[[Random], dict[str, Any]],
+) -> Outcome:
+    """One run: some sequences of a seed, up to the first that fails."""
+    covered = Counter([LOG_RUNS])
+    if reason := driver.why_off():
+        return Outcome(0, 0, covered=covered + Counter([CHECK_OFF + reason]))
+    random = Random(f"log of {seed}")
+    calls = 0
+    for number in range(sequences):
+        start = Play(driver, driver.size, number, draw_settings(random))
+        with limits_restored(), hurried():
+            outcome = _sequence(start, random, has_small_limits=number % _WITH_SMALL_LIMITS == 1)
+        calls += outcome.events
+        if outcome.failure is not None:
+            break
+    return replace(outcome, events=calls, covered=covered)
+
+
+def _sequence(start: Play, random: Random, *, has_small_limits: bool) -> Outcome:
+    driver = None
+    try:
+        driver = start.cluster()
+        assert isinstance(driver, LogDriver), "`drive_log` has made the start"
+        if has_small_limits:
+            RandomEvents(driver, random).lower_limits()
+        # A stale cache needs a stretch without the operations that would reset it.
+        weights = [mean * random.choice([0.1, 1, 1, 2]) for mean in driver.frequencies.values()]
+        for kind in random.choices([*driver.frequencies], weights, k=_OPERATIONS):
+            driver.operate(kind, random)
+    except IonianError:
+        raise
+    except Exception as error:  # any error of the implementation is a finding
+        play = start if driver is None else driver.play()
+        return Outcome(len(play.moves), 0, Failure(error, play, len(play.moves)))
+    return Outcome(driver.calls, 0)
+
+
+def draw_distance(random: Random) -> int:
+    """How far an operation reaches back: mostly a little, but sometimes to the start."""
+    return random.choice([0, 0, 0, 1, 1, 2, 2, 3, 4, 6, 10, 100])
