@@ -26,7 +26,7 @@ from ionian.model_check.symbolic.code.log_levels import IS_LOGGED, levels_from_i
 from ionian.model_check.symbolic.paths.replay import Inputs, Replay
 from ionian.model_check.symbolic.proving.clause_fields import ReportedReplay
 from ionian.model_check.symbolic.proving.obligations import Obligation
-from ionian.model_check.symbolic.proving.results import Counterexample
+from ionian.model_check.symbolic.proving.results import Counterexample, Lines
 from ionian.model_check.symbolic.shapes.possible import Impossible, impossible_in
 from ionian.model_check.symbolic.values import dicts, lists, outboxes, tables
 from ionian.model_check.symbolic.values.choices import Choice, cases_of
@@ -94,6 +94,11 @@ class Replayed:
     impossible: Impossible | None = None
     """With a broken claim: a part of the first state that the code cannot have."""
 
+    @property
+    def example(self) -> Lines:
+        """The first state and the call, for a doubt."""
+        return tuple(line for line in self.run.lines if line[0] not in ("after", "sends"))
+
     def shows(self, claim: Claim | None) -> bool:
         """Whether it breaks this claim, in a possible state and without a guess."""
         return self.broken == claim and not self.impossible and not self.run.guesses
@@ -150,6 +155,17 @@ def _with_few_lines(owns: Callable[[str], bool]) -> Iterator[None]:
         yield
     finally:
         sys.settrace(before)
+
+
+@contextmanager
+def without_logging() -> Iterator[None]:
+    """Silence the code's loggers. The states of a replay are made up, and would only mislead."""
+    before = logging.root.manager.disable
+    logging.disable()
+    try:
+        yield
+    finally:
+        logging.disable(before)
 
 
 def complaint_of(claims: Callable[[], None]) -> str:

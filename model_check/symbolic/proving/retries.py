@@ -60,7 +60,8 @@ def for_any_size(
     if any(doubt.needs_a_size for doubt in any_size.doubts):
         return any_size  # no size would settle it, and each costs more than the whole proof
     # Large clusters take minutes. If the view is edited or lacks lines, it is the likelier cause.
-    suspects_the_view = target.view_lines or any(doubt.to_write for doubt in any_size.doubts)
+    lacks_lines = any(doubt.to_write or doubt.lacks_a_declaration for doubt in any_size.doubts)
+    suspects_the_view = target.view_lines or lacks_lines
     lacks_a_model = any(not doubt.is_open_claim for doubt in any_size.doubts)
     is_repeated = settings.proves_sizes_later and lacks_a_model
     most = WATCHED if suspects_the_view or is_repeated else max(SIZES, default=0)
@@ -109,4 +110,6 @@ def says_enough(doubt: Doubt, target: ProofTarget, obligation: Obligation) -> bo
 
 def _needs_an_edit(doubt: Doubt, target: ProofTarget) -> bool:
     """Whether a doubt has a known cause: a line without a model, or a field without a meaning."""
+    if doubt.lacks_a_declaration:
+        return True
     return not doubt.is_open_claim or doubt.advice in (target.advice, MATCH_THE_VIEW)

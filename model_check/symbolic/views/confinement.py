@@ -19,6 +19,8 @@ from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import PathEnd, Undecided
 from ionian.model_check.symbolic.values.writes import fields_of
 from ionian.model_check.symbolic.views.file import EDIT_THE_VIEW, Function
+from ionian.model_check.symbolic.views.placement import current_view
+from ionian.model_check.symbolic.views.viewed import AbstractNode
 from ionian.spec.language.errors import short_path
 
 FOR_EVERY_STATE = "let the view handle each state of the invariant, even an unreachable one"
@@ -79,9 +81,20 @@ def _raised(error: Exception, place: str) -> Undecided:
     frames = traceback.extract_tb(error.__traceback__)
     places = [f"{short_path(frame.filename)}:{frame.lineno}" for frame in frames]
     own = [each for each in places if each.rpartition(":")[0] == place.rpartition(":")[0]]
+    place = own[-1] if own else place
+    if isinstance(error, AttributeError) and isinstance(error.obj, AbstractNode):
+        reason = f"the view reads `{error.name}`, which the abstract node does not give it"
+        return Undecided(reason, f"{EDIT_THE_VIEW}. {_limit_of_views()}".rstrip(". "), place)
     reason = f"the view raises {type(error).__name__}: {error}"
     advice = EDIT_THE_VIEW if isinstance(error, NameError) else FOR_EVERY_STATE
-    return Undecided(reason, advice, own[-1] if own else place)
+    return Undecided(reason, advice, place)
+
+
+def _limit_of_views() -> str:
+    try:
+        return current_view().limit
+    except LookupError:  # a test reads a node through the view, outside any obligation
+        return ""
 
 
 def run(function: Function, *given: object) -> Any:

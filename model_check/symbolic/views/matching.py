@@ -1,5 +1,11 @@
 """Compares a view with the classes before any solving, and guesses the renames that it omits.
 
+A *view* says where the real node keeps each field that the invariant reads. Suppose that a refactor
+renames `Raft.votes` to `Raft.replies`, and leaves the view alone. A new node then lacks `votes`,
+and has one unexplained field of the same type, `dict[int, bool]`. So the result is the path
+`votes -> replies`, as if the view had `MOVED = {"Raft.votes": "replies"}`, and the report notes
+"Raft.votes is taken to be `replies` now".
+
 A guess is a default line of the view, so it needs no more trust than one that is written. But a
 claim may fail because of a wrong guess. So a replay that depends on one refutes nothing.
 
@@ -15,6 +21,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from difflib import get_close_matches
 from pathlib import Path
+from textwrap import wrap
 from types import NoneType
 from typing import TypeVar
 
@@ -54,14 +61,20 @@ from ionian.model_check.symbolic.views.placement import (
 from ionian.spec.language.errors import did_you_mean, short_path
 
 T = TypeVar("T", Line, Function)
+_COMMENT_WIDTH = 77
 _NEEDED = (Use.READ, Use.PUBLIC, Use.STORED)
 
 
 def load_view(
-    file: Path, inner: InnerNames, abstractions: Sequence[Abstraction], values: tuple[type, ...]
+    file: Path,
+    inner: InnerNames,
+    abstractions: Sequence[Abstraction],
+    values: tuple[type, ...],
+    limit: str = "",
 ) -> View:
     """The view in a file, for the classes as they are now. It may have a `problem`."""
-    view = View(inner.package, {each.real: Placement(each) for each in abstractions}, values)
+    placements = {each.real: Placement(each) for each in abstractions}
+    view = View(inner.package, placements, values, limit=limit)
     try:
         written = read_view(file, inner.package, inner.get)
         view.text = written.text
@@ -72,7 +85,7 @@ def load_view(
             lines = _lines_to_write(unfit, short_path(str(file)), view.text)
             lines.code_line = unfit[0].place_of_the_change()
             raise lines
-        view.drafts = _builder_drafts(matches, short_path(str(file)), view.text)
+        view.drafts = _builder_drafts(matches, short_path(str(file)), view)
     except Undecided as problem:
         view.problem = problem
     return view
@@ -373,7 +386,7 @@ class _Match:
         return not (self._is_a_property(name) or name in self.placement.leaves(self._sample))
 
 
-def _builder_drafts(matches: list[_Match], file: str, view: str) -> dict[str, str]:
+def _builder_drafts(matches: list[_Match], file: str, view: View) -> dict[str, str]:
     """A builder for each new field, in case a claim depends on it.
 
     Fields with one name share a text, so that a report about both defines no function twice.
@@ -384,7 +397,10 @@ def _builder_drafts(matches: list[_Match], file: str, view: str) -> dict[str, st
     for match, path in new:
         alike = [(other, at) for other, at in new if word_of(at) == word_of(path)]
         drafts = [other.drafter([], is_shared=len(alike) > 1).builder(at) for other, at in alike]
-        texts[match.label_at(path)] = f"{head}\n{as_python(drafts, view)}"
+        is_complete = all(each.is_complete for each in drafts)
+        limit = wrap(f"{view.limit}.", _COMMENT_WIDTH) if view.limit and not is_complete else []
+        comments = [*(f"# {line}" for line in limit), head]
+        texts[match.label_at(path)] = "\n".join([*comments, as_python(drafts, view.text)])
     return texts
 
 

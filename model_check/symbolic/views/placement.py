@@ -177,6 +177,8 @@ class View:
     """The inner names that were only guessed. Any obligation may depend on one."""
     problem: Undecided | None = None
     """Why no proof can begin."""
+    limit: str = field(default="", kw_only=True)
+    """For advice: which fields of this package no builder can compute, and what to do then."""
 
     @property
     def digest(self) -> str:

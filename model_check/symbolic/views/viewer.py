@@ -272,11 +272,29 @@ class Viewer:
         """At least the lists in the fields, each with its condition."""
         for viewed in [viewed_of(each.thing) for each in objects]:
             for path, value in viewed.placement.leaves(viewed.real).items():
-                if path in viewed.placement.builders:
-                    yield from held_when(value, lambda x: type(x) not in self._view.placements)
-                else:
-                    for when, case in cases_of(value):
-                        yield from ((when, each) for each in containers_in(case))
+                yield from self._lists_in(value, is_built=path in viewed.placement.builders)
+
+    def fields_that_hold(self, values: object, *objects: Shaped) -> list[str]:
+        """The fields that may hold a list, as a view names them.
+
+        The first is the best one to declare as shared: an undeclared one, and if possible a built
+        one, since such a cache holds the list only at times.
+        """
+        ranks: dict[str, tuple[bool, bool]] = {}
+        for viewed in [viewed_of(each.thing) for each in objects]:
+            for path, value in viewed.placement.leaves(viewed.real).items():
+                is_built = path in viewed.placement.builders
+                if any(each is values for _, each in self._lists_in(value, is_built=is_built)):
+                    is_declared = path in viewed.placement.shared
+                    ranks[f"{viewed.placement.name}.{path}"] = is_declared, not is_built
+        return sorted(ranks, key=ranks.__getitem__)
+
+    def _lists_in(self, value: object, *, is_built: bool) -> Iterator[Case[object]]:
+        if is_built:
+            yield from held_when(value, lambda x: type(x) not in self._view.placements)
+        else:
+            for when, case in cases_of(value):
+                yield from ((when, each) for each in containers_in(case))
 
     def _is_a_plain_object(self, part: object) -> bool:
         is_a_container = isinstance(part, Mutable | list | dict)

@@ -33,6 +33,10 @@ from ionian.proofs.code.raft import inner
 from ionian.proofs.code.raft.inner import Configurations, Flow, Voters
 
 VIEW = Path(__file__).with_name("view.py")
+_LIMIT_OF_VIEWS = (
+    "A cache of what the storage holds is beyond the prover, because no view can read the storage. "
+    "`ionian refine impl raft` tests such a cache"
+)
 
 
 class Log(Abstract):
@@ -161,4 +165,4 @@ def raft_view() -> View:
     ]
     of_a_ready = (real.Ready, SoftState, HardState, Snapshot, real.Entries, ReadState, real.Members)
     values = (*of_a_ready, *get_args(Message), Voters, Configurations)
-    return load_view(VIEW, inner.NAMES, classes, values)
+    return load_view(VIEW, inner.NAMES, classes, values, _LIMIT_OF_VIEWS)

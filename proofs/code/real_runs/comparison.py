@@ -15,7 +15,7 @@ from ionian.conformance.oracles.checker import WrongEvent
 from ionian.conformance.oracles.describe import describe_event, place_of
 from ionian.model_check.symbolic.paths.replay import Replay
 from ionian.model_check.symbolic.proving.obligations import ProofTarget
-from ionian.model_check.symbolic.proving.prover import without_logging
+from ionian.model_check.symbolic.proving.replays import without_logging
 from ionian.model_check.symbolic.proving.results import AtFault, Doubt, Lines, RealRuns
 from ionian.model_check.symbolic.values.run import running
 from ionian.model_check.symbolic.values.signals import Signal

@@ -354,6 +354,7 @@ NO_REWRITES = [
     "say what the field holds", "add a clause", "strengthen the invariant", "look for clauses",
     "change its summary", "name it in", "refuse them, or add them", "if it is, call it",
     "delete it",
+    "use only the methods",  # of the storage, as the shipped core does
     # An edit of the view. `test_views.py` and `test_renames.py` make such edits.
     "write a comprehension there", "edit the view", "complete these lines in the view",
     "put the right name there", "make the code and the view agree",

@@ -1,4 +1,12 @@
-"""A counterexample prints every field that the broken clause reads."""
+"""A counterexample prints every field that the broken clause of the invariant reads.
+
+For example, the first test gives the proposer a field `allowance`, which each tick lowers, and adds
+the clause "The allowance is never negative." The proof refutes that clause, and its report has:
+
+    fields   machine.allowance=-1 (was 0), machine.state=ProposerState(round=1), ...
+
+The usual lines of a report show only the shipped fields, so they would hide the cause.
+"""
 
 from __future__ import annotations
 

@@ -72,13 +72,23 @@ def test_a_new_object_for_each_term_of_raft(first, given, expected, tmp_path):
 
 @pytest.mark.long
 @pytest.mark.parametrize(
-    ("call", "old", "new"),
+    ("call", "old", "new", "says"),
     [
-        ("read", "node.leader, context))", "node.leader, context, node.log._commands))"),
-        ("ReadRequest", "_begin(node, m.sender,", "m.extra.clear(); _begin(node, m.sender,"),
+        (
+            "read",
+            "node.leader, context))",
+            "node.leader, context, node.log._commands))",
+            "Raft.log._commands keeps a list that was handed out",
+        ),
+        (
+            "ReadRequest",
+            "_begin(node, m.sender,",
+            "m.extra.clear(); _begin(node, m.sender,",
+            "handed out never change",
+        ),
     ],
 )
-def test_a_new_list_in_a_message_never_changes(call, old, new, tmp_path):
+def test_a_new_list_in_a_message_never_changes(call, old, new, says, tmp_path):
     copy, file = Repository(tmp_path / "copy"), "impl/raft/messages.py"
     copy.edit(file, "import dataclass,", "import dataclass, field,")
     end = "\n\n@dataclass(slots=True)\nclass ReadReply"
@@ -86,7 +96,7 @@ def test_a_new_list_in_a_message_never_changes(call, old, new, tmp_path):
     copy.edit(file, '"int": _natural,', '"int": _natural, "list[bytes]": lambda _: "",')
     copy.edit("impl/raft/reads.py", old, new)
     found = copy.ionian(f"prove impl raft --nodes 2 --call {call} --workers 1")
-    assert "handed out never change" in found.text
+    assert says in found.text
 
 
 @pytest.mark.parametrize(

@@ -1,4 +1,12 @@
-"""Nothing stands in for other code, the caller's data, or a file's past."""
+"""No proof passes because it has examined a substitute for the real thing.
+
+For example, the proof runs a model in place of the class `Voters`. If an edit adds a method
+`Voters.sort`, and the model has its own `sort`, a path would run the wrong one. So the first test
+adds that name, and expects an open proof that names `Voters.sort`.
+
+The others refuse three more substitutes: the node's snapshot data for the caller's, a variant's
+commit index for the state machine's, and today's text of a user's module for the committed one.
+"""
 
 import pytest
 
