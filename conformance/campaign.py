@@ -198,7 +198,10 @@ class Campaign(BaseResult):
     @exclusive
     def entered_changes(self) -> list[Change]:
         """The uncommitted changes in the functions that the failing run enters."""
-        return [] if self.failure is None else entered_changes(self.failure, self._uncommitted)
+        if self.failure is None or not self._uncommitted:
+            return []
+        named = [place.line for place in places_of(self.failure)]
+        return entered_changes(self.failure, self._uncommitted, named)
 
     @cached_property
     def _uncommitted(self) -> list[Change]:

@@ -7,7 +7,8 @@ first sends a message of a higher term or ballot. So the key events are, in orde
 1. the event that fails;
 2. the arrival of each request that the reason names, and the node's next transition;
 3. the node's last event before its disk write, because a write only shows what that event has done;
-4. the node's last two transitions, such as a step-down and the next election.
+4. the node's last compaction, which changes its storage without a call;
+5. the node's last two transitions, such as a step-down and the next election.
 """
 
 from __future__ import annotations
@@ -46,6 +47,7 @@ def key_events(error: Exception, effects: Sequence[Effect]) -> list[int]:
         found.append(arrival)
         found += [at for at in transitions if at > arrival][:1]
     found += [at for at in own if not isinstance(effects[at].event, _WRITES)][-1:]
+    found += last_compaction(effects)
     found += reversed(transitions[-2:])
     return [*dict.fromkeys(found)]
 
@@ -54,6 +56,12 @@ def described_key_events(failure: Failure) -> list[str]:
     """The key events in the order of the run, each with its number."""
     effects = effects_until(failure)
     return [f"event {at + 1}: {effects[at]}" for at in sorted(key_events(failure.error, effects))]
+
+
+def last_compaction(effects: Sequence[Effect]) -> list[int]:
+    """The position of the failing node's last compaction, if it has had one."""
+    compactions = [at for at, each in enumerate(effects) if isinstance(each.event, events.Compact)]
+    return [at for at in compactions if _node_of(effects[at]) == _node_of(effects[-1])][-1:]
 
 
 def _node_of(effect: Effect) -> int | None:

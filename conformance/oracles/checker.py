@@ -20,6 +20,7 @@ from ionian.conformance.oracles.violation import (
     NOT_SENT,
     Difference,
     RefinementViolation,
+    distance,
 )
 from ionian.folders import path_of
 from ionian.impl.host import events
@@ -159,7 +160,7 @@ def different_cells(run: Run, mapped: Cells) -> list[Difference]:
 def unknown_messages(run: Run, mark: int, sent: Sent) -> list[Difference]:
     """The messages that a node has sent and the spec has not.
 
-    If there are any, also those that the spec sent instead since a mark.
+    If there are any, also those that the spec sent instead since a mark, the nearest first.
 
     A message that only the spec sends is no difference: the network could have lost it.
     """
@@ -175,6 +176,7 @@ def unknown_messages(run: Run, mark: int, sent: Sent) -> list[Difference]:
         for variable, keys, m in run.added(mark)
         if not keys and run.protocol.ir.variable(variable).kind != "history"
     ]
+    expected.sort(key=lambda each: distance(unknown[0].implementation, each[1]))
     return unknown + [
         Difference(variable, "", m, NOT_SENT)
         for variable, m in expected

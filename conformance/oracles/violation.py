@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field, fields
+from dataclasses import dataclass, field, fields, is_dataclass
 from enum import Enum, auto
-from itertools import product
-from typing import Any
+from functools import partial
+from typing import Any, NamedTuple
 
 from ionian.conformance.oracles.search import CloseStep
 from ionian.model_check.shared.explaining.refusal import Refusal
@@ -62,18 +62,42 @@ class Difference:
 
 
 def wrong_message(name: str, differences: Sequence[Difference]) -> str:
-    """The wrong fields of a node's message.
+    """The wrong fields of a node's message, compared with its nearest counterpart in the spec.
 
     The result is empty unless the spec sends a message of the same kind.
     """
-    for sent, wanted in product(differences, repeat=2):
-        is_pair = sent.spec == NO_MESSAGE and wanted.implementation == NOT_SENT
-        if is_pair and sent.variable == wanted.variable:
-            names = [f.name for f in fields(wanted.spec)]  # type: ignore[arg-type]  # a record
-            values = [(n, getattr(wanted.spec, n), getattr(sent.implementation, n)) for n in names]
-            wrong = [(n, show(a), show(b)) for n, a, b in values if a != b]
-            return wrong_fields(f"{name}'s {type(wanted.spec).__name__}", wrong)
+    unsent = [each for each in differences if each.implementation == NOT_SENT]
+    for sent in [each for each in differences if each.spec == NO_MESSAGE]:
+        if counterparts := [each.spec for each in unsent if each.variable == sent.variable]:
+            wanted = min(counterparts, key=partial(distance, sent.implementation))
+            wrong = [
+                (each, show(getattr(wanted, each)), show(getattr(sent.implementation, each)))
+                for each in _differing_fields(sent.implementation, wanted)
+            ]
+            return wrong_fields(f"{name}'s {type(wanted).__name__}", wrong)
     return ""
+
+
+class Distance(NamedTuple):
+    """How much two messages of the spec differ. Earlier fields count more."""
+
+    is_of_another_kind: bool
+    is_of_another_term: bool
+    """One write may answer the leaders of two terms or ballots. Then neither term is wrong."""
+    differing_fields: int
+
+
+def distance(sent: object, wanted: object) -> Distance:
+    """How far a node's message is from one that the spec has sent."""
+    if type(sent) is not type(wanted):
+        return Distance(is_of_another_kind=True, is_of_another_term=True, differing_fields=0)
+    differing = _differing_fields(sent, wanted)
+    return Distance(False, not {"term", "ballot"}.isdisjoint(differing), len(differing))
+
+
+def _differing_fields(one: Any, other: Any) -> list[str]:
+    names = [each.name for each in fields(one)] if is_dataclass(one) else []
+    return [name for name in names if getattr(one, name) != getattr(other, name)]
 
 
 class Unwritten(Enum):

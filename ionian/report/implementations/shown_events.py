@@ -13,6 +13,7 @@ from ionian.conformance.counterexamples.key_events import (
     arrivals,
     effects_until,
     key_events,
+    last_compaction,
     term_or_ballot,
 )
 from ionian.conformance.oracles.liveness import Stuck
@@ -27,8 +28,9 @@ class ShownEvents:
     """The events up to the one that fails. Equal events in a row take one line.
 
     The reason may refer to a transfer or a membership change. So each node's last ones are always
-    shown, and all of them if the run needs each event. So is an outdated message that it needs.
-    The other rows go to the key events, and then to the last ones. `...` marks a gap.
+    shown, and all of them if the run needs each event. So are an outdated message and the failing
+    node's compaction, if it needs them. The other rows go to the key events, and then to the last
+    ones. `...` marks a gap.
     """
 
     def __init__(self, failure: Failure, settings: Sequence[str], width: int) -> None:
@@ -53,6 +55,8 @@ class ShownEvents:
         self._required = {*self._key[:1], *_operations(self._groups, needs_all=failure.minimal)}
         if failure.minimal and (outdated := _last_outdated(effects)):
             self._required.add(group_of[id(outdated)])
+        if failure.minimal:
+            self._required |= {group_of[id(effects[at])] for at in last_compaction(effects)}
 
     @property
     def essential_rows(self) -> int:

@@ -28,21 +28,41 @@ def as_diff(changes: Sequence[Change]) -> list[str]:
 def change_rows(changes: Sequence[Change], room: int | None, width: int) -> list[str]:
     """A heading and the changes, in at most `room` rows. None shows all, and cuts no line.
 
-    If the diff is too long, each change gets one row, or else each function.
+    If the diff is too long, only the first change is shown whole. Each other one gets a row, or
+    else each other function.
     """
     if not changes:
         return []
     diff = [f"  {row}" for row in as_diff(changes)]
     if room is None:
         return [f"{CHANGES}:", *diff]
-    if len(diff) < room:
-        return [f"{CHANGES}:", *(_cut(row, width) for row in diff)]
+    wrapped = [part for row in diff for part in _wrapped(row, width)]
+    if len(wrapped) < room:
+        return [f"{CHANGES}:", *wrapped]
     groups = [[change] for change in changes]
-    if len(groups) >= room:
-        groups = _by_function(changes)[: room - 1]
+    rows = _first_rows(groups[0], room - 1, width)
+    if len(rows) + len(groups[1:]) >= room:
+        groups = _by_function(changes)
+        rows = _first_rows(groups[0], room - 1, width)
+        del groups[room - len(rows) :]
     shown = sum(map(len, groups))
     part = f" ({number(shown)} of {number(len(changes))})" if shown < len(changes) else ""
-    return [f"{CHANGES}{part}:", *(_summary(group, width) for group in groups)]
+    return [f"{CHANGES}{part}:", *rows, *(_summary(group, width) for group in groups[1:])]
+
+
+def _first_rows(changes: Sequence[Change], room: int, width: int) -> list[str]:
+    """The first suspect. Its code gets rows of its own, unless it fits beside its place."""
+    summary = _summary(changes, width)
+    code = _text(changes[0])
+    if code in summary or room < 2:
+        return [summary]
+    start = f"  {_place(changes[0])}"
+    place = f"{start}{_others(changes, width - len(start) - 1)}:"
+    return [_cut(place, width), *_wrapped(f"    {code}", width, room - 1)]
+
+
+def _wrapped(row: str, width: int, most: int | None = None) -> list[str]:
+    return textwrap.wrap(row, width, subsequent_indent=" " * 8, max_lines=most, placeholder=" ...")
 
 
 def _by_function(changes: Sequence[Change]) -> list[list[Change]]:
@@ -64,14 +84,18 @@ def _adjacent(changes: Sequence[Change]) -> list[list[Change]]:
 def _summary(changes: Sequence[Change], width: int) -> str:
     """The first change of a function, and the lines of the others."""
     first = changes[0]
-    others = sorted({change.line for change in changes} - {first.line})
     start = f"  {_place(first)}: "
-    end = f" (also {', '.join(map(str, others))})" if others else ""
-    if others and len(f"{start}{first.kind}{end}") > width:
-        end = f" ({number(len(changes) - 1)} more)"
+    end = _others(changes, width - len(start) - len(first.kind))
     room = width - len(start) - len(end)
     text = _cut(_text(first), room) if room >= _MIN_CODE else first.kind
     return textwrap.fill(f"{start}{text}{end}", width, max_lines=1, placeholder=" ...")
+
+
+def _others(changes: Sequence[Change], room: int) -> str:
+    """The lines of all changes but the first, or only their number if the lines do not fit."""
+    lines = sorted({change.line for change in changes} - {changes[0].line})
+    listed = f" (also {', '.join(map(str, lines))})" if lines else ""
+    return listed if not lines or len(listed) <= room else f" ({number(len(changes) - 1)} more)"
 
 
 def _place(change: Change) -> str:

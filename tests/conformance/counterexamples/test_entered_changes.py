@@ -6,6 +6,7 @@ from types import SimpleNamespace
 import pytest
 
 from ionian.conformance.counterexamples.entered_changes import entered_changes
+from ionian.conformance.counterexamples.line_trace import Line
 from ionian.conformance.refactor_check.source_diff.line_changes import line_changes
 from ionian.conformance.refactor_check.source_diff.statements import Version
 from ionian.conformance.scenarios.outcome import Failure
@@ -35,13 +36,13 @@ class Node:
 """
 
 
-def entered(old, new, scenario):
+def entered(old, new, scenario, named=()):
     """The changes that a scripted run enters, if its cluster is one `Node`."""
     names = {}
     exec(compile(new, str(folder_of("impl").parent / FILE), "exec"), names)
     versions = [Version({FILE: code.encode()}, "ionian.impl.toy", "") for code in (old, new)]
     failure = Failure(Exception(), SimpleNamespace(cluster=names["Node"]), 0, scenario=scenario)
-    return entered_changes(failure, line_changes(*versions))
+    return entered_changes(failure, line_changes(*versions), named)
 
 
 def test_a_setter_a_nested_function_and_a_constant_count_only_if_they_are_used():
@@ -63,6 +64,58 @@ def test_the_odd_change_of_a_large_refactor_comes_first(slip):
     assert "in Node.m7: " in rows[0]
     assert "self.count" in rows[0]
     assert "\n".join(change_rows(found, None, 80)).count("+ self.inner.x") == 40
+
+
+CALLS = """\
+class Node:
+    def handle(self):
+        self.a = 1
+        self.first()
+        self.second()
+        self.begin()
+        self.padding()
+        self.padding()
+        self.last()
+    def first(self):
+        self.b = self.gone = 1
+        self.c = 1
+    def second(self):
+        self.d = 1
+    def begin(self):
+        self.e = 1
+        self.answer()
+    def answer(self):
+        self.f = 1
+    def padding(self):
+        pass
+    def last(self):
+        self.g = 1
+"""
+
+
+def test_the_named_function_comes_first_then_its_callers_then_what_ran_closest():
+    new = CALLS.replace("        self.c = 1\n", "")
+    for value, name in enumerate("adefg", 2):
+        new = new.replace(f"self.{name} = 1", f"self.{name} = {value}")
+    file, line = str(folder_of("impl").parent / FILE), None
+    for function in ("handle", "begin", "answer"):
+        line = Line(file, 0, f"Node.{function}", line)
+    found = entered(CALLS, new, lambda node: node.handle(), [line])
+    order = [change.function.removeprefix("Node.") for change in found]
+    assert order == ["answer", "begin", "handle", "second", "first", "last"]
+
+
+@pytest.mark.parametrize("room", [4, 5, 8])
+@pytest.mark.parametrize("words", [5, 12])
+def test_the_first_change_is_shown_whole(room, words):
+    slip = f"self.c = {' + '.join(['1000'] * words)}"
+    new = CALLS.replace("self.c = 1", f"{slip}\n        self.x = 0").replace("self.g = 1", "pass")
+    found = entered(CALLS, new, lambda node: node.handle())
+    found.sort(key=lambda change: change.new != slip)
+    rows = change_rows(found, room, 80)
+    assert f"+ {slip}" in " ".join(" ".join(rows).split())
+    assert len(rows) <= room
+    assert max(map(len, rows)) <= 80
 
 
 @pytest.mark.slow

@@ -1,5 +1,7 @@
 """A report shows the events that its failure is about, however long ago they were."""
 
+from dataclasses import replace
+
 import pytest
 
 from ionian.conformance.counterexamples.key_events import described_key_events
@@ -30,6 +32,21 @@ def test_the_named_read_and_the_next_step_down_are_shown(cluster, capsys):
     assert f"n{old} receives the read b'read 1'" in shown
     assert "receives the read b'read 2'" not in shown
     assert f"n{old} becomes follower" in shown
+
+
+def test_a_needed_compaction_of_the_failing_node_is_shown_however_few_events_fit(capsys):
+    c = RaftCluster(3)
+    c.stabilize()
+    c.compact(1)
+    c.compact(2)
+    c.pass_time(c.ids, 3)
+    c.tick(1)
+    failure = replace(failure_of(c, "wrong"), minimal=True)
+    print_failure(console(width=80), failure, most_events=1)
+    shown = capsys.readouterr().out
+    assert "n1 compacts its log" in shown
+    assert "n2 compacts its log" not in shown
+    assert any("n1 compacts its log" in event for event in described_key_events(failure))
 
 
 def test_a_higher_ballot_and_a_restart_are_transitions_of_a_node_without_roles():
