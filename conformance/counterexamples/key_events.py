@@ -72,11 +72,12 @@ def _node_of(effect: Effect) -> int | None:
 def arrivals(error: Exception, effects: Sequence[Effect]) -> list[int]:
     """Where each request that the reason names first arrives. A client may repeat it."""
     reason = reason_of(error) if isinstance(error, RefinementViolation) else str(error)
-    first: dict[bytes, int] = {}
+    first: dict[tuple[bytes, int | None], int] = {}
     for at, effect in enumerate(effects):
+        reader = _node_of(effect) if isinstance(effect.event, events.Read) else None
         for request in _requests(effect.event):
-            first.setdefault(request, at)
-    return [at for request, at in first.items() if repr(request) in reason]
+            first.setdefault((request, reader), at)  # two nodes may use one context
+    return [at for (request, _), at in first.items() if repr(request) in reason]
 
 
 def _requests(event: events.Event | None) -> Sequence[bytes]:

@@ -88,7 +88,7 @@ class MultiPaxosLogDriver(LogDriver, MultiPaxosCluster):
         self._pair = _Pair(Log(), _PlainLog())
         self._other: _Pair | None = None
         self._ballot = Ballot(1, 1)
-        self._reads: list[Callable[[], None]] = []
+        self._past_reads: list[Callable[[], None]] = []
 
     def operate(self, kind: str, random: Random) -> None:
         """Make an operation of some kind, with drawn arguments."""
@@ -180,14 +180,14 @@ class MultiPaxosLogDriver(LogDriver, MultiPaxosCluster):
             arguments = (slot, min(slot + count - 1, len(self._pair.plain.slots)))
         elif method == "ends_before":
             arguments = (self._ballot,)
-        self._reads.append(lambda: self._read(method, *arguments))
-        self._reads[-1]()
+        self._past_reads.append(lambda: self._read(method, *arguments))
+        self._past_reads[-1]()
 
     def read_again(self, reads_back: int) -> None:
         """Repeat one of the last reads."""
-        if reads_back < len(self._reads):
+        if reads_back < len(self._past_reads):
             self._note("read_again", reads_back)
-            self._reads[-1 - reads_back]()
+            self._past_reads[-1 - reads_back]()
 
     def _read(self, method: str, *arguments: Any) -> None:
         wanted = getattr(self._pair.plain, method)(*arguments)

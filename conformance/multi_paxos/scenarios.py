@@ -27,6 +27,7 @@ from ionian.conformance.scenarios.first_attempt import (
     timed,
     within,
 )
+from ionian.conformance.scenarios.freedoms import FREEDOMS_OF_LOGS
 from ionian.conformance.scenarios.random_runs.situations import SITUATIONS
 from ionian.conformance.scenarios.recovery.disturbances import DISTURBANCES
 from ionian.conformance.scenarios.resource_use import BRISK, ELECTION_TICKS, demand_bounded_memory
@@ -395,6 +396,7 @@ SCENARIOS = {
         long_promise,
         batch_is_lost,
         late_lease_vote,
+        *FREEDOMS_OF_LOGS,
     ),
     5: (far_behind, new_leader_opens_too_many_slots),
 }

@@ -86,7 +86,8 @@ class DrivenCluster:
 
     def propose(self, n: int, command: bytes | None = None) -> bool:
         """A client's command arrives; by default a new one. Returns whether the node accepts it."""
-        return self._request("propose", n, command, b"command %d", events.Propose)
+        default = b"command %d" % (self.requests + 1)
+        return self._request("propose", n, command, default, events.Propose)
 
     def propose_batch(self, n: int, count: int = 3) -> int | None:
         """Several new commands arrive together at a node of a replicated log.
@@ -104,7 +105,11 @@ class DrivenCluster:
 
     def read(self, n: int, context: bytes | None = None) -> bool:
         """A client's read arrives. Returns whether the node accepts it."""
-        return self._request("read", n, context, b"read %d", events.Read)
+        return self._request("read", n, context, self.next_context(n), events.Read)
+
+    def next_context(self, n: int) -> bytes:
+        """The context that a node's next read gets by default. No other read has it."""
+        return b"read %d" % (self.requests + 1)
 
     def _request(
         self,
@@ -118,8 +123,7 @@ class DrivenCluster:
             return False
         self._note(name, n, *([] if content is None else [content]))
         self.requests += 1
-        content = default % self.requests if content is None else content
-        return self._accepts(event(n, content))
+        return self._accepts(event(n, default if content is None else content))
 
     def begin(self, n: int) -> None:
         """The node hands out a Ready and starts to write it to disk."""

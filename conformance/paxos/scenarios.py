@@ -192,6 +192,20 @@ def proposers_duel(c: PaxosCluster) -> None:
     demand_end_of_duel(c, Accept, lambda: any(host.completed for host in c.hosts.values()))
 
 
+def restart_changes_options(c: PaxosCluster) -> None:
+    """A proposer and a voter restart with other timers, in the middle of a ballot."""
+    c.propose(1)
+    for _ in range(2):
+        ask(c, 1, 1, 2)
+    c.restart_with(1, "retry_ticks", 3)
+    c.restart_with(2, "backoff_ticks", 3)
+    for proposer in (1, 2):
+        c.propose(proposer)
+        for _ in range(2):
+            ask(c, proposer, 2, 3)
+    c.recover()
+
+
 def unsafe_sizes(c: PaxosCluster) -> None:
     """Config refuses quorum sizes whose sum is too small. No random run could start with them."""
     for nodes in range(2, 8):
@@ -215,6 +229,7 @@ SCENARIOS = {
         unsafe_sizes,
         refusals_in_a_row,
         learner_hears_a_quorum,
+        restart_changes_options,
     )
 }
 """The scenarios, by the number of nodes."""

@@ -226,6 +226,12 @@ class RaftCluster(LogCluster):
         self._note("pause", ticks)
         self._clocks.advance(ticks)
 
+    def start_clock(self, n: int, ticks: float) -> None:
+        """Before the first event: choose where the node's clock begins."""
+        if all(move[0] == "start_clock" for move in self.moves):
+            self._note("start_clock", n, ticks)
+            self._clocks.readings[n] = ticks
+
     def drift(self, n: int, fast: bool) -> None:
         """From now on, the node's clock is as fast or as slow as `max_drift` allows."""
         self._note("drift", n, fast)

@@ -35,9 +35,10 @@ from ionian.conformance.raft.scripted_runs.membership_changes import (
 )
 from ionian.conformance.raft.scripted_runs.needed_candidates import NEEDED_CANDIDATES
 from ionian.conformance.raft.scripted_runs.resource_use import RESOURCE_USE
-from ionian.conformance.raft.scripted_runs.stale_state import STALE_STATE
+from ionian.conformance.raft.scripted_runs.stale_state import STALE_STATE, clocks_begin_below_zero
 from ionian.conformance.scenarios import quick_runs
 from ionian.conformance.scenarios.cluster import MAX_TICKS
+from ionian.conformance.scenarios.freedoms import FREEDOMS_OF_LOGS
 from ionian.conformance.scenarios.recovery.disturbances import DISTURBANCES, compaction_under_load
 from ionian.conformance.scenarios.runs import Runs, with_settings
 from ionian.impl.options import draw_tested
@@ -264,6 +265,8 @@ SCENARIOS = {
         *NEEDED_CANDIDATES[3],
         *STALE_STATE[3],
         *RESOURCE_USE,
+        *FREEDOMS_OF_LOGS,
+        clocks_begin_below_zero,
     ),
     5: (
         read_in_a_minority,

@@ -16,6 +16,7 @@
 - `failing_calls.py` lets the storage and the clock of a node fail.
 - `duel.py` is a scripted run for both kinds of Paxos.
 - `worst_case_caller.py` has callers and storages that do all that their contracts permit.
+- `freedoms.py` has scripted runs for what else they permit.
 - `enabled_logging.py` turns all logging on, in some runs of code that logs.
 - `compared_machine.py` checks a user's state machine in a run, and `narration.py` describes it.
 - `limits.py` lowers limits in the code, such as a batch size. `large_numbers.py` finds them.

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import logging
 import os
+from collections import Counter
 from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from contextvars import ContextVar
@@ -121,6 +122,7 @@ class ScriptedCluster(AdaptableCluster):
             options = {"variant": self.variant} if variant else {}
             super().__init__(hosts, self.checker_class(hosts, **options), PATIENCE)
         self._seed, self._settings = seed, settings
+        self._reads = Counter[int]()
         self.promises.waived = waivers(self.protocol, waive)
         self.follows_script = True
         """Whether demands count. They assume the script's settings."""
@@ -211,6 +213,25 @@ class ScriptedCluster(AdaptableCluster):
             return host.has_work()
         return True
 
+    def next_context(self, n: int) -> bytes:
+        """A lax caller numbers the reads of each node by itself, so contexts repeat."""
+        if not self._is_lax:
+            return super().next_context(n)
+        return b"read %d" % (self._reads[n] + 1)
+
+    def read(self, n: int, context: bytes | None = None) -> bool:
+        """A client's read arrives. Returns whether the node accepts it."""
+        is_accepted = super().read(n, context)
+        self._reads[n] += self.hosts[n].node is not None
+        return is_accepted
+
+    def configure(self, n: int, option: str, value: object) -> None:
+        """A node that is down gets another value of an option, for its next start."""
+        host = self.hosts[n]
+        if host.node is None:
+            self._note("configure", n, option, value)
+            host.config = replace(host.config, **{option: value})
+
     # --- Several events
 
     def call(self, moves: list[Move]) -> None:
@@ -267,6 +288,12 @@ class ScriptedCluster(AdaptableCluster):
         Of an unfinished disk write, the given number of parts survives.
         """
         self.crash(n, surviving)
+        self.restart(n)
+
+    def restart_with(self, n: int, option: str, value: object) -> None:
+        """A node crashes, and restarts with another value of an option."""
+        self.crash(n)
+        self.configure(n, option, value)
         self.restart(n)
 
     def propose_many(self, n: int, count: int) -> None:

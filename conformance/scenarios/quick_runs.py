@@ -1,9 +1,9 @@
 """The runs of `refine impl --quick`, which the full test makes first.
 
-They are all scripted runs, and these others: for each seed, by their positions among its
-unscripted runs. For Raft and Multi-Paxos, each has found a mutant that is recorded in
-`benchmarks/mutation/finders.json`, and a test checks that none is missing. Runs of Paxos are so
-short that it takes whole seeds: one for each cluster size of the full test.
+They are all scripted runs, seed 0's test of the log alone, and these others: for each seed, by
+their positions among its unscripted runs. For Raft and Multi-Paxos, each has found a mutant that is
+recorded in `benchmarks/mutation/finders.json`, and a test checks that none is missing. Runs of
+Paxos are so short that it takes whole seeds: one for each cluster size of the full test.
 """
 
 from __future__ import annotations
@@ -48,7 +48,7 @@ RAFT = {
     27: (22, 62),
 }
 MULTI_PAXOS = {
-    0: (0, 2, 4, 9, 11, 12, 14, 21, 36, 59),
+    0: (0, 2, 4, 9, 11, 12, 14, 21, 36, 59, 113),  # the last one has large ids
     1: (31, 80),
     2: (33,),
     3: (3, 4, 6),

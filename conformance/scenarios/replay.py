@@ -21,6 +21,7 @@ if TYPE_CHECKING:
 
 
 _WAITS = ("recover", "demand_election")
+_OF_CLOCKS = ("pause", "drift", "skew", "start_clock")
 _WIDEST = 28
 """Comments start after this many characters of a call, in one column."""
 
@@ -215,7 +216,7 @@ class Effect:
         if self.description:
             return False
         if self.event is None:  # a message is lost, or a command refused
-            return bool(self.move[0] not in (*_WAITS, "pause", "drift", "skew"))
+            return bool(self.move[0] not in (*_WAITS, *_OF_CLOCKS, "configure"))
         return isinstance(self.event, events.BeginWrite) and not self.event.messages
 
     def __str__(self) -> str:
@@ -230,6 +231,10 @@ class Effect:
                 return f"the clock of n{n} runs {'fast' if is_fast else 'slow'}"
             case "skew", n, is_ahead:
                 return f"the clock of n{n} is {'ahead' if is_ahead else 'behind'}"
+            case "start_clock", n, ticks:
+                return f"the clock of n{n} starts at {ticks:,.0f} ticks"
+            case "configure", n, option, value:
+                return f"n{n} gets {option}={value!r}"
             case "lose", _, receiver, *_:
                 return f"{describe_message(self.message, short=True)} to n{receiver} is lost"
         happened = self.event or self.attempted

@@ -6,6 +6,8 @@ network. With the setting `lax`, these are added:
 
 - The caller sends `messages_after_write`, and takes further events before it calls `advance`.
 - The caller reuses its list of commands after `propose_batch`.
+- The caller numbers the reads of each node by itself, so nodes share contexts (`cluster.py`).
+- The caller passes iterators to `change_members`.
 - The caller passes no state to a machine of Paxos or Multi-Paxos that has stored nothing yet.
 - The storage lacks its snapshot at any call, also at a start.
 - The storage cannot be read where it is being written.
@@ -20,6 +22,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
+from copy import copy
 from dataclasses import dataclass
 from functools import cache
 from itertools import count
@@ -249,6 +252,14 @@ class LaxRaftCaller(LaxLogCaller, RaftHost):
                 # The class may be that of another revision.
                 if not self.shown.has_lacked or type(error).__name__ != StorageError.__name__:
                     raise
+
+    def _handle_other(self, event: events.Event) -> None:
+        if type(event).__name__ == events.ChangeMembers.__name__:  # it may be of another revision
+            change: Any = copy(event)
+            change.voters = iter(change.voters)
+            change.learners = iter(change.learners)
+            event = change
+        super()._handle_other(event)
 
     def begin_write(self) -> list[Any]:
         """From now on, the storage hides what is written."""

@@ -122,7 +122,7 @@ class SteadyLoad:
         self._note(request, c.refusal is None)
 
     def _read(self, n: int) -> None:
-        context = b"read %d" % (self._cluster.requests + 1)
+        context = self._cluster.next_context(n)
         request = Read(n, self._adapter.term_at(n), self._network.now, context)
         self._note(request, self._cluster.read(n))
 

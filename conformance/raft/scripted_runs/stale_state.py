@@ -45,6 +45,20 @@ def deposed_leader_returns(c: RaftCluster) -> None:
         c.submit_read(1)
 
 
+@with_settings(**_BRISK, lease_ticks=_LEASE)
+def clocks_begin_below_zero(c: RaftCluster) -> None:
+    """A deadline that starts as 0 then lies in the future. A new leader gets a read at once."""
+    for n in c.ids:
+        c.start_clock(n, -1000.0 * n)
+    _win(c, 3, 2)
+    c.submit_read(3)
+    c.calm(4)
+    c.submit_read(3)
+    c.pause(2 * _LEASE)
+    c.submit_read(3)
+    deposed_leader_returns(c)
+
+
 @with_settings(**_BRISK)
 def conflict_right_after_a_restart(c: RaftCluster) -> None:
     """The first event of a restarted node replaces one of its entries."""

@@ -165,6 +165,10 @@ class _Paired(ScriptedCluster):
         self._pairs.follow(event, self._enter)
         self.behaviour.extent.note(self.hosts, event)
 
+    def configure(self, n: int, option: str, value: object) -> None:
+        super().configure(n, option, value)
+        self._pairs.configure(n, option, value)
+
     def limit(self, name: str, value: int) -> None:
         with self.behaviour.unprobed():
             super().limit(name, value)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from contextlib import AbstractContextManager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import product
 from typing import TypeVar
@@ -153,6 +153,14 @@ class PairedHosts:
             set_limit(self._old.package.__name__, old_name, value)
         else:
             self._new_limit = name
+
+    def configure(self, n: int, option: str, value: object) -> None:
+        """Give an old host that is down the same option as the new one."""
+        if self._old_hosts and (host := self._old_hosts[n]).node is None:
+            try:
+                host.config = replace(host.config, **{self._old.old_name(option): value})
+            except TypeError:
+                self._end(Obstacle(f"the old code lacks the option {option}"))
 
     def without_snapshot(self) -> AbstractContextManager[object]:
         """The old storages cannot provide a snapshot for a while."""

@@ -112,7 +112,7 @@ class NodeMonitor:
         if type(event) is events.Read:
             rules.reads.arrive(n, event.context)
         elif type(message) is ReadRequest and message.context != REMOVAL_QUESTION:
-            rules.reads.arrive(n, message.context)
+            rules.reads.arrive(n, message.context, message.sender)
         if view.role is Role.LEADER:
             self._follow_leader(event, before, message)
             self._follow_reads(event)

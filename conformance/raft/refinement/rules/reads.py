@@ -24,6 +24,7 @@ from ionian.conformance.oracles.checker import WrongEvent
 from ionian.conformance.oracles.checks import (
     safety,
 )
+from ionian.conformance.oracles.reads import ReadId
 from ionian.conformance.raft.refinement.mapping import View
 from ionian.conformance.raft.refinement.numbering import Numbering
 from ionian.conformance.raft.refinement.rules.removal_contexts import REMOVAL_ANSWER
@@ -92,15 +93,16 @@ class Reads(reads.Reads):
         super().__init__(nodes, lambda some: 2 * len(some) > len(nodes))
         self._run = run
         self._numbering = Numbering(nodes)
-        self._reads: dict[bytes, _Read] = {}
-        self.waiting: dict[int, dict[bytes, _Read]] = {n: {} for n in nodes}
+        self._reads: dict[ReadId, _Read] = {}
+        self.waiting: dict[int, dict[ReadId, _Read]] = {n: {} for n in nodes}
         """The reads that each node has received and not answered."""
         self.highest_commit = 0
         """The highest commit index that any node has had, or that a leader was free to take."""
 
-    def arrive(self, n: int, context: bytes) -> None:
+    def arrive(self, n: int, context: bytes, follower: int | None = None) -> None:
         """A read arrives at a node, from a client or a follower."""
-        self.waiting[n][context] = self._reads.setdefault(context, _Read())
+        read = ReadId(n if follower is None else follower, context)
+        self.waiting[n][read] = self._reads.setdefault(read, _Read())
 
     def note_leader(self, n: int, view: View, members: Members, lease_left: float) -> None:
         """Note the state of a leader at which reads wait."""
@@ -129,21 +131,22 @@ class Reads(reads.Reads):
                 self._check(n, ReadState(m.context, m.read_index), m.receiver)
 
     def _check(self, n: int, answer: ReadState, receiver: int) -> None:
-        self.waiting[n].pop(answer.context, None)
+        key = ReadId(receiver, answer.context)
+        self.waiting[n].pop(key, None)
         if misdirected := self.misdirected(n, answer.context, receiver):
             raise WrongEvent(misdirected, _TO_THE_READER, output=answer)
-        read = self._reads.get(answer.context)
+        read = self._reads.get(key)
         answers = f"n{n} answers {answer.context!r}"
         if read is None:
             raise WrongEvent(f"{answers}, but no client has sent this read", reads.LINEARIZABLE)
         ended = ""
         if -inf < read.lease_left < 0:
             ended = f". The lease had ended {-read.lease_left:.2f} ticks before"
-        if wrong := self.wrong(n, [answer]):
+        if wrong := self.wrong(n, [answer], receiver):
             raise WrongEvent(
                 wrong + ended, _CONFIRMED if ended else reads.LINEARIZABLE, output=answer
             )
-        heard = self.waiting.keys() - self._unheard(n, answer.context)
+        heard = self.waiting.keys() - self._unheard(n, key)
         confirmed = any(decides(members, heard) for members in read.configurations)
         if not read.allowed or not (confirmed or read.lease_left >= 0):
             wrong = f"{answers}, but no quorum has confirmed the leader"
@@ -152,11 +155,11 @@ class Reads(reads.Reads):
             wrong = f"{answers} at index {answer.read_index}, which is not committed"
             raise WrongEvent(wrong, _COMMITTED, output=answer)
 
-    def _could_commit(self, context: bytes, nodes: frozenset[int]) -> bool:
-        read = self._reads[context]
-        if read.lease_left >= 0 or not nodes:
+    def _could_commit(self, read: ReadId, nodes: frozenset[int]) -> bool:
+        known = self._reads[read]
+        if known.lease_left >= 0 or not nodes:
             return False
-        return all(decides(members, nodes) for members in read.configurations)
+        return all(decides(members, nodes) for members in known.configurations)
 
     def _read_by_lease(self, n: int, view: View) -> None:
         run, node = self._run, self._numbering.node(n)
