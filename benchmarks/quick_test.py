@@ -1,4 +1,4 @@
-"""`python -m benchmarks.quick_test CHECKOUT`: `refine impl raft` after an edit, beside 0.9.0.
+"""`python -m benchmarks.quick_test CHECKOUT`: `refine impl raft` after an edit, beside 0.11.0.
 
 Each command runs once from start to exit, on all cores and with an empty cache.
 """
@@ -9,7 +9,6 @@ import argparse
 import subprocess
 import sys
 import tempfile
-from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
@@ -25,25 +24,23 @@ _TEST, _AGAINST = "refine impl raft", "refine impl raft --against HEAD"
 
 
 class Work(NamedTuple):
-    """A command, that of the other release, and the highest ratio that meets the target."""
+    """A command, and the highest ratio of processor times that meets its target, if it has one."""
 
-    ours: str
-    theirs: str
-    target: float
+    command: str
+    target: float | None = None
     edit: str = _CORRECT
 
 
 WORK = {
-    "quick": Work(f"{_TEST} --quick", _TEST, 0.2),
-    "quick-against": Work(f"{_AGAINST} --quick", _AGAINST, 0.15),
-    "report": Work(_TEST, _TEST, 0.35, _WRONG),
-    "full": Work(_TEST, _TEST, 1),
-    "full-against": Work(_AGAINST, _AGAINST, 1),
-    "proof": Work("prove impl raft", "prove impl raft", 1),
+    "quick": Work(f"{_TEST} --quick", 1.25),
+    "quick-against": Work(f"{_AGAINST} --quick"),
+    "report": Work(_TEST, edit=_WRONG),
+    "full": Work(_TEST, 1.1),
+    "full-against": Work(_AGAINST),
+    "proof": Work("prove impl raft"),
 }
 
 
-@cache
 def _measured(checkout: Path, command: str, edit: str) -> Run:
     with tempfile.TemporaryDirectory() as folder, tempfile.TemporaryDirectory() as empty:
         code = copy_packages(checkout, Path(folder))
@@ -59,11 +56,14 @@ def _measured(checkout: Path, command: str, edit: str) -> Run:
 
 
 def _row(work: Work, checkout: Path) -> str:
-    new, old = _measured(ROOT, work.ours, work.edit), _measured(checkout, work.theirs, work.edit)
-    ratio = new.seconds / old.seconds
-    verdict = f"target {work.target:g}, {'met' if ratio <= work.target else 'missed'}"
-    wall = f"{new.seconds:.1f} s beside {old.seconds:.1f} s, {ratio:.2f} times ({verdict})"
-    return f"{wall}; processor {new.processor_seconds:.1f} s beside {old.processor_seconds:.1f} s"
+    new, old = (_measured(each, work.command, work.edit) for each in (ROOT, checkout))
+    ratio = new.processor_seconds / old.processor_seconds
+    wall = f"{new.seconds:.1f} s beside {old.seconds:.1f} s"
+    processor = f"processor {new.processor_seconds:.1f} s beside {old.processor_seconds:.1f} s"
+    row = f"{wall}; {processor}, {ratio:.2f} times"
+    if work.target is None:
+        return row
+    return f"{row} (target {work.target:g}, {'met' if ratio <= work.target else 'missed'})"
 
 
 def main() -> int:
@@ -73,7 +73,7 @@ def main() -> int:
     parser.add_argument("--rows", nargs="+", choices=WORK, default=list(WORK))
     asked = parser.parse_args()
     if not (asked.checkout / "impl" / "raft").is_dir():
-        fix = "try `git worktree add DIR 3d705152`"
+        fix = "try `git worktree add DIR a765f0b5`"
         parser.error(f"{asked.checkout} is not a checkout of Ionian; {fix}")
     try:
         for name in asked.rows:
