@@ -11,6 +11,7 @@ from typing import NamedTuple
 from ionian.conformance.refactor_check.coverage.extent import Extent
 from ionian.conformance.refactor_check.coverage.probes import ProbeHits
 from ionian.conformance.refactor_check.differential.behaviour import Behaviour, Example
+from ionian.conformance.refactor_check.differential.fields import FieldDifference, SharedFields
 from ionian.conformance.refactor_check.versions import Versions
 from ionian.conformance.scenarios.outcome import Outcome
 from ionian.conformance.scenarios.runs import Planned, Runs
@@ -36,6 +37,7 @@ class RunResult:
     examples: list[Example] = field(default_factory=list)
     differing: int = 0
     obstacles: Counter[str] = field(default_factory=Counter)
+    differing_fields: dict[str, FieldDifference] = field(default_factory=dict, kw_only=True)
 
 
 class SeedResult(NamedTuple):
@@ -54,6 +56,9 @@ class Runner:
         self.probes = [versions.new_probes, versions.old_probes]
         is_paired = not versions.runs_the_old_code()
         self._behaviour = Behaviour(versions.old_code, self.probes, is_paired=is_paired)
+        if stops_at_difference:
+            renamed = versions.changes.renames
+            self._behaviour.shared_fields = SharedFields(versions.old, versions.new, renamed)
         self.watched = self._behaviour.watching(self._runs)
 
     def watch(self, runs: Runs) -> None:
@@ -83,6 +88,7 @@ class Runner:
         found, behaviour = RunResult(Origin.FRESH), self._behaviour
         behaviour.extent, behaviour.examples = found.extent, found.examples
         behaviour.obstacles, behaviour.differing = found.obstacles, 0
+        behaviour.differing_fields = found.differing_fields
         found.outcome = self.watched.make(run)
         found.differing = behaviour.differing
         return found

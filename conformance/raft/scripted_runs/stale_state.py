@@ -176,6 +176,32 @@ def two_leaders_within_a_write(c: RaftCluster) -> None:
     c.work(5)
 
 
+@with_settings(**_BRISK)
+def refusal_of_an_earlier_leadership(c: RaftCluster) -> None:
+    """A refusal arrives after the acknowledgement. Two terms later, that follower rightly refuses.
+
+    In between, another leader has replaced the acknowledged entries. A leader that remembers its
+    first term takes the second refusal for a lost disk.
+    """
+    c.elect(1)
+    c.calm(2)
+    c.propose_batch(1, 2)
+    c.work(1)
+    c.mute(1)
+    first_refusal = len(c.history[2, 1])
+    c.tick(1)
+    c.talk((1, 2), 4)
+    c.redeliver(2, 1, first_refusal)
+    c.isolate(1)
+    _win(c, 3, 4, 5)
+    c.talk((3, 2), 4)
+    c.isolate(3)
+    c.tick(1)
+    c.talk((1, 4))
+    _win(c, 1, 4, 5)
+    c.pass_time((1, 2, 4, 5), 3)
+
+
 STALE_STATE = {
     3: (
         deposed_leader_returns,
@@ -186,6 +212,6 @@ STALE_STATE = {
         narrow_window,
         window_opens_at_compacted_entries,
     ),
-    5: (two_leaders_within_a_write,),
+    5: (two_leaders_within_a_write, refusal_of_an_earlier_leadership),
 }
 """The runs, by the number of nodes."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, fields, replace
 from functools import partial
@@ -11,8 +11,10 @@ from typing import Any, ClassVar
 
 from ionian.conformance.counterexamples.shorten import shorten
 from ionian.conformance.counterexamples.traced_replay import TracedEvent, TracedReplay
+from ionian.conformance.oracles.describe import describe_event
 from ionian.conformance.refactor_check.coverage.extent import Extent
 from ionian.conformance.refactor_check.coverage.probes import Probes
+from ionian.conformance.refactor_check.differential.fields import FieldDifference, SharedFields
 from ionian.conformance.refactor_check.differential.paired_hosts import (
     Difference,
     Obstacle,
@@ -59,12 +61,29 @@ class Behaviour:
     examples: list[Example] = field(default_factory=list)
     """The shortest first."""
     is_paired: bool = True
+    shared_fields: SharedFields | None = field(default=None, kw_only=True)
+    """None unless the fields of the nodes are compared, too."""
+    differing_fields: dict[str, FieldDifference] = field(default_factory=dict, kw_only=True)
+    """The first difference of each field, the earliest one first."""
 
     def pair(
         self, hosts: Mapping[int, Host], play: Play, end: Callable[[Difference | Obstacle], None]
     ) -> PairedHosts:
         """Pair the hosts of a new run with hosts of the old code."""
-        return PairedHosts(self.old, hosts if self.is_paired else {}, play, end)
+        # Only the new node gets the tracer, whose reads may fill a cache.
+        has_fields = self.shared_fields is not None and not play.settings.get("traced")
+        compare_nodes = self._compare_nodes if has_fields else None
+        return PairedHosts(self.old, hosts if self.is_paired else {}, play, end, compare_nodes)
+
+    def _compare_nodes(self, old: object, new: object, event: Event) -> None:
+        assert self.shared_fields is not None, "`pair` has checked that"
+        call = partial(describe_event, event, short=True)
+        self.add_fields(self.shared_fields.differences(old, new, self.differing_fields, call))
+
+    def add_fields(self, differences: Iterable[FieldDifference]) -> None:
+        """Keep the first difference of each field."""
+        for each in differences:
+            self.differing_fields.setdefault(each.field, each)
 
     @contextmanager
     def probed(self) -> Iterator[None]:

@@ -126,6 +126,7 @@ class PairedHosts:
             nothing to compare.
         play: The settings and the seed of the run.
         end: Called once, if the run cannot be compared any further.
+        compare_nodes: Gets the old and the new node after each event with equal outputs.
     """
 
     def __init__(
@@ -134,8 +135,10 @@ class PairedHosts:
         hosts: Mapping[int, Host],
         play: Play,
         end: Callable[[Difference | Obstacle], None],
+        compare_nodes: Callable[[object, object, Event], None] | None = None,
     ) -> None:
         self._old, self._hosts, self._on_end = old, hosts, end
+        self._compare_nodes = compare_nodes
         self._old_hosts: Mapping[int, Host] = {}
         self._messages: dict[int, tuple[object, object]] = {}
         """Each message with its old counterpart, by its id. The entry keeps that id in use."""
@@ -213,6 +216,8 @@ class PairedHosts:
             if "sends" in new:
                 for pair in zip(new["sends"], old["sends"], strict=True):
                     self._messages[id(pair[0])] = pair
+            if self._compare_nodes is not None and not self._new_limit:
+                self._compare_nodes(old_host.node, self._hosts[event.host].node, event)
         elif self._new_limit:
             self._end(Obstacle(f"the old code lacks the limit {self._new_limit}"))
         else:

@@ -8,6 +8,7 @@ import pytest
 
 from ionian.conformance.campaign import IMPLEMENTATIONS
 from ionian.conformance.refactor_check.differential.behaviour import Behaviour
+from ionian.conformance.refactor_check.differential.fields import SharedFields
 from ionian.conformance.refactor_check.differential.loading import Copy
 from ionian.conformance.refactor_check.differential.outputs import OutputDiff, contrast
 from ionian.conformance.refactor_check.differential.paired_hosts import OldCode
@@ -34,8 +35,10 @@ def compared(name, *edits):
         assert edited != files, f"the code has no {present!r} any more"
         files = edited
     package = runs.cluster.package()
-    renames = renames_between(Version(files, package, "old"), Version(FILES, package, "new"))
+    versions = Version(files, package, "old"), Version(FILES, package, "new")
+    renames = renames_between(*versions)
     behaviour = Behaviour(OldCode(Copy(files), package, renames))
+    behaviour.shared_fields = SharedFields(*versions, renames)
     return behaviour, behaviour.watching(runs)
 
 
@@ -57,6 +60,30 @@ def test_the_same_code_never_differs(name):
     for run in {kind_of(run): run for run in runs.plan(0, 3)}.values():
         assert runs.make(run).failure is None
     assert_same(behaviour)
+    assert behaviour.differing_fields == {}
+
+
+@pytest.mark.parametrize(
+    ("edits", "differs"),
+    [
+        ([], True),
+        ([("_refusals", "_rejections")], True),
+        ([("self._wait = 0", "self._wait = 0; self._refusals: float = 0")], False),
+    ],
+    ids=["same name", "renamed", "another annotation"],
+)
+def test_a_field_of_the_same_type_differs_before_any_output(edits, differs):
+    behaviour, runs = compared("paxos", ("self._refusals += 1", "self._refusals += 2"), *edits)
+    c = runs.cluster(3)
+    for proposer, acceptor in ((2, 3), (1, 3)):
+        c.propose(proposer)
+        c.tell(proposer, acceptor)
+    assert behaviour.differing_fields == {}
+    c.receive(3, 1)
+    assert_same(behaviour)
+    found = [(d.field, d.old, d.new) for d in behaviour.differing_fields.values()]
+    assert found == [("Proposer._refusals", "2", "1")] * differs
+    assert all(d.event.startswith("n1 receives Nack") for d in behaviour.differing_fields.values())
 
 
 def test_paired_hosts_do_not_change_a_run():

@@ -395,3 +395,15 @@ def test_the_runs_that_a_waiver_has_let_pass_still_break_the_promise(repository)
     assert found.status == 1
     assert "match the spec, but retry-ticks is broken" in found.text
     assert "Proof proved for" in found.text
+
+
+@pytest.mark.slow
+def test_a_field_that_differs_is_only_a_warning(repository, tmp_path):
+    repository.edit(PROPOSER, 'self._proposed = b""', 'self._proposed = b"none"')
+    found = repository.ionian(f"{QUICK} --same --quick --json ../result.json")
+    assert found.status == 0
+    assert "warning: Proposer._proposed differs after n" in found.text
+    assert "old: b''; new: b'none'" in found.text
+    assert found.fits_the_screen()
+    behaviour = json.loads((tmp_path / "result.json").read_text())["against"]["behaviour"]
+    assert [each["field"] for each in behaviour["differing_fields"]] == ["Proposer._proposed"]
