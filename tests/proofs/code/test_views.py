@@ -205,7 +205,7 @@ CHEATS = {
         in_the_proposer(*_SPLIT, ("= set(), {}, set()", "= self._promised, {}, set()")),
     ),
     "no list is declared as shared": Cheat(
-        ('["Raft.log._run"]', "[]"), "never change", APPENDS_IN_PLACE, "ready, not leading"
+        ('["Raft.log._run"]', "[]"), "SHARED does not", APPENDS_IN_PLACE, "ready, not leading"
     ),
     "the cache has no builder": Cheat(
         ('@caches("Raft.log._run")', ""), "Log._run", KEEPS_A_STALE_RUN, "ready, not leading"
