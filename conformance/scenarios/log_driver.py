@@ -81,8 +81,8 @@ class LogDriver(ScriptedCluster):
         return ""
 
     @classmethod
-    def draw_features(cls, _random: Random, /) -> dict[str, Any]:
-        """The settings of a sequence, besides the options that every run draws."""
+    def settings_from(cls, _drawn: dict[str, Any], _random: Random, /) -> dict[str, Any]:
+        """The settings of a sequence, given those of a random run. Only a node needs any."""
         return {}
 
     def operate(self, kind: str, random: Random) -> None:

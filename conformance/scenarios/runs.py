@@ -540,9 +540,7 @@ class Runs:
         assert driver is not None, "the plan has such runs"
 
         def settings(random: Random) -> dict[str, Any]:
-            return self._completed(
-                random, self.draw_settings(random) | driver.draw_features(random)
-            )
+            return self._completed(random, driver.settings_from(self.draw_settings(random), random))
 
         return drive_log(driver, seed, _LOG_SEQUENCES if seed else _FIRST_LOG_SEQUENCES, settings)
 
