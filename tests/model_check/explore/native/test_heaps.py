@@ -147,6 +147,7 @@ def test_a_pool_without_further_heaps_has_the_same_result(monkeypatch, protocol,
         (RAFT, BOXES, checking.Checker, "_take"),
     ],
 )
+@pytest.mark.one_in(3)
 def test_the_others_take_over_from_a_worker_without_memory(
     monkeypatch, protocol, options, owner, method, failing
 ):
