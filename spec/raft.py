@@ -5,6 +5,10 @@ Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Exte
 them may be delivered any number of times, in any order, or never. A step is one event at one node,
 handled to completion as Figure 2 says. `docs/reference/specs.md` lists where the paper leaves a
 choice, and where this spec differs from it.
+
+Each safety rule has a name, so that `ionian break` can remove it and show what goes wrong. A guard
+names its rule with `rule=`, and other code with `in_force(name)`, which is true unless that rule
+has been removed. So read `x or not in_force(...)` as `x`.
 """
 
 from __future__ import annotations
@@ -108,44 +112,18 @@ class Leadership:
     node: Node
 
 
+def _commands_in(sent: Window[Index, Entry]) -> str:
+    """The entries of a request, as a counterexample shows them."""
+    return ", ".join(str(entry.value) for entry in sent.entries) or "no entries"
+
+
+def _entry_at(log: Seq[Index, Entry], i: Index) -> str:
+    """An entry of a log, as a counterexample shows it."""
+    return f"entry {i}: {log[i].value} (term {log[i].term})"
+
+
 class Raft(Protocol):
     """Each term's elected leader replicates its log, and commits what a majority holds."""
-
-    default_scope = Scope(node=3, term=2, index=2, value=1)
-    default_reductions = frozenset({"symmetry", "eager"})
-    leaves_out = "membership changes, snapshots"
-    thorough_scopes = (
-        ThoroughScope(
-            Scope(term=1, index=1),
-            unreduced=True,
-            shows=(
-                "vote once per term",
-                "leader needs a majority of votes",
-                "votes and terms survive a restart",
-            ),
-        ),
-        ThoroughScope(
-            Scope(term=2, index=1),
-            shows=(
-                "ignore stale-term messages",
-                "candidate's log must be up to date",
-                "commit needs a majority",
-                "AppendEntries consistency check",
-                "truncate on conflict",
-                "clamp the leader's commit index",
-            ),
-        ),
-        ThoroughScope(Scope(term=2, index=2)),
-        ThoroughScope(Scope(node=5, term=2, index=1)),
-        ThoroughScope(
-            Scope(term=4, index=1),
-            shows=("commit only entries of the current term",),
-            by_default=True,
-        ),
-        ThoroughScope(Scope(node=5, term=2, index=2), seconds=10),
-        ThoroughScope(Scope(term=3, index=3), seconds=10),
-        ThoroughScope(Scope(term=4, index=2), seconds=20),
-    )
 
     current_term: Map[Node, Term]
     """Latest term that the node has seen."""
@@ -274,8 +252,7 @@ class Raft(Protocol):
 
     @action(
         "{n} sends AppendEntries: "
-        "{', '.join(str(e.value) for e in "
-        "self.log[n].window(self.next_index[n, peer] - 1, last).entries) or 'no entries'}"
+        "{_commands_in(self.log[n].window(self.next_index[n, peer] - 1, last))}"
     )
     def append_entries(self, n: Node, peer: Node, last: Index) -> None:
         """Leader n sends AppendEntries to a peer (section 5.3; Figure 2, Leaders).
@@ -301,10 +278,7 @@ class Raft(Protocol):
             )
         }
 
-    @action(
-        "{m.leader} -> {n}  AppendEntries, term {m.term}: "
-        "{', '.join(str(e.value) for e in m.entries.entries) or 'no entries'}"
-    )
+    @action("{m.leader} -> {n}  AppendEntries, term {m.term}: {_commands_in(m.entries)}")
     def handle_append_entries(self, n: Node, m: AppendEntries) -> None:
         """Node n answers a leader (Figure 2, AppendEntries RPC, receiver implementation)."""
         require(m in self.append_requests)
@@ -360,10 +334,7 @@ class Raft(Protocol):
                     self.next_index[n, m.follower] - 1, self.match_index[n, m.follower] + 1
                 )
 
-    @action(
-        "{n} COMMITS entry {self.commit_index[n]}: {self.log[n][self.commit_index[n]].value} "
-        "(term {self.log[n][self.commit_index[n]].term})"
-    )
+    @action("{n} COMMITS {_entry_at(self.log[n], self.commit_index[n])}")
     def advance_commit(self, n: Node, i: Index) -> None:
         """Leader n commits its next entry (sections 5.3 and 5.4.2; Figure 2, Leaders).
 
@@ -406,6 +377,7 @@ class Raft(Protocol):
 
         It keeps current_term, voted_for and the log.
         """
+        # Skip a restart that would change nothing.
         # A follower with commit index 0 has no volatile state to lose.
         require(
             self.role[n] != Role.FOLLOWER
@@ -639,6 +611,11 @@ class Raft(Protocol):
         return any(self.role[n] == Role.LEADER for n in Node)
 
     @witness
+    def an_election_is_recorded(self) -> bool:
+        """The history has an election. Without one, `election_safety` could not fail."""
+        return self.leaders != Set()
+
+    @witness
     def an_entry_is_committed(self) -> bool:
         """Some entry is committed."""
         return self.committed.last > 0
@@ -646,8 +623,8 @@ class Raft(Protocol):
     @witness
     def a_follower_learns_of_the_commit(self) -> bool:
         """A follower learns that an entry is committed."""
-        # A leader that steps down keeps its commit index. But only the leader of the current term
-        # can have committed an entry of that term, and it has voted for itself.
+        # A node that never led this term has committed an entry of it. The leader of a term has
+        # voted for itself, and keeps its commit index when it steps down, so it does not count.
         return any(
             i <= self.commit_index[n] and self.log[n][i].term == self.current_term[n]
             for n in Node
@@ -737,7 +714,8 @@ class Raft(Protocol):
 
     def has_quorum(self, n: Node, supporters: Set[Node]) -> bool:
         """Whether supporters are a quorum."""
-        # In Figure 2 all nodes have the same quorums. `members.py` replaces this method.
+        # In Figure 2 all nodes have the same quorums. For membership changes,
+        # `spec/raft_family/members.py` replaces this method.
         return is_quorum(supporters, Node)
 
     # --- Refinement
@@ -746,3 +724,46 @@ class Raft(Protocol):
     def replicated_log(self) -> ReplicatedLog:
         """The agreed log consists of the entries that leaders have committed."""
         return ReplicatedLog.state_of(log=self.committed)
+
+    # --- Settings of the model checker
+
+    default_scope = Scope(node=3, term=2, index=2, value=1)
+    default_reductions = frozenset({"symmetry", "eager"})
+    leaves_out = "membership changes, snapshots"
+    thorough_scopes = (
+        ThoroughScope(
+            Scope(term=1, index=1),
+            unreduced=True,
+            shows=(
+                "vote once per term",
+                "leader needs a majority of votes",
+                "votes and terms survive a restart",
+            ),
+        ),
+        ThoroughScope(
+            Scope(term=2, index=1),
+            shows=(
+                "ignore stale-term messages",
+                "candidate's log must be up to date",
+                "commit needs a majority",
+                "AppendEntries consistency check",
+                "truncate on conflict",
+                "clamp the leader's commit index",
+            ),
+        ),
+        ThoroughScope(Scope(term=2, index=2)),
+        ThoroughScope(Scope(node=5, term=2, index=1)),
+        ThoroughScope(
+            Scope(term=4, index=1),
+            shows=("commit only entries of the current term",),
+            by_default=True,
+        ),
+        # Each of these three shows mistakes that the others miss: a wrong comparison of terms in
+        # the consistency check, a replaced command, and a quorum of half the nodes.
+        ThoroughScope(Scope(term=3, index=2), by_default=True),
+        ThoroughScope(Scope(term=2, index=2, value=2), by_default=True),
+        ThoroughScope(Scope(node=4, term=2, index=2), by_default=True),
+        ThoroughScope(Scope(node=5, term=2, index=2), seconds=10),
+        ThoroughScope(Scope(term=3, index=3), seconds=10),
+        ThoroughScope(Scope(term=4, index=2), seconds=20),
+    )

@@ -25,6 +25,8 @@ _UNLISTED = {
     "raft": (Scope(node=5, term=4, index=2, value=1), Scope(node=4, term=2, index=1, value=1))
 }
 """Further scopes: that of the README, and one with an even number of nodes."""
+_NOT_NEEDED = {("leader-counts-what-it-has-written", 4)}
+"""With four nodes, two quorums share two nodes, so the leader may lose its own copy."""
 
 
 def lacking(name: str) -> Iterator[Protocol]:
@@ -33,6 +35,8 @@ def lacking(name: str) -> Iterator[Protocol]:
     scope_list = ScopeList.of(spec)
     for scope in (*(entry.scope for entry in scope_list.entries), *_UNLISTED.get(name, ())):
         for rule in scope_list.expected_in(scope):
+            if (rule, scope.sizes.get("node")) in _NOT_NEEDED:
+                continue
             broken = spec(scope, without=(rule,))
             runs = shipped_runs().get(rule, ())
             if not any(is_evidence(steps, broken, None, Bounds()) for steps in runs):

@@ -11,6 +11,8 @@ second. The abstract protocol's own actions decide that, and nothing else is ass
 - `schedule.py`: runs all the work of one check, on one clock.
 - `program_text.py`: the program that a check runs.
 - `default_check.py`: the default scope together with the spec's further small scopes.
+- `declared_scopes.py`: whether a violation beyond a variant's own scope fails the check.
+- `vacuity.py`: the checks and scopes that reach too little to mean much.
 - `thorough.py`: the check of all scopes that a spec declares for its rules.
 - `witness_runs.py`: real runs to the witnesses, after a search by rounds.
 - `rule_evidence.py`: which rules a passing check tests, each shown by a run.

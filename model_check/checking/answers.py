@@ -26,14 +26,18 @@ from ionian.model_check.shared.loading.scope_limits import searchable
 from ionian.model_check.shared.process.time_limit import in_time
 from ionian.model_check.shared.running.derived import instance_like
 from ionian.model_check.shared.running.history import projected
-from ionian.model_check.shared.running.switches import refuse_switched_off
+from ionian.model_check.shared.running.switches import (
+    refuse_switched_off,
+    refuse_switched_off_variables,
+    switched_off_reads,
+)
 from ionian.model_check.shared.running.trace import Origin, Trace, short
 from ionian.model_check.shared.verdicts.spec_caveats import UNASKED
 from ionian.model_check.shared.verdicts.verdict import BaseResult, as_json
 from ionian.model_check.shared.words.caveats import Caveat, not_covered
 from ionian.model_check.shared.words.shown import Shown
 from ionian.platforms.engine_lock import exclusive
-from ionian.spec.language import IonianError, Protocol
+from ionian.spec.language import IonianError, Protocol, ScopeError, ir
 
 Checked = Result | DefaultCheckResult | ThoroughResult
 
@@ -49,6 +53,8 @@ class Answer(BaseResult, Shown):
     """The run that reaches the witness, or violates an invariant. It is one of the spec itself."""
     explanation: Explanation | None = None
     """The part of the condition that decides it at the end of that run, and the values."""
+    idle_variables: tuple[Caveat, ...] = ()
+    """The variables that the question reads, although their part of the spec is switched off."""
 
     __repr__ = short
 
@@ -88,6 +94,13 @@ class Answer(BaseResult, Shown):
                 return [only]
 
     @property
+    def passed(self) -> list[Result]:
+        """The results of the scopes in which no claim has a counterexample."""
+        if isinstance(self.checked, Result):
+            return [self.checked] if self.checked.found_nothing else []
+        return self.checked.passed
+
+    @property
     def caveats(self) -> tuple[Caveat, ...]:
         """Those of the check, except about rules: one question is not meant to test them."""
         kept: list[Caveat] = []
@@ -96,7 +109,7 @@ class Answer(BaseResult, Shown):
                 kept += not_covered("skipped", "the spec's other properties")
             elif not _is_about_rules(caveat):
                 kept.append(caveat)
-        return tuple(kept)
+        return (*self.idle_variables, *kept)
 
     def to_json(self) -> dict[str, Any]:
         """The result of the check, with the questions and with the verdict on them."""
@@ -137,7 +150,13 @@ def claiming(protocol: Protocol, claims: Sequence[Claim]) -> Protocol:
     """The protocol with some claims. Raises ScopeError if one names a part that is switched off."""
     for claim in claims:
         refuse_switched_off(protocol, claim.about)
-    return instance_like(protocol, with_claims(type(protocol), claims))
+    asking = with_claims(type(protocol), claims)
+    try:
+        return instance_like(protocol, asking)
+    except ScopeError:
+        # The variables of an optional part bring its sorts, for which this scope has no sizes.
+        refuse_switched_off_variables(protocol, _properties_for(claims, asking.ir))
+        raise
 
 
 def answer_of(
@@ -147,12 +166,20 @@ def answer_of(
     answer = Answer(claims=claims, checked=checked, explanation=checked.explanation)
     run = checked.trace
     if run is None:
-        return answer
+        asking = checked.origin.protocol
+        assert asking is not None
+        idle = switched_off_reads(instance_like(asking, spec), _properties_for(claims, asking.ir))
+        return replace(answer, idle_variables=idle)
     answer = replace(answer, trace=_as_run_of(spec, run))
     claim = answer.violated
     if claim is None or not (claim.body and (claim.about or answer.witness)):
         return answer
     return replace(answer, explanation=in_time(max_time, lambda: _explained(claim, run)))
+
+
+def _properties_for(claims: Sequence[Claim], asking: ir.ProtocolIR) -> list[ir.Property]:
+    names = {claim.name for claim in claims}
+    return [each for each in asking.properties if each.name in names]
 
 
 def _as_run_of(spec: type[Protocol], run: Trace) -> Trace:

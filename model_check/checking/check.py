@@ -14,6 +14,7 @@ from ionian.model_check.checking.deadlocks import with_deadlocks_checked
 from ionian.model_check.checking.default_reductions import reduced_if_needed
 from ionian.model_check.checking.rule_evidence import with_rule_evidence
 from ionian.model_check.checking.schedule import run_schedule
+from ionian.model_check.checking.vacuity import unless_vacuous
 from ionian.model_check.checking.witness_runs import with_witness_runs
 from ionian.model_check.explore.common.contract import (
     Options,
@@ -71,8 +72,9 @@ def check(
 
     An example is `check(Paxos(Scope(acceptor=3, ballot=2, value=2)))`.
 
-    A class is checked at its default scope. Raises IonianError for options that do not fit the
-    protocol, and SpecError if an expression of the spec is undefined.
+    A class is checked at its default scope, and does not pass if that reaches none of its
+    witnesses. Raises IonianError for options that do not fit the protocol, and SpecError if an
+    expression of the spec is undefined.
 
     What is checked:
 
@@ -143,6 +145,7 @@ def check(
         start=None if start is None else (start.states[-1],),
         progress=progress and may_wait(progress),
     )
+    has_sizes = not isinstance(protocol, type)
     protocol, answer = searchable(protocol), partial(_answer, rule_evidence=rule_evidence)
     with with_python_notes(protocol), one_clock():
         request = request_for(protocol, options)
@@ -151,8 +154,9 @@ def check(
             result = reduced_if_needed(request, answer, may_use_diagrams=diagrams is ...)
         else:
             result = answer(request)
-        asks_for_deadlocks = deadlock is not ... and deadlock
-        return with_deadlocks_checked(request, result) if asks_for_deadlocks else result
+        if deadlock is not ... and deadlock:
+            result = with_deadlocks_checked(request, result)
+    return result if has_sizes else unless_vacuous(result, [result], has_sizes=False, strict=False)
 
 
 def _answer(request: Request, rule_evidence: bool) -> Result:

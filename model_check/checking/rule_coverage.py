@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
 
 from ionian.model_check.explore.common.scope_lists import ScopeList
-from ionian.model_check.explore.confirm.result import Result
+from ionian.model_check.explore.confirm.result import Result, lost_witnesses
 from ionian.model_check.shared.running.trace import scope_option
 from ionian.model_check.shared.words.caveats import Caveat, naming
+from ionian.spec.language import Scope
 
 UNREACHED = ("never taken", "never reached", "never possible in this scope")
 """One scope may lack such an action or witness, so a combined verdict merges these caveats."""
@@ -19,15 +21,32 @@ def untested_in_all(scope_list: ScopeList, passed: Sequence[Result]) -> tuple[st
     return tuple(rule for rule, _ in scope_list.spec.ir.rules if rule not in tested)
 
 
-def rule_caveats(scope_list: ScopeList, passed: Sequence[Result]) -> Iterator[Caveat]:
+def may_test_more(scope_list: ScopeList, scope: Scope, passed: Sequence[Result]) -> bool:
+    """Whether it is worth seeking evidence in a further scope. Each failed search takes seconds."""
+    untested = untested_in_all(scope_list, passed)
+    listed = [entry for entry in scope_list.entries if entry.scope == scope]
+    if listed and not any(entry.shows for entry in listed):
+        return bool(set(untested) & set(scope_list.rules_without_scope))
+    return bool(untested)
+
+
+def rule_caveats(
+    scope_list: ScopeList, passed: Sequence[Result], named: Collection[str] = ()
+) -> Iterator[Caveat]:
     """The rules without evidence, and what the scopes that were meant for them never reached.
 
     That another scope has reached those states helps these rules only if it includes theirs.
+    `named` are the actions and witnesses that another caveat already lists.
     """
     untested = untested_in_all(scope_list, passed)
     if not untested or not passed:
         return
-    yield from scope_list.not_shown(untested, [result.origin.scope for result in passed])
+    anywhere = {name for result in passed for name in reached_in(result)}
+    # If the spec has lost some behaviour, then no larger scope is likely to test its rules.
+    has_lost = any(not anywhere.issuperset(lost_witnesses(result)) for result in passed)
+    for caveat in scope_list.not_shown(untested, [result.origin.scope for result in passed]):
+        yield replace(caveat, fix="") if has_lost else caveat
+    left = anywhere.difference(named)
     meant = [entry.scope for entry in scope_list.entries if set(entry.shows) & set(untested)]
     for result in passed:
         if result.origin.scope in meant and (options := distinguishing_options(result, passed)):
@@ -37,7 +56,8 @@ def rule_caveats(scope_list: ScopeList, passed: Sequence[Result]) -> Iterator[Ca
                 name for other in larger if other is not result for name in reached_in(other)
             }
             unreached = (c for c in result.caveats if c.what in UNREACHED)
-            names = (name for caveat in unreached for name in caveat.names if name not in reached)
+            names = [name for c in unreached for name in c.names if name in left - reached]
+            left -= set(names)
             yield from naming("never_reached", f"never reached with {options}", names, routine=True)
 
 

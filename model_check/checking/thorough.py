@@ -8,6 +8,7 @@ from functools import partial
 from itertools import takewhile
 
 from ionian.model_check.checking.rule_coverage import UNREACHED, rule_caveats, untested_in_all
+from ionian.model_check.checking.vacuity import empty_scopes
 from ionian.model_check.explore.common import effort
 from ionian.model_check.explore.common.contract import ending_in_order
 from ionian.model_check.explore.common.scope_lists import EXAMPLE, NOT_SHOWN, ScopeList, fallback_of
@@ -88,7 +89,10 @@ class ThoroughResult(EngineResult):
         yield from naming("skipped", "inherited scopes that do not fit this spec", unfit)
         for result in self.given_up:
             yield Caveat("skipped", NOT_COVERED, (str(result.origin.scope),), str(result.stopped))
-        yield from rule_caveats(scope_list, self.passed)
+        empty = empty_scopes(self.passed)
+        yield from (scope.caveat() for scope in empty)
+        named = [name for scope in empty for name in scope.missed]
+        yield from rule_caveats(scope_list, self.passed, named)
         if any(result.certified for result in self.passed):  # otherwise `of_spec` has the reason
             others = (
                 f"{r.origin.scope} ({r.not_certified})" for r in self.passed if r.not_certified

@@ -9,14 +9,26 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
+from functools import cached_property
 from typing import Any
 
 from ionian.model_check.checking.check import check
+from ionian.model_check.checking.declared_scopes import (
+    DeclaredScopes,
+    Reason,
+    ScopeWarning,
+    caveats_of_warnings,
+)
 from ionian.model_check.explore.common import effort
 from ionian.model_check.explore.common.contract import Progress
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.confirm.result import Result
-from ionian.model_check.rule_removal.experiments import Experiment, RemovalResult, search_all
+from ionian.model_check.rule_removal.experiments import (
+    Experiment,
+    RemovalResult,
+    run_experiment,
+    search_all,
+)
 from ionian.model_check.shared.verdicts.no_effect import unused_declarations
 from ionian.model_check.shared.verdicts.verdict import BaseResult, as_json, properties_of
 from ionian.model_check.shared.words.caveats import Caveat, naming
@@ -37,6 +49,57 @@ class Removals(BaseResult):
     found: list[RemovalResult] = field(default_factory=list)
     intact: dict[Scope, Result] = field(default_factory=dict)
     """The searches with all rules."""
+    scope_warnings: list[ScopeWarning] = field(default_factory=list, kw_only=True)
+    """Their violations beyond a variant's declared scope that do not fail it."""
+
+    def run(
+        self,
+        experiment: Experiment,
+        workers: int,
+        engine: str,
+        progress: Callable[[Progress], None],
+    ) -> RemovalResult:
+        """Run an experiment, and record its result.
+
+        A run shows nothing about a rule where the spec is wrong anyway. So after a warning, the
+        experiment is repeated with the declared nodes, or without the violated property.
+        """
+        while True:
+            experiment = self._narrowed(experiment)
+            removal = run_experiment(self.protocol, experiment, workers, progress, engine)
+            self.add(removal, workers, engine, progress)
+            violated = self.violated
+            warning = None if violated is None else self._declared.warning_for(violated)
+            if warning is None:
+                return removal
+            self.intact.pop(experiment.scope, None)
+            if warning in self.scope_warnings:  # it is about liveness, which each search repeats
+                return removal
+            self.found.pop()
+            self.scope_warnings.append(warning)
+
+    @cached_property
+    def _declared(self) -> DeclaredScopes:
+        return DeclaredScopes.of(self.protocol)
+
+    def _narrowed(self, experiment: Experiment) -> Experiment:
+        """An experiment without what the warnings so far have ruled out."""
+        scope = experiment.scope
+        if any(each.reason is Reason.OTHER_NODES for each in self._warnings_in(scope)):
+            experiment = replace(experiment, scope=self._declared.with_declared_nodes(scope))
+        left = self._properties_left(experiment.scope)
+        return experiment if left is None else replace(experiment, properties=left)
+
+    def _warnings_in(self, scope: Scope) -> list[ScopeWarning]:
+        sized = self.protocol(scope).scope if self.scope_warnings else scope
+        return [warning for warning in self.scope_warnings if warning.origin.scope == sized]
+
+    def _properties_left(self, scope: Scope) -> tuple[str, ...] | None:
+        """The properties without a warning in a scope. None if that is all of them."""
+        violated = {warning.violated for warning in self._warnings_in(scope)}
+        if not violated:
+            return None
+        return tuple(name for name in properties_of(self.protocol(scope)) if name not in violated)
 
     def add(
         self,
@@ -55,7 +118,9 @@ class Removals(BaseResult):
             return
         if not is_unedited(self.protocol.ir.place.file) and experiment.scope not in self.intact:
             intact = self.protocol(experiment.scope)
-            for_all_properties = replace(experiment, properties=None)
+            for_all_properties = replace(
+                experiment, properties=self._properties_left(experiment.scope)
+            )
             with effort.only((effort.limit(SECONDS_WITH_ALL_RULES),)):
                 result = search_all(intact, for_all_properties, workers, progress, engine)
             self.intact[experiment.scope] = result
@@ -72,20 +137,28 @@ class Removals(BaseResult):
             return
         default = spec().scope
         searched = [result.origin.scope for result in self.intact.values() if result]
+
+        def search(intact: Protocol, properties: tuple[str, ...] | None) -> Result:
+            with effort.only((effort.limit(SECONDS_WITH_ALL_RULES),)):
+                return check(
+                    intact,
+                    properties=properties or properties_of(intact),
+                    engine=engine,
+                    workers=workers,
+                    progress=progress,
+                    rule_evidence=False,
+                )
+
         for scope in (default, *ScopeList.of(spec).further_scopes(default)):
             if self.violated is not None or self.is_interrupted:
                 return
-            if scope not in searched:
-                intact = spec(scope)
-                with effort.only((effort.limit(SECONDS_WITH_ALL_RULES),)):
-                    self.intact[scope] = check(
-                        intact,
-                        properties=properties_of(intact),
-                        engine=engine,
-                        workers=workers,
-                        progress=progress,
-                        rule_evidence=False,
-                    )
+            if scope in searched:
+                continue
+            for outcome in self._declared.search(spec(scope), search):
+                if isinstance(outcome, ScopeWarning):
+                    self.scope_warnings.append(outcome)
+                else:
+                    self.intact[outcome.origin.scope] = outcome
 
     @property
     def violated(self) -> Result | None:
@@ -113,7 +186,8 @@ class Removals(BaseResult):
         """All that the verdict does not cover."""
         if self.violated is not None:
             return ()
-        return (*self._undecided(), *unused_declarations(self.protocol, self.protocol.ir))
+        unused = unused_declarations(self.protocol, self.protocol.ir)
+        return (*self._undecided(), *caveats_of_warnings(self.scope_warnings), *unused)
 
     def _undecided(self) -> Iterator[Caveat]:
         if untried := len(self.chosen) - len(self.found):

@@ -84,7 +84,7 @@ class Voting(Protocol):
         self.max_bal[a] = b
 
     def below(self, promised: Option[Ballot], b: Ballot) -> bool:
-        """Whether b is above everything promised."""
+        """Whether the promise, if any, is below b."""
         return promised is None or promised < b
 
     def at_most(self, promised: Option[Ballot], b: Ballot) -> bool:

@@ -124,6 +124,7 @@ class MultiPaxos(Protocol):
         ),
         ThoroughScope(Scope(slot=2), seconds=2),
         ThoroughScope(Scope(ballot=3, slot=1), seconds=1),
+        ThoroughScope(Scope(acceptor=4, slot=1)),
         ThoroughScope(
             Scope(leases=1, slot=1, value=1, time=2),
             shows=(
@@ -244,7 +245,7 @@ class MultiPaxos(Protocol):
         self.accepteds |= {Accepted(a, m.ballot, m.slot, m.value)}
 
     def below(self, promised: Option[Ballot], b: Ballot) -> bool:
-        """Whether b is above everything promised."""
+        """Whether the promise, if any, is below b."""
         return promised is None or promised < b
 
     def at_most(self, promised: Option[Ballot], b: Ballot) -> bool:
@@ -462,4 +463,18 @@ class MultiPaxos(Protocol):
             for b in Ballot
             if m.ballot < b
             for q in quorums(Acceptor)
+        )
+
+    @witness
+    def a_stale_read_is_prevented(self) -> bool:
+        """A leader whose lease has ended lacks a committed slot, and has answered no stale read."""
+        return (
+            self.leases
+            and not self.read_was_stale
+            and any(
+                AppliedSlot(grant.ballot, m.slot) not in self.leader_applied
+                for m in self.announcements
+                for grant in self.lease_grants
+                if grant.ballot < m.ballot and grant.until <= self.true_time
+            )
         )

@@ -19,6 +19,7 @@ class AnyRaft(DeployedRaft):
     # A new invariant of Raft must not reject a correct implementation that differs from Figure 2.
     # To inherit one, repeat it here: `name = DeployedRaft.name`.
     __is_permissive__ = True
+    a_stale_read_is_prevented = DeployedRaft.a_stale_read_is_prevented
 
     @action("{n} sends AppendEntries after entry {prev}, up to {last}, commit index {commit}")
     def send_any_entries(self, n: Node, prev: Index, last: Index, commit: Index) -> None:

@@ -156,6 +156,15 @@ class RaftWithReads(RaftWithMembers, variant=True):
         )
 
     @witness
+    def a_stale_read_is_prevented(self) -> bool:
+        """A deposed leader has a read that misses a committed entry, and has not answered it."""
+        return (
+            self.reads
+            and not self.answered_stale
+            and any(self.reading[n] and self.read_is_behind[n] for n in Node)
+        )
+
+    @witness
     def a_leader_has_a_lease(self) -> bool:
         """A leader may answer a read locally."""
         return self.leases and any(

@@ -77,12 +77,12 @@ def test_a_star_gives_both_names(module):
 @pytest.mark.parametrize(
     ("member", "length"),
     [
-        ("pass", 3),
+        ("pass", 4),
         ("scope_ladder = ()", 0),
         ("scope_ladder = Paxos.scope_ladder[:2]", 2),
         ("thorough_scopes = Paxos.scope_ladder[:1]", 1),
-        ("thorough_scopes = [Scope(ballot=9)]", 3),
-        ("def thorough_scopes(self) -> bool: return True", 3),
+        ("thorough_scopes = [Scope(ballot=9)]", 4),
+        ("def thorough_scopes(self) -> bool: return True", 4),
     ],
 )
 def test_a_subclass_sets_and_reads_the_scope_list_by_its_former_name(load, member, length):

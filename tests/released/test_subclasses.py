@@ -62,6 +62,9 @@ def class_text(form, use, name):
 
 def subclass(load_spec, base, text):
     imports = f"from {base.__module__} import *\nfrom ionian import *\n"
+    if base.__name__ == "EtcdRaft":  # its `init` has parameters
+        text = text.replace("init(self)", "init(self, v: Set[Node], w: Set[Node], f: bool)")
+        text = text.replace("super().init()", "super().init(v, w, f)")
     return load_spec(f"{imports}Base = {base.__name__}\n{text}\n").Mine
 
 

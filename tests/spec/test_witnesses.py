@@ -11,7 +11,9 @@ from pathlib import Path
 import pytest
 
 from ionian import Protocol, Scope, check
-from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.explore.common.witness_scopes import REACHED_IN
+from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
+from ionian.model_check.shared.running.history import unread_history
 from ionian.spec.language.introspection.reused_names import added_properties
 from ionian.spec.paxos import Paxos
 from ionian.spec.paxos_family.flexible_paxos import FlexiblePaxos
@@ -153,6 +155,42 @@ def test_a_witness_needs_its_behaviour(removal, load_spec):
 def test_each_witness_has_a_removal(spec):
     removed = {removal.witness for removal in REMOVALS if removal.spec is spec}
     assert removed == {each.name for each in spec.ir.of_kind("witness")} - added_properties(spec)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", SHIPPED)
+def test_a_witness_reads_all_history_that_an_invariant_reads(name):
+    spec = find_protocol(name).ir
+    by_witnesses = unread_history(spec, *spec.of_kind("witness"))
+    assert set(by_witnesses) <= set(unread_history(spec, *spec.safety_properties))
+
+
+@pytest.mark.slow
+def test_an_added_witness_keeps_no_history_for_other_properties():
+    options = {"symmetry": True, "engine": "interpreter", "max_depth": 4, "rule_evidence": False}
+    whole = check(Raft(TWO_NODES), **options)
+    part = check(Raft(TWO_NODES), properties=("log_matching",), **options)
+    assert (whole.witnesses["an_election_is_recorded"], whole.ignored) == (4, ())
+    assert part.ignored == ("leaders",)
+    assert "an_election_is_recorded" not in part.witnesses
+
+
+def known_scopes():
+    for spec in (Raft, Paxos, MultiPaxos):
+        for least in dict.fromkeys(REACHED_IN[spec.__name__].values()):
+            nodes = "node" if spec is Raft else "acceptor"
+            mark = pytest.mark.long if spec is Raft else pytest.mark.slow
+            for more in (0, 1, 2):
+                marks = pytest.mark.long if more else mark
+                scope = least.replace(**{nodes: least.sizes[nodes] + more})
+                yield pytest.param(spec, least, scope, marks=marks, id=f"{spec.__name__}-{scope}")
+
+
+@pytest.mark.parametrize(("spec", "least", "scope"), list(known_scopes()))
+def test_each_witness_is_reached_where_the_advice_relies_on_it(spec, least, scope):
+    found = check(spec(scope), symmetry=True, boxes=spec is Raft, rule_evidence=False)
+    names = [name for name, known in REACHED_IN[spec.__name__].items() if known == least]
+    assert [name for name in names if found.witnesses[name] is None] == []
 
 
 @pytest.mark.slow

@@ -62,12 +62,16 @@ def _conditions(witnesses: Sequence[str], invariants: Sequence[str]) -> list[Con
 
 
 def finish_answer(output: Output, answer: Answer, if_stopped: str) -> int:
-    """Write the files, print the report, and return the exit status."""
+    """Write the files, print the report, and return the exit status.
+
+    `if_stopped` is the next search to try, if this one has found no run.
+    """
     _write_run(output, answer)
     write_json(output.json_file, answer.to_json())
     print_answer(console(), answer, full=output.full, stats=output.stats)
     if answer.trace is None:
-        print_next(console(), _next_proof(answer) if answer.checked else if_stopped)
+        print_next(console(), _next_proof(answer) if answer.checked else "")
+        print_next(console(), if_stopped)
     else:
         # Unless the run violates a property of the spec, there is no bug to explain.
         if answer.trace.violates or output.broken_lemmas:

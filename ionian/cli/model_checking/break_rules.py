@@ -22,7 +22,6 @@ from ionian.model_check.rule_removal.experiments import (
     Experiment,
     RemovalResult,
     experiments_for,
-    run_experiment,
     with_covering,
 )
 from ionian.model_check.rule_removal.removals import Removals
@@ -35,7 +34,7 @@ from ionian.report.counterexamples.counterexample import print_end
 from ionian.report.counterexamples.questions import check_asked, is_asking
 from ionian.report.model_checking.check import kept, print_result
 from ionian.report.model_checking.search_progress import live_progress
-from ionian.report.shared.printing import console, print_next, print_origin, put
+from ionian.report.shared.printing import console, print_finding, print_next, print_origin, put
 from ionian.spec.language import Protocol, SpecError
 from ionian.spec.language.errors import did_you_mean
 from ionian.spec.language.values import rule_id
@@ -99,8 +98,7 @@ def break_rules(
         for experiment in chosen:
             # For a list of rules, the violation of one search is not the verdict.
             with live_progress(console(stderr=True), with_verdict=bool(rules)) as progress:
-                removal = run_experiment(protocol, experiment, workers, progress, engine)
-                removals.add(removal, workers, engine, progress)
+                removal = removals.run(experiment, workers, engine, progress)
             if removals.violated is not None:
                 break
             if rules:
@@ -254,9 +252,5 @@ def _sum_up(removals: Removals) -> None:
 
 def _print_caveats(removals: Removals) -> None:
     for caveat in removals.caveats:
-        put(
-            console(),
-            str(caveat),
-            0,
-            style="bold red" if caveat.effect == "not_green" else "yellow",
-        )
+        style = "bold red" if caveat.effect == "not_green" else "yellow"
+        print_finding(console(), str(caveat), style)

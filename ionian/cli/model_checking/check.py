@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Mapping
 from dataclasses import fields, replace
 from functools import partial
@@ -15,6 +16,8 @@ from ionian.cli.model_checking.check_liveness import CheckCommand, liveness_opti
 from ionian.cli.model_checking.long_check import quicker_commands
 from ionian.cli.model_checking.thorough import (
     further_scopes,
+    has_explicit_sizes,
+    larger_scopes,
     refuse_beside_thorough,
     showing_removed_rules,
     thorough_suggestion,
@@ -35,12 +38,14 @@ from ionian.cli.shared.search_options import (
     start_of,
     start_options,
 )
-from ionian.former.options import search_option
-from ionian.model_check.checking.answers import Answer, answer_of, claiming
+from ionian.former.options import NewerOption, search_option
+from ionian.model_check.checking.answers import Answer, Checked, answer_of, claiming
 from ionian.model_check.checking.check import check as run_check
 from ionian.model_check.checking.check import request_for
 from ionian.model_check.checking.default_check import DefaultCheckResult, with_further_scopes
+from ionian.model_check.checking.rule_coverage import may_test_more, untested_in_all
 from ionian.model_check.checking.thorough import ThoroughResult, check_thoroughly
+from ionian.model_check.checking.vacuity import unless_vacuous
 from ionian.model_check.explore.common.contract import Options, Save
 from ionian.model_check.explore.common.method import Method
 from ionian.model_check.explore.common.scope_lists import ScopeList
@@ -77,6 +82,13 @@ _WORTH_SAVING = 100_000
     "--thorough",
     is_flag=True,
     help="Check the spec's list of scopes, chosen to test its rules. Limits apply to each scope.",
+)
+@click.option(
+    "--strict",
+    cls=NewerOption,
+    is_flag=True,
+    help="For CI: fail on a witness that no scope reaches, on a scope that reaches less than a "
+    "smaller one, and on a violation beyond the declared scope.",
 )
 @liveness_option
 @search_options
@@ -173,17 +185,16 @@ def check(
     if print_code:
         _print_code(protocol, settings | {"properties": properties or None, "save": saved})
         return 0
+    strict = settings.pop("strict", False)
     search = _Searches(claims, properties=properties or None, start=start, save=saved, **settings)
     with errors_in(claims):
-        result = (
-            search.all_listed_scopes(protocol) if thorough else search.with_further_scopes(protocol)
-        )
+        result = search.of_command(protocol, thorough=thorough, strict=strict)
     if from_file is not None and isinstance(result, Result):
         bounds = replace(result.bounds, start=words_of_start(start, from_file))
         result = replace(result, bounds=bounds)
     if claims:
         answer = answer_of(spec, claims, result, settings["max_time"])
-        return finish_answer(output, answer, _after_no_answer(protocol, answer, saved))
+        return finish_answer(output, answer, _after_no_run(protocol, answer, saved))
     return _finish(output, protocol, result, saved)
 
 
@@ -209,20 +220,48 @@ class _Searches:
         self._settings = settings
         self._line = SearchLine()
         self._results: list[Result] = []
+        self._is_witness = any(claim.condition.kind == "witness" for claim in claims)
         # For a witness, an early VIOLATED would mean yes.
-        with_verdict = all(claim.condition.kind != "witness" for claim in claims)
         self._display = partial(
-            display, console(stderr=True), self._line.text, with_verdict=with_verdict
+            display, console(stderr=True), self._line.text, with_verdict=not self._is_witness
         )
 
-    def with_further_scopes(self, protocol: Protocol) -> Result | DefaultCheckResult:
+    def of_command(self, protocol: Protocol, *, thorough: bool, strict: bool) -> Checked:
+        """Run all searches. Their result does not pass if they have reached too little."""
+        found: Checked = (
+            self.all_listed_scopes(protocol)
+            if thorough
+            else self.with_further_scopes(protocol, strict=strict)
+        )
+        if self._is_witness:  # "not reached" is then still the right answer
+            return found
+        passed = [result for result in self._results if result]
+        return unless_vacuous(found, passed, has_sizes=has_explicit_sizes(), strict=strict)
+
+    def with_further_scopes(self, protocol: Protocol, strict: bool) -> Result | DefaultCheckResult:
         """Search the protocol's scope and, if that holds, those that follow it by default."""
-        scopes = further_scopes(protocol)
-        search = partial(self._search, 1 + len(scopes))
+        scopes = further_scopes(protocol, is_question=bool(self._claims))
+        larger = larger_scopes(protocol, scopes) if self._claims else ()
+        count = 1 + len(scopes) + len(larger)
+        began = time.monotonic()
+
+        def search(sized: Protocol, _: float | None, properties: tuple[str, ...] = ()) -> Result:
+            left = self._max_time and max(0.1, round(self._max_time - time.monotonic() + began, 1))
+            passed = [result for result in self._results if result]
+            scope_list = ScopeList.of(type(sized))
+            if self._claims or may_test_more(scope_list, sized.scope, passed):
+                return self._search(count, sized, left, properties)
+            result = self._search(count, sized, left, properties, evidence=False)
+            return replace(result, untested_rules=untested_in_all(scope_list, []) if result else ())
+
         notice = partial(print_long_check, quicker_commands(protocol, self._claims))
         with self._display(if_long=notice):
-            first = search(protocol, self._max_time)
-            return with_further_scopes(first, scopes, search) if first and scopes else first
+            first = self._search(count, protocol, self._max_time)
+            if not first or count == 1:
+                return first
+            # A run to a witness is an answer in any scope.
+            is_strict = strict or self._is_witness
+            return with_further_scopes(first, scopes, search, larger=larger, strict=is_strict)
 
     def all_listed_scopes(self, protocol: Protocol) -> ThoroughResult:
         """Search the spec's `thorough_scopes`, and print a row after each."""
@@ -245,19 +284,30 @@ class _Searches:
             return check_thoroughly(protocol, search)
         return check_thoroughly(protocol, search, partial(print_scope_row, console()))
 
-    def _search(self, count: int, sized: Protocol, max_time: float | None) -> Result:
+    def _search(
+        self,
+        count: int,
+        sized: Protocol,
+        max_time: float | None,
+        properties: tuple[str, ...] = (),
+        *,
+        evidence: bool = True,
+    ) -> Result:
         # What holds for a witness is its negation, so "1 holds" would suggest the wrong answer.
-        is_witness = any(claim.condition.kind == "witness" for claim in self._claims)
-        passed = 0 if is_witness else sum(map(bool, self._results))
-        self._line.enter_scope(len(self._results) + 1, count, passed)
+        passed = 0 if self._is_witness else sum(map(bool, self._results))
+        position = len(self._results) + 1
+        self._line.enter_scope(position, max(count, position), passed)  # a warning adds a search
+        settings = dict(self._settings)
+        if properties:
+            settings["properties"] = properties
         with naming_native_options():
             result = run_check(
                 sized,
                 progress=self._line.update,
                 prover=prover,
-                rule_evidence=not self._claims,
+                rule_evidence=evidence and not self._claims,
                 max_time=max_time,
-                **self._settings,
+                **settings,
             )
         self._results.append(result)
         return result
@@ -334,12 +384,17 @@ def _next(protocol: Protocol, result: Result, saved: Save | None) -> str:
         return thorough_suggestion(result.origin, ScopeList.of(type(protocol)))
     if without and spec in SHIPPED and ScopeList.of(type(protocol)).showing(without) is None:
         return f"next: ionian break {spec} --rule {without[0]}"
-    return next_proof(result.origin)
+    if has_explicit_sizes():
+        return next_proof(result.origin)
+    thorough = thorough_suggestion(result.origin, ScopeList.of(type(protocol)))
+    return "\n".join([thorough, next_proof(result.origin)]).lstrip()
 
 
-def _after_no_answer(protocol: Protocol, answer: Answer, saved: Save | None) -> str:
-    """The advice if a limit has stopped the search. Each command repeats the question."""
+def _after_no_run(protocol: Protocol, answer: Answer, saved: Save | None) -> str:
+    """The further search to try if none has found a run. Each command repeats the question."""
     result = answer.checked
+    if result and not isinstance(result, ThoroughResult) and not has_explicit_sizes():
+        return thorough_suggestion(answer.origin, ScopeList.of(type(protocol)), answer.claims)
     if not (isinstance(result, Result) and result.stopped):
         return ""
     commands = (

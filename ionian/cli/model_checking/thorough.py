@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Sequence
 from dataclasses import fields
 
 import click
@@ -10,9 +11,10 @@ from click.core import ParameterSource
 
 from ionian.cli.shared.output import Output
 from ionian.model_check.explore.common.scope_lists import ScopeList
+from ionian.model_check.shared.loading.conditions import Claim
 from ionian.model_check.shared.running.trace import Origin
 from ionian.model_check.shared.words.wording import counted
-from ionian.platforms.shell import quoted
+from ionian.platforms.shell import joined, quoted
 from ionian.spec.language import Protocol, Scope
 from ionian.spec.language.unedited import is_unedited
 
@@ -22,21 +24,45 @@ _NOT_ABOUT_THE_SEARCH = (
     "spec",
     "watch",
     "workers",
+    "strict",
     "witnesses",
     "invariants",
     *(field.name for field in fields(Output)),
 )
 
 
-def further_scopes(protocol: Protocol) -> tuple[Scope, ...]:
-    """The scopes that follow the default one. There are none if the user has shaped the search."""
-    options = click.get_current_context().command.params
-    if _given(*(str(o.name) for o in options if o.name not in _NOT_ABOUT_THE_SEARCH)):
+def further_scopes(protocol: Protocol, *, is_question: bool = False) -> tuple[Scope, ...]:
+    """The listed scopes that follow the first. There are none if the user has shaped the search.
+
+    Removing a rule only adds runs, so `--without` must not cost a question any of its scopes.
+    """
+    if _given(*_OF_ONE_SCOPE):
         return ()
-    return ScopeList.of(type(protocol)).further_scopes(protocol.scope)
+    spec = type(protocol)
+    default = spec().scope
+    harmless = (*_NOT_ABOUT_THE_SEARCH, "without") if is_question else _NOT_ABOUT_THE_SEARCH
+    options = click.get_current_context().command.params
+    is_shaped = _given(*(str(o.name) for o in options if o.name not in harmless))
+    listed = () if is_shaped else ScopeList.of(spec).further_scopes(default)
+    scopes = (default, *listed) if is_question else listed
+    return tuple(scope for scope in scopes if scope != protocol.scope)
 
 
-def thorough_suggestion(origin: Origin, scope_list: ScopeList) -> str:
+def larger_scopes(protocol: Protocol, further: Sequence[Scope]) -> tuple[Scope, ...]:
+    """What a question tries before it answers no: the default scope with each size raised."""
+    if _given(*_OF_ONE_SCOPE, *_NOT_A_WHOLE_SEARCH):
+        return ()
+    spec = type(protocol)
+    larger = ScopeList.of(spec).one_size_larger(spec().scope)
+    return tuple(scope for scope in larger if scope not in (protocol.scope, *further))
+
+
+def has_explicit_sizes() -> bool:
+    """Whether the user has given a size or a switch."""
+    return bool(_given())
+
+
+def thorough_suggestion(origin: Origin, scope_list: ScopeList, claims: Sequence[Claim] = ()) -> str:
     """The command that checks all listed scopes, and what it costs."""
     if not scope_list.entries:
         return ""
@@ -54,6 +80,9 @@ def thorough_suggestion(origin: Origin, scope_list: ScopeList) -> str:
     elif scope_list.seconds and not is_unedited(scope_list.spec.ir.place.file):
         cost += ", if the spec's list is still right"
     command = f"ionian check {quoted(origin.spec)} --thorough{removed}"
+    if claims:  # they may prevent the reductions on which the listed times rely
+        asked = joined([word for claim in claims for word in claim.condition.arguments()])
+        return f"or search {scopes}: {command} {asked}"
     return f"next: {command}\n  ({scopes}; {cost})"
 
 

@@ -26,6 +26,7 @@ from ionian.cli.shared.questions import show_option
 from ionian.cli.shared.seconds import Seconds
 from ionian.cli.shared.size_synonyms import same_size
 from ionian.former.options import ALL_NAMES, NewerOption, resume_option, why_option
+from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.prove.proof import Watcher
 from ionian.model_check.prove.proof_obligations.obligations import Obligation
 from ionian.model_check.prove.proof_obligations.selection import Selection
@@ -41,12 +42,13 @@ from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.platforms.shell import joined
 from ionian.proofs import SHIPPED, find_proof
 from ionian.report.counterexamples.questions import check_asked, is_asking
+from ionian.report.proofs.counterexample_sizes import options_for_counterexample
 from ionian.report.proofs.proof import first_counterexample, print_next_after_proof, print_proof
 from ionian.report.shared.printing import console, print_next
 from ionian.shipped_proofs.conditions import claims_to_prove, prove_claims
 from ionian.shipped_proofs.liveness import find_liveness_proof
 from ionian.shipped_proofs.missing_lemmas import proof_of_same_text
-from ionian.spec.language import SpecError
+from ionian.spec.language import Scope, SpecError
 
 _UNDECIDED = ("not_proved", "inconclusive")
 
@@ -342,12 +344,18 @@ def _next_for_claims(spec: str, proof: Proof, claims: Sequence[Claim]) -> str:
         plain = find_protocol(spec)
         with_claims(plain, claims_for(plain, [claim.condition for claim in claims]))
     except SpecError:  # only the proof has some of the names
-        spec = spec_reference(proof.protocol)
+        plain = proof.protocol
+        spec = spec_reference(plain)
     arguments = asking_prove(spec, sorted(proof.without), claims)
-    return (
-        f"next, to look for a run in which it is false: ionian check {arguments}\n"
-        "next, if there is none: state the missing lemma with another --invariant"
-    )
+    default = plain.default_scope or Scope()
+    searched = [default, *ScopeList.of(plain).further_scopes(default)]
+    sizes = options_for_counterexample(proof, plain, searched)
+    checks = [arguments + sizes]
+    if sizes and plain.default_scope is not None:
+        checks.append(arguments)  # a run to that state may need one of the other scopes
+    steps = [f"next, to look for a run in which it is false: ionian check {c}" for c in checks]
+    steps.append("next, if there is none: state the missing lemma with another --invariant")
+    return "\n".join(steps)
 
 
 def _check_options(asked: _Request) -> None:

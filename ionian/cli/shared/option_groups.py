@@ -42,7 +42,7 @@ COMMON = {
 GROUPS = {
     "Input": "format initial-values key",
     "What to check": """
-        without quorums property liveness constraint no-deadlock unfair from at
+        strict without quorums property liveness constraint no-deadlock unfair from at
         action membership-changes candidates max-set-size waive variant call
         """,
     "Runs": """

@@ -8,5 +8,13 @@ Any other property gets none of these exceptions, wherever its file is. So list 
 ships, and never a property that you write for your own use.
 """
 
-ADDED_PROPERTIES: dict[str, set[str]] = {}
+ADDED_PROPERTIES: dict[str, set[str]] = {
+    "ionian.spec.raft:Raft": {"an_election_is_recorded"},
+    "ionian.spec.raft_family.reads:RaftWithReads": {"a_stale_read_is_prevented"},
+    "ionian.spec.raft_family.etcd_raft.protocol:EtcdRaft": {
+        "an_election_is_recorded",
+        "a_commit_is_recorded",
+    },
+    "ionian.spec.paxos_family.multi_paxos:MultiPaxos": {"a_stale_read_is_prevented"},
+}
 """The names by the class that defines them, as in `{"ionian.spec.raft:Raft": {"is_stable"}}`."""

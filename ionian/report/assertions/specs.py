@@ -6,12 +6,15 @@ A failure prints the counterexample.
 from __future__ import annotations
 
 import io
+import sys
 from collections.abc import Collection
 from dataclasses import replace
 from typing import Any
 
 from ionian.model_check.checking.check import check
+from ionian.model_check.checking.declared_scopes import caveats_of_warnings
 from ionian.model_check.checking.default_check import with_further_scopes
+from ionian.model_check.checking.vacuity import empty_scopes
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.common.spec_digest import added_by_releases
 from ionian.model_check.explore.confirm.result import Result
@@ -39,6 +42,7 @@ def assert_holds(
     `@leads_to` was never true. `unreached` names those for which this is fine.
 
     With only a class, the spec's further small scopes follow the default one, as for the command.
+    What the command only warns about is printed, and added to the result's `warnings`.
     """
     __tracebackhide__ = True
     result = _assert_in_one_scope(spec, scope, unreached, options)
@@ -79,17 +83,23 @@ def _assert_in_one_scope(
 def _assert_in_further_scopes(
     spec: type[Protocol], first: Result, options: dict[str, Any]
 ) -> Result:
-    """Returns the first result, with a warning for each scope that has not finished."""
+    """Returns the first result, with the warnings about the further scopes."""
     __tracebackhide__ = True
 
-    def search(protocol: Protocol, max_time: float | None) -> Result:
-        return check(protocol, prover=prover, max_time=max_time, rule_evidence=False, **options)
+    def search(protocol: Protocol, _: float | None, properties: tuple[str, ...] = ()) -> Result:
+        chosen = properties or None
+        return check(protocol, prover=prover, properties=chosen, rule_evidence=False, **options)
 
     scopes = ScopeList.of(spec).further_scopes(first.origin.scope)
     found = with_further_scopes(first, scopes, search)
     if found.stopped == "interrupted":
         raise KeyboardInterrupt
     warnings = [*first.warnings]
+    empty = (scope.caveat() for scope in empty_scopes(found.finished))
+    for caveat in (*caveats_of_warnings(found.scope_warnings), *empty):
+        warnings.append(str(caveat).removeprefix("warning: "))
+        # Python's own warnings would fail the tests of a project that turns them into errors.
+        print(f"warning: {warnings[-1]}", file=sys.stderr)  # noqa: T201
     for result in found.further:
         if result.trace is not None:
             raise _error(spec(result.origin.scope), result, _failure(result))

@@ -7,6 +7,8 @@ from collections.abc import Sequence
 from rich.console import Console
 
 from ionian.model_check.checking.answers import Answer
+from ionian.model_check.checking.default_check import DefaultCheckResult
+from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.shared.loading.conditions import FILE, Claim
 from ionian.model_check.shared.running.itf import Json
 from ionian.model_check.shared.running.trace import Trace
@@ -17,23 +19,47 @@ from ionian.report.counterexamples.counterexample import (
     reason_lines,
 )
 from ionian.report.model_checking.check import evidence, length_of_run, print_search
+from ionian.report.model_checking.default_check import print_scopes_searched
+from ionian.report.model_checking.reservations import with_reservations
 from ionian.report.shared.printing import print_verdict_and_caveats, put
 
 
 def print_answer(out: Console, answer: Answer, *, full: bool = False, stats: bool = False) -> None:
     """Print what was searched, the run with its values, and the answer."""
     shown: set[str] = set()
-    for result in answer.searches:
+    checked = answer.checked
+    rest = answer.searches
+    if isinstance(checked, DefaultCheckResult):
+        print_scopes_searched(out, checked, stats=stats, shown=shown)
+        rest = [result for result in rest if result.trace is not None]
+    for result in rest:
         print_search(out, result, stats=stats, shown=shown)
     out.print()
     if answer.trace is None:
         print_claims(out, answer.claims)
-        scopes = [result.origin for result in answer.searches if result] or [answer.origin]
+        scopes = [result.origin for result in _listed(answer)] or [answer.origin]
     else:
         _print_run(out, answer, answer.trace, full=full)
         scopes = [answer.trace.origin]
     out.print()
     print_verdict_and_caveats(out, answer, _meaning(answer, stats), stats=stats, scopes=scopes)
+
+
+def _listed(answer: Answer) -> list[Result]:
+    """The scopes without a run, except the larger ones, which share one line of the verdict."""
+    checked = answer.checked
+    larger = checked.larger if isinstance(checked, DefaultCheckResult) else ()
+    return [result for result in answer.passed if result.origin.scope not in larger]
+
+
+def _with_one_size_raised(answer: Answer) -> str:
+    """The line about the larger scopes that have finished. A caveat names each other one."""
+    checked = answer.checked
+    if not isinstance(checked, DefaultCheckResult):
+        return ""
+    scopes = (result.origin.scope for result in answer.passed)
+    options = [checked.raised_in(scope) for scope in scopes if scope in checked.larger]
+    return f"\nthe same with one size raised: {', '.join(options)}" if options else ""
 
 
 def print_claims(out: Console, claims: Sequence[Claim]) -> None:
@@ -86,14 +112,19 @@ def _meaning(answer: Answer, stats: bool) -> str:
         if answer:
             return f"yes, this can happen after {length}"
         return f"{answer.checked.property} is false after {length}"
-    passed = [result for result in answer.searches if result]
+    passed = _listed(answer)
     scopes = "this scope" if len(passed) == 1 else f"these {counted(len(passed), 'scope')}"
     units = " and ".join(sorted({"step" if each.on_step else "state" for each in answer.claims}))
     is_bounded = any(result.bounds for result in passed)
     where = f"{units} within the bounds above" if is_bounded else f"reachable {units}"
+    ending = evidence(answer.passed) + _with_one_size_raised(answer)
     if answer.witness:
         if len(passed) > 1:
             scopes = f"this scope, nor in {counted(len(passed) - 1, 'further one')}"
-        return f"not in {scopes}: it is false in every {where}{evidence(passed)}"
+        return f"not in {scopes}: it is false in every {where}{ending}"
     subject = "each" if answer.claims[1:] else "this"
-    return f"yes, {subject} is true in every {where} of {scopes}{evidence(passed)}"
+    meaning = f"yes, {subject} is true in every {where} of {scopes}{ending}"
+    checked = answer.checked
+    if isinstance(checked, DefaultCheckResult):
+        return with_reservations(meaning, checked.finished, checked.scope_warnings)
+    return with_reservations(meaning, passed)

@@ -23,6 +23,7 @@ from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.model_check.shared.words.wording import counted, duration, in_bytes, number, summary_of
 from ionian.model_check.simulation.simulate import Simulation
 from ionian.report.counterexamples.counterexample import print_end, print_images, print_trace
+from ionian.report.model_checking.reservations import with_reservations
 from ionian.report.shared.printing import (
     also_gets_stderr,
     print_origin,
@@ -86,6 +87,17 @@ def print_search(out: Console, result: Result, *, stats: bool, shown: set[str]) 
         _print_coverage(out, result)
         _print_constraints(out, result)
         put(out, _figures(result), 0)
+
+
+def print_further_search(
+    out: Console, result: Result, options: str, *, stats: bool, shown: set[str]
+) -> None:
+    """Like `print_search`, but in one line, so that a report of many scopes fits a screen."""
+    if stats:
+        print_search(out, result, stats=stats, shown=shown)
+        return
+    put(out, f"{options}: {_searched(result, stats)}", 0, style="dim")
+    print_warnings(out, result, shown)
 
 
 def _searched(result: Result, stats: bool) -> str:
@@ -282,7 +294,7 @@ def _where(result: Result, stats: bool) -> str:
         )
     if result.trace is not None:
         return f"{result.property} after {length_of_run(result, stats)}"
-    return holds_in([result], "this scope")
+    return with_reservations(holds_in([result], "this scope"), [result])
 
 
 def length_of_run(result: Result, stats: bool) -> str:

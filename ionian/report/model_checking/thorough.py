@@ -9,6 +9,7 @@ from rich.console import Console
 from rich.text import Text
 
 from ionian.model_check.checking.thorough import ThoroughResult
+from ionian.model_check.checking.vacuity import empty_scopes
 from ionian.model_check.shared.running.trace import scope_option
 from ionian.model_check.shared.words.wording import counted, duration, number
 from ionian.platforms.shell import joined
@@ -19,6 +20,7 @@ from ionian.report.model_checking.check import (
     print_warnings,
     reductions,
 )
+from ionian.report.model_checking.reservations import with_reservations
 from ionian.report.shared.printing import print_verdict_and_caveats, put
 from ionian.spec.language import ThoroughScope
 
@@ -44,6 +46,8 @@ def print_scope_row(out: Console, thorough: ThoroughResult, entry: ThoroughScope
     if is_tight and tested:
         tests = f", {counted(tested, 'rule')}"
     verdict = f"holds{tests}" if result.verdict == "holds" else result.verdict
+    if any(empty.result is result for empty in empty_scopes(thorough.passed)):
+        verdict = "holds, but reaches less"
     if result.boxes != thorough.results[0].boxes:
         verdict += f" (counts {unit})"
     seconds = duration(result.total_seconds)
@@ -80,7 +84,7 @@ def print_thorough_result(
         print_warnings(out, result, shown)
     out.print()
     what_holds = naming_properties(out, passed, full=full) if passed else None
-    found = _meaning(thorough) + evidence(passed)
+    found = with_reservations(_meaning(thorough) + evidence(passed), passed)
     # The rows above are the scopes.
     print_verdict_and_caveats(out, thorough, found, what_holds=what_holds, stats=stats, scopes=())
 

@@ -1,6 +1,7 @@
 """The reports of `ionian prove`.
 
 - `proof.py`: a safety proof.
+- `counterexample_sizes.py`: the sizes of the `check` that an open proof suggests.
 - `liveness_proof.py`, `theorems.py`: a liveness proof, its theorems, and `check --liveness`.
 - `inference.py`: `prove --suggest`.
 """

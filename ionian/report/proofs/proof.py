@@ -50,6 +50,7 @@ from ionian.report.model_checking.cross_check import (
     print_refutation,
     refuted,
 )
+from ionian.report.proofs.counterexample_sizes import options_for_counterexample
 from ionian.report.shared.caveats import meaning, routine_lines
 from ionian.report.shared.printing import console, print_caveats, print_next_why, print_verdict, put
 from ionian.report.shared.property_names import in_order
@@ -94,31 +95,39 @@ def print_proof(out: Console, proof: Proof, stats: bool = False) -> None:
         print_cross_check(out, proof.cross_check, stats)
     if proof.cross_check is not None and proof.cross_check.refutation is not None:
         print_refutation(out, proof.cross_check.refutation)
-    command = "" if proof.verdict == "violated" else print_open(out, proof)
+    commands = [] if proof.verdict == "violated" else [print_open(out, proof)]
     if _inherited_lemmas(proof) and proof.open and proof.verdict != "violated":
-        removed = "".join(f" --without {rule}" for rule in sorted(proof.without))
-        own = proof.inherited.own if proof.inherited else proof.protocol
-        thorough = " --thorough" if ScopeList.of(own).entries else ""
-        search = f"ionian check {_reference(proof.protocol)}{thorough}{removed}"
-        command = f"to look for a counterexample: {search}"
+        commands = _checks_of_variant(proof)
     if proof.without_lemmas and proof.open:
         spec = _shipped_name(proof.protocol) or _reference(proof.protocol)
-        command = f"to see its purpose: ionian why {proof.without_lemmas[0]} --spec {spec}"
+        commands = [f"to see its purpose: ionian why {proof.without_lemmas[0]} --spec {spec}"]
     if proof.verdict == "partly_proved":
-        command = "to check all actions, and the lemmas that this needs: leave out --action"
+        commands = ["to check all actions, and the lemmas that this needs: leave out --action"]
     out.print()
     caveats = proof.caveats
     print_verdict(out, proof.verdict, meaning(_meaning(proof), caveats))
     if proof.verdict == "proved":
         _print_extent(out, proof)
     print_caveats(out, caveats if stats else [*map(_in_short, caveats)])
-    next_steps = [command, _find_lemmas(proof)]
+    next_steps = [*commands, _find_lemmas(proof)]
     if claims_of(proof.protocol) and proof.open and not proof.without_lemmas:
         next_steps = []  # these commands would lack the user's invariants
     if proof.verdict != "violated" and _only_lacked_memory(proof):
         next_steps = [f"if the solvers ran out of memory: {MEMORY_ADVICE}"]
     for following in filter(None, next_steps):
         out.print(Text(f"next, {following}", style="dim"), soft_wrap=True)
+
+
+def _checks_of_variant(proof: Proof) -> list[str]:
+    """The search for a run. Another goes first if its scopes cannot show the counterexample."""
+    removed = "".join(f" --without {rule}" for rule in sorted(proof.without))
+    own = proof.inherited.own if proof.inherited else proof.protocol
+    listed = [entry.scope for entry in ScopeList.of(own).entries]
+    thorough = " --thorough" if listed else ""
+    sizes = options_for_counterexample(proof, own, listed or [own.default_scope or Scope()])
+    scopes = dict.fromkeys([sizes or thorough, thorough])
+    checks = (f"ionian check {_reference(proof.protocol)}{scope}{removed}" for scope in scopes)
+    return [f"to look for a counterexample: {check}" for check in checks]
 
 
 def print_next_after_proof(out: Console, proof: Proof) -> None:

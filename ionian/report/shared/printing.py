@@ -18,7 +18,7 @@ from rich.text import Text
 from ionian.model_check.shared.running.python_advice import in_python
 from ionian.model_check.shared.running.trace import Origin
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, BaseResult, EngineResult
-from ionian.model_check.shared.words.caveats import Caveat
+from ionian.model_check.shared.words.caveats import TO_SEE_IT, Caveat
 from ionian.page_paths import names_a_page
 from ionian.platforms.shell import joined, wrapped
 from ionian.report.shared.caveats import (
@@ -170,7 +170,15 @@ def print_caveats(out: Console, caveats: Sequence[Caveat]) -> None:
 def print_findings(out: Console, caveats: Iterable[Caveat]) -> None:
     """Print the caveats that deserve attention, each on a line of its own."""
     for line in finding_lines(caveats):
-        put(out, line, 0, style="yellow")
+        print_finding(out, line)
+
+
+def print_finding(out: Console, line: str, style: str = "yellow") -> None:
+    """Print a caveat. If its fix is a command, that gets a line of its own."""
+    statement, has_command, command = line.partition(f" ({TO_SEE_IT}")
+    put(out, statement, 0, style=style)
+    if has_command:
+        _print_command(out, TO_SEE_IT + command.removesuffix(")"), style)
 
 
 def print_verdict(out: Console, verdict: str, where: str) -> None:

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import math
 from contextlib import suppress
 from dataclasses import replace
 
 from ionian.model_check.explore.certify.checker.claim import Rejected
 from ionian.model_check.explore.common.certificate import TooLarge
 from ionian.model_check.explore.common.contract import NotCompilable, Options
-from ionian.model_check.explore.common.effort import BOX, SECOND, SideTask, Turns
+from ionian.model_check.explore.common.effort import BOX, SECOND, SideTask, Turns, until_turn
 from ionian.model_check.explore.common.method import Method
 from ionian.model_check.explore.common.scope_lists import (
     ScopeList,
@@ -77,7 +78,8 @@ def _refuse_proved_properties(prepared: Prepared) -> None:
 def around_rounds(prepared: Prepared, entries: list[Entry]) -> list[Entry]:
     """Plain boxes go first unless they are known to be slow. Without rounds, say why."""
     first, *later = entries
-    if (skipped := first.skipped.get(Method.ROUNDS)) and skipped.fix:
+    is_unbounded = until_turn() == math.inf  # a bounded search cannot take far longer
+    if (skipped := first.skipped.get(Method.ROUNDS)) and skipped.fix and is_unbounded:
         warning = SideTask(_warn_if_large(prepared, skipped))
         return [replace(entry, side_tasks=(warning,)) for entry in entries]
     may_choose = first.method is Method.ROUNDS and not prepared.options.rounds

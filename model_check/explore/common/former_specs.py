@@ -46,7 +46,7 @@ def former_functions(spec: type[Protocol]) -> dict[FunctionType, FunctionType]:
     for method in reading_of(spec).definitions():
         present = method.function
         correction = CORRECTIONS.get(present.__qualname__)
-        if correction and correction.checksum == _checksum(method):
+        if correction and _checksum(method) in (correction.checksum, *correction.earlier_checksums):
             found[present] = FunctionType(correction.former.__code__, present.__globals__)
     return found
 

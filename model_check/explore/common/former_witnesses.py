@@ -11,7 +11,7 @@ imports no spec.
 from __future__ import annotations
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 
@@ -22,6 +22,8 @@ class Correction:
     former: Callable[..., bool]
     checksum: int
     """Of the new text. A user who has another text there has saved their searches with that."""
+    earlier_checksums: tuple[int, ...] = field(default=(), kw_only=True)
+    """Of released texts with the same meaning, which a user's copy of the spec may still have."""
 
 
 def _raft_follower_learns(self: Any) -> bool:
@@ -125,7 +127,9 @@ CORRECTIONS = {
     "EtcdRaft.a_follower_learns_of_the_commit": Correction(_etcd_follower_learns, 0xE4BBFF33),
     "EtcdRaft.a_member_is_removed": Correction(_etcd_member_is_removed, 0xA9D2D7A8),
     "EtcdRaft.a_learner_becomes_a_voter": Correction(_etcd_learner_votes, 0xC95440A0),
-    "Paxos.a_vote_is_adopted": Correction(_paxos_vote_is_adopted, 0xDF6A9019),
+    "Paxos.a_vote_is_adopted": Correction(
+        _paxos_vote_is_adopted, 0x75FF9921, earlier_checksums=(0xDF6A9019,)
+    ),
     "FlexiblePaxos.a_vote_is_adopted": Correction(_paxos_vote_is_adopted, 0xBBF2BB27),
     "MultiPaxos.a_vote_is_adopted": Correction(_multi_paxos_vote_is_adopted, 0x61FE5D26),
 }

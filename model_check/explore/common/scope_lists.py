@@ -6,7 +6,7 @@ that includes the entry's. Constants have no such order: they must be equal. The
 choose scopes. A verdict needs the evidence of `checking/rule_evidence.py`.
 
 A variant inherits the list, also if it has a `default_scope` or further sorts. Otherwise a new
-counter would hide the bug of Figure 8, which only Raft's second scope can show.
+counter would hide the bug of Figure 8, which needs more terms than the default scope has.
 """
 
 from __future__ import annotations
@@ -22,7 +22,7 @@ from ionian.model_check.shared.words.caveats import Caveat
 from ionian.spec.language import IonianError, Protocol, Scope, ScopeError, SpecError, ThoroughScope
 from ionian.spec.language.declarations.optional_parts import not_taken_over
 from ionian.spec.language.declarations.scope_lists import scope_list_name
-from ionian.spec.language.declarations.scope_sizes import sort_option
+from ionian.spec.language.declarations.scope_sizes import kind_names, sort_option
 from ionian.spec.language.scope_bounds.running import UNDEFINED
 from ionian.spec.language.unedited import is_unedited
 
@@ -126,6 +126,24 @@ class ScopeList:
             if scope and is_new and _can_begin(self.spec, scope):
                 yield scope
             nearer += [each.scope for each in self._declared_by(owner, self.spec, default).entries]
+
+    def listed_by(self, classes: Collection[type]) -> list[Scope]:
+        """The scopes in the lists that some of the spec's classes declare themselves."""
+        default = self.spec.default_scope or Scope()
+        owners = (owner for owner in _owners(self.spec) if owner in classes)
+        lists = (self._declared_by(owner, self.spec, default) for owner in owners)
+        return [entry.scope for each in lists for entry in each.entries]
+
+    def one_size_larger(self, scope: Scope) -> Iterator[Scope]:
+        """A scope with each of its sorts raised by one in turn, as far as the spec allows that."""
+        kinds = kind_names(self.spec.ir)
+        for name in filter(self.spec.sort_names().__contains__, scope.sizes):
+            # The size of a quorum is for one number of nodes.
+            stale = {each for each, kind in kinds.items() if sort_option(kind.sort.name) == name}
+            sizes = {each: size for each, size in scope.sizes.items() if each not in stale}
+            larger = _first_accepted(self.spec, [Scope(**sizes | {name: sizes[name] + 1})])
+            if larger and _can_begin(self.spec, larger):
+                yield larger
 
     @property
     def author(self) -> type:
@@ -284,8 +302,12 @@ def fallback_of(entry: ThoroughScope) -> Scope | None:
 
 
 def quick_scopes(spec: type[Protocol]) -> list[Scope]:
-    """The scopes that a spec lists without a time."""
-    return [entry.scope for entry in ScopeList.of(spec).with_known_costs if not entry.seconds]
+    """The scopes that a spec lists without a time, except those that only widen a plain check.
+
+    A plain check bounds the effort of these, so their author need not know that they are quick.
+    """
+    entries = (entry for entry in ScopeList.of(spec).with_known_costs if not entry.seconds)
+    return [entry.scope for entry in entries if entry.shows or not entry.by_default]
 
 
 def is_known_slow(protocol: Protocol) -> bool:

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ionian.model_check.explore.common.contract import Outcome
 from ionian.model_check.explore.common.saved_properties import unsaved_caveats
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.common.stages import Cause
+from ionian.model_check.explore.common.witness_scopes import known_parent
 from ionian.model_check.shared.loading.conditions import nothing_found
 from ionian.model_check.shared.running.evaluation import DEADLOCK
 from ionian.model_check.shared.running.fairness import Fairness, fair_actions
@@ -276,12 +277,34 @@ def unreached(result: Result) -> Iterator[Caveat]:
     if result.rounds:
         yield from naming("never_reached", _NO_RUN, witnesses, _TO_DECIDE, "fails_assertion")
         return
+    lost = lost_witnesses(result)
     for what, names, fix in (
         ("never possible in this scope", blocked, _raising(result, set(blocked))),
-        ("never reached", witnesses, larger),
+        ("never reached", lost, _after_a_loss(result)),
+        ("never reached", [name for name in witnesses if name not in lost], larger),
         ("first condition never true", result.vacuous, larger),
     ):
         yield from naming("never_reached", what, names, fix, "fails_assertion")
+
+
+def lost_witnesses(result: Result) -> list[str]:
+    """The witnesses that a search has missed, although the shipped spec reaches them there."""
+    protocol = result.origin.protocol
+    parent = None if protocol is None or result.bounds else known_parent(protocol)
+    missed = (name for name, depth in result.witnesses.items() if depth is None)
+    known = () if parent is None else parent.witnesses
+    return [name for name in missed if name in known and name not in result.unsaved]
+
+
+def _after_a_loss(result: Result) -> str:
+    """The advice for `lost_witnesses`. Only a size that the shipped spec lacks may be too small."""
+    protocol = result.origin.protocol
+    parent = None if protocol is None else known_parent(protocol)
+    if parent is None:
+        return ""
+    new = [name for name in exceeded_sizes(result, result.left_scope) if name not in parent.sizes]
+    known = f"this scope is large enough for the original {parent.name}"
+    return "; ".join(filter(None, [known, _advice(new)]))
 
 
 def _larger_scope(result: Result) -> str:
@@ -295,7 +318,7 @@ def _larger_scope(result: Result) -> str:
     usual = (protocol.default_scope or Scope()).sizes
     # A default scope is meant to reach everything, so a smaller size is the first suspect.
     suspects = [name for name in names if sizes[name] < usual.get(name, 0)]
-    exceeded = _exceeded(result, result.left_scope)
+    exceeded = exceeded_sizes(result, result.left_scope)
     if not suspects and exceeded:
         # No step can exceed an unordered sort, but a state may still need more of its elements.
         sorts = protocol.sort_names()
@@ -355,7 +378,8 @@ def unchecked(result: Result, protocol: Protocol) -> Iterator[Caveat]:
     what = "not evaluated, so an error there is not found"
     yield from naming("skipped", what, lines, "read that history in a property", routine=True)
     scope_list = ScopeList.of(type(protocol), result.origin.scope)
-    yield from scope_list.not_shown(result.untested_rules, [result.origin.scope])
+    for caveat in scope_list.not_shown(result.untested_rules, [result.origin.scope]):
+        yield replace(caveat, fix="") if lost_witnesses(result) else caveat
     if protocol.without and scope_list.showing(protocol.without) is None:
         found = "a removed rule may matter only in a larger scope; the spec names none for it"
         yield Caveat("never_reached", found, routine=True)
@@ -392,10 +416,11 @@ def _blocked(result: Result) -> list[str]:
 
 def _raising(result: Result, actions: set[str]) -> str:
     """The advice to raise the sorts whose last element these actions may pass, if there are any."""
-    return _advice(_exceeded(result, actions))
+    return _advice(exceeded_sizes(result, actions))
 
 
-def _exceeded(result: Result, actions: set[str]) -> list[str]:
+def exceeded_sizes(result: Result, actions: set[str]) -> list[str]:
+    """The sorts whose last element some actions may pass, by their names in the scope."""
     if result.origin.protocol is None:
         return []
     nodes = [a for a in result.origin.protocol.ir.actions if a.name in actions]

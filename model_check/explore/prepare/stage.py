@@ -9,7 +9,7 @@ from ionian.model_check.explore.common.cost import is_affordable
 from ionian.model_check.explore.common.ir_copies import with_ir
 from ionian.model_check.explore.common.saved_options import is_as_written, lacks_counts, lacks_forms
 from ionian.model_check.explore.common.scope_lists import ScopeList
-from ionian.model_check.explore.common.spec_digest import without_added
+from ionian.model_check.explore.common.spec_digest import added_by_releases, without_added
 from ionian.model_check.explore.common.stages import Request
 from ionian.model_check.explore.common.temporal import wanted
 from ionian.model_check.explore.prepare.decided_properties import Decided, decide_properties
@@ -69,6 +69,10 @@ def without_lost_reductions(request: Request) -> Request:
     protocol, options = request.protocol, request.options
     if not options.eager or (original := without_added(protocol)) is protocol.ir:
         return request
+    names = added_by_releases(protocol)
+    read = ir.reads(*(claim for claim in protocol.ir.properties if claim.name in names))
+    if all(protocol.ir.variable(name).kind == "history" for name in read):
+        return request  # history holds no messages, and the test below takes a while
     _check_options(options)  # a conflict with `eager` is an error, whatever the spec has gained
     before, now = (
         message_sets(normalized(each, options.cover), options)
@@ -151,10 +155,14 @@ def evaluated(protocol: Protocol, options: Options) -> list[ir.Property | ir.Ref
         *options.constraints,
         *wanted(protocol, options),
     }
+    # A witness that a release has added must not enlarge a search for other properties. It is left
+    # out together with the history that only it would read.
+    added = added_by_releases(protocol)
+    names |= {p.name for p in protocol.ir.of_kind("witness") if p.name not in added}
     return [
         p
         for p in protocol.ir.properties
-        if p.name in names or p.kind == "witness" or (p.kind == "may_end" and options.deadlock)
+        if p.name in names or (p.kind == "may_end" and options.deadlock)
     ]
 
 

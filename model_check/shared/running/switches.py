@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.running.trace import switch_option
@@ -38,6 +38,24 @@ def refuse_switched_off(protocol: Protocol, name: str) -> None:
     raise ScopeError(f"`{name}` belongs to a part of {whole.name} that is switched off; {fix}")
 
 
+def switched_off_reads(protocol: Protocol, claims: Sequence[ir.Property]) -> tuple[Caveat, ...]:
+    """The caveat for the switched-off variables that the properties of a question read."""
+    whole = type(protocol).ir
+    read = ir.reads(*claims) & _variables(whole)
+    idle = sorted(read - _variables(protocol.ir))
+    if not idle:
+        return ()
+    needed = switches_until(whole, protocol.scope, lambda found: _variables(found) >= read)
+    fix = f"add {_options(needed)}" if needed else ""
+    return naming("switched_off", "the question reads a part that is switched off", idle, fix)
+
+
+def refuse_switched_off_variables(protocol: Protocol, claims: Sequence[ir.Property]) -> None:
+    """Raise ScopeError if there are `switched_off_reads`."""
+    for caveat in switched_off_reads(protocol, claims):
+        raise ScopeError("; ".join(filter(None, [caveat.statement, caveat.fix])))
+
+
 def switched_off_values(protocol: Protocol, initial: State | None) -> dict[str, object]:
     """The variables that are switched off. Each keeps the value that `init` gives it.
 
@@ -58,6 +76,10 @@ def switched_off_values(protocol: Protocol, initial: State | None) -> dict[str, 
 
 def _names(protocol: ir.ProtocolIR) -> set[str]:
     return {a.name for a in protocol.actions} | {p.name for p in protocol.properties}
+
+
+def _variables(protocol: ir.ProtocolIR) -> set[str]:
+    return {variable.name for variable in protocol.variables}
 
 
 def _options(switches: Mapping[str, int]) -> str:

@@ -119,6 +119,8 @@ class EngineResult(BaseResult):
     explanation: Explanation | None = None
     stopped: str = ""
     seconds: float = 0.0
+    objections: tuple[Caveat, ...] = ()
+    """What the caller of a completed search holds against it, such as no reached witness."""
     hidden = ""
     """What could not be checked because history exceeds the scope (`overflow.py`)."""
 
@@ -158,7 +160,7 @@ class EngineResult(BaseResult):
         grounds = self.grounds()
         if grounds is None:
             return None
-        return replace(grounds, caveats=(*self._of_history(), *grounds.caveats))
+        return replace(grounds, caveats=(*self._of_history(), *self.objections, *grounds.caveats))
 
     def _of_history(self) -> tuple[Caveat, ...]:
         """This counts even without grounds: a solver that has found a run makes none."""

@@ -14,6 +14,8 @@ Kind: TypeAlias = Literal["assumed", "replaced", "switched_off", "skipped", "nev
 Effect: TypeAlias = Literal["note", "fails_assertion", "not_green"]
 
 NOT_COVERED = "not covered"
+TO_SEE_IT = "to see it: "
+"""The beginning of a fix that is a whole command. A report prints it so that it can be copied."""
 
 
 @dataclass(frozen=True)

@@ -101,6 +101,11 @@ class EtcdRaft(EtcdMembers):
         return any(self.role[n] == Role.LEADER for n in Node)
 
     @witness
+    def an_election_is_recorded(self) -> bool:
+        """The history has an election. Without one, `election_safety` could not fail."""
+        return self.leaders != Set()
+
+    @witness
     def a_leader_is_deposed(self, after: EtcdRaft) -> bool:
         """A leader learns of a later term and steps down."""
         return any(
@@ -113,6 +118,11 @@ class EtcdRaft(EtcdMembers):
     def an_entry_is_committed(self) -> bool:
         """Some entry is committed."""
         return self.committed.last > 0
+
+    @witness
+    def a_commit_is_recorded(self) -> bool:
+        """The history has a leader's commit. Without one, `leader_completeness` could not fail."""
+        return self.commitments != Set()
 
     @witness
     def a_follower_learns_of_the_commit(self) -> bool:

@@ -131,7 +131,7 @@ def test_check_holds(capsys, tmp_path):
     data = json.loads((tmp_path / "r.json").read_text())
     assert "HOLDS" in out
     assert f"\n{data['distinct_states']} states, up to {data['depth']} steps from the start" in out
-    assert len(out.splitlines()) <= 13 + len(added_properties(Paxos))
+    assert len(out.splitlines()) <= 14 + len(added_properties(Paxos))
     assert data["verdict"] == "holds"
     assert data["scope"] == {"acceptor": 2, "ballot": 1, "value": 1}
     assert [p.name for p in tmp_path.iterdir()] == ["r.json"]

@@ -292,8 +292,9 @@ def test_depth_limit_and_constraints_are_bounds_of_the_verdict():
     result = check(paxos(without=(RULE,)), engine="interpreter", max_depth=3)
     assert (result.verdict, result.depth, result.bounds.max_depth) == ("holds", 3, 3)
     count = len(Paxos.ir.safety_properties)
-    assert f"HOLDS  {count} properties are true in every state within the bounds above" in text_of(
-        result
+    assert (
+        f"reached\n{count} properties are true in every state within the bounds above"
+        in text_of(result)
     )
     assert "at most 3 steps deep" in text_of(result)
 

@@ -102,7 +102,7 @@ def test_the_function_checks_one_scope(load_spec):
 )
 def test_a_variant_inherits_them_unless_it_lists_them_again(member, status, ionian_check):
     text = f"{CROWDED}\nclass Variant(Room):\n    {member}\n"
-    assert ionian_check(text, name="Variant")[0] == status
+    assert ionian_check(text, "--strict", name="Variant")[0] == status
 
 
 @pytest.mark.parametrize(("reason", "status"), [("memory limit of 1 GB", 0), ("interrupted", 3)])
@@ -135,7 +135,8 @@ def test_a_further_scope_that_misses_its_rule_keeps_what_it_never_reached(ionian
     status, report, found = ionian_check(text)
     assert (status, found["untested_in_all_scopes"]) == (0, ["three-at-most"])
     assert "test all" not in report
-    assert "never reached with --nodes 4: enter" in report
+    assert "--nodes 4 reaches less than a smaller scope; never reached: enter" in report
+    assert report.count("enter") == 1
 
 
 def test_what_a_larger_scope_has_reached_is_not_held_against_a_rule(ionian_check):
@@ -157,7 +158,7 @@ def test_an_error_in_a_further_scope_names_that_scope(ionian_check):
 
 def test_the_default_check_of_raft_tests_every_rule():
     scopes = ScopeList.of(raft.Raft)
-    (further,) = scopes.further_scopes(raft.Raft.default_scope)
+    further, *_ = scopes.further_scopes(raft.Raft.default_scope)
     assert further == Scope(node=3, term=4, index=1, value=1)
     assert not set(scopes.untested(raft.Raft.default_scope)) & set(scopes.untested(further))
     assert not scopes.rules_without_scope

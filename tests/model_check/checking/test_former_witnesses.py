@@ -16,7 +16,7 @@ from ionian.folders import FOLDERS
 from ionian.model_check.explore.common.contract import Save
 from ionian.model_check.explore.common.former_specs import former_functions, former_spec
 from ionian.model_check.explore.common.former_witnesses import CORRECTIONS
-from ionian.model_check.explore.common.spec_digest import original_ir, spec_digest
+from ionian.model_check.explore.common.spec_digest import original_ir, spec_digest, without_added
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.spec import paxos
 
@@ -33,6 +33,13 @@ DIGESTS_OF_0_10_0 = {
     "paxos": "3b7bfcffc63f16c6a4b97dfe",
     "flexible-paxos": "887706bd04ad1c930c4f1ca4",
     "multi-paxos": "99a1496d84144cc66d18a696",
+}
+DIGESTS_OF_0_11_0 = {
+    "any-raft": "48aa2fd37d2b48d0e3fc5e3d",
+    "durable-raft": "e4b53f1ef8659ab0603f81f3",
+    "paxos": "90cb9b5f3d251dad97bf8722",
+    "multi-paxos": "ea56a9e0c7cea1c834d83cc5",
+    "raft": "793fc38b93e53ce81d726159",
 }
 OWN_INVARIANT = """
     @invariant
@@ -58,6 +65,11 @@ def test_the_former_bodies_give_the_released_digests():
     assert digests == DIGESTS_OF_0_10_0
 
 
+def test_the_present_bodies_give_the_digests_of_0_11_0():
+    digests = {name: spec_digest(without_added(find_protocol(name))) for name in DIGESTS_OF_0_11_0}
+    assert digests == DIGESTS_OF_0_11_0
+
+
 def test_what_only_the_former_body_has_reached_does_not_count(variants, tmp_path):
     save = resuming("search-never-adopts", tmp_path)
     resumed = assert_holds(variants.NeverAdopts, save=save, **OPTIONS)
@@ -73,7 +85,8 @@ def test_what_only_the_former_body_has_reached_does_not_count(variants, tmp_path
 def test_an_override_counts_but_an_invariant_that_calls_a_witness_does_not(variants, tmp_path):
     found = check(variants.Overrides, save=resuming("search-overrides", tmp_path), **OPTIONS)
     assert found.witnesses["a_follower_learns_of_the_commit"] == 9
-    assert (found.verdict, found.unsaved) == ("inconclusive", ("commits_come_first",))
+    assert found.verdict == "inconclusive"
+    assert found.unsaved == ("an_election_is_recorded", "commits_come_first")
 
 
 def test_a_new_search_resumes_with_the_present_body(tmp_path):

@@ -63,8 +63,8 @@ def ionian_check(load_spec, capsys, monkeypatch):
 
 @pytest.mark.parametrize(
     ("text", "options"),
-    [(CROWDED, ()), (CROWDED, ("--thorough",)), (SPEC, ("--without", "three"))],
-    ids=["plain", "thorough", "without"],
+    [(CROWDED, ("--strict",)), (CROWDED, ("--thorough",)), (SPEC, ("--without", "three"))],
+    ids=["strict", "thorough", "without"],
 )
 def test_a_new_sort_does_not_hide_a_bug(text, options, ionian_check):
     status, report = ionian_check(text + COUNTED, *options)
@@ -162,7 +162,7 @@ def test_an_assertion_without_a_scope_has_the_further_scopes(load_spec, monkeypa
     with pytest.raises(AssertionError, match=r"ballot=3.*violated, agreement"):
         assert_holds(variant)
     monkeypatch.setattr(default_check, "MAX_SECONDS", 0.0)
-    (warning,) = assert_holds(variant).warnings
+    _, warning = assert_holds(variant).warnings
     assert "ballot=3, value=2) is not covered" in warning
 
 
@@ -185,7 +185,7 @@ def test_a_smaller_default_scope_does_not_hide_a_bug(command, load_spec, capsys)
 def test_only_a_list_that_says_so_drops_the_parents_default(listed, is_kept, load_spec):
     variant = load_spec(f"{TWO_BALLOTS}    thorough_scopes = ({listed})\n").Variant
     further = ScopeList.of(variant).further_scopes(variant.default_scope)
-    assert further == (Paxos.default_scope,) * is_kept
+    assert further == (Scope(acceptor=4, ballot=2, value=2), *(Paxos.default_scope,) * is_kept)
 
 
 @pytest.mark.parametrize(("edit", "ballots"), [("", 3), ("# edited\n", 9)])
@@ -202,7 +202,8 @@ from ionian.spec.paxos_family.multi_paxos import *
 class Variant(MultiPaxos, variant=True):
     default_scope = Scope(acceptor=3, ballot=3, slot=1, value=2)
 """).Variant
-    assert [entry.scope.sizes["slot"] for entry in ScopeList.of(variant).entries] == [1, 2]
+    sizes = [entry.scope.sizes for entry in ScopeList.of(variant).entries]
+    assert [(each["acceptor"], each["slot"]) for each in sizes] == [(3, 1), (3, 2), (4, 1)]
 
 
 def test_a_variant_among_the_shipped_specs_inherits_lemmas(monkeypatch):

@@ -91,6 +91,7 @@ def shows(*witnesses: str) -> Callable[[Callable[[], Play]], Callable[[], Play]]
 
 
 @shows("a_leader_is_elected", "an_entry_is_committed", "a_follower_learns_of_the_commit")
+@shows("an_election_is_recorded", "a_commit_is_recorded")
 def _() -> Play:
     play = Play(1, 2, 3)
     play.lead(1, 2)

@@ -38,8 +38,9 @@ def test_an_option_stays_on_one_line_with_its_number():
 
 def test_each_caveat_has_a_line(load_spec, capsys):
     assert run(["check", load_spec(SPEC + SPARE + NEVER).__file__, "--nodes", "4"]) == 0
-    verdict, *others = capsys.readouterr().out.partition("HOLDS")[2].splitlines()
-    assert verdict == "  1 property is true in every reachable state of this scope"
+    verdict, meaning, *others = capsys.readouterr().out.partition("HOLDS")[2].splitlines()
+    assert verdict == "  but 1 of 1 witness was not reached"
+    assert meaning == "1 property is true in every reachable state of this scope"
     beginnings = [line.partition(":")[0] for line in others if not line.startswith(" ")]
     assert beginnings == [
         "scope",

@@ -44,7 +44,7 @@ def test_a_link_may_turn_it_on():
 def test_a_subclass_lacks_it_and_says_so(subclass):
     mine = subclass("pass")
     assert "leases" in str(check(mine(SMALL), engine="interpreter").caveats)
-    assert ScopeList.of(mine).entries == ScopeList.of(MultiPaxos).entries[:3]
+    assert ScopeList.of(mine).entries == ScopeList.of(MultiPaxos).entries[:4]
     assert mine(SMALL.replace(leases=0)).scope == SMALL
     with pytest.raises(ScopeError, match="optional_parts = MultiPaxos.optional_parts"):
         mine(SMALL.replace(leases=1))
@@ -70,7 +70,7 @@ def test_refused(subclass, line, message):
 def test_its_name_is_free_in_a_subclass(subclass):
     mine = subclass("leases: Switch")
     assert mine(SMALL.replace(leases=1)).ir.actions == MultiPaxos(SMALL).ir.actions
-    assert ScopeList.of(mine).entries == ScopeList.of(MultiPaxos).entries[:3]
+    assert ScopeList.of(mine).entries == ScopeList.of(MultiPaxos).entries[:4]
 
 
 ENTANGLED = """

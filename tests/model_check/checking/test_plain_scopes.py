@@ -1,0 +1,62 @@
+"""Each further scope of a plain check refutes a small edit that the earlier scopes pass."""
+
+import pytest
+
+from benchmarks.mutation.scopes import plain_scopes
+from ionian import Scope, check
+from ionian.cli.main import run
+
+RAFT = "from ionian.spec.raft import *\n\nclass Design(Raft, variant=True):"
+PAXOS = "from ionian.spec.paxos import *\n\nclass Design(Paxos, variant=True):"
+LATER_TERM_MATCHES = """
+    def follows_on(self, n: Node, m: AppendEntries) -> bool:
+        gapless = m.prev_log_index <= self.log[n].last
+        return gapless and self.term_at(n, m.prev_log_index) >= m.prev_log_term
+"""
+REPLACES_A_COMMAND = """
+    @action
+    def replace_last(self, n: Node, v: Value) -> None:
+        require(self.role[n] == Role.LEADER and self.last_term(n) == self.current_term[n])
+        require(all(self.match_index[n, p] < len(self.log[n]) for p in Node))
+        self.log[n] = self.log[n][:-1] + [Entry(self.current_term[n], v)]
+"""
+HALF_ELECTS = """
+    def has_quorum(self, n: Node, supporters: Set[Node]) -> bool:
+        return 2 * len(supporters) >= len(Node)
+"""
+HALF_CHOOSES = """
+    def chosen_in(self, b: Ballot, v: Value) -> bool:
+        return 2 * sum(Accepted(a, b, v) in self.accepteds for a in Acceptor) >= len(Acceptor)
+
+    @action
+    def phase_2a(self, b: Ballot, v: Value, q: Set[Acceptor]) -> None:
+        require(2 * len(q) >= len(Acceptor) and all(m.ballot != b for m in self.accepts))
+        require(all(Promise(a, b, None) in self.promises for a in q))
+        self.accepts |= {Accept(b, v)}
+"""
+DESIGNS = {
+    "terms": (RAFT + LATER_TERM_MATCHES, Scope(node=3, term=3, index=2, value=1)),
+    "values": (RAFT + REPLACES_A_COMMAND, Scope(node=3, term=2, index=2, value=2)),
+    "nodes": (RAFT + HALF_ELECTS, Scope(node=4, term=2, index=2, value=1)),
+    "acceptors": (PAXOS + HALF_CHOOSES, Scope(acceptor=4, ballot=2, value=2)),
+}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", DESIGNS)
+def test_a_plain_scope_refutes_the_edit(name, load_spec):
+    text, scope = DESIGNS[name]
+    spec = load_spec(text).Design
+    assert scope in plain_scopes(spec)
+    is_raft = "node" in scope.sizes
+    assert check(spec(scope), symmetry=True, boxes=is_raft).verdict == "violated"
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("name", DESIGNS)
+def test_no_earlier_scope_does(name, load_spec, capsys):
+    text, scope = DESIGNS[name]
+    assert run(["check", f"{load_spec(text).__file__}:Design", "--no-broken-lemmas"]) == 1
+    sizes = " ".join(str(size) for size in scope.sizes.values())
+    (origin,) = [line for line in capsys.readouterr().out.splitlines() if "Design --" in line][1:]
+    assert " ".join(word for word in origin.split() if word.isdigit()) == sizes

@@ -1,0 +1,127 @@
+"""A check that reaches too little does not look like one that has tested the protocol."""
+
+import json
+
+import pytest
+
+from ionian import assert_holds, check
+from ionian.cli.main import run
+
+pytestmark = pytest.mark.slow
+
+VOTE = """
+from ionian import *
+
+class Node(Sort): pass
+
+class Count(Ordered): pass
+
+class Vote(Protocol):
+    default_scope = Scope(node=1, count=2)
+    thorough_scopes = (ThoroughScope(Scope(node=1)), ThoroughScope(Scope(node=2), by_default=True))
+    votes: Count
+
+    def init(self) -> None:
+        self.votes = Count(0)
+
+    @action
+    def vote(self) -> None:
+        require(not self.has_won())
+        self.votes += 1
+
+    @action
+    def reset(self) -> None:
+        self.votes = Count(0)
+
+    def has_won(self) -> bool:
+        return sum(1 for c in Count if c < self.votes) >= len(Node)
+
+    @invariant
+    def is_counted(self) -> bool:
+        return self.votes >= 0
+
+    @witness
+    def somebody_wins(self) -> bool:
+        return self.has_won()
+"""
+DEAD = VOTE.replace("require(not self.has_won())", "require(self.has_won())")
+OTHER_WITNESS = "\n    @witness\n    def begins(self) -> bool:\n        return self.votes == 0\n"
+NEVER_ADOPTS = """
+from ionian.spec.paxos import *
+
+class Vote(Paxos, variant=True):
+    def safe_by_reports(self, b: Ballot, v: Value, q: Quorum[Acceptor]) -> bool:
+        return not any(self.reports(m, b, q) for m in self.promises)
+"""
+
+
+@pytest.fixture
+def ionian_check(load_spec, capsys, monkeypatch):
+    monkeypatch.setenv("COLUMNS", "1000")
+
+    def checked(text, *options):
+        status = run(["check", f"{load_spec(text).__file__}:Vote", *options])
+        return status, capsys.readouterr().out
+
+    return checked
+
+
+@pytest.mark.parametrize(
+    ("options", "status"),
+    [
+        ("", 3),
+        ("--thorough --engine interpreter", 3),
+        ("--engine interpreter", 3),
+        ("--engine interpreter --invariant is_counted", 3),
+        ("--engine interpreter --witness somebody_wins", 1),
+        ("--engine interpreter --nodes 1", 0),
+        ("--engine interpreter --max-depth 3", 0),
+        ("--engine interpreter --nodes 1 --strict", 3),
+    ],
+)
+def test_no_reached_witness_is_no_pass_unless_the_user_chose_the_scope(
+    options, status, ionian_check
+):
+    found, report = ionian_check(DEAD, *options.split())
+    assert found == status
+    if status != 1:
+        word = "INCONCLUSIVE " if status else "HOLDS  but"
+        assert f"{word} 1 of 1 witness was not reached" in report
+        assert report.count("somebody_wins") == 1
+
+
+def test_json_and_python_agree_with_the_report(ionian_check, load_spec, tmp_path):
+    ionian_check(DEAD, "--json", str(tmp_path / "result.json"))
+    found = json.loads((tmp_path / "result.json").read_text())
+    assert (found["verdict"], found["caveats"][0]["effect"]) == ("inconclusive", "not_green")
+    spec = load_spec(DEAD).Vote
+    assert check(spec, engine="interpreter").objection == found["objection"] != ""
+    assert check(spec(spec.default_scope), engine="interpreter")
+    assert assert_holds(spec, unreached=["somebody_wins"])
+
+
+def test_one_missed_witness_is_in_the_first_line_and_fails_only_strict(ionian_check):
+    status, report = ionian_check(DEAD + OTHER_WITNESS)
+    assert (status, report.count("somebody_wins")) == (0, 1)
+    assert "\nHOLDS  but 1 of 2 witnesses was not reached\n" in report
+    assert ionian_check(DEAD + OTHER_WITNESS, "--strict")[0] == 3
+
+
+@pytest.mark.parametrize("options", [(), ("--thorough",)], ids=["plain", "thorough"])
+def test_a_scope_that_reaches_less_names_the_exceeded_size(options, ionian_check):
+    status, report = ionian_check(VOTE, *options)
+    assert (status, "HOLDS  but 1 scope reaches too little\n" in report) == (0, True)
+    assert "--nodes 2 reaches less than a smaller scope; never reached: somebody_wins" in report
+    assert "(its steps exceeded a size: raise --counts)" in report
+    assert ionian_check(VOTE, "--strict", *options)[0] == 3
+    status, report = ionian_check(VOTE.replace("count=2", "count=3"), "--strict", *options)
+    assert (status, "but" in report) == (0, False)
+
+
+def test_no_larger_scope_is_advised_where_the_parent_reaches_the_witness(ionian_check):
+    options = ("--engine", "interpreter", "--acceptors", "2", "--values", "1")
+    report = ionian_check(NEVER_ADOPTS, *options, "--ballots", "2")[1]
+    assert "a_vote_is_adopted (this scope is large enough for the original Paxos)" in report
+    assert "raise" not in report
+    assert "(try" not in report
+    assert "a_vote_is_adopted (raise" in ionian_check(NEVER_ADOPTS, *options, "--ballots", "1")[1]
