@@ -123,7 +123,7 @@ def _entry_at(log: Seq[Index, Entry], i: Index) -> str:
 
 
 class Raft(Protocol):
-    """Each term's elected leader replicates its log, and commits what a majority holds."""
+    """Each term's leader replicates its log, and commits an entry only if a majority holds it."""
 
     current_term: Map[Node, Term]
     """Latest term that the node has seen."""
@@ -338,7 +338,8 @@ class Raft(Protocol):
     def advance_commit(self, n: Node, i: Index) -> None:
         """Leader n commits its next entry (sections 5.3 and 5.4.2; Figure 2, Leaders).
 
-        It may do so because a majority holds entry i, which is this entry or a later one.
+        It may do so because a majority holds entry i, which must be of the leader's own term.
+        That is this entry or a later one.
         """
         require(self.role[n] == Role.LEADER)
         # Entry i exists, and is not yet committed.
