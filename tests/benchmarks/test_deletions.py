@@ -136,7 +136,7 @@ def loaded_mutants(core):
         ("raft", "Raft.tick: self.log.forget_compacted()"),
         ("raft", "_send_entries: and not repeats_probe"),
         ("raft", "_refuse_with_hint: or node.log.term(hint_index)"),
-        ("raft", "Raft.ready: self.is_mid_call = True"),
+        ("raft", "Raft._replicate: self.is_mid_call = True"),
         ("raft", "handle_install_snapshot: node.commit_to(match_index) #2"),
         ("raft", "snapshot_reported: p.probe(p.next_index)"),
         ("multi_paxos", "Node._prepare: and self._timer.is_running()"),

@@ -89,6 +89,11 @@ class Raft(Abstract):
     _writing: tuple[int, int, HardState, Snapshot | None] | None
     _sees_hard_state: Unread[bool]
     _writes_hard_state: Unread[bool]
+    _writes_log: Unread[bool]
+    _overwrites: Unread[bool]
+    _end_index: IfPresent[int]
+    _end_term: IfPresent[int]
+    _is_write_refused: IfPresent[bool]
     progress: dict[int, inner.Progress]
     term_start: int
     uncommitted_bytes: Unread[int]

@@ -109,3 +109,11 @@ def test_a_second_write_of_paxos_keeps_the_messages_of_the_first():
     host.begin_write()
     host.begin_write()
     assert host.finish_write()
+
+
+def test_a_disk_that_drops_a_write_takes_a_raft_host_down():
+    host = settled(HOSTS["raft"]())
+    host.disk.write = lambda _: None
+    host.propose(b"lost")
+    goes_down(host, lambda: work(host), raft.UsageError)
+    assert host.machine.commands == []

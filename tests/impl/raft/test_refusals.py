@@ -8,6 +8,7 @@ from ionian.impl.raft import (
     Config,
     Entries,
     HardState,
+    Members,
     MemoryStorage,
     MessageError,
     NodeFailed,
@@ -21,30 +22,64 @@ from tests.impl.raft.cluster import finish, node_with_log, persist
 
 COMMIT = AppendEntries(2, 2, 1, 2, 1, Entries(3, [], []), 2, 0)
 APPEND = AppendEntries(2, 2, 1, 2, 1, Entries(3, [2], [b"x"]), 3, 0)
+REPLACE = AppendEntries(2, 2, 1, 1, 1, Entries(2, [2], [b"x"]), 0, 0)
+INSTALL = InstallSnapshot(2, 2, 1, Snapshot(5, 2, b""), 0)
 
 
-@pytest.mark.parametrize(
-    ("message", "unwritten"),
-    [
-        (RequestVote(2, 2, 1, 2, 1, False, False), "hard_state"),
-        (replace(COMMIT, term=3), "hard_state"),
-        (APPEND, "entries"),
-        (AppendEntries(2, 2, 1, 1, 1, Entries(2, [2], [b"x"]), 0, 0), "entries"),
-        (InstallSnapshot(2, 2, 1, Snapshot(5, 2, b""), 0), "snapshot"),
-    ],
-)
-def test_advance_is_refused_until_the_write_is_done(message, unwritten):
+def confirmed_without(unwritten, message):
+    """A node whose caller has called `advance`, although a part of the write has failed."""
     node, storage = node_with_log([1, 1], current_term=1)
     node.step(RequestVote(2, 3, 1, 0, 0, False, False))  # a new term, but no vote
     finish(node, storage)
     node.step(message)
     ready = node.ready()
     persist(storage, replace(ready, **{unwritten: None}))
-    with pytest.raises(UsageError, match="advance: the storage lacks"):
-        node.advance()
-    persist(storage, ready)
     node.advance()
-    assert not node.has_ready()
+    return node, storage, ready
+
+
+@pytest.mark.parametrize("confirms_again", [False, True])
+@pytest.mark.parametrize(
+    ("message", "unwritten"),
+    [
+        (RequestVote(2, 2, 1, 2, 1, False, False), "hard_state"),
+        (replace(COMMIT, term=3), "hard_state"),
+        (APPEND, "entries"),
+        (REPLACE, "entries"),
+        (INSTALL, "snapshot"),
+    ],
+)
+def test_the_next_ready_is_refused_until_the_write_is_done(message, unwritten, confirms_again):
+    node, storage, ready = confirmed_without(unwritten, message)
+    for _ in range(2):
+        with pytest.raises(UsageError, match="ready: the storage lacks"):
+            node.ready()
+    persist(storage, ready)
+    if confirms_again:
+        node.advance()
+    assert finish(node, storage).entries is None
+    with pytest.raises(UsageError, match="no Ready to confirm"):
+        node.advance()
+
+
+def test_an_unwritten_entry_is_acknowledged_only_after_its_write():
+    node, storage, ready = confirmed_without("entries", APPEND)
+    node.step(AppendEntries(2, 2, 1, 3, 2, Entries(4, [], []), 3, 0))
+    with pytest.raises(UsageError, match="lacks entry 3"):
+        node.ready()
+    persist(storage, ready)
+    assert [m.match_index for m in node.ready().messages_after_write] == [3]
+
+
+def test_a_reply_that_rests_on_an_entry_that_was_to_be_deleted_never_leaves():
+    two = replace(REPLACE, entries=Entries(2, [2, 2], [b"x", b"y"]))
+    node, storage, ready = confirmed_without("entries", two)
+    node.step(AppendEntries(3, 3, 1, 2, 1, Entries(3, [], []), 0, 0))  # the old entry 2 matches
+    with pytest.raises(UsageError, match="lacks entry 3"):
+        node.ready()
+    persist(storage, ready)
+    with pytest.raises(NodeFailed):
+        node.ready()
 
 
 @pytest.mark.parametrize("term", [0, 3])
@@ -57,32 +92,69 @@ def test_a_caller_that_keeps_the_hard_state_elsewhere_still_gets_a_leader(term):
     assert node.leader == 1
 
 
-@pytest.mark.inside
-@pytest.mark.parametrize("message", [APPEND, InstallSnapshot(2, 2, 1, Snapshot(5, 2, b""), 0)])
-def test_a_storage_may_update_its_last_index_after_advance(message, monkeypatch):
-    node, storage = node_with_log([1, 1])
-    node.step(message)
-    persist(storage, node.ready())
-    with monkeypatch.context() as patch:
-        patch.setattr(MemoryStorage, "last_index", lambda _: 2)
+@pytest.mark.parametrize("message", [APPEND, REPLACE, INSTALL])
+def test_a_storage_may_show_a_write_just_after_advance(message):
+    node, storage = node_with_log([1, 1], current_term=1)
+    for m in (RequestVote(2, 3, 1, 0, 0, False, False), replace(message, term=3)):
+        node.step(m)
+        ready = node.ready()
         node.advance()
-    assert node.log.stable_index == storage.last_index() > 2
+        persist(storage, ready)
+    assert node.ready().hard_state is None
 
 
-@pytest.mark.inside
-def test_advance_does_not_blame_the_caller_for_a_failing_read(monkeypatch):
-    def locked(*_):
-        raise OSError("database is locked")
-
+def test_the_caller_may_compact_all_that_it_has_just_written():
     node, storage = node_with_log([1, 1])
     node.step(APPEND)
-    persist(storage, node.ready())
-    with monkeypatch.context() as patch:
-        patch.setattr(MemoryStorage, "term", locked)
-        with pytest.raises(OSError, match="locked"):
-            node.advance()
-    node.advance()
-    assert node.log.stable_index == 3
+    finish(node, storage)
+    storage.compact(3, node.snapshot_data(3, b"state"))
+    assert node.ready().entries is None
+
+
+def fails_once(monkeypatch, method):
+    def locked(*_):
+        monkeypatch.undo()
+        raise OSError("database is locked")
+
+    monkeypatch.setattr(MemoryStorage, method, locked)
+    return pytest.raises(OSError, match="locked")
+
+
+@pytest.mark.inside
+@pytest.mark.parametrize("method", ["term", "hard_state", "entries"])
+def test_a_leader_survives_a_failed_read_at_the_start_of_ready(method, monkeypatch):
+    node, storage = node_with_log([1], size=1)
+    while node.leader is None:
+        node.tick()
+        finish(node, storage)
+    if method != "hard_state":
+        finish(node, storage)
+    with fails_once(monkeypatch, method):
+        node.ready()
+    applied = [finish(node, storage).committed for _ in range(2)]
+    assert [run.commands for run in applied if run] == [[b"1", b""]]
+
+
+@pytest.mark.inside
+@pytest.mark.parametrize("message", [REPLACE, InstallSnapshot(2, 2, 1, Snapshot(1, 1, b""), 0)])
+def test_a_follower_survives_a_failed_read_for_its_leader(message, monkeypatch):
+    node, storage = node_with_log([1, 1])
+    node.step(replace(COMMIT, leader_commit=0))
+    finish(node, storage)
+    node.tick()
+    with fails_once(monkeypatch, "term"):
+        node.step(message)
+    assert (node.has_ready(), node.election_elapsed) == (False, 1)
+    node.step(message)
+    assert [m.success for m in node.ready().messages_after_write] == [True]
+
+
+def test_the_members_of_a_snapshot_come_with_an_empty_run():
+    members = Members((1, 2, 3), learners=(4,))
+    node, _ = node_with_log([], dynamic_members=True)
+    node.step(InstallSnapshot(2, 2, 1, Snapshot(5, 2, members.encode()), 0))
+    ready = node.ready()
+    assert (ready.members, ready.committed.last_index, len(ready.committed)) == (members, 5, 0)
 
 
 def test_a_snapshot_needs_an_entry_that_a_ready_has_returned():
@@ -98,13 +170,23 @@ def test_a_snapshot_needs_an_entry_that_a_ready_has_returned():
 @pytest.mark.parametrize(
     ("message", "shift"), [(COMMIT, -1), (APPEND, -1), (replace(COMMIT, leader_commit=1), 1)]
 )
-def test_a_storage_that_is_off_by_one_ends_the_node(message, shift, monkeypatch):
+def test_a_storage_that_is_off_by_one_gets_no_further(message, shift, monkeypatch):
     node, storage = node_with_log([1, 1])
     entries = MemoryStorage.entries
     monkeypatch.setattr(MemoryStorage, "entries", lambda s, a, b: entries(s, a, b + shift))
     node.step(message)
     with pytest.raises(StorageError, match="include both `first` and `last`"):
         [finish(node, storage) for _ in range(2)]
+    assert node.has_ready()
+    with pytest.raises(StorageError, match="include both `first` and `last`"):
+        node.ready()
+
+
+@pytest.mark.inside
+def test_a_failed_read_after_a_change_ends_the_node(monkeypatch):
+    node, _ = node_with_log([1, 1], current_term=1)
+    with fails_once(monkeypatch, "term"):
+        node.step(REPLACE)  # it has a later term
     assert node.has_ready()
     with pytest.raises(NodeFailed, match="make a new one from its storage"):
         node.ready()

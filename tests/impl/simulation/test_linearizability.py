@@ -258,7 +258,7 @@ def test_a_vote_that_is_not_persisted_lets_two_lead_a_term(monkeypatch, tmp_path
         return ready
 
     monkeypatch.setattr(raft.Raft, "ready", forgetting)
-    # Otherwise `advance` would notice the missing vote before any client could.
+    # Otherwise the next `ready` would notice the missing vote before any client could.
     monkeypatch.setattr(Log, "has_stale_hard_state", lambda *_: False)
     assert scenario_finds(elections_after_outages, tmp_path)
 

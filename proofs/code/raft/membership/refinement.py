@@ -160,7 +160,7 @@ class MembershipRefinement(Refinement):
         members = resolve(work.members)
         snapshot = resolve(work.snapshot)
         if members is not None:
-            now.run.claim(sentence, run is not None or snapshot is not None)
+            now.run.claim(sentence, run is not None)
             wanted = spec_of(w).members_at(w.applied)
             now.run.claim(sentence, self.pre_state.encoding.agree(members, wanted))
             return
