@@ -5,6 +5,7 @@ heartbeats. A copy would delay the later ones, which would then be copied too, a
 never drain. So, like TCP, a leader acts on two signs of a loss:
 
 - **A later vote.** The follower has voted for a run that was proposed after the Accept was sent.
+  The leader repeats the Accept at once. The same sign shows the loss of that copy.
 - **Silence.** The follower has not voted for a while. Its link may just be slow, so the leader
   repeats a single Accept, and waits twice as long before the next one.
 
@@ -13,6 +14,7 @@ A wrong guess costs a copy or some time. Safety does not depend on it.
 
 from __future__ import annotations
 
+from collections import deque
 from typing import NamedTuple
 
 from ionian.impl.multi_paxos.config import Config
@@ -27,6 +29,14 @@ class Batch(NamedTuple):
     """The first slot that was proposed after this batch was sent."""
 
 
+class Copy(NamedTuple):
+    """An open run that was sent to a follower again."""
+
+    first_slot: int
+    next_slot: int
+    """The first slot that was proposed after this copy was sent."""
+
+
 class Progress:
     """The votes of one follower, and what was repeated to it. Times are the leader's ticks."""
 
@@ -35,15 +45,20 @@ class Progress:
         self._timeout = config.heartbeat_ticks
         self.voted_at = 0
         self.voted_slot = 0
-        """The last slot of its latest vote."""
+        """The highest slot of its votes since `repeated_at`. Earlier open runs have a copy."""
         self.repeated_at = 0
-        """When open runs were last repeated."""
-        self.repaired_slot = 0
-        """The last slot that was repeated because of a later vote."""
-        self.awaited_slot = 0
-        """A vote from this slot on shows that those copies are no longer under way."""
+        """When a run was last repeated because of silence."""
+        self.copies: deque[Copy] = deque()
+        """The runs that were repeated because of a later vote, oldest first."""
         self.batch: Batch | None = None
         """The last batch of chosen commands, until a vote shows that it has arrived."""
+
+    def take_copies_before(self, slot: int) -> list[int]:
+        """Drop the copies that were sent before a slot was proposed. Returns their first slots."""
+        first_slots = []
+        while self.copies and self.copies[0].next_slot <= slot:
+            first_slots.append(self.copies.popleft().first_slot)
+        return first_slots
 
     def times_out(self, sent_at: int, now: int) -> bool:
         """Whether the follower has been silent for too long. If so, the timeout doubles."""
@@ -54,5 +69,5 @@ class Progress:
         return True
 
     def reset_timeout(self) -> None:
-        """No Accept is overdue, or a copy is lost. A vote is not enough: a slow link stays slow."""
+        """No Accept is overdue. A vote is not enough: a slow link stays slow."""
         self._timeout = self._config.heartbeat_ticks

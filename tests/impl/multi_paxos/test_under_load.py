@@ -63,9 +63,22 @@ def test_a_later_vote_repairs_all_losses_at_once_and_only_once():
     n = with_open_slots(5)
     assert ticked(n) == [5]
     vote(n, 5)
-    assert [ticked(n), ticked(n), ticked(n), ticked(n)] == [[1, 2, 3, 4], [], [4], []]
+    assert sent(n) == [1, 2, 3, 4]
+    vote(n, 5)
+    assert [sent(n), ticked(n), ticked(n)] == [[], [], [4]]
     vote(n, 4)
-    assert ticked(n) == [1, 2, 3]
+    assert sent(n) == [1, 2, 3]
+
+
+def test_a_copy_is_repeated_only_after_a_vote_for_a_run_that_was_proposed_later():
+    n = with_open_slots(3)
+    vote(n, 2)
+    n.propose(b"x")
+    assert sent(n) == [1, 4]
+    vote(n, 3)
+    assert sent(n) == []
+    vote(n, 4)
+    assert sent(n) == [1]
 
 
 def test_a_new_leader_repeats_a_run_that_its_follower_can_accept():
