@@ -74,6 +74,7 @@ class Raft(Abstract):
     removed_term: int
     was_member: Unread[bool]
     restored_index: Unread[int]
+    uptime: Unread[int]
     read_lease: Stored[inner.Lease | None]
     election_elapsed: Unread[int]
     heartbeat_elapsed: Unread[int]

@@ -105,6 +105,19 @@ def test_a_node_that_joined_later_may_stop_after_its_removal(then):
     assert [n for n in c.hosts if c[n].may_stop] == [4]
 
 
+def test_a_node_that_was_added_again_while_it_was_down_waits_for_its_leader():
+    c = Hosts()
+    c.change(1, (1, 2))
+    c.compact(3)
+    c.away = {3}
+    c.change(1, (1, 2, 3))
+    c.restart(3)
+    c.tick(3, c[3].config.election_ticks - 1)
+    assert not c[3].may_stop
+    c.tick(3)
+    assert c[3].may_stop
+
+
 def test_a_removed_leader_may_stop_only_after_it_has_handed_over():
     c = Hosts()
     c.do(ChangeMembers, 1, (2, 3))
