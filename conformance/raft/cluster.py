@@ -16,7 +16,7 @@ from ionian.conformance.raft.refinement.mapping import members_of
 from ionian.conformance.scenarios import cluster
 from ionian.conformance.scenarios.log_cluster import LogCluster
 from ionian.conformance.scenarios.worst_case_caller import LaxRaftCaller, snapshot_hidden
-from ionian.impl.host import RaftHost, events
+from ionian.impl.host import EarlyBatches, RaftHost, events
 from ionian.impl.host.host import CommandLog
 from ionian.impl.liveness_oracle.guarantee import LivenessGuarantee
 from ionian.impl.liveness_oracle.membership_changes import draw_members
@@ -90,6 +90,8 @@ class RaftCluster(LogCluster):
         """How often a lax storage has not had its snapshot at hand."""
         self._config = next(iter(self.hosts.values())).config
         self._clocks = Clocks(self.hosts, self._config.max_drift)
+        self._early_batches: dict[int, EarlyBatches] | None = None
+        """For each running node, from `hold_early_batches` on."""
 
     def _handle(self, event: events.Event) -> None:
         if self._config.lease_ticks:
@@ -97,6 +99,29 @@ class RaftCluster(LogCluster):
                 self._clocks.advance(1 / len(self.hosts))
             event.now = self._clocks.readings[event.host]
         super()._handle(event)
+        if self._early_batches is not None and type(event) is events.Restart:
+            self._early_batches.pop(event.host, None)
+
+    def hold_early_batches(self) -> None:
+        """From now on, a batch that has overtaken others arrives again after them.
+
+        The cluster does this in place of its hosts, so that `--against` sees each delivery.
+        """
+        self._note("hold_early_batches")
+        self._early_batches = {}
+
+    def deliver(self, sender: int, receiver: int, position: int = 0, again: bool = False) -> None:
+        """A message arrives, and then any held batches that follow on it."""
+        if self._early_batches is None:
+            super().deliver(sender, receiver, position, again)
+            return
+        arriving = self.links[sender, receiver][position : position + 1]
+        super().deliver(sender, receiver, position, again)
+        node = self.hosts[receiver].node
+        if arriving and node is not None:
+            early = self._early_batches.setdefault(receiver, EarlyBatches(node))
+            for batch in early.due_after(arriving[0]):
+                self._handle(events.Deliver(receiver, batch))
 
     def _observe(self, event: events.Event) -> None:
         if self._is_lax and type(event) is events.BeginWrite:

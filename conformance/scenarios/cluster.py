@@ -486,7 +486,11 @@ def create_hosts(
         spares["spares"] = min(config.pop("spares"), nodes - 1)  # shrinking may remove nodes
         config["dynamic_members"] = True
     cluster = simulated(protocol, nodes - sum(spares.values()), config, **spares)
-    return cluster.hosts(seed, CommandLog, tracer)
+    hosts = cluster.hosts(seed, CommandLog, tracer)
+    for host in hosts.values():
+        if hasattr(host, "holds_early_batches"):
+            host.holds_early_batches = False  # each delivery is a move of the run
+    return hosts
 
 
 def _with_roles(hosts: Mapping[int, Host], settings: Mapping[str, Any]) -> Mapping[int, Host]:

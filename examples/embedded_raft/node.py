@@ -18,6 +18,7 @@ from sqlite_storage import SqliteStorage
 from state_machine import Add, Counter
 from transport import Transport
 
+from ionian.impl.host import EarlyBatches
 from ionian.impl.raft import Config, Message, MessageError, ProposalRefused, Raft, Ready, Snapshot
 from ionian.impl.raft.messages import InstallSnapshot
 
@@ -35,6 +36,8 @@ class Node:
         self.snapshots_received = 0
         self._storage = SqliteStorage(folder)
         self._raft = Raft(config, self._storage, random.randrange)
+        # A dropped message leaves a gap, and a new connection may overtake the old one.
+        self._early_batches = EarlyBatches(self._raft)
         peers = set(config.voters) - {config.id}
         self._transport = Transport(config.id, peers, ports, self._on_sent)
         self._counter = Counter()
@@ -105,7 +108,7 @@ class Node:
         while True:
             message = await self._transport.inbox.get()
             try:
-                self._raft.step(message)
+                self._early_batches.step(message)
             except MessageError as error:  # the sender is faulty, and this node is unchanged
                 log.warning("node %d refuses a message: %s", self._raft.id, error)
             self._has_work.set()

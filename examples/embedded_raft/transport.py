@@ -26,6 +26,8 @@ log = logging.getLogger(__name__)
 class Transport:
     """`ports` has the port of each running node, in place of a configuration file.
 
+    The `peers` are fixed. For membership changes, add a new node's queue before its first message.
+
     `on_sent` is called once for each message, with False if the message was dropped.
     """
 

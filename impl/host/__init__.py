@@ -15,10 +15,12 @@ that is checked is the host that runs. It has no clock, thread or network of its
 - `events.py`: the events, as records. `clock.py`: their time, for leases.
 - `host.py`: `handle`, and what all protocols share.
 - `raft_host.py`, `multi_paxos_host.py`, `paxos_host.py`: the host of each protocol.
+- `early_batches.py`: holds Raft's batches that arrive too early. It also works without a host.
 - `disk.py`: the disk interface, and an in-memory disk whose writes a crash can tear.
 """
 
 from ionian.impl.host.disk import Disk, MemoryDisk
+from ionian.impl.host.early_batches import EarlyBatches
 from ionian.impl.host.host import CommandLog, Host, HostDown, LogHost, StateMachine
 from ionian.impl.host.multi_paxos_host import MultiPaxosHost
 from ionian.impl.host.paxos_host import PaxosHost
@@ -27,6 +29,7 @@ from ionian.impl.host.raft_host import RaftHost
 __all__ = [
     "CommandLog",
     "Disk",
+    "EarlyBatches",
     "Host",
     "HostDown",
     "LogHost",

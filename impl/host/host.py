@@ -155,7 +155,12 @@ class Host(ABC):
                 self.clock.stop()
         if self.observer is not None:
             self.observer(event)
+        if type(event) is Deliver:
+            self._after_delivery(event)
         return sent
+
+    def _after_delivery(self, event: Deliver) -> None:  # noqa: B027  # only Raft needs it
+        """The node has handled a message, and the observer knows of it."""
 
     def _handle_other(self, event: Event) -> None:
         """The less frequent events. A subclass adds those of its protocol."""

@@ -111,7 +111,10 @@ def demand_commit(c: RaftCluster, rule: Check) -> None:
 
 
 def old_acknowledgement(c: RaftCluster) -> None:
-    """A follower's acknowledgements arrive in the wrong order. The older one has no effect."""
+    """A follower's acknowledgements arrive in the wrong order. The older one has no effect.
+
+    Then the batches do so too, and the follower's host holds the early ones.
+    """
     c.elect(1)
     for _ in range(2):
         c.submit(1)
@@ -119,6 +122,14 @@ def old_acknowledgement(c: RaftCluster) -> None:
     c.deliver(2, 1, 1)
     c.deliver(2, 1)
     c.round_trip(1, 3)
+    demand_commit(c, MATCH_IS_HIGHEST)
+    c.calm(3)
+    c.hold_early_batches()
+    for _ in range(3):
+        c.submit(1)
+    for position in reversed(range(len(c.links[1, 2]))):
+        c.deliver(1, 2, position)
+    c.answer(1, 2)
     demand_commit(c, MATCH_IS_HIGHEST)
 
 

@@ -5,7 +5,8 @@ leader that repeats what is merely slow, until its copies fill the link for good
 
 Here clients use a third of each link. After the disturbance, the cluster has three promises:
 
-- `backlog-time`: all nodes that are up soon apply new commands without delay again.
+- `backlog-time`: all nodes that are up soon apply new commands without delay again. With slow
+  disks and commands of mixed sizes, each node applies within a few syncs what it has committed.
 - `no-resend-loop`: no node is sent more than a few copies of the commands, or a needless snapshot.
 - `storage-reads`: what a node reads from its storage, it sends or applies. This is only for Raft,
   because Multi-Paxos reads its storage once, at the start.

@@ -49,12 +49,17 @@ def losses_under_load(c: ScriptedCluster) -> None:
 
 @_scaled_down
 def slow_spell_under_load(c: ScriptedCluster) -> None:
-    """For a while, the links carry less than the steady load."""
+    """For a while, the links carry less than the steady load. Later, the disks become slow."""
     load = Load(c, "slow spell")
     factor = load.draw(12, 6)
     load.links.capacity /= factor
     load.run(ELECTION_TICKS)
     load.links.capacity *= factor
+    load.demand_recovery()
+    load.links.sync = load.draw(1, 0.5)
+    with load.mixed_sizes():
+        load.demand_prompt_applying(2 * ELECTION_TICKS)
+    load.links.sync = 0
     load.demand_recovery()
 
 

@@ -42,6 +42,8 @@ class LimitedLinks:
         """A message takes up to this much longer, so that others overtake it."""
         self.loss = 0.0
         """The probability that a message is lost."""
+        self.sync = 0.0
+        """The time that a write takes. The node handles its other events meanwhile."""
         self.steps = steps
         """In one tick."""
         self.bytes_sent: Counter[Link] = Counter()
@@ -54,6 +56,8 @@ class LimitedLinks:
         self._free_at: defaultdict[Link, float] = defaultdict(float)
         self._due: list[_Due] = []
         self._order = count()
+        if hasattr(cluster, "hold_early_batches"):
+            cluster.hold_early_batches()  # as a host of Raft does
         for waiting in cluster.links.values():
             for message in waiting:
                 self._send(message)
@@ -76,7 +80,11 @@ class LimitedLinks:
             for _ in range(_MAX_WRITES):
                 if not host.has_work():
                     break
-                c.work(n)
+                c.begin(n)
+                if self.sync and host.must_sync():
+                    self._at(self.now + self.sync, partial(c.finish, n))
+                    break
+                c.finish(n)
         for message in c.sent[known:]:
             self._send(message)
 

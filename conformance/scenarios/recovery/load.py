@@ -3,8 +3,12 @@
 from __future__ import annotations
 
 from collections import Counter
+from collections.abc import Iterator
+from contextlib import contextmanager
+from itertools import cycle
+from math import ceil
 from random import Random
-from typing import TypeVar
+from typing import TypeVar, cast
 
 from ionian.conformance.oracles.checks import promise, safety
 from ionian.conformance.oracles.liveness_adapter import leadership
@@ -12,6 +16,7 @@ from ionian.conformance.oracles.steady_load.requests import Request
 from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.conformance.scenarios.recovery.links import LimitedLinks
 from ionian.conformance.scenarios.recovery.storage_reads import CountingStorage, count_reads
+from ionian.impl.host import LogHost
 from ionian.impl.liveness_oracle.adapter import Leadership
 from ionian.impl.liveness_oracle.guarantee import Link
 from ionian.model_check.shared.words.wording import counted
@@ -20,8 +25,13 @@ T = TypeVar("T")
 
 BATCH_BYTES = 1000
 ELECTION_TICKS = 10
+_SMALL_BYTES = 12
 _MAX_FACTOR = 3
-"""A recovery may take this many times the least possible time, traffic and reads."""
+"""A recovery may take this many times the least possible time and traffic."""
+_MAX_READ_FACTOR = 4
+"""A storage does not tell the sizes of its entries, so a node reads some to find a batch's end."""
+_MAX_LAG = 5
+"""In syncs. A large command has a Ready of its own, and the commands before it need one too."""
 _ELECTIONS = 10 * ELECTION_TICKS
 """Further ticks for a recovery. Candidates may split the vote several times."""
 _MAX_MESSAGES = 5000
@@ -37,6 +47,9 @@ _FEW_COPIES = promise(
 )
 _READS_ARE_USED = promise(
     "storage-reads", "A node reads little more than it sends or applies.", of=["raft"]
+)
+_APPLIES_IN_TIME = promise(
+    "backlog-time", "A node with a slow disk applies each command soon after its commit."
 )
 _SAME_COMMANDS = safety("same-commands", "All nodes apply the same commands in the same order.")
 
@@ -58,6 +71,8 @@ class Load:
         self.links = LimitedLinks(self.cluster, random, self._capacity, self.draw(1, 0.5), steps=2)
         self._commands_in_a_tick = self.draw(2, 1)
         self._command_bytes = self._capacity // (3 * self._commands_in_a_tick)
+        self._sizes: Iterator[list[int]] | None = None
+        """Within `mixed_sizes`: those of the commands in each further step."""
         self._read_rate = self.draw(0.5, 0.1)
         self._accepted_at: dict[bytes, float] = {}
         self._leaderships: set[Leadership] = set()
@@ -87,11 +102,28 @@ class Load:
                 self.leader = leads.node
                 self._leaderships.add(leads)
             for step in range(self.links.steps):
-                if leads and step < self._commands_in_a_tick:
-                    self._propose(self._command_bytes)
+                for size in self._sizes_in(step) if leads else ():
+                    self._propose(size)
                 if leads and self.random.random() < self._read_rate:
                     self.cluster.read(self.leader)
                 self.links.step()
+
+    def _sizes_in(self, step: int) -> list[int]:
+        if self._sizes is not None:
+            return next(self._sizes)
+        return [self._command_bytes] if step < self._commands_in_a_tick else []
+
+    @contextmanager
+    def mixed_sizes(self) -> Iterator[None]:
+        """For a while, clients send many small commands, and some that exceed a batch."""
+        small = [_SMALL_BYTES] * self.draw(6, 3, 1)
+        large = round(BATCH_BYTES * self.draw(1.1, 0.6, 2))
+        period = self.links.steps * self.draw(5, 8)
+        self._sizes = cycle([[*small, large], *[small] * (period - 1)])
+        self.links.capacity = 3 * self.links.steps * (sum(small) + large / period)
+        yield
+        self._sizes = None
+        self.links.capacity = self._capacity
 
     def burst(self) -> None:
         """The leader accepts as much at once as a link carries in 2 to 4 election timeouts."""
@@ -130,6 +162,19 @@ class Load:
         for n, storage in self._storages.items():
             self._demand_few_reads(n, storage)
 
+    def demand_prompt_applying(self, ticks: int) -> None:
+        """The load continues. What a node has committed, it must apply within a few syncs."""
+        most = ceil(_MAX_LAG * self.links.sync)
+        hosts = {n: self.cluster.hosts[n] for n in self._up()}
+        committed: list[dict[int, int]] = []
+        for tick in range(ticks):
+            committed.append({n: host.node.commit_index for n, host in hosts.items()})
+            self.run(1)
+            for n, index in committed[tick - most].items() if tick >= most else ():
+                wrong = f"n{n} has not applied entry {index}, {most + 1} ticks after its commit"
+                is_applied = cast("LogHost", hosts[n]).applied_index >= index
+                self._checked.demand(is_applied, wrong, _APPLIES_IN_TIME)
+
     def _is_flooded(self) -> bool:
         return len(self.cluster.sent) > _MAX_MESSAGES * len(self.cluster.ids)
 
@@ -162,7 +207,7 @@ class Load:
     def _demand_few_reads(self, n: int, storage: CountingStorage) -> None:
         passes = self._restarts[n] + self._terms_led(n)
         used = _sent_by(n, self.links.bytes_sent) + self._applied_bytes(n) + self._forgotten[n]
-        most = _MAX_FACTOR * used + passes * self._accepted_bytes()
+        most = _MAX_READ_FACTOR * used + passes * self._accepted_bytes()
         wrong = f"n{n} has read {storage.bytes_read:,} bytes, to send and apply {used:,}"
         self._checked.demand(storage.bytes_read <= most, wrong, _READS_ARE_USED)
         sent = _sent_by(n, self.links.snapshots_sent)
@@ -176,7 +221,7 @@ class Load:
         return [n for n, host in self.cluster.hosts.items() if host.node is not None]
 
     def _round_trip(self) -> float:
-        return 2 * (self.links.delay + self.links.jitter)
+        return 2 * (self.links.delay + self.links.jitter + self.links.sync)
 
     def _terms_led(self, n: int) -> int:
         return sum(leads.node == n for leads in self._leaderships)

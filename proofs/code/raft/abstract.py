@@ -125,10 +125,6 @@ class Progress(Abstract):
     doubted_index: Unread[int]
     doubt_round: Unread[int]
     fresh_round: Unread[int]
-    withheld: Unread[int]
-    reorders: Unread[bool]
-    full_length: Unread[int]
-    shuffles: Unread[bool]
     snapshot_failed: Unread[bool]
 
 

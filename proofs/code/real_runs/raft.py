@@ -84,7 +84,8 @@ class Runs:
         nodes = {}
         for n in ids:
             config = fill_caches(Config(n, tuple(random.sample(voters, len(voters))), **settings))
-            nodes[n] = _Node(RaftHost(config, partial(_often_0, random)), ids, target, self._basis)
+            host = RaftHost(config, partial(_often_0, random), holds_early_batches=False)
+            nodes[n] = _Node(host, ids, target, self._basis)
         features = settings | {"dynamic_members": has_changes}
         _play(_Cluster(nodes, record, features), random, features)
 

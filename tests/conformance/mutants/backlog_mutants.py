@@ -37,6 +37,11 @@ def _forgets_the_probe(send, node, p):
     return send(node, p)
 
 
+def _grows_slowly(entries, log, first, last, max_bytes):
+    """A batch has at most twice as many entries as the last full one."""
+    return entries(log, first, min(last, first + 2 * log._read_ahead), max_bytes)
+
+
 def _multi_paxos(*arguments):
     return Replacement(*arguments, package="multi_paxos")
 
@@ -47,6 +52,9 @@ WASTEFUL = {
         "log.Log.entries",
         seeing("_read_ahead", lambda log, *_: log.last_index),
     ): Finder(runs.absence_under_load, "storage-reads"),
+    Replacement("batches stay short after a large entry", "log.Log.entries", _grows_slowly): Finder(
+        runs.slow_spell_under_load, "backlog-time"
+    ),
     Replacement(
         "each probe reads a batch", "replication._send_entries", _reads_before_it_decides
     ): Finder(runs.failover_under_load, "storage-reads"),

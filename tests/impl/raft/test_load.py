@@ -1,5 +1,6 @@
 """What a node reads and sends if a peer is away, a disk is slow, or a caller insists."""
 
+from math import inf
 from random import Random
 
 import pytest
@@ -10,6 +11,8 @@ from ionian.impl.raft.messages import AppendReply, InstallSnapshot
 from tests.impl.raft.cluster import Cluster, node_with_log, persist
 
 pytestmark = pytest.mark.inside
+
+RARELY_LARGE = (1,) * 30 + (2000,)
 
 
 @pytest.fixture
@@ -28,8 +31,10 @@ def bytes_read(monkeypatch):
 
 
 @pytest.mark.parametrize("stretch", [1, 30, 300])
-@pytest.mark.parametrize("lengths", [(1,), (60,), (2000,), (0, 1, 400), (1, 20, 90, 2000)])
-def test_batches_cover_the_log_and_read_it_at_most_three_times(lengths, stretch, bytes_read):
+@pytest.mark.parametrize(
+    "lengths", [(1,), (60,), (2000,), (0, 1, 400), (1, 20, 90, 2000), RARELY_LARGE]
+)
+def test_batches_are_full_and_read_the_log_at_most_four_times(lengths, stretch, bytes_read):
     random = Random(stretch)
     drawn = random.choices(lengths, k=3000 // stretch)
     commands = [random.randbytes(length) for length in drawn for _ in range(stretch)]
@@ -42,8 +47,23 @@ def test_batches_cover_the_log_and_read_it_at_most_three_times(lengths, stretch,
         run = log.entries(len(found) + 1, log.last_index, 1000)
         assert len(run) == 1 or size(run.commands) <= 1000
         found += run.commands
+        with_next = run.commands + commands[len(found) : len(found) + 1]
+        assert len(found) == len(commands) or size(with_next) > 1000
     assert found == commands
-    assert sum(bytes_read) <= 3 * size(commands)
+    assert sum(bytes_read) <= 4 * size(commands)
+
+
+def test_a_storage_that_returns_few_entries_at_a_time_is_not_searched_for_more(monkeypatch):
+    asked = []
+    entries = MemoryStorage.entries
+
+    def at_most_ten(storage, first, last):
+        asked.append(first)
+        return entries(storage, first, min(last, first + 9))
+
+    node, _ = node_with_log([1] * 500)
+    monkeypatch.setattr(MemoryStorage, "entries", at_most_ten)
+    assert (len(node.log.entries(1, 500, 10_000)), asked) == (10, [1])
 
 
 def test_reads_fetch_no_entries_for_a_follower_that_is_down(bytes_read):
@@ -87,8 +107,9 @@ def test_a_failed_snapshot_needs_an_answer_and_a_heartbeat(silent_ticks, is_down
     assert c.storages[3].snapshot() is not None
 
 
-def test_the_refusals_of_one_gap_repeat_half_of_the_pipeline_once():
-    c = Cluster(max_batch_bytes=1)
+@pytest.mark.parametrize("max_inflight", [256, inf])
+def test_the_refusals_of_one_gap_repeat_the_pipeline_once(max_inflight):
+    c = Cluster(max_batch_bytes=1, max_inflight=max_inflight)
     c.elect(1).propose_batch([b"x"] * 20)
     c.work(1)
     c.network = [m for m in c.network if m.receiver == 3][1:]
@@ -98,9 +119,9 @@ def test_the_refusals_of_one_gap_repeat_half_of_the_pipeline_once():
         c[1].step(refusal)
         c[1].step(AppendReply(1, 3, 1, True, 1, 0, 0, 0, 0))
         repeated += sum(len(m.entries) for m in c.work(1).messages)
-    assert repeated == 10
+    assert repeated == 20
     c.settle()
-    assert (len(c.applied[3]), c[1].progress[3].withheld) == (20, 256 - 10 - 20)
+    assert len(c.applied[3]) == 20
 
 
 def test_a_loss_on_an_ordered_link_is_repaired_with_the_whole_pipeline():

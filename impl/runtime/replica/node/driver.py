@@ -180,6 +180,7 @@ class Driver:
         tracer = None if self._recording is None else self._recording.tracer
         random = system().random.randrange
         self.host = RaftHost(config, random, lambda: self.snapshot_machine, tracer, disk=self.log)
+        self.host.holds_early_batches = False  # TCP keeps the order
         self._handle = self.host.handle if settings.lease is None else self._handle_at_its_time
         assert self.host.node is not None, "a new host is up"
         self.node = self.host.node

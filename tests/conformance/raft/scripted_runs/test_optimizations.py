@@ -24,7 +24,6 @@ def commit_rides(stream, node, p):
 
 def one_batch(stream, node, p):
     config, node.config = node.config, replace(node.config, max_inflight=1)
-    p.withheld = 0
     stream(node, p)
     node.config = config
 
