@@ -90,10 +90,11 @@ def test_a_new_object_for_each_term_of_raft(first, given, expected, tmp_path):
 )
 def test_a_new_list_in_a_message_never_changes(call, old, new, says, tmp_path):
     copy, file = Repository(tmp_path / "copy"), "impl/raft/messages.py"
-    copy.edit(file, "import dataclass,", "import dataclass, field,")
+    copy.edit(file, "import dataclass", "import dataclass, field")
     end = "\n\n@dataclass(slots=True)\nclass ReadReply"
     copy.edit(file, end, f"    extra: list[bytes] = field(default_factory=list)\n{end}")
-    copy.edit(file, '"int": _natural,', '"int": _natural, "list[bytes]": lambda _: "",')
+    checked = '"int": _natural,'
+    copy.edit("impl/raft/checks.py", checked, f'{checked} "list[bytes]": lambda _: "",')
     copy.edit("impl/raft/reads.py", old, new)
     found = copy.ionian(f"prove impl raft --nodes 2 --call {call} --workers 1")
     assert says in found.text

@@ -64,7 +64,7 @@ def test_an_edit_that_is_wrong_only_for_unusual_bytes_is_refuted(call, module, o
 def test_the_entries_of_a_non_member_may_be_malformed():
     harm = "self.commit_index += len(message.entries.terms) != len(message.entries.commands)"
     with edited(
-        Edit("raft.messages", " or len(terms) != len(commands)", ""),
+        Edit("raft.checks", " or len(terms) != len(commands)", ""),
         Edit("raft.core", "self.ignored_messages += 1", harm),
     ):
         assert doubts_for_any_size("raft", "AppendEntries, leading")

@@ -70,7 +70,7 @@ def test_the_encoding_is_not_judged_by_the_codes_own_equality(copy):
 def test_a_new_kind_of_proposal_counts_as_forwarded(copy):
     new = "@dataclass(slots=True)\nclass Urgent(Proposal):\n    pass\n\n\nMessage = (\n    Urgent |"
     copy.edit("impl/raft/messages.py", "Message = (", new)
-    copy.edit("impl/raft/messages.py", "kind is Proposal", "issubclass(kind, Proposal)")
+    copy.edit("impl/raft/checks.py", "kind is Proposal", "issubclass(kind, Proposal)")
     file, sent = "impl/raft/core.py", "(self.current_term, self.id, self.leader, list(commands)))"
     copy.edit(file, f"Proposal{sent}", f"Proposal{sent}; self.send(Urgent{sent}")
     copy.edit(file, "class Raft(", "from ionian.impl.raft.messages import Urgent\nclass Raft(")
