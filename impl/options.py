@@ -1,6 +1,7 @@
 """Reads the options of a `Config` from its fields, so that no other file has to list them.
 
-An option is a field with a default. Its `metadata` may have these keys:
+An option is a field with a default. Its row in `_OPTION_VALUES`, in the module of its class, may
+have these keys. So may the field's `metadata`, which takes precedence:
 
 - `tested`: the values among which a refinement test draws. Repeat one to make it likelier. A flag,
   an enum or a `Literal` needs none: all its values are tried.
@@ -18,7 +19,7 @@ import ast
 import sys
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from dataclasses import MISSING, Field, dataclass, fields
+from dataclasses import MISSING, Field, dataclass, fields, is_dataclass
 from difflib import get_close_matches
 from enum import Enum
 from functools import cache
@@ -77,11 +78,20 @@ def options_of(config: type) -> dict[str, Option]:
     for part in fields(config):
         default = part.default if part.default_factory is MISSING else part.default_factory()
         if part.init and default is not MISSING:
-            declared = {"tested": _all_values(config, part, default), **part.metadata}
+            declared: dict[str, Any] = {"tested": _all_values(config, part, default)}
+            declared |= {**_row_of(config, part), **part.metadata}
             declared.setdefault("simulated", declared["tested"])
             known = {key: declared[key] for key in declared if key in Option.__annotations__}
             found[part.name] = Option(part.name, default, **known)
     return found
+
+
+def _row_of(config: type, part: Field[Any]) -> Mapping[str, Any]:
+    """A subclass inherits a field with its row. If it declares the field again, it has its own."""
+    heirs = [cls for cls in config.__mro__ if is_dataclass(cls) and part in fields(cls)]
+    table = getattr(sys.modules.get(heirs[-1].__module__), "_OPTION_VALUES", {})
+    row: Mapping[str, Any] = table.get(part.name, {})
+    return row
 
 
 def _all_values(config: type, part: Field[Any], default: object) -> Sequence[Any]:

@@ -87,9 +87,19 @@ def _literals(node: ast.AST) -> Iterator[tuple[int, ast.expr]]:
     if value is not None:
         if value in LARGE and isinstance(node, ast.expr):
             yield value, node
-    elif not (isinstance(node, ast.ClassDef) and node.name == SETTINGS):
+    elif not _holds_settings(node):
         for child in ast.iter_child_nodes(node):
             yield from _literals(child)
+
+
+def _holds_settings(node: ast.AST) -> bool:
+    """Whether it is the class of the settings, or the table of their values (`impl/options.py`)."""
+    match node:
+        case ast.ClassDef(name):
+            return name == SETTINGS
+        case ast.Assign([ast.Name(name)]):
+            return name == "_OPTION_VALUES"
+    return False
 
 
 class _Source:

@@ -73,9 +73,8 @@ def _message_row(message: type) -> list[str]:
 
 
 def _for_a_reader(text: str) -> str:
-    """Link to the contract where a docstring cites it, and drop a note for maintainers."""
+    """Link to the contract where a docstring cites it."""
     text = re.sub(r"The package's docstring [^.]*\.", f"See [the contract]({_CONTRACT}).", text)
-    text = re.sub(r"The metadata of an option .*\n\n", "", text)
     return re.sub(r"requirement \d+", rf"[\g<0>]({_CONTRACT})", text)
 
 

@@ -1,9 +1,9 @@
 """Derives from a core's `Config` the values of each option for which the core is proved.
 
 A bool may be true or false, and an integer may be anything from its declared minimum on. These
-*shapes* come from the fields' defaults and metadata (`impl/options.py`), so a new option needs no
-edit of a proof. They are not trusted: the obligation `config` shows that `Config` accepts no value
-outside of them, unless the scope excludes that Config.
+*shapes* come from the fields' defaults and declared values (`impl/options.py`), so a new option
+needs no edit of a proof. They are not trusted: the obligation `config` shows that `Config` accepts
+no value outside of them, unless the scope excludes that Config.
 """
 
 from __future__ import annotations
@@ -27,6 +27,11 @@ def declared_shapes(config: type) -> Table:
         elif option.least is not None:
             shapes[name] = AtLeast(option.least)
     return shapes
+
+
+def shares_of(config: type) -> list[str]:
+    """The options that are declared to be in [0, 1)."""
+    return [name for name, option in options_of(config).items() if option.is_share]
 
 
 def digest_of(options: Table) -> str:

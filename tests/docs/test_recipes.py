@@ -46,7 +46,7 @@ RULE = """    Rule(
         breaks_at=Search(_TWO_BALLOTS),
     ),
 """
-OPTION = '''    min_backoff_ticks: int = field(default=1, kw_only=True, metadata=_TICKS)
+OPTION = '''    min_backoff_ticks: int = field(default=1, kw_only=True)
     """A rejected proposer waits for at least this many ticks."""
 '''
 NOT_COPIED = (".git", ".venv", ".types", ".*_cache", "build", "__pycache__")
@@ -126,6 +126,8 @@ def test_add_a_rule(clone):
 def test_add_an_option_to_a_core(clone):
     clone.edit("impl/paxos/config.py", "    is_quorum: ", f"{OPTION}    is_quorum: ")
     clone.edit("impl/paxos/config.py", '"backoff_ticks")', '"backoff_ticks", "min_backoff_ticks")')
+    row = '"min_backoff_ticks": _TICKS,\n    '
+    clone.edit("impl/paxos/config.py", '"retry_ticks": _TICKS', f'{row}"retry_ticks": _TICKS')
     clone.edit("impl/paxos/proposer.py", "_wait = 1 +", "_wait = self.config.min_backoff_ticks +")
     assert 0 < clone.generate() < 200
     assert "min_backoff_ticks" in clone.run("git", "diff", "docs/reference/paxos-core.md")

@@ -1,4 +1,4 @@
-"""The values of an option are declared once, at its field."""
+"""The values of an option are declared once, in a table or at its field."""
 
 from __future__ import annotations
 
@@ -34,6 +34,17 @@ class Config:
 def values(draw):
     drawn = [draw(Random(seed), Config) for seed in range(40)]
     return {name: {each[name] for each in drawn} for name in drawn[0]}
+
+
+def test_a_subclass_inherits_the_table_and_adds_its_own_metadata():
+    @dataclass(frozen=True)
+    class Own(CONFIGS["raft"]):
+        max_inflight: int = 1000
+        extra: int = field(default=1, metadata={"tested": (4,)})
+
+    tested = {name: option.tested for name, option in options_of(Own).items()}
+    assert tested["election_ticks"] == (2, 3, 5, 10)
+    assert (tested["max_inflight"], tested["extra"]) == ((), (4,))
 
 
 def test_the_type_or_the_declaration_gives_the_values():

@@ -326,12 +326,13 @@ def any_accepted(
     nodes: int,
     kept: Collection[str],
     shapes: Table | None = None,
+    shares: Collection[str] = (),
 ) -> tuple[T, Mapping[str, object]]:
     """Any configuration that the constructor of its dataclass accepts, and its arguments.
 
     It must keep its nodes, and the `kept` options, which say who the node is or what is excluded.
     Of a cluster of any size, the result has only the watched nodes. `shapes` has the values of
-    the options of the type `int | None`.
+    the options of the type `int | None`. `shares` names the floats that are meant to be in [0, 1).
     """
     is_large = nodes == ANY_SIZE and flag("has many nodes")
     given: dict[str, object] = {}
@@ -354,7 +355,7 @@ def any_accepted(
             if field.type not in _OPTIONS and not (name in kept and field.default is None):
                 reason = f"the type of the option `{name}` has no shape"
                 raise Undecided(reason, _A_PLAIN_TYPE, place_of_field(cls, name))
-            given[name] = _any_option(cls, field)
+            given[name] = _any_option(cls, field, is_share=name in shares)
     for ids in clusters.values():
         now.run.assume(not_(is_unseen(ids, cast("int", given["id"]))))
     keywords = {each.name: given[each.name] for each in fields if each.init and each.kw_only}
@@ -383,7 +384,7 @@ def shape_of_a_float(default: float, is_share: bool) -> Shape:
     return FloatOption(float(default)) if not is_share or not SHARE.fits(default) else SHARE
 
 
-def _any_option(cls: type, option: dataclasses.Field[Any]) -> object:
+def _any_option(cls: type, option: dataclasses.Field[Any], is_share: bool) -> object:
     """Any value of the declared type, which must include the default."""
     name = option.name
     factory = option.default_factory
@@ -396,7 +397,7 @@ def _any_option(cls: type, option: dataclasses.Field[Any]) -> object:
             reason = f"the option `{name}` is declared as {option.type}, but its default is not"
             raise Undecided(reason, "give it a default of that type", place_of_field(cls, name))
         if option.type == "float":
-            shape = shape_of_a_float(default, option.metadata.get("is_share", False))
+            shape = shape_of_a_float(default, is_share)
     value = shape.any(name)
     if shape is SHARE and flag(f"{name} is no share"):
         return resolve(_NO_SHARES.any(name))

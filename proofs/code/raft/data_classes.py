@@ -19,6 +19,7 @@ from ionian.model_check.symbolic.values.clusters import Cluster
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.streams import yielded_by
 from ionian.model_check.symbolic.values.terms import all_of, any_of, number
+from ionian.proofs.code.options import shares_of
 from ionian.proofs.code.raft.configs import DERIVED
 from ionian.proofs.code.raft.pre_state import any_log, columns
 from ionian.proofs.code.raft.scope import OPTIONS, SCOPE, is_covered, is_excluded
@@ -32,7 +33,11 @@ def config(nodes: int) -> None:
     for fewer nodes than a caller can make.
     """
     accepted, given = any_accepted(
-        Config, ConfigError, nodes, kept=("id", "lease_ticks", "max_drift")
+        Config,
+        ConfigError,
+        nodes,
+        kept=("id", "lease_ticks", "max_drift"),
+        shares=shares_of(Config),
     )
     is_checked = isinstance(accepted.voters, Cluster)  # by `any_accepted`
     voters = GIVEN if is_checked else TupleOf(*[NUMBER] * len(accepted.voters))

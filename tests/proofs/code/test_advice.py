@@ -295,7 +295,7 @@ IN_CLASSES = {
     ),
     "give it a default of that type": (
         "paxos", "config",
-        *[[("impl/paxos/config.py", "default=10", f"default={value}")]
+        *[[("impl/paxos/config.py", "retry_ticks: int = 10", f"retry_ticks: int = {value}")]
           for value in (10.5, 11)],
     ),
     "declare it as int, bool or float": (

@@ -67,7 +67,7 @@ def test_the_range_of_an_option_is_in_the_key(copy):
         assert found["verdict"] == "partly_proved"
         return found["obligations"][0]["reused"]
 
-    copy.edit("impl/paxos/config.py", "metadata=_TICKS", "metadata={'least': 10}")
+    copy.edit("impl/paxos/config.py", ": _TICKS", ": {'least': 10}")
     assert (is_reused(), is_reused()) == (False, True)
     copy.edit("impl/paxos/config.py", "{'least': 10}", "{'least': 1}")
     assert not is_reused()
