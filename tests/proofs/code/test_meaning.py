@@ -47,9 +47,12 @@ ANY_BYTES = [
     ("batches", "members", "any(map(_ENCODED.match, commands))", "True"),
     ("batches", "members", "max(commands) > MARK", "max(commands).startswith(MARK)"),
     ("out_of_turn, leading", "core", " or members_in(state) is not None", ""),
-    ("read, not leading", "core", "context in removal.CONTEXTS", "context == removal.QUESTION"),
-    ("read, not leading", "core", "context in removal.CONTEXTS", "context >= removal.QUESTION"),
-    ("ReadReply, not leading", "removal", "m.context == ANSWER", "m.context.startswith(MARK)"),
+    ("read, not leading", "core", "if context in removal.CONTEXTS",
+     "if context == removal.AM_I_A_MEMBER"),
+    ("read, not leading", "core", "if context in removal.CONTEXTS",
+     "if context >= removal.AM_I_A_MEMBER"),
+    ("ReadReply, not leading", "removal", "m.context == YOU_WERE_REMOVED",
+     "m.context.startswith(MARK)"),
 ]  # fmt: skip
 
 

@@ -174,7 +174,9 @@ def test_a_wrong_edit_is_refuted(call, module, old, new):
 
 @pytest.mark.long
 def test_a_notice_has_its_claim_whichever_object_holds_its_context():
-    with edited(Edit("raft.removal", "ANSWER, index)", 'MARK + b"you are none", index + 1)')):
+    with edited(
+        Edit("raft.removal", "YOU_WERE_REMOVED, index)", 'MARK + b"you are none", index + 1)')
+    ):
         assert "told of its removal" in refuted("ReadRequest, not leading")
 
 
@@ -182,7 +184,7 @@ def test_a_notice_has_its_claim_whichever_object_holds_its_context():
 @pytest.mark.parametrize(
     ("call", "old", "new"),
     [
-        ("ReadReply", "m.context == ANSWER and ", ""),
+        ("ReadReply", "m.context == YOU_WERE_REMOVED and ", ""),
         ("ReadReply", "m.read_index, m.term", "m.read_index, node.current_term"),
         ("out_of_turn", "(index - 1, term)", "(index, term)"),
     ],
@@ -195,7 +197,9 @@ def test_the_receiver_of_a_notice_has_its_claims(call, old, new):
 @pytest.mark.slow
 def test_a_notice_answers_no_read():
     with edited(
-        Edit("raft.reads", "handle_answer(node, m)\n        return", "handle_answer(node, m)")
+        Edit(
+            "raft.core", "handle_answer(node, m)\n    else:", "handle_answer(node, m)\n    if True:"
+        )
     ):
         assert "only a read that has arrived" in refuted("ReadReply, not leading")
 

@@ -6,7 +6,6 @@ import pytest
 
 from ionian.conformance.code_proofs import prove_code
 from ionian.conformance.cores import variant_for
-from ionian.impl.raft import messages, reads
 from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
 from ionian.proofs.code.raft import variant_limits
 from ionian.spec.language import SpecError
@@ -70,7 +69,7 @@ def test_an_entry_of_a_variant_has_no_configuration(tmp_path):
     new = "    if node.role is LEADER and not node.read_lease and m.term == node.current_term:\n"
     new += "        node.append([b''])\n        node.become_follower(m.term, None)\n"
     file, settings = variant(tmp_path, MARK, marks), Settings(calls=("ReadReply, leading",))
-    with edited(Edit("raft.reads", old, new + old)):
+    with edited(Edit("raft.core", old, new + old)):
         proof = prove_code("raft", ANY_SIZE, settings, variant=file)
     assert "has no configuration" in str([*proof.doubts]), proof.verdict
 
@@ -97,12 +96,11 @@ def counts(m: messages.TimeoutNow, spec):
 
 
 @pytest.mark.long
-def test_the_messages_to_unseen_nodes_take_steps_in_raft(tmp_path, monkeypatch):
-    monkeypatch.setattr(reads, "TimeoutNow", messages.TimeoutNow, raising=False)
+def test_the_messages_to_unseen_nodes_take_steps_in_raft(tmp_path):
     old = "    if m.context in removal.CONTEXTS:\n"
     new = "    node.outbox += [TimeoutNow(m.term, node.id, n) for n in node.voters.nodes]\n"
     file, settings = variant(tmp_path, COUNT, COUNTS), Settings(calls=("ReadReply, not leading",))
-    with edited(Edit("raft.reads", old, new + old)):
+    with edited(Edit("raft.core", old, new + old)):
         proof = prove_code("raft", ANY_SIZE, settings, variant=file)
     assert proof.verdict == "refuted" or "in a broadcast" in str([*proof.doubts])
 

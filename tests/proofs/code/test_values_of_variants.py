@@ -196,7 +196,7 @@ def test_a_leader_that_steps_down_invents_no_command(command, verdict, tmp_path)
     old = "    if m.context in removal.CONTEXTS:\n"
     new = "    if node.role is LEADER and not node.read_lease and m.term == node.current_term:\n"
     new += f"        node.append([{command}])\n        node.become_follower(m.term, None)\n"
-    with edited(Edit("raft.reads", old, new + old)):
+    with edited(Edit("raft.core", old, new + old)):
         proof = prove_code("raft", 2, Settings(calls=("ReadReply, leading",)), variant=file)
     assert proof.verdict == verdict
 
@@ -208,9 +208,9 @@ def test_a_step_of_a_variant_invents_no_command(command, verdict, tmp_path):
     file = Path(write_variant(tmp_path, MARKS % command, MARK))
     text = "from ionian.spec.raft import Entry, Value" + file.read_text(encoding="utf-8")
     file.write_text(text, encoding="utf-8")
-    old = "    if m.context == removal.QUESTION:\n"
+    old = "    if m.context == removal.AM_I_A_MEMBER:\n"
     new = "    if node.role is LEADER and not node.read_lease and m.term == node.current_term:\n"
-    with edited(Edit("raft.reads", old, f"{new}        node.append([{command}])\n{old}")):
+    with edited(Edit("raft.core", old, f"{new}        node.append([{command}])\n{old}")):
         proof = prove_code("raft", 2, Settings(calls=("ReadRequest, leading",)), variant=file)
     assert proof.verdict == verdict
 
