@@ -24,7 +24,7 @@ node answers with a `Ready`: work for the caller, who confirms it with `advance`
         while node.has_ready():
             ready = node.ready()
             transport.send(ready.messages)
-            storage.write(ready)              # max_bal, then votes, then commit_index
+            storage.write(ready)              # max_bal, lease_vote, votes, commit_index
             disk.sync()
             transport.send(ready.messages_after_write)
             if ready.committed: machine.apply(ready.committed)
@@ -32,9 +32,9 @@ node answers with a `Ready`: work for the caller, who confirms it with `advance`
 
 The caller's contract has these requirements:
 
-1. **Persist in order**: `max_bal`, then `votes`, then `commit_index`. A crash may then leave only a
-   prefix of this sequence. A commit index without its votes, or a vote without its ballot, is a
-   state that no node can be in.
+1. **Persist in order**: `max_bal`, `lease_vote`, `votes`, and then `commit_index`. A crash may then
+   leave only a prefix of this sequence. A commit index without its votes, or a vote without its
+   ballot, is a state that no node can be in.
 2. **Persist before you send** `messages_after_write`. These are requests for promises, promises and
    votes. `commit_index` need not be synced: a node that loses it learns it again from the others.
 3. **`messages` may leave at once**, in parallel with the write. A leader's own promise and votes

@@ -26,7 +26,7 @@ def check_types(config: Config, storage: MemoryStorage) -> None:
         _check("a vote's command", checks.value_of_proposal, log.commands(1, log.last_slot))
 
 
-def _check(name: str, rule: checks.Rule, values: Iterable[object]) -> None:
+def _check(name: str, rule: checks.Validator, values: Iterable[object]) -> None:
     for value in values:
         if fault := rule(value):
             raise ConfigError(f"storage: {name}: {fault}; restore it as the Ready had it")

@@ -292,7 +292,11 @@ def refuses_until_its_first_commit(take, node, commands):
     ("function", "instead", "script"),
     [
         ("state.State.__init__", starts_late, "values_of_a_replica"),
-        ("core.Raft._take", refuses_until_its_first_commit, "failover_takes_one_election"),
+        (
+            "core.Raft._append_as_leader",
+            refuses_until_its_first_commit,
+            "failover_takes_one_election",
+        ),
     ],
 )
 def test_a_refused_request_of_a_script_is_no_failure_of_liveness(function, instead, script):

@@ -94,7 +94,7 @@ OF_THE_ENGINE = (
     ),
     Limit(
         "no handler of a logger uses a node or raises an error",
-        "A call of a logger counts as having no effect (Raft's requirement 13, and 6 of Paxos).",
+        "A call of a logger counts as having no effect. The shipped cores do not log.",
     ),
 )
 

@@ -107,7 +107,9 @@ UNANSWERED = {
         "a change waits for an idle log", "membership.proceed", _waits_for_an_idle_log
     ): "accepted a change",
     Replacement(
-        "a leader accepts commands during a transfer", "core.Raft._take", _accepts_during_a_transfer
+        "a leader accepts commands during a transfer",
+        "core.Raft._append_as_leader",
+        _accepts_during_a_transfer,
     ): "has not taken over",
     Replacement(
         "a read replaces the last one",

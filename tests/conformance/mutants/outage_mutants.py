@@ -102,7 +102,7 @@ OF_PROMISES = (
     ),
     Replacement(
         "a candidate never tries again",
-        "election.stand",
+        "election.on_election_timeout",
         _unless(lambda n: n.role is Role.CANDIDATE),
     ),
     Replacement(

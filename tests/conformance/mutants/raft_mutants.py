@@ -523,7 +523,7 @@ BEYOND_TRACES = (
         lambda f, node, m: f(node, replace(m, commands=m.commands[:1])),
     ),
     Replacement("has_ready overlooks answered reads", "core.Raft.has_ready", _overlooks_reads),
-    Replacement("max_batch_bytes is ignored", "log._beginning", lambda _, entries, most: entries),
+    Replacement("max_batch_bytes is ignored", "log._prefix", lambda _, entries, most: entries),
     Replacement(
         "max_uncommitted_bytes is ignored", "state.State.append", keeping("uncommitted_bytes")
     ),

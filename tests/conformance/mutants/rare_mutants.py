@@ -223,8 +223,14 @@ OPTIONS = {
         ),
     ],
     "pre_vote": [
-        Replacement("pre_vote is always on", "election.stand", _with(pre_vote=lambda _: True)),
-        Replacement("pre_vote is always off", "election.stand", _with(pre_vote=lambda _: False)),
+        Replacement(
+            "pre_vote is always on", "election.on_election_timeout", _with(pre_vote=lambda _: True)
+        ),
+        Replacement(
+            "pre_vote is always off",
+            "election.on_election_timeout",
+            _with(pre_vote=lambda _: False),
+        ),
     ],
     "check_quorum": [
         Replacement(
@@ -260,7 +266,9 @@ OPTIONS = {
             "core.Raft._handle_proposal",
             _with(max_uncommitted_bytes=lambda _: LIMIT),
         ),
-        Replacement("a single larger batch is refused", "core.Raft._take", _refuses_early),
+        Replacement(
+            "a single larger batch is refused", "core.Raft._append_as_leader", _refuses_early
+        ),
         Replacement("inherited entries do not count", "election._bytes_after", lambda *_: 0),
     ],
     "forward_proposals": [

@@ -202,7 +202,7 @@ def test_or_refused_with_the_leaders_id() -> None:
     with pytest.raises(NotLeader, match="no leader is known"):
         n.propose(b"x")
     n.step(Commit(FIRST, 1, 3, 0))
-    with pytest.raises(NotLeader, match="node 1 leads; ask it") as caught:
+    with pytest.raises(NotLeader, match="not the leader; retry on node 1") as caught:
         n.propose(b"x")
     assert caught.value.leader == 1
 

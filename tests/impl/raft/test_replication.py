@@ -396,7 +396,7 @@ class TestProposals:
     def test_a_follower_that_does_not_forward_names_the_leader(self):
         c = Cluster(forward_proposals=False)
         c.elect(1)
-        with pytest.raises(NotLeader, match="node 1 leads; ask it") as refusal:
+        with pytest.raises(NotLeader, match="not the leader; retry on node 1") as refusal:
             c[2].propose(b"a")
         assert refusal.value.leader == 1
 

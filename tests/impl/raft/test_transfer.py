@@ -51,7 +51,7 @@ def test_it_is_given_up_after_an_election_timeout():
 def test_only_a_leader_hands_over_and_only_to_a_follower():
     c = Cluster()
     c.elect(1)
-    with pytest.raises(NotLeader, match="node 1 leads"):
+    with pytest.raises(NotLeader, match="retry on node 1"):
         c[2].transfer_leadership(3)
     for target in (1, 9):
         with pytest.raises(

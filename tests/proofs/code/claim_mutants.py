@@ -81,8 +81,8 @@ _OF_CALLS = [
     ("follower forwards", "propose, not leading", 2, "core", "list(commands)))", "commands[:1]))"),
     ("belongs to its caller", "propose, not leading", 2, "core", "list(commands)))", "commands))"),
     ("forwards the commands once", "propose, not leading", 2, "core", _FORWARDS, "$$"),
-    ("appends the commands", "Proposal, leading", 2, "core", "_take(m.commands)",
-     "_take(m.commands[:1])"),
+    ("appends the commands", "Proposal, leading", 2, "core", "_append_as_leader(m.commands)",
+     "_append_as_leader(m.commands[:1])"),
     ("without an index", "propose, leading", 1, "core", _INDEX,
      "            return self.send(Proposal(self.current_term, self.id, self.id, commands[:]))\n"
      "        if self.leader"),

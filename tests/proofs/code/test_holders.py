@@ -138,7 +138,7 @@ def test_a_clause_cannot_change_the_pre_state(tmp_path):
 
 
 SENDS_AT_ONCE = """index, term = self.log.last_index, self.log.last_term
-            self._take(commands)
+            self._append_as_leader(commands)
             terms, batch = [self.current_term] * len(commands), list(commands)
             {}
             for p in self.followers:
@@ -163,6 +163,6 @@ def test_what_a_loop_has_sent_does_not_change_after_it(parts, is_proved, tmp_pat
     copy, file = Repository(tmp_path / "copy"), "impl/raft/core.py"
     errors = "from ionian.impl.raft.errors"
     copy.edit(file, errors, f"from ionian.impl.raft.entries import Entries\n{errors}")
-    copy.edit(file, "self._take(commands)\n", SENDS_AT_ONCE.format(*parts))
+    copy.edit(file, "self._append_as_leader(commands)\n", SENDS_AT_ONCE.format(*parts))
     found = copy.ionian("prove impl raft --call propose --workers 1")
     assert ("PARTLY PROVED" if is_proved else "REFUTED") in found.text

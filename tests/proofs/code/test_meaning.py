@@ -1,6 +1,7 @@
 """PROVED is the claim that was asked for, and REFUTED is the fault of the code."""
 
 import re
+from pathlib import Path
 
 import pytest
 
@@ -75,7 +76,11 @@ def test_the_entries_of_a_non_member_may_be_malformed():
 
 def test_each_assumption_about_the_caller_is_in_the_contract():
     listed = re.findall(r"^(\d+)\. ", ionian.impl.raft.__doc__, re.MULTILINE)
+    page = (Path(__file__).parents[3] / "proofs/code/README.md").read_text(encoding="utf-8")
+    of_edits = page.partition("### What an edit adds to the contract")[2].partition("\n#")[0]
     for limit in SCOPE.assumptions:
+        if f"\n- {limit.words.capitalize()}.\n" in of_edits:
+            continue  # it concerns only edited code, so the proof's page has it
         numbers = re.findall(r"(?:\(|requirements? )(\d+)", f"{limit.words} {limit.note}")
         assert "(tested)" in limit.words or (numbers and set(numbers) <= set(listed)), limit.words
 

@@ -224,7 +224,7 @@ def wrap_timers_and_counters(copy):
         copy.edit(file, owner, f"from ionian.impl.raft.log import Number\n{owner}")
     names = "timeout|sent_commit|_read_ahead"
     substitute(copy, "raft", rf"\b(self|node|p)\.({names})\b", r"\1.\2.n")
-    substitute(copy, "raft", rf'({names})\.n = (\d+)(\n +""")', r"\1 = Number(\2)\3")
+    substitute(copy, "raft", rf'({names})\.n = (\w+)(\n +""")', r"\1 = Number(\2)\3")
 
 
 @pytest.mark.parametrize(

@@ -101,10 +101,10 @@ class Clock(hooks.Trusted):
 class StateWithLeases(State):
     """The spec's state, with the start of the lease of one arbitrary entry.
 
-    The spec notes a moment for each entry in `lease_began`, while `Lease.make` notes one for a
-    whole batch. A path keeps the spec's moment for one *watched* entry of this node. That entry is
-    arbitrary, so the claims hold for all. If it were always the last one, a lease that counts from
-    a later batch than the committed one would be proved.
+    The spec notes a moment for each entry in `lease_began`, while `Lease.record_append` notes one
+    for a whole batch. A path keeps the spec's moment for one *watched* entry of this node. That
+    entry is arbitrary, so the claims hold for all. If it were always the last one, a lease that
+    counts from a later batch than the committed one would be proved.
     """
 
     watched_entry = 0

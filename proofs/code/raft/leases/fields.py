@@ -54,7 +54,7 @@ def batches_hold_their_ends() -> bool:
         now.path.search.dependencies.add(EVERYTHING)
     with running(None), suppress(Exception):
         lease = Lease(Config(1, (1,), lease_ticks=7), lambda: 100.0)
-        lease.make(1)
+        lease.record_append(1)
         return 107.0 in parts_of(_first(lease, "_batches", [])[0])
     return False
 

@@ -80,7 +80,9 @@ def _skips_a_repetition(take, node, commands):
 
 
 WRONG_FOR_A_REPLICA = [
-    Replacement("a repeated command is skipped", "core.Raft._take", _skips_a_repetition),
+    Replacement(
+        "a repeated command is skipped", "core.Raft._append_as_leader", _skips_a_repetition
+    ),
     Replacement(
         "all that sorts after the mark is a configuration",
         "members.has_members",

@@ -54,5 +54,5 @@ def test_a_hidden_timer_is_checked_by_its_elections(monkeypatch):
         "early", "replication.handle_append_entries", keeping("election_elapsed")
     ).in_place():
         assert "starts an election, but" in str(first_failure().error)
-    with Replacement("late", "election.stand", lambda *_: None).in_place():
+    with Replacement("late", "election.on_election_timeout", lambda *_: None).in_place():
         assert "starts no election" in str(first_failure().error)
