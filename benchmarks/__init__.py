@@ -20,6 +20,7 @@ Targets and comparisons with an earlier release are only printed:
 - `in_turns.py`: the cores and `refine impl`.
 - `owed_messages.py`: one part of the search by rounds alone, beside plain boxes.
 - `quick_test.py`: `refine impl --quick`, the full test, and the report of a rare bug.
+- `recovery_comparison.py`, with `timed_cluster.py`: the cores on faulty networks.
 - `timeouts.py`: `linearize` with and without timeouts that nobody reads.
 
 Also in this folder:

@@ -1,6 +1,7 @@
 """`python -m benchmarks.recovery [--quick | --write]`: what a disturbance costs the cores.
 
 This uses the network of `conformance/scenarios/recovery/`, with real sizes and default options.
+With `--against COMMIT...`, it prints the tables of `recovery_comparison.py` instead.
 """
 
 from __future__ import annotations
@@ -10,6 +11,7 @@ from collections.abc import Callable
 from math import inf
 from random import Random
 
+from benchmarks import recovery_comparison
 from benchmarks.page import PERFORMANCE, BenchmarkError, publish, table
 from ionian.conformance.multi_paxos import MultiPaxosCluster
 from ionian.conformance.oracles.liveness_adapter import leader_of
@@ -27,6 +29,10 @@ figures do not depend on the machine. A tick is 100 ms, and a write takes no tim
 in a second.
 
 {rows}
+
+With `--against COMMIT...`, the command compares both cores with those of earlier commits, in
+[further scenarios](../../benchmarks/recovery_comparison.py) with losses, reordering, mixed sizes
+and slow disks. It marks each time that exceeds 1.2 times the best earlier one.
 """
 _TICK_MS = 100
 _STEP_MS = 2
@@ -179,4 +185,6 @@ def measure(quick: bool) -> tuple[str, bool]:
 
 
 if __name__ == "__main__":
+    if any(word.startswith("--against") for word in sys.argv):
+        sys.exit(recovery_comparison.main(sys.argv[1:]))
     sys.exit(publish(PERFORMANCE, measure))
