@@ -28,7 +28,7 @@ class LogStorage:
             folder.lock()
             log = self.log = opened.enter_context(closing(Log(folder)))
             if log.roster:
-                _check_owner(Settings(node, None, path, cluster), log, log.roster, "")
+                _check_owner(Settings(node, None, path, cluster), log, log.roster)
                 log.repair()
             else:
                 log.write(Roster(cluster, (node,), "", node, 1, {}, {}))
