@@ -26,7 +26,10 @@ def may_test_more(scope_list: ScopeList, scope: Scope, passed: Sequence[Result])
     untested = untested_in_all(scope_list, passed)
     listed = [entry for entry in scope_list.entries if entry.scope == scope]
     if listed and not any(entry.shows for entry in listed):
-        return bool(set(untested) & set(scope_list.rules_without_scope))
+        # This scope only widens the check. It may still be the first to include a rule's scope.
+        tried = {rule for each in passed for rule in scope_list.expected_in(each.origin.scope)}
+        promising = set(scope_list.expected_in(scope)) - tried
+        return not promising.union(scope_list.rules_without_scope).isdisjoint(untested)
     return bool(untested)
 
 

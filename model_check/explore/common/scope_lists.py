@@ -218,7 +218,8 @@ class ScopeList:
 
     def _scope_to_try(self, rule: str, checked: Sequence[Scope]) -> Scope:
         """The first listed scope that expects a rule and has more runs; else a larger one."""
-        for entry in self.entries:
+        # A scope that only widens a plain check may be smaller in the size that the rule needs.
+        for entry in (each for each in self.entries if each.shows or not each.by_default):
             is_new = not any(self.includes(scope, entry.scope) for scope in checked)
             if is_new and rule in self.expected_in(entry.scope):
                 return entry.scope

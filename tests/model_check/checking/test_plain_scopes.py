@@ -60,3 +60,31 @@ def test_no_earlier_scope_does(name, load_spec, capsys):
     sizes = " ".join(str(size) for size in scope.sizes.values())
     (origin,) = [line for line in capsys.readouterr().out.splitlines() if "Design --" in line][1:]
     assert " ".join(word for word in origin.split() if word.isdigit()) == sizes
+
+
+ONE_BALLOT = """
+from ionian import *
+from ionian.spec.paxos import Accept, Acceptor, Paxos
+
+class Tiny(Paxos, variant=True):
+    default_scope = Scope(acceptor=3, ballot=1, value=2)
+
+class Strict(Tiny, variant=True):
+    @action
+    def phase_2b(self, a: Acceptor, m: Accept) -> None:
+        require(self.max_bal[a] == m.ballot)
+        super().phase_2b(a, m)
+"""
+
+
+@pytest.mark.slow
+def test_a_widening_scope_tests_the_rules_that_the_default_one_cannot(load_spec, capsys):
+    assert run(["check", f"{load_spec(ONE_BALLOT).__file__}:Tiny"]) == 0
+    assert "test all 5 rules" in " ".join(capsys.readouterr().out.split())
+
+
+@pytest.mark.slow
+def test_the_advice_for_an_untested_rule_names_no_widening_scope(load_spec, capsys):
+    spec = f"{load_spec(ONE_BALLOT).__file__}:Strict"
+    assert run(["check", spec, "--acceptors", "3", "--ballots", "3"]) == 0
+    assert "(try --acceptors 5 --ballots 4)" in " ".join(capsys.readouterr().out.split())
