@@ -14,7 +14,8 @@ A wrong guess costs a copy or some time. Safety does not depend on it.
 
 from __future__ import annotations
 
-from collections import deque
+from bisect import bisect_right
+from operator import attrgetter
 from typing import NamedTuple
 
 from ionian.impl.multi_paxos.config import Config
@@ -40,6 +41,8 @@ class Copy(NamedTuple):
 class Progress:
     """The votes of one follower, and what was repeated to it. Times are the leader's ticks."""
 
+    __slots__ = ("_config", "_timeout", "batch", "copies", "repeated_at", "voted_at", "voted_slot")
+
     def __init__(self, config: Config) -> None:
         self._config = config
         self._timeout = config.heartbeat_ticks
@@ -48,16 +51,16 @@ class Progress:
         """The highest slot of its votes since `repeated_at`. Earlier open runs have a copy."""
         self.repeated_at = 0
         """When a run was last repeated because of silence."""
-        self.copies: deque[Copy] = deque()
+        self.copies: list[Copy] = []
         """The runs that were repeated because of a later vote, oldest first."""
         self.batch: Batch | None = None
         """The last batch of chosen commands, until a vote shows that it has arrived."""
 
     def take_copies_before(self, slot: int) -> list[int]:
         """Drop the copies that were sent before a slot was proposed. Returns their first slots."""
-        first_slots = []
-        while self.copies and self.copies[0].next_slot <= slot:
-            first_slots.append(self.copies.popleft().first_slot)
+        count = bisect_right(self.copies, slot, key=attrgetter("next_slot"))
+        first_slots = [copy.first_slot for copy in self.copies[:count]]
+        del self.copies[:count]
         return first_slots
 
     def times_out(self, sent_at: int, now: int) -> bool:
