@@ -54,9 +54,10 @@ def _search(protocol: Protocol, start: State, width: int) -> tuple[WitnessPath, 
             seen |= parts
             further = (*path, (step, after))
             queue.append((after, further))
-            for witness in [w for w in left if _holds(protocol, w, after)]:
-                left.remove(witness)
-                found.append(WitnessPath(witness.name, further))
+            # Witnesses that one step reaches together share a path, named after the first.
+            if reached := [w for w in left if _holds(protocol, w, after)]:
+                left = [w for w in left if w not in reached]
+                found.append(WitnessPath(reached[0].name, further))
     return tuple(found)
 
 
