@@ -16,6 +16,10 @@ from ionian.conformance.campaign import IMPLEMENTATIONS
 from ionian.conformance.counterexamples.shorten import shorten
 from ionian.conformance.oracles.liveness import Stuck, World
 from ionian.conformance.oracles.violation import RefinementViolation
+from ionian.conformance.paxos.scenarios import restart_changes_options
+from ionian.conformance.raft.scripted_runs.contract import old_acknowledgement
+from ionian.conformance.raft.scripted_runs.stale_state import clocks_begin_below_zero
+from ionian.conformance.scenarios.freedoms import limits_differ_between_nodes
 from ionian.conformance.scenarios.limits import limits_restored
 from ionian.conformance.scenarios.outcome import Failure
 from ionian.conformance.scenarios.random_runs.actions import Player
@@ -73,6 +77,15 @@ def test_every_event_of_a_cluster_is_steps_of_the_spec_or_none(name, budget):
         pytest.fail(text(failure), pytrace=False)
 
 
+SCRIPTED_EVENTS = {"configure", "start_clock", "hold_early_batches"}
+SCRIPTS = {
+    "raft": (limits_differ_between_nodes, clocks_begin_below_zero, old_acknowledgement),
+    "paxos": (restart_changes_options,),
+    "multi_paxos": (limits_differ_between_nodes,),
+}
+"""The table has no action for those events, so these runs cause them."""
+
+
 @pytest.mark.parametrize("runs", IMPLEMENTATIONS.values(), ids=lambda runs: runs.name)
 def test_the_table_of_actions_causes_each_event_of_a_cluster(runs):
     """An event is a method that notes itself. A check of liveness is many, and ends a run."""
@@ -93,6 +106,11 @@ def test_the_table_of_actions_causes_each_event_of_a_cluster(runs):
         cluster = runs.cluster(3)
         runs.pending_work(cluster, Random(0)).play()
         events -= {"begin_idle"} & {move[0] for move in cluster.moves}
+    for scenario in SCRIPTS[runs.name]:
+        nodes = next(size for size, listed in runs.scenarios.items() if scenario in listed)
+        cluster = runs.cluster_for(scenario, nodes)
+        scenario(cluster)
+        events -= SCRIPTED_EVENTS & {move[0] for move in cluster.moves}
     assert events == set()
 
 
