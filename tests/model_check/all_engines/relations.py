@@ -56,9 +56,10 @@ def _break(spec, _):
 
 
 COMMANDS = {
-    "check": lambda spec, depth: check(spec, engine="interpreter", max_depth=depth),
-    "check, compiled": lambda spec, depth: check(spec, max_depth=depth, symmetry=True),
-    "check --eager": lambda spec, _: check(spec, engine="interpreter", eager=True),
+    # With a scope, because an unreached witness is meant to change the verdict for a class.
+    "check": lambda spec, depth: check(spec(), engine="interpreter", max_depth=depth),
+    "check, compiled": lambda spec, depth: check(spec(), max_depth=depth, symmetry=True),
+    "check --eager": lambda spec, _: check(spec(), engine="interpreter", eager=True),
     "simulate": lambda spec, _: simulate(
         spec, engine="interpreter", walks=3, steps=6, uniform=True
     ),
