@@ -166,7 +166,7 @@ def three_processes(example, most_lines, folder):
         yield nodes, re.findall(r"127.0.0.1:\d+", program)
 
 
-@pytest.mark.long
+@pytest.mark.slow
 def test_the_scheduled_job_survives_the_kill_of_its_holder(tmp_path):
     with three_processes("scheduled_job.py", 13, tmp_path) as (nodes, _):
         tokens = []
