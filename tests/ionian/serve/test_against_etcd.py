@@ -35,6 +35,7 @@ OWN_VALUES = {
     *("member.ID", "member.peerURLs", "members.ID", "members.peerURLs", "members.clientURLs"),
 }
 UNORDERED = ("keys", "leases", "members")
+MEMBERSHIP_CHANGES = ("MemberAdd", "MemberPromote", "MemberRemove", "MemberUpdate")
 
 
 class Pair:
@@ -71,6 +72,10 @@ class Refusal:
 
 def outcome(client, name, fields):
     try:
+        if name in MEMBERSHIP_CHANGES:
+            # etcd answers a change before its Raft knows that it is applied, and until then drops
+            # the next one without an answer. A linearizable read waits for that.
+            client.Range(key=b"a")
         if name == "LeaseKeepAlive":
             return client.renew(fields["ID"])[0]
         return getattr(client, name)(**fields)
