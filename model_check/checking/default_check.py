@@ -8,6 +8,7 @@ violation in a further scope fails the check. A question also tries scopes that 
 from __future__ import annotations
 
 import typing
+from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
@@ -28,7 +29,8 @@ from ionian.model_check.checking.vacuity import Witnesses, empty_scopes
 from ionian.model_check.explore.common import effort
 from ionian.model_check.explore.common.contract import ending_in_order
 from ionian.model_check.explore.common.scope_lists import ScopeList
-from ionian.model_check.explore.confirm.result import Result
+from ionian.model_check.explore.common.shared_trials import sharing_trials
+from ionian.model_check.explore.confirm.result import Result, after_a_loss, lost_witnesses
 from ionian.model_check.shared.loading.conditions import nothing_found
 from ionian.model_check.shared.running.trace import Origin, scope_option
 from ionian.model_check.shared.verdicts.gate import Grounds
@@ -96,7 +98,8 @@ class DefaultCheckResult(EngineResult):
 
     def grounds(self) -> Grounds:
         """The caveats of the default scope, without those that a further scope has removed."""
-        caveats = (*self._of_further_scopes(), *self._still_true())
+        finished = self.finished
+        caveats = (*self._of_further_scopes(finished), *self._still_true(finished))
         return replace(self.first.grounds(), caveats=caveats)
 
     def of_spec(self) -> tuple[Caveat, ...]:
@@ -108,31 +111,38 @@ class DefaultCheckResult(EngineResult):
         nothing = nothing_found(self.origin.protocol)
         return f"{nothing} in the default scope; a further scope is not decided"
 
-    def _of_further_scopes(self) -> Iterator[Caveat]:
+    def _of_further_scopes(self, finished: list[Result]) -> Iterator[Caveat]:
         yield from caveats_of_warnings(self.scope_warnings)
         for larger, message in self.errors.items():
             yield Caveat("skipped", NOT_COVERED, (self.raised_in(larger),), message)
         for result in self.further:
             scope = self.options_for(result)
-            if not result:
+            if all(result is not each for each in finished):
                 reason = str(result.stopped or result.objection)
                 yield Caveat("skipped", NOT_COVERED, (scope,), reason)
             elif result.not_certified:
                 yield Caveat("skipped", f"not certified: {scope}", (), result.not_certified)
-        empty = empty_scopes(self.finished)
+        empty = empty_scopes(finished)
         yield from (scope.caveat() for scope in empty)
-        if not Witnesses.of(self.finished).are_all_missed:
+        if not Witnesses.of(finished).are_all_missed:
             named = [name for scope in empty for name in scope.missed]
-            yield from rule_caveats(self.scope_list, self.finished, named)
+            yield from rule_caveats(self.scope_list, finished, named)
 
-    def _still_true(self) -> Iterator[Caveat]:
-        reached = {name for result in self.finished for name in reached_in(result)}
+    def _still_true(self, finished: list[Result]) -> Iterator[Caveat]:
+        reached = {name for result in finished for name in reached_in(result)}
+        # A further scope may be large enough for a witness, although the default one is not.
+        advice = {name: after_a_loss(each) for each in finished for name in lost_witnesses(each)}
+        advice |= dict.fromkeys(lost_witnesses(self.first), after_a_loss(self.first))
         for caveat in replace(self.first, untested_rules=()).grounds().caveats:
             if caveat.what not in UNREACHED:
                 yield caveat
                 continue
-            names = (name for name in caveat.names if name not in reached)
-            yield from naming(caveat.kind, caveat.what, names, caveat.fix, caveat.effect)
+            names_by_fix = defaultdict[str, list[str]](list)
+            for name in caveat.names:
+                if name not in reached:
+                    names_by_fix[advice.get(name, caveat.fix)].append(name)
+            for fix, names in names_by_fix.items():
+                yield from naming(caveat.kind, caveat.what, names, fix, caveat.effect)
 
     def to_json(self) -> dict[str, object]:
         """The result of the default scope, or of a violated one, and a list of the others."""
@@ -171,7 +181,7 @@ def with_further_scopes(
         origin=first.origin, scope_list=ScopeList.of(spec), first=first, larger=tuple(larger)
     )
     declared = DeclaredScopes(spec=spec) if strict else DeclaredScopes.of(spec)
-    with ending_in_order(found):
+    with ending_in_order(found), sharing_trials():
         for scope in (*scopes, *larger):
             try:
                 _add_scope(found, spec(scope, without=first.origin.without), declared, search)

@@ -27,7 +27,7 @@ from ionian.spec.language import is_quorum, lemma
 from ionian.spec.raft import Leadership, Node, Role
 
 
-class RaftElections(RaftHistory):
+class RaftElections(RaftHistory, chapter=True):
     """Lemmas that show one leader for each term."""
 
     @lemma("terms and votes")

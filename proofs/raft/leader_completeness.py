@@ -41,7 +41,7 @@ from ionian.spec.language import is_quorum, lemma, quorums
 from ionian.spec.raft import Node, Role
 
 
-class RaftCommits(RaftLogs):
+class RaftCommits(RaftLogs, chapter=True):
     """Lemmas that show why committed entries survive."""
 
     # --- Choosable entries survive

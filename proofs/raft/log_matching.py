@@ -40,7 +40,7 @@ from ionian.spec.language import lemma
 from ionian.spec.raft import Leadership, Node, Role
 
 
-class RaftLogs(RaftElections):
+class RaftLogs(RaftElections, chapter=True):
     """Lemmas that show one leader, and one log, for each term."""
 
     # --- Shape of logs

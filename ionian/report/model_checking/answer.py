@@ -37,6 +37,9 @@ def print_answer(out: Console, answer: Answer, *, full: bool = False, stats: boo
     out.print()
     if answer.trace is None:
         print_claims(out, answer.claims)
+        if checked.objections:  # the verdict then has only the objection
+            for line in _without_a_run(answer).splitlines():
+                put(out, line, 0)
         scopes = [result.origin for result in _listed(answer)] or [answer.origin]
     else:
         _print_run(out, answer, answer.trace, full=full)
@@ -112,6 +115,17 @@ def _meaning(answer: Answer, stats: bool) -> str:
         if answer:
             return f"yes, this can happen after {length}"
         return f"{answer.checked.property} is false after {length}"
+    if answer.witness:
+        return _without_a_run(answer)
+    meaning = f"yes, {_without_a_run(answer)}"
+    checked = answer.checked
+    if isinstance(checked, DefaultCheckResult):
+        return with_reservations(meaning, checked.finished, checked.scope_warnings)
+    return with_reservations(meaning, _listed(answer))
+
+
+def _without_a_run(answer: Answer) -> str:
+    """What the searches have shown, if none has found a run."""
     passed = _listed(answer)
     scopes = "this scope" if len(passed) == 1 else f"these {counted(len(passed), 'scope')}"
     units = " and ".join(sorted({"step" if each.on_step else "state" for each in answer.claims}))
@@ -123,8 +137,4 @@ def _meaning(answer: Answer, stats: bool) -> str:
             scopes = f"this scope, nor in {counted(len(passed) - 1, 'further one')}"
         return f"not in {scopes}: it is false in every {where}{ending}"
     subject = "each" if answer.claims[1:] else "this"
-    meaning = f"yes, {subject} is true in every {where} of {scopes}{ending}"
-    checked = answer.checked
-    if isinstance(checked, DefaultCheckResult):
-        return with_reservations(meaning, checked.finished, checked.scope_warnings)
-    return with_reservations(meaning, passed)
+    return f"{subject} is true in every {where} of {scopes}{ending}"

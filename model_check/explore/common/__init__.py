@@ -10,6 +10,7 @@
 - `cost.py`, `estimate.py`: the work of one state, and the expected number of states.
 - `scope_lists.py`: the scopes that a spec declares for its rules.
 - `witness_scopes.py`: the scopes in which the shipped specs reach their witnesses.
+- `shared_trials.py`: lets the scopes of one check share their trials at a small scope.
 - `temporal.py`: the temporal properties that some options ask for.
 - `cache.py`: machine code and tables on disk (`shared/process/cache_folder.py` says where).
 - `spec_digest.py`, `saved_options.py`: identify a spec, and the search that a folder holds.

@@ -27,7 +27,7 @@ from ionian.spec.language.scope_bounds.running import UNDEFINED
 from ionian.spec.language.unedited import is_unedited
 
 EXAMPLE = 'thorough_scopes = (ThoroughScope(Scope(node=3), shows=("a rule",)),)'
-NOT_SHOWN = "not shown to test"
+NOT_SHOWN = "no evidence that the check exercises"
 _MAX_NAMED = 10
 
 

@@ -280,7 +280,7 @@ def unreached(result: Result) -> Iterator[Caveat]:
     lost = lost_witnesses(result)
     for what, names, fix in (
         ("never possible in this scope", blocked, _raising(result, set(blocked))),
-        ("never reached", lost, _after_a_loss(result)),
+        ("never reached", lost, after_a_loss(result)),
         ("never reached", [name for name in witnesses if name not in lost], larger),
         ("first condition never true", result.vacuous, larger),
     ):
@@ -296,14 +296,14 @@ def lost_witnesses(result: Result) -> list[str]:
     return [name for name in missed if name in known and name not in result.unsaved]
 
 
-def _after_a_loss(result: Result) -> str:
+def after_a_loss(result: Result) -> str:
     """The advice for `lost_witnesses`. Only a size that the shipped spec lacks may be too small."""
     protocol = result.origin.protocol
     parent = None if protocol is None else known_parent(protocol)
     if parent is None:
         return ""
     new = [name for name in exceeded_sizes(result, result.left_scope) if name not in parent.sizes]
-    known = f"this scope is large enough for the original {parent.name}"
+    known = f"the original {parent.name} needs no larger scope for that"
     return "; ".join(filter(None, [known, _advice(new)]))
 
 

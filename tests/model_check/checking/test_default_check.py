@@ -121,12 +121,12 @@ def test_an_unfinished_scope_is_not_covered(reason, status, ionian_check, monkey
     assert "test all" not in report
     if not status:
         assert "not covered: --nodes 4 (memory limit of 1 GB)" in report
-        assert 'not shown to test the rule "three at most" (try --nodes 4)' in report
+        assert 'no evidence that the check exercises the rule "three at most" (try --nodes 4)' in report
 
 
 def test_a_rule_without_a_scope_is_not_called_tested(ionian_check):
     report = ionian_check(SPEC.replace(GUARD, f'{GUARD}        require(True, rule="new")\n'))[1]
-    assert 'not shown to test the rule "new"' in report
+    assert 'no evidence that the check exercises the rule "new"' in report
     assert "test all" not in report
 
 
@@ -144,7 +144,7 @@ def test_what_a_larger_scope_has_reached_is_not_held_against_a_rule(ionian_check
     text = text.replace("Scope(node=1)", "Scope(node=2)")
     witness = "\n    @witness\n    def full(self) -> bool:\n        return len(self.inside) == 3\n"
     report = ionian_check(text + witness)[1]
-    assert 'not shown to test the rule "knock first"' in report
+    assert 'no evidence that the check exercises the rule "knock first"' in report
     assert "never reached" not in report
 
 

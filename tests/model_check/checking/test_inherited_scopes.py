@@ -16,7 +16,7 @@ from ionian.spec.language import errors
 from ionian.spec.paxos import Acceptor, Ballot, Paxos, Value
 from tests.model_check.checking.test_default_check import CROWDED, SPEC
 
-UNTESTED = 'not shown to test the rule "three at most"'
+UNTESTED = 'no evidence that the check exercises the rule "three at most"'
 COUNTED = """
 class Count(Ordered): pass
 

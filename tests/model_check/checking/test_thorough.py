@@ -146,7 +146,7 @@ def test_thorough_finds_what_the_default_scope_hides(ionian, tmp_path):
     broken = ROOM.replace("< 3", "<= 3")
     status, out = ionian("check", broken)
     assert status == 0
-    assert 'not shown to test the rule "three at most" (try --nodes 4)' in out
+    assert 'no evidence that the check exercises the rule "three at most" (try --nodes 4)' in out
     assert out.endswith("--thorough (3 scopes; the larger ones may take minutes)")
     status, out = ionian(f"check --thorough --itf {tmp_path}/run.json", broken)
     assert (status, "VIOLATED orderly after 8 steps" in out) == (1, True)
@@ -158,8 +158,8 @@ def test_thorough_finds_what_the_default_scope_hides(ionian, tmp_path):
     [
         ("--without three", 1, "--nodes 4"),
         ("--without knock", 1, "--nodes 2"),
-        ("--without three --nodes 2", 0, "not shown to test the rule"),
-        ("--nodes 3", 0, "not shown to test the rule"),
+        ("--without three --nodes 2", 0, "no evidence that the check exercises the rule"),
+        ("--nodes 3", 0, "no evidence that the check exercises the rule"),
         ("--thorough --without knock", 1, "--nodes 1"),
         ("--thorough --max-memory 1", 3, "no violation in 0 of 3 scopes"),
         ("--thorough --nodes 3 --max-depth=2", 2, "leave out --nodes and --max-depth"),
@@ -200,7 +200,7 @@ def test_break_tests_the_scope_list_of_a_user(ionian):
     ("old", "new", "status", "text"),
     [
         (', shows=("knock first",)', "", 0, "each named rule is tested"),
-        ("node=4", "node=3", 0, 'not shown to test the rule "three at most" (try --nodes 4)'),
+        ("node=4", "node=3", 0, 'no evidence that the check exercises the rule "three at most" (try --nodes 4)'),
         ('("knock first",)', '("knok first",)', 2, "did you mean `knock-first`?"),
         ('("knock first",)', '("knock first")', 2, "expected a tuple of ThoroughScope"),
         ("ThoroughScope(Scope(node=2))", "Scope(node=2)", 2, "expected a tuple of ThoroughScope"),

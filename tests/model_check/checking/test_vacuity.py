@@ -121,7 +121,20 @@ def test_a_scope_that_reaches_less_names_the_exceeded_size(options, ionian_check
 def test_no_larger_scope_is_advised_where_the_parent_reaches_the_witness(ionian_check):
     options = ("--engine", "interpreter", "--acceptors", "2", "--values", "1")
     report = ionian_check(NEVER_ADOPTS, *options, "--ballots", "2")[1]
-    assert "a_vote_is_adopted (this scope is large enough for the original Paxos)" in report
+    assert "a_vote_is_adopted (the original Paxos needs no larger scope for that)" in report
     assert "raise" not in report
     assert "(try" not in report
     assert "a_vote_is_adopted (raise" in ionian_check(NEVER_ADOPTS, *options, "--ballots", "1")[1]
+
+
+def test_no_larger_scope_is_advised_where_a_further_scope_is_large_enough(ionian_check):
+    with_one_ballot = f"{NEVER_ADOPTS}    default_scope = Scope(acceptor=3, ballot=1, value=1)\n"
+    report = ionian_check(with_one_ballot)[1]
+    assert "a_vote_is_adopted (the original Paxos needs no larger scope for that)" in report
+    assert "raise" not in report
+
+
+def test_an_inconclusive_question_says_that_its_invariant_has_held(ionian_check):
+    status, report = ionian_check(DEAD, "--engine", "interpreter", "--invariant", "is_counted")
+    assert status == 3
+    assert "\nthis is true in every reachable state of this scope\n" in report

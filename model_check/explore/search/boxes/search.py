@@ -21,6 +21,7 @@ from ionian.model_check.explore.common.contract import (
     give_way_above,
 )
 from ionian.model_check.explore.common.effort import EFFORT_SPENT, OVERTAKEN, SideTask, beside
+from ionian.model_check.explore.common.shared_trials import Trial, outcome_of, share
 from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.interpreted.shortening import shortened
 from ionian.model_check.explore.native.compiling.compiler import Level
@@ -61,7 +62,11 @@ class BoxSearch:
         small = small_protocol_of(protocol, options)
         # A search that needs trials is long enough for better code, which is compiled meanwhile.
         self.engine = BoxEngine(protocol, options, Level.QUICK if small is None else Level.CHEAP)
-        self.small_engine = None if small is None else small_engine_of(small, options)
+        self._trial = None if small is None else Trial.of(small, options)
+        self._shared = None if self._trial is None else outcome_of(self._trial)
+        self.small_engine = None
+        if small is not None and self._shared is None:
+            self.small_engine = small_engine_of(small, options)
         self.engine.await_code()
 
     def run(self, relaxed: Sequence[str] | None = None) -> Outcome:
@@ -76,14 +81,19 @@ class BoxSearch:
             self.began = self.reported_at = time.perf_counter()
             self.compiled_before = self.engine.compile_seconds
             with ending_in_order(out):
-                if relaxed is None:
-                    relaxed = choose_relaxations(self.small_engine) if self.small_engine else ()
-                self._decide(relaxed)
+                self._decide(self._relaxations() if relaxed is None else relaxed)
             self._report()
             if self.journal:
                 with ending_in_order(out):
                     self.journal.seal(out.depth, out.seconds)
         return out
+
+    def _relaxations(self) -> Sequence[str]:
+        if self._trial is None or self.small_engine is None:
+            return self._shared or ()
+        relaxed = choose_relaxations(self.small_engine)
+        share(self._trial, relaxed)
+        return relaxed
 
     def _decide(self, relaxed: Sequence[str]) -> None:
         program, exact = self.engine.program, self.exact

@@ -31,7 +31,7 @@ def without_compiling(monkeypatch):
 def test_an_option_stays_on_one_line_with_its_number():
     for width in range(20, 50):
         out = console(io.StringIO(), width=width)
-        put(out, "not shown to test a rule (try --acceptors 5 --ballots 2)", 0)
+        put(out, "no evidence that the check exercises a rule (try --acceptors 5 --ballots 2)", 0)
         assert "--acceptors 5" in out.file.getvalue()
         assert "--ballots 2" in out.file.getvalue()
 
