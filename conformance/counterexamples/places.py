@@ -96,7 +96,7 @@ def constructor_without_field(failure: Failure) -> list[Place]:
     if code is None or code.co_filename not in _files_of_core(failure):
         return []
     line = Line(code.co_filename, code.co_firstlineno, code.co_qualname)
-    return [Place(line, f"made the object that lacks {error.name}")]
+    return [Place(line, f"created the object that lacks {error.name}")]
 
 
 def _of_violation(
@@ -136,7 +136,7 @@ def _wrong_message(replay: TracedReplay, event: events.Event, error: RefinementV
 
 def _made(replay: TracedReplay, message: object) -> Iterator[Place]:
     if line := replay.trace.constructor_call(message):
-        yield Place(line, f"made this {type(message).__name__}")
+        yield Place(line, f"created this {type(message).__name__}")
 
 
 def _callers(line: Line) -> Iterator[Place]:

@@ -3,7 +3,7 @@
 The specs have no clients and no forwarded commands, so a second copy is a legal step there. Two
 counts exclude it:
 
-- A node forwards a command at most as often as it was given it, by a client or by another node.
+- A node forwards a command no more often than it has received it, by a client or by another node.
 - A command is committed at most as often as clients have sent it, plus the network's duplicates.
 
 The first count alone would miss a deposed leader that forwards its open commands once, although
@@ -22,7 +22,7 @@ from ionian.impl.host import events
 from ionian.model_check.shared.words.wording import counted
 
 FORWARDED_ONCE = safety(
-    "at-most-once", "A node forwards a command at most as often as it was given it."
+    "at-most-once", "A node forwards a command no more often than it has received it."
 )
 COMMITTED_ONCE = safety(
     "at-most-once", "A command is applied twice only if its client or the network has repeated it."
@@ -87,7 +87,7 @@ class CommandCounts:
             times, given = self._forwarded[n][command], self._given[n][command]
             if times > given:
                 wrong = f"n{n} has forwarded {command!r} {counted(times, 'time')}"
-                self._report(f"{wrong}, but was given it {counted(given, 'time')}", FORWARDED_ONCE)
+                self._report(f"{wrong}, but received it {counted(given, 'time')}", FORWARDED_ONCE)
 
     def _report(self, wrong: str, check: Check) -> None:
         if self._are_complete and self.has_missed_commands is not None:

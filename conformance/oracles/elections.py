@@ -95,7 +95,9 @@ class TimerBounds:
         ticks = 2 * self._shortest + 1
         is_due = self._config.check_quorum and self._now - self._allowed >= ticks
         if is_due and not is_quorum(self._heard_within(ticks, self._messages)):
-            wrong = f"{self._name} has heard from no quorum for {ticks} ticks, but still leads"
+            wrong = (
+                f"{self._name} has heard from no quorum for {ticks} ticks, but is still the leader"
+            )
             self._promises.fail(wrong, rule)
 
     def _check_delay(self, without: str, rule: Check) -> int:

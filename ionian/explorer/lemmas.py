@@ -43,7 +43,7 @@ class FirstFalse:
     at: int
     lemmas: tuple[FalseLemma, ...]
     later: dict[int, list[str]]
-    """The names that turn false in each later step."""
+    """The names that become false in each later step."""
 
 
 class Lemmas:

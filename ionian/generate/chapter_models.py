@@ -28,7 +28,7 @@ def run_table(name: str) -> str:
     cluster, trace = run.replay()
     columns = Columns(cluster)
     false_from = {watched: _first_false(cluster, trace, watched) for watched in run.watched}
-    rows = [["step", *columns.names, "what happens", "what turns false"]]
+    rows = [["step", *columns.names, "what happens", "what becomes false"]]
     step = 0
     for phase in run.phases:
         steps = range(step + 1, step + len(phase.steps) + 1)

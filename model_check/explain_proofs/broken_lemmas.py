@@ -1,4 +1,4 @@
-"""The order in which lemmas turn false along a run, until a property does.
+"""The order in which lemmas become false along a run, until a property does.
 
 CPython evaluates the lemmas after each step. The *causes* of a broken lemma come from the proof
 hints: they are the lemmas that the proof assumes for this step, and that were false already.

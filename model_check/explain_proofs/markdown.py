@@ -42,7 +42,7 @@ class Section:
 
     def rows(self, run: ScenarioRun) -> list[list[str]]:
         """A row of headings, and one row for each phase of a run."""
-        rows = [["step", *run.columns, "what happens", "what turns false"]]
+        rows = [["step", *run.columns, "what happens", "what becomes false"]]
         for end in run.phase_ends:
             links = (f"[`{name}`]({self.page_of_lemmas}#{name})" for name in end.false_lemmas)
             rows.append([str(end.step), *as_code(end.cells), end.says, ", ".join(links)])

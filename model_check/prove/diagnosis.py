@@ -60,7 +60,7 @@ def _with_smallest_violation(proof: Proof) -> Proof:
 
 
 def _with_step_of(proof: Proof, run: Trace) -> Proof:
-    """The step of a run at which the first lemma turns false answers that lemma's obligation."""
+    """The step of a run at which the first lemma becomes false answers that lemma's obligation."""
     steps = dict(_first_failures(proof, run))
     outcomes = (
         replace(each, result="sat", counterexample=steps[each.obligation])

@@ -27,7 +27,7 @@ class Run:
     phases: tuple[Phase, ...]
     without: tuple[str, ...] = ()
     watched: tuple[str, ...] = ()
-    """The table says where each of these properties turns false."""
+    """The table says where each of these properties becomes false."""
     start: tuple[str, ...] = ()
     """The cells of the initial state, if the model has several."""
 

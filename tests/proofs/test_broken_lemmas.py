@@ -75,8 +75,8 @@ def test_a_spec_without_a_hints_file_gets_the_order(capsys, check_lock):
     assert order in text
     assert "It breaks one_owner: One node owns the lock, [bold]and it is not free." in text
     assert order in says(capsys, "replay run.json", 0)
-    assert "turn false" not in says(capsys, "replay run.json --no-broken-lemmas", 0)
-    assert "turn false" not in says(capsys, check_lock), "the lemma itself is the violation"
+    assert "become false" not in says(capsys, "replay run.json --no-broken-lemmas", 0)
+    assert "become false" not in says(capsys, check_lock), "the lemma itself is the violation"
 
 
 def test_a_damaged_hints_file_does_not_change_the_verdict(capsys, check_lock, tmp_path):
@@ -86,7 +86,7 @@ def test_a_damaged_hints_file_does_not_change_the_verdict(capsys, check_lock, tm
 
 def test_a_shipped_spec_shows_them_on_request(capsys):
     command = "check paxos --acceptors 1 --ballots 1 --engine interpreter --without one-value"
-    assert "turn false" not in says(capsys, command)
+    assert "become false" not in says(capsys, command)
     assert "It breaks one_proposal_per_ballot" in says(capsys, f"{command} --broken-lemmas")
     command = "break consensus --rule choose-only-once --engine interpreter --broken-lemmas"
     assert "cannot show the broken lemmas: Consensus has no lemmas" in says(capsys, command, 0)

@@ -112,7 +112,9 @@ class Change(Request):
         if late := [n for n in self.goal.nodes if adapter.applied_members(n) != self.goal]:
             return f"{names_with_verb(late, 'has', 'have')} not applied it"
         leads = adapter.leadership()
-        return "" if leads and leads.node in self.goal.voters else "none of these voters leads"
+        return (
+            "" if leads and leads.node in self.goal.voters else "none of these voters is the leader"
+        )
 
     def __str__(self) -> str:
         return f"a change to {describe_members(self.goal)}"

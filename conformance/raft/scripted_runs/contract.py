@@ -175,7 +175,7 @@ def leader_without_a_majority(c: RaftCluster) -> None:
     c.pass_time([leader, *followers[: len(followers) // 2 - 1]], LONG)
     c.demand(
         c.role(leader) != "leader",
-        f"n{leader} has heard from no majority for {LONG} ticks, but still leads",
+        f"n{leader} has heard from no majority for {LONG} ticks, but is still the leader",
         _STEPS_DOWN,
     )
 

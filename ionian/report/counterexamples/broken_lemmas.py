@@ -15,9 +15,9 @@ _MAX_ASIDE = 2
 def print_broken_lemmas(out: Console, found: BrokenLemmas) -> None:
     """Print each step that breaks lemmas. Those that lead to the violation come first."""
     if found.broken:
-        put(out, "The lemmas turn false in this order:", 0, style="bold")
+        put(out, "The lemmas become false in this order:", 0, style="bold")
     elif found.is_whole:
-        put(out, "No lemma turns false in this run.", 0)
+        put(out, "No lemma becomes false in this run.", 0)
     chain = found.chain()
     for step, names in found.by_step().items():
         leading = [name for name in names if name in chain] if chain[1:] else names

@@ -129,7 +129,7 @@ def print_scenario(out: Console, run: ScenarioRun, *, with_claims: bool = True) 
     put(out, f"{run.heading}:", 0, style="bold")
     answers = answers_in(run.broken_lemmas.run)
     columns = [*run.columns, *(each.expression for each in answers)]
-    rows = [["step", *columns, "what happens", "what turns false"]]
+    rows = [["step", *columns, "what happens", "what becomes false"]]
     for phase in run.phase_ends:
         false = phase.turns_false.replace(", ", ",\n")
         cells = [*phase.cells, *(each.cells[phase.step] for each in answers)]

@@ -207,7 +207,7 @@ def _about_unreached(proof: CodeProof) -> str:
     head = f"no path reaches {number(unreached)} of {counted(total, 'line')}"
     if proof.excluded is None:
         return f"{head}; full coverage is not required in this scope"
-    return f"{head}; each belongs to a limit above"
+    return f"{head}; a limit above explains each"
 
 
 def _print_unreached(out: Console, proof: CodeProof) -> None:

@@ -383,7 +383,7 @@ def _print_state(out: Console, failure: Failure, d: RefinementViolation) -> None
     _section(
         out,
         d.words,
-        "The state, from the spec's before the event to the implementation's after it:",
+        "The spec's state before the event, and the implementation's after it:",
         d.changes,
     )
     _section(out, d.words, "The closest steps of the spec:", d.steps)

@@ -101,7 +101,7 @@ class Run(BaseResult):
         stuck = (
             "clients are not served"
             if self.change_completed
-            else "a change of members does not end"
+            else "a membership change does not complete"
         )
         return {
             "seed": self.simulation.seed,

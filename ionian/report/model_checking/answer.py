@@ -62,7 +62,7 @@ def _with_one_size_raised(answer: Answer) -> str:
         return ""
     scopes = (result.origin.scope for result in answer.passed)
     options = [checked.raised_in(scope) for scope in scopes if scope in checked.larger]
-    return f"\nthe same with one size raised: {', '.join(options)}" if options else ""
+    return f"\nlikewise with one size raised: {', '.join(options)}" if options else ""
 
 
 def print_claims(out: Console, claims: Sequence[Claim]) -> None:

@@ -160,7 +160,7 @@ def _print_false_lemma(out: Console, proof: Proof, found: Refutation) -> None:
     out.print()
     if trace.steps:
         action = trace.steps[-1][0].action
-        put(out, f"It turns false in a step of {action}{_change(proof, action)}.", 0)
+        put(out, f"It becomes false in a step of {action}{_change(proof, action)}.", 0)
         lemma = next(each for each in spec.properties if each.name == trace.violates)
         history = {each.name for each in spec.variables if each.kind == "history"}
         if unwritten := sorted(history & ir.reads(lemma) - ir.written(spec.action(action))):

@@ -110,7 +110,7 @@ def of_scenarios(protocol: type[Protocol]) -> list[Counterexample]:
 
 
 def breaking(proof: type[Protocol], name: str) -> dict[str, Trace]:
-    """The stored runs in which a lemma or a property turns false, by their removed rule.
+    """The stored runs in which a lemma or a property becomes false, by their removed rule.
 
     The runs in which it is among the first to break come first.
     """

@@ -37,10 +37,10 @@ LINES = {
         "marks the broken rule": "# Rule: truncate on conflict.",
         "handled AppendEntries": "def handle_append_entries(",
     },
-    "promise": {"made this Promise": "(Promise(m.ballot", "handled Prepare": "def _handle("},
-    "invalid": {"made this Accept": "(Accept(self.ballot", "raised MessageError": "raise "},
-    "field": {"made the object that lacks _refusals": "def __init__("},
-    "slots": {"made this Promise": "Promise(m.ballot", "handled Prepare": "def _prepare("},
+    "promise": {"created this Promise": "(Promise(m.ballot", "handled Prepare": "def _handle("},
+    "invalid": {"created this Accept": "(Accept(self.ballot", "raised MessageError": "raise "},
+    "field": {"created the object that lacks _refusals": "def __init__("},
+    "slots": {"created this Promise": "Promise(m.ballot", "handled Prepare": "def _prepare("},
 }
 
 

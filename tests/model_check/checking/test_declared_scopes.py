@@ -163,7 +163,7 @@ def test_a_question_tries_each_size_raised_by_one(ionian):
     status, report = ionian(f"{check} --witness '{AFTER.format(2)}'", unlisted)
     assert (status, "scope: 2 nodes, 3 rounds" in report) == (0, True)
     status, report = ionian(f"{check} --witness '{AFTER.format(3)}'")
-    assert (status, "the same with one size raised: --nodes 3, --rounds 3" in report) == (1, True)
+    assert (status, "likewise with one size raised: --nodes 3, --rounds 3" in report) == (1, True)
     assert "door.py:Door --thorough --witness" in report
     assert ionian(f"{check} --nodes 2 --witness '{AFTER.format(2)}'")[0] == 1
 

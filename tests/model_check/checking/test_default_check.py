@@ -121,7 +121,10 @@ def test_an_unfinished_scope_is_not_covered(reason, status, ionian_check, monkey
     assert "test all" not in report
     if not status:
         assert "not covered: --nodes 4 (memory limit of 1 GB)" in report
-        assert 'no evidence that the check exercises the rule "three at most" (try --nodes 4)' in report
+        assert (
+            'no evidence that the check exercises the rule "three at most" (try --nodes 4)'
+            in report
+        )
 
 
 def test_a_rule_without_a_scope_is_not_called_tested(ionian_check):

@@ -84,7 +84,9 @@ def test_a_variant_does_not_inherit_the_evidence(load_spec):
     reserved = load_spec(ROOM + RESERVED).Reserved
     found = checked(reserved(Scope(node=4)))
     assert found.untested_rules == (THREE,)
-    assert 'no evidence that the check exercises the rule "three at most" (try --nodes 5)' in map(str, found.caveats)
+    assert 'no evidence that the check exercises the rule "three at most" (try --nodes 5)' in map(
+        str, found.caveats
+    )
     assert checked(reserved(Scope(node=5))).untested_rules == ()
 
 
@@ -199,7 +201,11 @@ def test_thorough_counts_only_the_rules_that_it_has_shown(load_spec, capsys, tmp
     options = ["--thorough", "--engine", "interpreter", "--no-deadlock"]
     assert run(["check", f"{file}:Reserved", *options, "--json", f"{tmp_path}/out.json"]) == 0
     report = capsys.readouterr().out
-    assert report.count("tests 1 new rule") == report.count("no evidence that the check exercises") == 1
+    assert (
+        report.count("tests 1 new rule")
+        == report.count("no evidence that the check exercises")
+        == 1
+    )
     assert "each named rule" not in report
     found = json.loads((tmp_path / "out.json").read_text())
     assert found["untested_rules"] == [THREE]

@@ -200,7 +200,12 @@ def test_break_tests_the_scope_list_of_a_user(ionian):
     ("old", "new", "status", "text"),
     [
         (', shows=("knock first",)', "", 0, "each named rule is tested"),
-        ("node=4", "node=3", 0, 'no evidence that the check exercises the rule "three at most" (try --nodes 4)'),
+        (
+            "node=4",
+            "node=3",
+            0,
+            'no evidence that the check exercises the rule "three at most" (try --nodes 4)',
+        ),
         ('("knock first",)', '("knok first",)', 2, "did you mean `knock-first`?"),
         ('("knock first",)', '("knock first")', 2, "expected a tuple of ThoroughScope"),
         ("ThoroughScope(Scope(node=2))", "Scope(node=2)", 2, "expected a tuple of ThoroughScope"),

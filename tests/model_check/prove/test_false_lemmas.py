@@ -171,7 +171,7 @@ def test_a_shipped_proof_needs_no_deeper_search(name):
 def test_a_commit_that_omits_the_history_of_the_proof(base, disks, load_spec, no_solver):
     result = prove(load_spec(COMMITS_WITHOUT_A_POINT.format(base=base, disks=disks)).Mine)
     assert_is_false(result, result.proof.false_lemma.trace.violates)
-    assert "It turns false in a step of follower_commit (changed at" in result.report
+    assert "It becomes false in a step of follower_commit (changed at" in result.report
     assert "history that follower_commit never writes: commit_point" in result.report
 
 

@@ -180,7 +180,7 @@ def test_the_cache_the_report_and_a_comparison_keep_the_proof_open(prove):
     assert all(outcome.is_reused for outcome in proof.outcomes)
     text = " ".join(str(CodeProofResult(proof)).split())
     assert "no path reaches this statement to do: delete it" in text
-    assert "unreached code in 1 line belongs to no exclusion checked: " in text
+    assert "no stated limit explains the unreached code in 1 line checked: " in text
     assert summary_of(proof).status is Status.OPEN
 
 

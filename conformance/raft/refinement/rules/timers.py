@@ -188,7 +188,7 @@ class ElectionTimer(TimerBounds):
     def _check_leader(self) -> None:
         ticks = 2 * self._shortest + 1
         if self._removed is not None and self._now - self._removed >= ticks:
-            wrong = f"{self._name} committed its removal {ticks} ticks ago, but still leads"
+            wrong = f"{self._name} committed its removal {ticks} ticks ago, but is still the leader"
             self._promises.fail(wrong, REMOVED)
         self._check_quorum(partial(decides, self._members), CHECK_QUORUM)
 
