@@ -13,7 +13,7 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Hashable, Iterator, Sequence
-from dataclasses import dataclass, fields, is_dataclass
+from dataclasses import dataclass, fields, is_dataclass, replace
 from random import Random
 from typing import Any, ClassVar
 
@@ -63,6 +63,17 @@ class Record:
         return tuple(field.name for field in fields(ready) if getattr(ready, field.name))
 
 
+def _with_own_lists(argument: Any) -> Any:
+    """A node that changes a list which it was given must not change the recording.
+
+    Other checks find that bug. This one would blame it on the injected error.
+    """
+    if type(argument) is list:
+        return list(argument)
+    commands = getattr(argument, "commands", None)
+    return replace(argument, commands=list(commands)) if type(commands) is list else argument
+
+
 class PlainCaller(ABC):
     """A node with its storage and its clock. Each core has a subclass."""
 
@@ -102,8 +113,9 @@ class PlainCaller(ABC):
         self.reads = []
         self._failing = failing
         receiver = self if call.method in _OF_THE_CALLER else self.node
+        arguments = map(_with_own_lists, call.arguments)
         try:
-            return getattr(receiver, call.method)(*call.arguments)
+            return getattr(receiver, call.method)(*arguments)
         except (InjectedError, self.error) as error:
             return type(error)
 

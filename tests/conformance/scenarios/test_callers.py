@@ -6,6 +6,7 @@ from ionian.conformance.campaign import IMPLEMENTATIONS
 from ionian.conformance.multi_paxos.failing_calls import clock_fails
 from ionian.conformance.raft.scripted_runs.failing_calls import storage_or_clock_fails
 from ionian.conformance.raft.scripted_runs.stopping_nodes import removed_nodes_stop
+from ionian.impl.multi_paxos.leadership import Leadership
 from tests.conformance.mutants import caller_mutants as mutants
 
 pytestmark = [pytest.mark.inside, pytest.mark.mutants, pytest.mark.slow]
@@ -28,3 +29,16 @@ def test_a_mutant_fails_its_check(mutant, script, check):
     assert runs.scenario(script, 3).failure is None
     with mutant.in_place():
         assert runs.scenario(script, 3).failure.check.name == check
+
+
+def test_a_kept_list_is_not_blamed_on_a_failed_call(monkeypatch):
+    take = Leadership.take
+
+    def keeps_the_list(self, commands):
+        was_empty = not self.queue
+        last_slot = take(self, commands)
+        self.queue = commands if was_empty else self.queue
+        return last_slot
+
+    monkeypatch.setattr(Leadership, "take", keeps_the_list)
+    assert IMPLEMENTATIONS["multi_paxos"].scenario(clock_fails, 3).failure is None
