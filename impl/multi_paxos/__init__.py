@@ -50,8 +50,9 @@ The caller's contract has these requirements:
    not depend on ticks.
 8. **Restart** a node that crashed from its storage, and say how much its state machine has applied.
 9. **Reads.** Answer a read of `read_states` from the state machine after it has applied
-   `read_index`. If no answer comes within an election timeout, ask again. Contexts tell reads
-   apart, also those before a restart, so use each only once.
+   `read_index`. If no answer comes within an election timeout, ask again. A context tells the
+   reads of one node apart, so use each only once at that node, even across restarts. Other nodes
+   may use the same one.
 10. **Leases**, if they are on. Persist `lease_vote` after `max_bal`, before `messages_after_write`
     leave, and restore it at a restart. Each call of `clock` must return an interval that contains
     the true time of that call. A wrong clock can make reads stale, but never changes the log.
