@@ -8,7 +8,7 @@ refused.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from typing import NoReturn, Self, TypeVar, cast
 
 from ionian.model_check.symbolic.values.containers import (
@@ -19,10 +19,12 @@ from ionian.model_check.symbolic.values.lists import (
     List,
     PartlyKnown,
     content_of,
+    is_empty,
 )
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.terms import (
+    all_of,
     not_,
     number,
 )
@@ -127,3 +129,15 @@ def added_to(box: list[T]) -> list[T]:
     if type(found) is Outbox:
         return cast("list[T]", list(found.added))
     return [item for item in box if type(item) is not Earlier]
+
+
+def refuse_substitutes(boxes: Sequence[object], found: Sequence[object]) -> None:
+    """Give up if the code has put a new list where the proof expects an outbox that is empty.
+
+    That loses nothing, so it must not be refuted. But the proof knows an outbox by its identity.
+    """
+    own = set(map(id, boxes))
+    replaced = [box for box, other in zip(boxes, found, strict=True) if id(other) not in own]
+    if replaced and all_of(*map(is_empty, replaced)):
+        advice = "hand out the outbox in `ready` even if it is empty, and replace it only there"
+        raise Undecided("the code uses a new list in place of an empty outbox", advice)

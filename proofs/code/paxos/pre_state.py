@@ -78,7 +78,7 @@ from ionian.model_check.symbolic.values.clusters import (
     size_of_cluster,
 )
 from ionian.model_check.symbolic.values.lists import is_empty, length
-from ionian.model_check.symbolic.values.outboxes import added_to
+from ionian.model_check.symbolic.values.outboxes import added_to, refuse_substitutes
 from ionian.model_check.symbolic.values.per_node_containers import all_members
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Claim, PathEnd
@@ -311,6 +311,8 @@ class PreState(Frame):
             is_left_alone = if_present(handed, lambda messages: not added_to(messages))
             now.run.claim("A message waits for the next Ready.", is_left_alone)
             now.run.claim(_KNOWS_ITS_DISK, same(on_disk(machine), disk))
+            if self._sends:
+                refuse_substitutes([self.box], [machine._outbox])
             is_kept = not self._sends or machine._outbox is self.box
             now.run.claim("Only a Ready empties the outbox.", is_kept)
             now.run.claim(_ONLY_THE_READY, if_present(handed, self._stays_watched))
@@ -362,6 +364,7 @@ class PreState(Frame):
         disk = disk if is_none(ready.state) else ready.state
         is_written = same(disk, machine.state)  # `ready` itself may have taken a step
         now.run.claim("A Ready brings the present state to the disk.", is_written)
+        refuse_substitutes([self.box], [ready.messages])
         is_new = machine._outbox is not self.box and is_empty(machine._outbox)
         now.run.claim("A Ready takes the outbox.", all_of(ready.messages is self.box, is_new))
         now.run.claim("After `ready`, a write is in flight.", not_(is_none(machine._handed_over)))

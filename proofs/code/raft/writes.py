@@ -42,6 +42,7 @@ from ionian.model_check.symbolic.values.choices import (
     type_of,
 )
 from ionian.model_check.symbolic.values.lists import is_empty, length
+from ionian.model_check.symbolic.values.outboxes import refuse_substitutes
 from ionian.model_check.symbolic.values.run import Fact, now
 from ionian.model_check.symbolic.values.signals import Claim, Unanswered
 from ionian.model_check.symbolic.values.terms import all_of, flag, not_, number
@@ -147,6 +148,7 @@ def _hands_over_the_outboxes(w: World, refinement: Refinement, work: Ready) -> N
     old = refinement.early, refinement.late, refinement.answers
     handed = work.messages, work.messages_after_write, work.read_states
     new = node.outbox, node.outbox_after_write, node.read_states
+    refuse_substitutes(old, handed)
     is_right = all(a is b for a, b in zip(old, handed, strict=True))
     now.run.claim("A Ready has the node's outboxes, each in its own place.", is_right)
     now.run.claim("After a Ready, the outboxes are new and empty.", all_of(*map(is_empty, new)))

@@ -175,13 +175,14 @@ _OF_CONTRACTS = [
 ]  # fmt: skip
 _OF_PAXOS = [
     ("the present state", "acceptor, ready", 1, "machine", "Ready(changed_state,", "Ready(None,"),
-    ("takes the outbox", "acceptor, ready", 1, "machine", "state, self._outbox)", "state, [])"),
+    ("takes the outbox", "acceptor, ready", 1, "machine", "state, self._outbox)",
+     "state, [] if self._outbox else self._outbox)"),
     ("write is in flight", "acceptor, ready", 1, "machine", "return self._handed_over\n",
      "ready = self._handed_over; self.advance(); return ready\n"),
     ("one Ready at a time", "acceptor, ready", 1, "machine", "if self._handed_over is not None",
      "$ or self.ignored_messages"),
     ("empties the outbox", "acceptor, advance", 1, "machine", "        self._handed_over = None",
-     "$; self._outbox = []"),
+     "$\n        if self._outbox: self._outbox = []"),
     ("which state its disk", "acceptor, advance", 1, "machine", "= self._handed_over.state\n",
      "= self.state\n"),
     ("an empty outbox", "acceptor, restart", 1, "machine", "list[Message] = []",

@@ -252,6 +252,11 @@ IN_CORES = [
         "        if len(self.outbox) == 0: self.ignored_messages = 0\n$",
     ),
     InCore(
+        "hand out the outbox in `ready` even if", "read, not leading", "raft.state",
+        "        self.outbox.append(message)",
+        "        if not self.outbox: self.outbox = []\n$", "$",
+    ),
+    InCore(
         "move this change out of the check", "AppendReply, not leading", "raft.replication",
         '    """Reject a reply to a message that this leader never sent."""',
         "    node.ignored_messages += 1", "$",

@@ -89,3 +89,26 @@ def test_a_sampled_failure_refutes_only_without_a_limit(has_a_limit, verdict, mo
         proof = prove_calls("paxos", "acceptor, ready", nodes=1)
     assert proof.verdict == verdict
     assert ("a sampled call breaks this claim" in report_of(proof)) == has_a_limit
+
+
+OF_PAXOS = "paxos.machine", "changed_state, self._outbox)", "acceptor, ready"
+OF_RAFT = "raft.core", "committed,\n            self.read_states", "ready, not leading"
+
+
+@pytest.mark.parametrize(
+    ("module", "old", "call", "new", "verdict"),
+    [
+        (*OF_PAXOS, "changed_state, self._outbox or [])", "inconclusive"),
+        (*OF_PAXOS, "changed_state, [])", "refuted"),
+        pytest.param(
+            *OF_RAFT, "committed, self.read_states or []", "inconclusive", marks=pytest.mark.long
+        ),
+        pytest.param(*OF_RAFT, "committed, []", "refuted", marks=pytest.mark.long),
+    ],
+)
+def test_only_the_loss_of_an_outbox_with_items_is_refuted(module, old, call, new, verdict):
+    with edited(Edit(module, old, new)):
+        proof = prove_calls(module.partition(".")[0], call, nodes=1)
+    assert proof.verdict == verdict
+    if verdict == "inconclusive":
+        assert "a new list in place of an empty outbox" in report_of(proof)

@@ -28,6 +28,7 @@ from ionian.model_check.symbolic.shapes import BYTES
 from ionian.model_check.symbolic.values.choices import one_of, resolve, same
 from ionian.model_check.symbolic.values.clusters import Cluster, same_flags
 from ionian.model_check.symbolic.values.iterables import Listed
+from ionian.model_check.symbolic.values.outboxes import refuse_substitutes
 from ionian.model_check.symbolic.values.run import now
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.model_check.symbolic.values.terms import (
@@ -134,9 +135,9 @@ def ready(w: World, refinement: MembershipRefinement) -> None:
     def finish() -> None:
         refinement.pre_state.read()
         boxes = node.outbox, node.outbox_after_write, node.read_states
-        are_kept = [*map(id, boxes)] == [
-            *map(id, (refinement.early, refinement.late, refinement.answers))
-        ]
+        former = refinement.early, refinement.late, refinement.answers
+        refuse_substitutes(former, boxes)
+        are_kept = [*map(id, boxes)] == [*map(id, former)]
         now.run.claim("Only a Ready empties an outbox.", all_of(are_kept, w.is_idle))
         refinement.finish()
 
