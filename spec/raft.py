@@ -753,17 +753,18 @@ class Raft(Protocol):
             ),
         ),
         ThoroughScope(Scope(term=2, index=2)),
-        ThoroughScope(Scope(node=5, term=2, index=1)),
         ThoroughScope(
             Scope(term=4, index=1),
             shows=("commit only entries of the current term",),
             by_default=True,
         ),
-        # Each of these three shows mistakes that the others miss: a wrong comparison of terms in
-        # the consistency check, a replaced command, and a quorum of half the nodes.
+        # Each of these four shows mistakes that the others miss: a wrong comparison of terms in
+        # the consistency check, a replaced command, a quorum of half the nodes, and votes that a
+        # candidate keeps for its next election.
         ThoroughScope(Scope(term=3, index=2), by_default=True),
         ThoroughScope(Scope(term=2, index=2, value=2), by_default=True),
         ThoroughScope(Scope(node=4, term=2, index=2), by_default=True),
+        ThoroughScope(Scope(node=5, term=2, index=1), by_default=True),
         ThoroughScope(Scope(node=5, term=2, index=2), seconds=10),
         ThoroughScope(Scope(term=3, index=3), seconds=10),
         ThoroughScope(Scope(term=4, index=2), seconds=20),

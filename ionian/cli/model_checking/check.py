@@ -52,7 +52,7 @@ from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.prove.on_demand import prover
 from ionian.model_check.shared.loading.conditions import Claim, errors_in
-from ionian.model_check.shared.process.progress import display
+from ionian.model_check.shared.process.progress import begin_part, display
 from ionian.model_check.shared.process.reasons import MemoryLimit
 from ionian.model_check.shared.running.evaluation import DEADLOCK
 from ionian.model_check.shared.verdicts.verdict import words_of_start
@@ -297,6 +297,7 @@ class _Searches:
         passed = 0 if self._is_witness else sum(map(bool, self._results))
         position = len(self._results) + 1
         self._line.enter_scope(position, max(count, position), passed)  # a warning adds a search
+        begin_part()
         settings = dict(self._settings)
         if properties:
             settings["properties"] = properties

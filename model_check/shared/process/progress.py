@@ -77,6 +77,12 @@ shown_early: list[str] = []
 """The findings that it has printed. A report on the same screen need not repeat them."""
 
 
+def begin_part() -> None:
+    """A new part of the displayed work begins. Only a part that is long by itself gets a notice."""
+    for verdict in _verdicts[-1:]:
+        verdict.began = time.monotonic()
+
+
 def forget_displays() -> None:
     """In a fork: leave the progress and the warnings to the parent."""
     _verdicts.clear()

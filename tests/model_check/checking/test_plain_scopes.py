@@ -24,6 +24,17 @@ HALF_ELECTS = """
     def has_quorum(self, n: Node, supporters: Set[Node]) -> bool:
         return 2 * len(supporters) >= len(Node)
 """
+KEEPS_OLD_VOTES = """
+    @action
+    def timeout(self, n: Node) -> None:
+        require(self.role[n] != Role.LEADER)
+        self.current_term[n] = self.current_term[n] + 1
+        self.role[n] = Role.CANDIDATE
+        self.voted_for[n] = n
+        self.vote_requests |= {
+            RequestVote(self.current_term[n], n, self.log[n].last, self.last_term(n))
+        }
+"""
 HALF_CHOOSES = """
     def chosen_in(self, b: Ballot, v: Value) -> bool:
         return 2 * sum(Accepted(a, b, v) in self.accepteds for a in Acceptor) >= len(Acceptor)
@@ -38,6 +49,7 @@ DESIGNS = {
     "terms": (RAFT + LATER_TERM_MATCHES, Scope(node=3, term=3, index=2, value=1)),
     "values": (RAFT + REPLACES_A_COMMAND, Scope(node=3, term=2, index=2, value=2)),
     "nodes": (RAFT + HALF_ELECTS, Scope(node=4, term=2, index=2, value=1)),
+    "five nodes": (RAFT + KEEPS_OLD_VOTES, Scope(node=5, term=2, index=1, value=1)),
     "acceptors": (PAXOS + HALF_CHOOSES, Scope(acceptor=4, ballot=2, value=2)),
 }
 

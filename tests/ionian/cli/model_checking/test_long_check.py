@@ -2,6 +2,7 @@
 
 import time
 from dataclasses import replace
+from types import SimpleNamespace
 
 import pytest
 
@@ -62,6 +63,30 @@ def test_the_notice_comes_once(long, times, slow_checks, monkeypatch, capsys):
     assert run(["check", "consensus", "--values", "4", "--engine", "interpreter"]) == 0
     shown = capsys.readouterr().err
     assert shown.count("still running") == shown.count("ionian check consensus --values 3") == times
+
+
+def test_many_short_scopes_get_no_notice(tmp_path, monkeypatch, capsys):
+    (tmp_path / "listed.py").write_text(
+        "from ionian.spec.abstract.consensus import Consensus\n"
+        "from ionian.spec.language import Scope, ThoroughScope\n"
+        "class Listed(Consensus):\n"
+        "    default_scope = Scope(value=2)\n"
+        "    thorough_scopes = (ThoroughScope(Scope(value=3), by_default=True),)\n"
+    )
+    clock = SimpleNamespace(seconds=time.monotonic())
+
+    def timed(*arguments, check=command.run_check, **options):
+        clock.seconds += 0.6 * progress.LONG
+        time.sleep(0.1)  # so that the display reads the clock
+        return check(*arguments, **options)
+
+    monkeypatch.setattr(progress, "time", SimpleNamespace(monotonic=lambda: clock.seconds))
+    monkeypatch.setattr(progress, "_REFRESH", 0.01)
+    monkeypatch.setattr(command, "run_check", timed)
+    assert run(["check", f"{tmp_path}/listed.py:Listed", "--engine=interpreter"]) == 0
+    shown = capsys.readouterr()
+    assert "of 2 scopes" in shown.out
+    assert "still running" not in shown.err
 
 
 def test_the_line_says_why_its_count_falls():
