@@ -82,6 +82,16 @@ def test_a_reply_that_rests_on_an_entry_that_was_to_be_deleted_never_leaves():
         node.ready()
 
 
+def test_nor_does_one_that_rests_on_a_log_that_a_snapshot_was_to_replace():
+    node, storage, ready = confirmed_without("snapshot", INSTALL)
+    node.step(AppendEntries(2, 2, 1, 5, 2, Entries(6, [], []), 5, 0))
+    with pytest.raises(UsageError, match="lacks entry 5"):
+        node.ready()
+    persist(storage, ready)
+    with pytest.raises(NodeFailed):
+        node.ready()
+
+
 @pytest.mark.parametrize("term", [0, 3])
 def test_a_caller_that_keeps_the_hard_state_elsewhere_still_gets_a_leader(term):
     node, _ = node_with_log([], size=1, current_term=term)
@@ -90,6 +100,7 @@ def test_a_caller_that_keeps_the_hard_state_elsewhere_still_gets_a_leader(term):
     node.ready()
     node.advance()
     assert node.leader == 1
+    assert node.ready().entries.terms == [term + 1]
 
 
 @pytest.mark.parametrize("message", [APPEND, REPLACE, INSTALL])
@@ -147,6 +158,17 @@ def test_a_follower_survives_a_failed_read_for_its_leader(message, monkeypatch):
     assert (node.has_ready(), node.election_elapsed) == (False, 1)
     node.step(message)
     assert [m.success for m in node.ready().messages_after_write] == [True]
+
+
+@pytest.mark.inside
+def test_a_failed_read_after_a_new_term_of_the_same_leader_ends_the_node(monkeypatch):
+    node, storage = node_with_log([1, 1])
+    node.step(replace(COMMIT, leader_commit=0))
+    finish(node, storage)
+    with fails_once(monkeypatch, "term"):
+        node.step(replace(REPLACE, term=3))
+    with pytest.raises(NodeFailed):
+        node.ready()
 
 
 def test_the_members_of_a_snapshot_come_with_an_empty_run():

@@ -66,7 +66,8 @@ def test_a_plain_scope_refutes_the_edit(name, load_spec):
 
 @pytest.mark.long
 @pytest.mark.parametrize("name", DESIGNS)
-def test_no_earlier_scope_does(name, load_spec, capsys):
+def test_no_earlier_scope_does(name, load_spec, capsys, monkeypatch):
+    monkeypatch.setenv("COLUMNS", "1000")
     text, scope = DESIGNS[name]
     assert run(["check", f"{load_spec(text).__file__}:Design", "--no-broken-lemmas"]) == 1
     sizes = " ".join(str(size) for size in scope.sizes.values())

@@ -65,6 +65,7 @@ def test_the_notice_comes_once(long, times, slow_checks, monkeypatch, capsys):
     assert shown.count("still running") == shown.count("ionian check consensus --values 3") == times
 
 
+@pytest.mark.slow
 def test_many_short_scopes_get_no_notice(tmp_path, monkeypatch, capsys):
     (tmp_path / "listed.py").write_text(
         "from ionian.spec.abstract.consensus import Consensus\n"
@@ -80,10 +81,11 @@ def test_many_short_scopes_get_no_notice(tmp_path, monkeypatch, capsys):
         time.sleep(0.1)  # so that the display reads the clock
         return check(*arguments, **options)
 
+    monkeypatch.setattr(progress, "LONG", 15)
     monkeypatch.setattr(progress, "time", SimpleNamespace(monotonic=lambda: clock.seconds))
     monkeypatch.setattr(progress, "_REFRESH", 0.01)
     monkeypatch.setattr(command, "run_check", timed)
-    assert run(["check", f"{tmp_path}/listed.py:Listed", "--engine=interpreter"]) == 0
+    assert run(["check", f"{tmp_path}/listed.py:Listed"]) == 0
     shown = capsys.readouterr()
     assert "of 2 scopes" in shown.out
     assert "still running" not in shown.err
