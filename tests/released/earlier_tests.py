@@ -23,6 +23,7 @@ import tarfile
 import tempfile
 from pathlib import Path
 
+from tests.released import only_chosen
 from tests.released.public_tests import public_tests
 from tests.released.surface import PACKAGES
 
@@ -69,9 +70,11 @@ def chosen_tests(folder):
 def run_tests(folder, tests, options):
     """The status of pytest. `PYTHONPATH` gives the same package to the processes of the tests."""
     command = [sys.executable, "-m", "pytest", "-m", "not long and not inside"]
-    listing = folder / "chosen-tests.txt"  # they are too many for a command line
-    listing.write_text("\n".join(tests), encoding="utf-8")
-    command += ["--continue-on-collection-errors", "--tb=short", *options, f"@{listing}"]
+    (folder / only_chosen.LISTING).write_text("\n".join(tests), encoding="utf-8")
+    shutil.copy(only_chosen.__file__, folder)
+    files = dict.fromkeys(test.partition("::")[0] for test in tests)
+    command += ["-p", "only_chosen", f"--rootdir={folder}", "--continue-on-collection-errors"]
+    command += ["--tb=short", *options, *files]
     environment = os.environ | {"PYTHONPATH": str(folder)}
     return subprocess.run(command, cwd=folder, env=environment, check=False).returncode
 

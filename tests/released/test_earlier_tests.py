@@ -60,3 +60,10 @@ def test_an_earlier_test_notices_a_change_of_behaviour(tmp_path):
         lay_out("HEAD", folder, repository)
         assert not (folder / "ionian/gone.py").exists()
         assert run_tests(folder, ["tests/test_a.py::test_answer"], []) == status
+
+
+def test_a_file_that_fails_to_import_does_not_stop_the_others(tmp_path, capfd):
+    write(tmp_path, {"test_a.py": "import gone\ndef test_a(): pass"})
+    write(tmp_path, {"test_b.py": "def test_chosen(): pass\ndef test_chosen_not(): assert False"})
+    assert run_tests(tmp_path, ["test_a.py::test_a", "test_b.py::test_chosen"], []) == 1
+    assert " 1 passed, 1 error in " in capfd.readouterr().out
