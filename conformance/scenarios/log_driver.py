@@ -34,7 +34,7 @@ from ionian.spec.language.errors import IonianError
 
 LOG_RUNS = "runs of the log alone"
 """Counted in `Outcome.covered`."""
-_LIKE_A_LIST = safety("log-reads", "A log returns what a plain list would, wherever it is read.")
+_LIKE_A_LIST = safety("log-reads", "A log stores and returns the same entries as a plain list.")
 _OPERATIONS = 80
 """The length of a sequence. Each starts from an empty log, so a failing one is short."""
 _WITH_SMALL_LIMITS = 6

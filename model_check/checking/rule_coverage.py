@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
-from dataclasses import replace
 
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.confirm.result import Result, lost_witnesses
@@ -47,8 +46,8 @@ def rule_caveats(
     anywhere = {name for result in passed for name in reached_in(result)}
     # If the spec has lost some behaviour, then no larger scope is likely to test its rules.
     has_lost = any(not anywhere.issuperset(lost_witnesses(result)) for result in passed)
-    for caveat in scope_list.not_shown(untested, [result.origin.scope for result in passed]):
-        yield replace(caveat, fix="") if has_lost else caveat
+    scopes = [result.origin.scope for result in passed]
+    yield from scope_list.not_shown(untested, scopes, advises=not has_lost)
     left = anywhere.difference(named)
     meant = [entry.scope for entry in scope_list.entries if set(entry.shows) & set(untested)]
     for result in passed:

@@ -207,7 +207,7 @@ def _about_unreached(proof: CodeProof) -> str:
     head = f"no path reaches {number(unreached)} of {counted(total, 'line')}"
     if proof.excluded is None:
         return f"{head}; full coverage is not required in this scope"
-    return f"{head}; a limit above explains each"
+    return f"{head}; all fall under the limits above"
 
 
 def _print_unreached(out: Console, proof: CodeProof) -> None:

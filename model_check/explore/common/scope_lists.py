@@ -192,11 +192,14 @@ class ScopeList:
         shown = (rule for entry in reversed(within) for rule in entry.shows)
         return (*dict.fromkeys(shown), *self.rules_without_scope)
 
-    def not_shown(self, rules: Sequence[str], checked: Sequence[Scope]) -> Iterator[Caveat]:
+    def not_shown(
+        self, rules: Sequence[str], checked: Sequence[Scope], *, advises: bool = True
+    ) -> Iterator[Caveat]:
         """The caveats about rules without evidence in the checked scopes, by the scope to try."""
-        by_scope: dict[Scope, list[str]] = {}
+        by_scope: dict[Scope | None, list[str]] = {}
         for rule in rules:
-            by_scope.setdefault(self._scope_to_try(rule, checked), []).append(rule)
+            to_try = self._scope_to_try(rule, checked) if advises else None
+            by_scope.setdefault(to_try, []).append(rule)
         if len(rules) > _MAX_NAMED:
             best = max(by_scope, key=lambda scope: len(by_scope[scope]))
             yield self._not_shown(f"{len(rules)} of the spec's rules", best, checked)
@@ -205,7 +208,9 @@ class ScopeList:
             which = f"the {'rule' if len(some) == 1 else 'rules'} {self.written(some)}"
             yield self._not_shown(which, scope, checked)
 
-    def _not_shown(self, which: str, scope: Scope, checked: Sequence[Scope]) -> Caveat:
+    def _not_shown(self, which: str, scope: Scope | None, checked: Sequence[Scope]) -> Caveat:
+        if scope is None:
+            return Caveat("never_reached", f"{NOT_SHOWN} {which}", routine=True)
         known = (self.spec.default_scope or Scope(), *checked)
         names = dict.fromkeys(name for each in (scope, *checked) for name in each.sizes)
         options = " ".join(

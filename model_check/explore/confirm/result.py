@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from typing import Any
 
 from ionian.model_check.explore.common.contract import Outcome
@@ -303,7 +303,7 @@ def after_a_loss(result: Result) -> str:
     if parent is None:
         return ""
     new = [name for name in exceeded_sizes(result, result.left_scope) if name not in parent.sizes]
-    known = f"the original {parent.name} needs no larger scope for that"
+    known = f"reachable in the original {parent.name} with these sizes"
     return "; ".join(filter(None, [known, _advice(new)]))
 
 
@@ -378,8 +378,8 @@ def unchecked(result: Result, protocol: Protocol) -> Iterator[Caveat]:
     what = "not evaluated, so an error there is not found"
     yield from naming("skipped", what, lines, "read that history in a property", routine=True)
     scope_list = ScopeList.of(type(protocol), result.origin.scope)
-    for caveat in scope_list.not_shown(result.untested_rules, [result.origin.scope]):
-        yield replace(caveat, fix="") if lost_witnesses(result) else caveat
+    advises = not lost_witnesses(result)
+    yield from scope_list.not_shown(result.untested_rules, [result.origin.scope], advises=advises)
     if protocol.without and scope_list.showing(protocol.without) is None:
         found = "a removed rule may matter only in a larger scope; the spec names none for it"
         yield Caveat("never_reached", found, routine=True)

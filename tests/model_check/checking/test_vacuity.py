@@ -121,16 +121,17 @@ def test_a_scope_that_reaches_less_names_the_exceeded_size(options, ionian_check
 def test_no_larger_scope_is_advised_where_the_parent_reaches_the_witness(ionian_check):
     options = ("--engine", "interpreter", "--acceptors", "2", "--values", "1")
     report = ionian_check(NEVER_ADOPTS, *options, "--ballots", "2")[1]
-    assert "a_vote_is_adopted (the original Paxos needs no larger scope for that)" in report
+    assert "a_vote_is_adopted (reachable in the original Paxos with these sizes)" in report
     assert "raise" not in report
     assert "(try" not in report
+    assert report.count("no evidence that") == 1
     assert "a_vote_is_adopted (raise" in ionian_check(NEVER_ADOPTS, *options, "--ballots", "1")[1]
 
 
 def test_no_larger_scope_is_advised_where_a_further_scope_is_large_enough(ionian_check):
     with_one_ballot = f"{NEVER_ADOPTS}    default_scope = Scope(acceptor=3, ballot=1, value=1)\n"
     report = ionian_check(with_one_ballot)[1]
-    assert "a_vote_is_adopted (the original Paxos needs no larger scope for that)" in report
+    assert "a_vote_is_adopted (reachable in the original Paxos with these sizes)" in report
     assert "raise" not in report
 
 
