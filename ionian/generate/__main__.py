@@ -1,4 +1,4 @@
-"""`python -m ionian.generate` renews the stale records, pages and transcripts of a clone."""
+"""`python -m ionian.generate` regenerates the stale records, pages and transcripts of a clone."""
 
 from __future__ import annotations
 

@@ -16,7 +16,7 @@ refresh(Proof)
 before = Proof.ir, Proof.theorems, specs_of(Proof), redefinitions(Proof)
 assert Needs(Proof).outcomes
 chapters = list(filter(is_unread, Proof.__mro__))
-assert len(chapters) == 10, chapters
+assert len(chapters) == 13, chapters
 refresh(chapters[0])
 assert not is_unread(chapters[0])
 assert [chapter.ir.name for chapter in chapters] == [chapter.__name__ for chapter in chapters]
