@@ -2,8 +2,8 @@
 
 One archive has that release's runtime. The other has the folder of node 3 of three, which has
 booked 99 for the command 100, and is quarantined. Never write them again.
-The clusters also run with the stored runtimes of 5bfc5f04 (0.8.0), 3d705152 (0.9.0) and
-3925216b (0.10.0).
+The clusters also run with the stored runtimes of 5bfc5f04 (0.8.0), 3d705152 (0.9.0),
+3925216b (0.10.0) and a765f0b5 (0.11.0).
 """
 
 import os
@@ -22,7 +22,9 @@ from tests.impl.runtime.replica.test_changing_classes import Old
 from tests.released.mixed_clusters import ALL, Mixed, differences_in
 
 STORED = Path(__file__).parents[1] / "data" / "stored" / "feb7b7e4"
-each_release = pytest.mark.parametrize("release", ["feb7b7e4", "5bfc5f04", "3d705152", "3925216b"])
+each_release = pytest.mark.parametrize(
+    "release", ["feb7b7e4", "5bfc5f04", "3d705152", "3925216b", "a765f0b5"]
+)
 
 
 @with_cluster

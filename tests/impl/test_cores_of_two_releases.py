@@ -1,6 +1,6 @@
-"""Cores of 3925216b and present ones form one cluster, although their flow control differs.
+"""Earlier cores and present ones form one cluster, although their flow control differs.
 
-The stored archive has that commit's `impl/`, as `git archive` wrote it. Never write it again.
+Each stored archive has its commit's `impl/`, as `git archive` wrote it. Never write it again.
 """
 
 import tarfile
@@ -17,13 +17,13 @@ from tests.released.test_cores_of_0_3_0 import Mixed, translated
 pytestmark = pytest.mark.slow
 
 
-@pytest.fixture(scope="module")
-def old():
-    with tarfile.open(STORED.with_name("3925216b") / "impl.tar.xz") as archive:
+@pytest.fixture(scope="module", params=["3925216b", "a765f0b5"], ids=["0.10.0", "0.11.0"])
+def old(request):
+    with tarfile.open(STORED.with_name(request.param) / "impl.tar.xz") as archive:
         members = [m for m in archive if m.isfile() and m.name.startswith("impl/")]
         files = {m.name: archive.extractfile(m).read() for m in members}
     module = Copy(files).module
-    assert not hasattr(module("ionian.impl.raft"), "NodeFailed"), "this is not the stored release"
+    assert not hasattr(module("ionian.impl.host"), "EarlyBatches"), "this is no stored release"
     return module
 
 
