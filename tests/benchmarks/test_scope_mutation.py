@@ -36,7 +36,7 @@ def test_each_operator_makes_mutants_of_actions_and_their_helpers():
 def test_the_other_scopes_are_those_that_a_plain_check_lacks():
     others = other_scopes(Raft)
     assert others[0] == Raft.default_scope.replace(index=3)
-    assert Scope(node=5, term=2, index=1, value=1) in others
+    assert Scope(node=5, term=2, index=2, value=1) in others
     assert Scope(node=3, term=1, index=1, value=1) not in others
 
 
