@@ -29,7 +29,7 @@ def after(*happened):
 )
 def test_a_node_forwards_only_what_it_was_given(run):
     counts = after(*run[:-1])
-    with pytest.raises(WrongEvent, match="but was given it"):
+    with pytest.raises(WrongEvent, match="but received it"):
         counts.observe(run[-1])
 
 
