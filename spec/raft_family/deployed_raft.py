@@ -86,10 +86,11 @@ class DeployedRaft(RaftWithReads):
             ),
         ),
         ThoroughScope(Scope(term=3, members=1), shows=("commit before a change",), seconds=40),
-        # A plain check of Raft explores these three. Here they take several times as long.
+        # A plain check of Raft explores these four. Here they take longer, some several times.
         ThoroughScope(Scope(term=3, index=2)),
         ThoroughScope(Scope(term=2, index=2, value=2)),
         ThoroughScope(Scope(node=4, term=2, index=2)),
+        ThoroughScope(Scope(node=5, term=2, index=1)),
     )
 
     snapshot_index: Map[Node, Index]
