@@ -1,5 +1,7 @@
 """Each further scope of a plain check refutes a small edit that the earlier scopes pass."""
 
+import re
+
 import pytest
 
 from benchmarks.mutation.scopes import plain_scopes
@@ -70,9 +72,9 @@ def test_no_earlier_scope_does(name, load_spec, capsys, monkeypatch):
     monkeypatch.setenv("COLUMNS", "1000")
     text, scope = DESIGNS[name]
     assert run(["check", f"{load_spec(text).__file__}:Design", "--no-broken-lemmas"]) == 1
-    sizes = " ".join(str(size) for size in scope.sizes.values())
     (origin,) = [line for line in capsys.readouterr().out.splitlines() if "Design --" in line][1:]
-    assert " ".join(word for word in origin.split() if word.isdigit()) == sizes
+    sizes = re.findall(r"--(\w+?)s? (\d+)", origin)
+    assert {name: int(size) for name, size in sizes} == scope.sizes
 
 
 ONE_BALLOT = """

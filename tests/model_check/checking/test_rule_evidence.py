@@ -265,8 +265,8 @@ def test_a_no_op_entry_keeps_four_terms_from_testing_figure_8(load_spec, capsys,
     assert run(["check", f"{load_spec(NO_OP).__file__}:NoOp", "--workers", "1"]) == 0
     report = " ".join(capsys.readouterr().out.split())
     assert "test all" not in report
-    assert '"commit only entries of the current term" (try --index 2 --terms 4)' in report
-    assert "never reached with --index 1 --terms 4: client_request" in report
+    assert 'of the current term" (try --index 2 --nodes 3 --terms 4 --values 1)' in report
+    assert "never reached with --index 1 --nodes 3 --terms 4 --values 1: client_request" in report
 
 
 class StartsInTermOne(Raft, variant=True):
