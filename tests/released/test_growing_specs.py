@@ -15,10 +15,12 @@ from ionian.model_check.explore.common.contract import Options, Save
 from ionian.model_check.explore.common.saved_options import PROPERTY_NAMES, asked_of
 from ionian.model_check.explore.common.saved_properties import unsaved_properties
 from ionian.model_check.explore.search.storing.saved import Checkpoints
+from ionian.model_check.shared.verdicts import redefined
 from ionian.model_check.shared.verdicts.spec_caveats import spec_caveats
 from ionian.proofs.paxos.proof import PaxosProof
 from ionian.spec.language.introspection.reused_names import added_to
 from ionian.spec.paxos import Paxos
+from ionian.spec.raft import Raft
 from ionian.spec.raft_family.any_raft import AnyRaft
 from tests.released.test_subclasses import FORMS, USES, class_text, subclass
 
@@ -224,3 +226,9 @@ class Mine(Base):
     result = check(protocol, boxes=True)
     assert (result.verdict, result.eager) == ("holds", False)
     assert "promises_answer" in result.properties
+
+
+def test_an_edit_in_the_same_file_replaces_no_added_property(monkeypatch):
+    monkeypatch.setattr(redefined, "is_unedited", lambda _: False)
+    assert ADDED_PROPERTIES["ionian.spec.raft:Raft"]
+    assert redefined.of_added_properties(Raft) == ()

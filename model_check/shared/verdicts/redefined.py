@@ -21,7 +21,11 @@ from ionian.spec.language.introspection.inline_names import is_inline, is_second
 from ionian.spec.language.introspection.lazy_parsing import is_unread
 from ionian.spec.language.introspection.marks import STEP_KINDS
 from ionian.spec.language.introspection.parse_record import reading_of, until_read_again
-from ionian.spec.language.introspection.reused_names import added_properties, not_inherited
+from ionian.spec.language.introspection.reused_names import (
+    added_properties,
+    added_to,
+    not_inherited,
+)
 from ionian.spec.language.unedited import is_unedited
 
 _NO_CLAIMS = (*STEP_KINDS, "column", "lemma", "stage", "meanwhile", "witness", "constraint")
@@ -103,8 +107,12 @@ def of_added_properties(spec: type[Protocol]) -> tuple[Caveat, ...]:
     for name in sorted(added_properties(spec) - not_inherited(spec)):
         if INHERITED + name in methods:
             renamed.append(f"{name} is {INHERITED}{name}")
+            continue
+        method = methods[name]
+        # An edit elsewhere in the file of the original has not replaced it.
+        is_original = method.owner is not None and name in added_to(method.owner)
         # `changed_properties` names the other kinds.
-        elif methods[name].kind in _NO_CLAIMS and not is_unedited(methods[name].source.file):
+        if method.kind in _NO_CLAIMS and not is_original and not is_unedited(method.source.file):
             replaced.append(name)
     return (
         *naming("replaced", "renamed, because a subclass uses the name", renamed, routine=True),
