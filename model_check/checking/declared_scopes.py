@@ -10,7 +10,7 @@ other violation is a warning, and the search continues with what can still fail.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from dataclasses import dataclass
 from enum import Enum
 
@@ -18,6 +18,7 @@ from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.shared.loading.conditions import claims_of
 from ionian.model_check.shared.loading.specs import SHIPPED
+from ionian.model_check.shared.process.progress import without_early_verdict
 from ionian.model_check.shared.running.trace import Origin, scope_option, shipped_name
 from ionian.model_check.shared.words.caveats import TO_SEE_IT, Caveat
 from ionian.platforms.shell import joined
@@ -146,7 +147,8 @@ class DeclaredScopes:
         properties = None
         while True:
             try:
-                result = search(protocol, properties)
+                with nullcontext() if self._covers(protocol.scope) else without_early_verdict():
+                    result = search(protocol, properties)
             except SpecError:
                 if not (is_listed and self._has_other_nodes(protocol.scope)):
                     raise

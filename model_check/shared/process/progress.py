@@ -79,7 +79,7 @@ shown_early: list[str] = []
 
 def begin_part() -> None:
     """A new part of the displayed work begins. Only a part that is long by itself gets a notice."""
-    for verdict in _verdicts[-1:]:
+    for verdict in _verdicts:
         verdict.began = time.monotonic()
 
 
@@ -129,16 +129,24 @@ def doing(task: str) -> Iterator[None]:
 
 
 @contextmanager
+def without_early_verdict() -> Iterator[None]:
+    """For a search whose violation need not be the verdict of the command."""
+    _verdicts.append(_EarlyVerdict(is_wanted=False))
+    try:
+        yield
+    finally:
+        _verdicts.pop()
+
+
+@contextmanager
 def aside(task: str) -> Iterator[None]:
     """Like `doing`, for searches whose verdicts and warnings are not those of the command."""
     consoles = _consoles.copy()
     _consoles.clear()
-    _verdicts.append(_EarlyVerdict(is_wanted=False))
     try:
-        with doing(task):
+        with without_early_verdict(), doing(task):
             yield
     finally:
-        _verdicts.pop()
         _consoles[:] = consoles
 
 

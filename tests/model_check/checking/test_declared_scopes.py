@@ -10,6 +10,7 @@ from ionian import Scope, assert_holds
 from ionian.cli.main import run
 from ionian.model_check.checking.declared_scopes import DeclaredScopes, node_sorts
 from ionian.model_check.prove.counterexamples.finite_models import SmallStep
+from ionian.model_check.shared.process import progress
 from ionian.report.proofs.counterexample_sizes import options_for_counterexample
 from ionian.spec.paxos import Paxos
 from ionian.spec.paxos_family.flexible_paxos import FlexiblePaxos
@@ -112,7 +113,10 @@ def ionian(tmp_path, capsys, monkeypatch):
     ],
     ids=["nodes", "own", "inherited", "behind-own", "behind-nodes", "any-nodes", "any-own"],
 )
-def test_the_status_follows_the_declaration(command, members, status, warning, ionian):
+def test_the_status_follows_the_declaration(command, members, status, warning, ionian, monkeypatch):
+    # A slow report announces its verdict first.
+    monkeypatch.setattr(progress, "BLINK", 0)
+    monkeypatch.setattr(progress, "_REFRESH", 0.001)
     found, report = ionian(f"{command} door.py:Variant --workers 1", members)
     assert found == status
     assert warning in report
