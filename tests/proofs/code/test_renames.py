@@ -47,7 +47,9 @@ def rename(folder, core, names=None, modules=None, aliases=()):
         for old in aliases:
             if re.search(rf"^(class|def) {old}\b", text, re.M):
                 text = re.sub(rf"(?<!import )(?<!raft\.)\b{old}\b(?!\")", f"New{old}", text)
-                text += f"\n\n{old} = New{old}\n"
+                # `messages.py` ends with an import of a module that needs the alias.
+                before, last_import, rest = text.partition("# Programs import these from here")
+                text = f"{before}\n\n{old} = New{old}\n{last_import}{rest}"
                 with (package / "exports").open("a") as exports:
                     exports.write(f"from ionian.impl.{core}.{file.stem} import New{old}\n")
         file.write_text(text)
