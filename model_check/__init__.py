@@ -28,5 +28,5 @@ from ionian.former.names import yield_name
 
 yield_name(__name__)
 
-__version__ = "0.11.0"
+__version__ = "0.12.0"
 """Ionian's version. The metadata of an editable install would not follow a `git pull`."""
