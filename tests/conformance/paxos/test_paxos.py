@@ -35,6 +35,7 @@ from tests.conformance.mutants.paxos_changes import (
     a_candidate_asks_at_every_tick,
     newest_reply_first,
     proposals_made_at_the_event,
+    small_batches_are_applied,
 )
 from tests.conformance.paxos.paxos_comparison import compare_multi_paxos, compare_paxos
 from tests.tiers import long_except
@@ -131,8 +132,12 @@ def changes(paxos_changes, multi_paxos_changes):
     )
 
 
-SLOW_UNDER_LOAD = {a_candidate_asks_at_every_tick: ("backlog-time", "no-resend-loop")}
-"""Acceptors ignore only a few requests of a lagging candidate. This one uses them up at once."""
+SLOW_UNDER_LOAD = {
+    # Acceptors ignore only a few requests of a lagging candidate. This one uses them up at once.
+    a_candidate_asks_at_every_tick: ("backlog-time", "no-resend-loop"),
+    # With a slow disk, more than two commands are chosen in each sync, so the lag keeps growing.
+    small_batches_are_applied: ("backlog-time",),
+}
 
 
 @pytest.mark.long
