@@ -9,6 +9,7 @@ import json
 import os
 import shutil
 import sys
+import sysconfig
 from importlib import util
 from pathlib import Path
 
@@ -23,6 +24,8 @@ def missing() -> str:
     lacking += (
         [] if shutil.which("gcc") or shutil.which("cc") else ["C compiler (apt-get install gcc)"]
     )
+    if not Path(sysconfig.get_path("include"), "Python.h").exists():
+        lacking.append("headers of Python (apt-get install python3-dev)")
     return f"the compiled core: no {' and no '.join(lacking)}" if lacking else ""
 
 

@@ -214,10 +214,10 @@ def test_a_failed_read_after_a_change_ends_the_node(monkeypatch):
         node.ready()
 
 
-@pytest.mark.parametrize("stored", [HardState(1, "2"), HardState("1"), HardState(None)])
+@pytest.mark.parametrize("stored", [(1, "2"), ("1",), (None,)])
 def test_a_hard_state_of_other_types_is_refused(stored):
     storage = MemoryStorage()
-    storage.set_hard_state(stored)
+    storage.set_hard_state(HardState(*stored))
     with pytest.raises(StorageError, match="return integers"):
         Raft(Config(1, (1, 2, 3)), storage, lambda _: 0)
 
