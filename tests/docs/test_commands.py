@@ -93,7 +93,7 @@ def test_commands_are_found_in_prose_blocks_and_help():
 )
 def test_a_command_works(command, tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
-    for folder in ("docs", "examples", "spec"):
+    for folder in ("docs", "examples", "proofs", "spec"):
         link_or_copy(Path(folder), DOCS.parent / folder)
     expected = int(any(option in command for option in VIOLATES))
     for many, few in FEWER_RUNS.items():

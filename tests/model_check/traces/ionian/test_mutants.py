@@ -29,8 +29,8 @@ class Shows:
 
 
 SHOWN = {
-    "a node votes twice in one term": Shows(0, "handle_request_vote", "receive"),
-    "a node votes for a candidate whose log is behind": Shows(0, "handle_request_vote", "receive"),
+    "a node votes twice in one term": Shows(2, "handle_request_vote", "receive"),
+    "a node votes for a candidate whose log is behind": Shows(16, "handle_request_vote", "receive"),
     "a node votes in an election of an earlier term": Shows(
         10, "handle_request_vote", "receive", long=True
     ),
@@ -42,7 +42,7 @@ SHOWN = {
     "a pre-candidate raises its own term": Shows(1, "adopt_term", "step"),
     "an election after a transfer does not raise the term": Shows(2, "timeout", "step", long=True),
     "AppendEntries of an earlier term is accepted": Shows(
-        2, "handle_append_entries", "receive", long=True
+        6, "handle_append_entries", "receive", long=True
     ),
     "a new term keeps the old vote": Shows(0, "handle_request_vote", "receive"),
     "the search for a conflict stops one entry early": Shows(
@@ -53,14 +53,14 @@ SHOWN = {
     "AppendReply leaves before the entries are on disk": Shows(0, "handle_append_entries", "send"),
     "AppendReply acknowledges one entry too many": Shows(0, "handle_append_entries", "send"),
     "a leader commits an entry of an earlier term by counting its copies": Shows(
-        0, "advance_commit", "receive"
+        3, "advance_commit", "receive"
     ),
     "a leader commits with one copy too few": Shows(0, "advance_commit", "step"),
     "a leader counts its own copy before it is on disk": Shows(50, "lose_unwritten", "start"),
     "a follower commits entries that AppendEntries did not cover": Shows(
-        0, "handle_append_entries", "receive"
+        2, "handle_append_entries", "receive"
     ),
-    "compaction drops one entry too many": Shows(117, "restart", "start", long=True),
+    "compaction drops one entry too many": Shows(94, "restart", "start", long=True),
     "half of the nodes count as a majority": Shows(0, "become_leader", "receive"),
     "the match indices are sorted the wrong way round": Shows(0, "advance_commit", "receive"),
     "the commit index can decrease": Shows(2, "handle_append_entries", "receive"),
@@ -105,7 +105,7 @@ NOT_SHOWN = {
     "an old snapshot replaces a newer state": RARE,
     "a snapshot replaces a longer log": RARE,
     "a restored snapshot loses its last term": (
-        "`advance` refuses such a storage first: a trace of it is in test_invalid_lines.py"
+        "`ready` refuses such a storage first: a trace of it is in test_invalid_lines.py"
     ),
     "a finished write counts for entries that replaced it": (
         "needs a leader whose own entries are replaced while it writes them, and that crashes then"
