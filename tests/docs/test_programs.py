@@ -24,6 +24,7 @@ SMALLER = {
     **{f"-m benchmarks{name}": f"-m benchmarks{name} --quick" for name in QUICK},
     "-m benchmarks.mutation --again": "-m benchmarks.mutation --again --size 1 --seeds 1",
     "-m benchmarks.mutation.exhaustive raft": "-m benchmarks.mutation.exhaustive raft /quorum.",
+    "-m benchmarks.mutation.scopes raft": "-m benchmarks.mutation.scopes paxos --mutants 2",
     "-m ionian.generate": "-m ionian.generate hints runs",  # test_recipes.py runs all stages
     "-m ionian.generate.proof_hints FILE": (
         "-m ionian.generate.proof_hints examples/protocols/fenced_lock_proof.py"
@@ -42,6 +43,9 @@ SMALLER = {
     "-m tests.model_check.traces.random_traces 10000": (
         "-m tests.model_check.traces.random_traces 30"
     ),
+    "-m tests.proofs.code.generated.new_seeds --seed 1000 --minutes 60": (
+        "-m tests.proofs.code.generated.new_seeds --seed 1000 --minutes 0.1"
+    ),
     "tests/model_check/all_engines/compare_engines.py 0 1000 --log specs.ndjson": (
         "tests/model_check/all_engines/compare_engines.py 0 10 --log specs.ndjson"
     ),
@@ -58,8 +62,9 @@ ELSEWHERE = {
     "-m benchmarks.runtime rate latency waiters",
     "-m benchmarks.runtime failover growth snapshot dicts link",
     *(f"-m ionian.generate.second_solver{option}" for option in ("", " --deployed", " --durable")),
+    "-m tests.released.earlier_tests COMMIT",
 }
-"""tests/benchmarks and tests/ionian/generate run these."""
+"""tests/benchmarks, tests/ionian/generate and tests/released run these."""
 EXTRAS = {
     ".mutation": ("mutmut", "mutation"),
     "--cvc5": ("cvc5", "second-solver"),
@@ -77,9 +82,10 @@ def test_the_tables_name_only_commands_that_are_shown():
 @pytest.fixture
 def checkout(tmp_path):
     """A copy, because some programs rewrite pages and proof hints."""
-    for folder in FOLDERS:
+    for folder in (*FOLDERS, ".github"):
         shutil.copytree(ROOT / folder, tmp_path / folder)
-    for file in (*ROOT.glob("*.md"), ROOT / "pyproject.toml", ROOT / "setup.py"):
+    others = "pyproject.toml", "setup.py", "LICENSE", ".pre-commit-config.yaml"
+    for file in (*ROOT.glob("*.md"), *(ROOT / name for name in others)):
         shutil.copy(file, tmp_path)
     return tmp_path
 
