@@ -197,7 +197,7 @@ def test_the_rule_about_timers_keeps_its_former_name():
 def printed_names():
     names = sorted(set(re.findall(r"^def (\w+)\(self", "".join(TEXTS.values()), re.MULTILINE)))
     names.remove("reset_election_timer")  # a method of the code
-    quick = ("current_logs_are_near", "a_leader_is_elected")
+    quick = ("current_logs_are_near", "a_leader_is_elected", "has_lease")
     return [pytest.param(name, marks=() if name in quick else pytest.mark.long) for name in names]
 
 

@@ -105,10 +105,12 @@ def _spec_with(name: str) -> str:
         return _MAIN_SPECS[0]
     if term := find_term(name):
         return term.spec
-    for spec in _MAIN_SPECS:
+    specs = (*_MAIN_SPECS, *SHIPPED, *map(_in_chapters, _CHAPTER_PROOFS))
+    # A name with an underscore is copied from a formula, so its exact spelling counts in any proof.
+    for spec in specs if "_" in name else _MAIN_SPECS:
         if names_of(find_proof(spec)).spelled(name):
             return spec
-    for spec in (*_MAIN_SPECS, *SHIPPED, *map(_in_chapters, _CHAPTER_PROOFS)):
+    for spec in specs:
         with suppress(SpecError):
             names_of(find_proof(spec)).find(name)
             return spec
