@@ -23,8 +23,9 @@ QUICK_FILES = {
     "impl/simulation": ("test_nemesis.py", "test_network.py"),
     "impl/latency": ("test_topology.py",),
     "ionian/explorer": ("test_steps.py",),
-    # Earlier releases.
-    "released": ("test_former_names.py", "test_former_options.py"),
+    # The promises to users of earlier releases.
+    "released": ("test_manual.py",),
+    "stored_data": (),
     # Engines and programs that neither a check nor a proof of a spec needs.
     "model_check/infer_lemmas": ("test_users_specs.py",),
     "benchmarks": ("test_benchmarks.py",),

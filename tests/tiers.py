@@ -2,7 +2,7 @@
 
 A correct refactor of a core must pass a plain `pytest`. A test that plants a mistake cannot promise
 that, because it names a function or quotes a line. Nor can a test of a page that shows the code,
-or one that uses a name that no release has promised. Such a test has the marker `inside`, and one
+or one that uses a name that the manual does not show. Such a test has the marker `inside`, and one
 that merely takes seconds has `slow`. Either puts it into the second tier, which also has most tests
 of the extras (`parts.py`).
 
@@ -18,7 +18,7 @@ from pathlib import Path
 import pytest
 
 from tests.parts import is_left_to_second_tier
-from tests.released.records import surfaces
+from tests.released.manual import public_names
 
 ROOT = Path(__file__).parents[1]
 LEFT_OUT = (
@@ -55,9 +55,9 @@ _IMPORTS_LATE = re.compile(
 
 
 @cache
-def _released(core):
-    names = [name for record in surfaces().values() for name in record["names"]]
-    return {name.partition(":")[2] for name in names if name.startswith(f"impl.{core}")}
+def _public(core):
+    modules = (f"ionian.impl.{core}", f"ionian.impl.{core}.messages")
+    return {name for module in modules for name in public_names()[module]}
 
 
 @cache
@@ -67,7 +67,7 @@ def _inner_imports(file):
     for core, module, names in _IMPORTS.findall(_text(file)):
         for name in re.findall(r"(\w+)(?: as \w+)?", names):
             is_exported = module in ("", ".messages") and re.match("[A-Z][a-z]|messages", name)
-            if not is_exported and name not in _released(core):
+            if not is_exported and name not in _public(core):
                 found.append(name)
     return found
 

@@ -16,7 +16,8 @@ from ionian.model_check.tla import export
 from ionian.model_check.traces.validate import check_trace
 from ionian.spec.abstract.consensus import Consensus
 from tests.docs.pages import DOCS, text_of
-from tests.released.surface import JSON_COMMANDS, json_of
+from tests.json_commands import JSON_COMMANDS, json_of
+from tests.released.manual import RECORD
 
 CLI = reference.PAGE.read_text(encoding="utf-8")
 API = (DOCS / "reference/python-api.md").read_text(encoding="utf-8")
@@ -80,6 +81,11 @@ def test_the_paired_options_and_keywords_exist():
         if name == "Replica":  # it takes `**options`
             known |= set(re.findall(r"`(\w+)", text_of("reference/replica.md")))
         assert set(keywords) <= known, call
+
+
+def test_the_public_packages_are_those_of_the_last_release():
+    listed = {package for _, packages in table(API, "purpose") for package in packages}
+    assert listed == {"ionian", *RECORD["exported"]}
 
 
 def test_the_other_names_can_be_imported():

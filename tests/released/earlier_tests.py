@@ -23,11 +23,12 @@ import tarfile
 import tempfile
 from pathlib import Path
 
+from ionian.folders import FOLDERS
 from tests.released import only_chosen
 from tests.released.public_tests import public_tests
-from tests.released.surface import PACKAGES
 
 ROOT = Path(__file__).parents[2]
+PACKAGES = ("ionian", *FOLDERS)
 
 _NAMES_THE_EXAMPLES = re.compile(r"""["']examples["'/]|^from examples\b""", re.MULTILINE)
 

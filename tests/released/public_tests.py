@@ -1,7 +1,7 @@
 """Finds the tests that use only public names of the package, without importing them.
 
 A test uses the names in its text, its fixtures, and whatever those use in turn, also in other
-files of the tests. A name is public if the record of some release has it.
+files of the tests. A name is public if the record of the manual has it.
 """
 
 import ast
@@ -10,10 +10,9 @@ from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
-from tests.released.records import surfaces
-from tests.released.surface import PACKAGES
+from tests.released.manual import public_names
 
-_ALWAYS_PUBLIC = re.compile(r"cli\.main:run|impl\.\w+\.messages:[A-Z]\w+")
+_ALWAYS_PUBLIC = re.compile(r"ionian\.(cli\.main:run|impl\.\w+\.messages:[A-Z]\w+)")
 """Tests run commands through `run`, and messages are part of the formats."""
 _FUNCTIONS = ast.FunctionDef | ast.AsyncFunctionDef
 
@@ -42,7 +41,7 @@ def _is_public_test(test, folder):
     waiting = [test]
     while waiting:
         match waiting.pop():
-            case _Import(module, name) if module.partition(".")[0] in PACKAGES:
+            case _Import(module, name) if module.partition(".")[0] == "ionian":
                 if not is_public(module, name):
                     return False
                 continue
@@ -56,32 +55,15 @@ def _is_public_test(test, folder):
 
 
 def is_public(module, name):
-    """Whether a release has offered this name in the module, or in a package around it."""
-    module = _short(module)
+    """Whether the manual shows this name in this module, or shows a module of this name."""
     if _ALWAYS_PUBLIC.fullmatch(f"{module}:{name}"):
         return True
-    offered = _offered()
-    if f"{module}.{name}".strip(".") in offered:  # a whole module
-        return True
-    parts = module.split(".")
-    packages = (".".join(parts[:length]) for length in range(len(parts) + 1))
-    return any(name in offered.get(package, ()) for package in packages)
+    shown = public_names()
+    return f"{module}.{name}".strip(".") in shown or name in shown.get(module, ())
 
 
-@cache
-def _offered():
-    """The public names of each module."""
-    offered = {}
-    for record in surfaces().values():
-        for entry in record["names"]:
-            module, _, name = entry.partition(":")
-            offered.setdefault(_short(module), set()).add(name)
-    return offered
 
 
-def _short(module):
-    """Releases have called the same module `spec.raft` and `ionian.spec.raft`."""
-    return "" if module == "ionian" else module.removeprefix("ionian.")
 
 
 def _imported_definitions(imported, folder):

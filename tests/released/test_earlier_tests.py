@@ -13,7 +13,7 @@ TESTS = """
 import pytest
 from ionian.cli.main import run
 from ionian.impl.runtime.disk.log import Log
-from spec.raft import Raft
+from ionian.spec.raft import Raft
 from tests import helpers
 from tests.helpers import inner, outer
 
