@@ -119,7 +119,7 @@ def ratio_of(aim: str, most: float, ours: Run, other: Run) -> list[Row]:
 def measure(checkout: Path, quick: bool) -> tuple[str, bool]:
     """The section of the page, and whether something failed."""
     nodes = " --nodes 1" if quick else ""
-    fixed = "prove impl raft --fresh" + (nodes or " --nodes 3")
+    fixed = "prove impl raft --no-cache" + (nodes or " --nodes 3")
     runs = _proofs_of_raft(ROOT, nodes)
     memory = runs[_WHOLE].memory
     targets = target("Raft: under 2 GB", [("", f"{memory / 1e6:.0f} MB", memory < 2e9)])

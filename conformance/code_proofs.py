@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import re
 import sys
 import time
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
@@ -35,7 +34,6 @@ from ionian.model_check.symbolic.proving.replays import replay
 from ionian.model_check.symbolic.proving.results import AtFault, CodeProof, Doubt, RealRuns
 from ionian.model_check.symbolic.proving.runner import prove_all
 from ionian.model_check.symbolic.shapes.inference import known_to_change
-from ionian.model_check.symbolic.values.ratios import rank_of
 from ionian.model_check.symbolic.values.signals import Undecided
 from ionian.platforms.engine_lock import exclusive
 from ionian.spec.language import IonianError
@@ -192,31 +190,15 @@ def repeat(
         obligations = {
             o.name: o for o in subject_of(name, nodes, members=True, variant=file).obligations
         }
-    if call not in obligations or node not in range(nodes + 1):
+    if call not in obligations or node != ANY_NODE:
         raise IonianError(f"the proof of {name} has no call {call!r} at node {node} of {nodes}")
-    given = inputs if node == ANY_NODE else _at_node(node, inputs)
     with known_to_change(changing_fields):
-        found = replay(obligations[call], given, is_reported=True)
+        found = replay(obligations[call], inputs, is_reported=True)
     if found.broken is not None:
         story = [f"{label}: {text}" for label, text in found.run.lines]
         raise AssertionError("\n".join([f"This claim fails: {found.broken.sentence}", *story]))
     if not found.has_passed:
         raise IonianError("these inputs give no state that satisfies the invariant")
-
-
-def _at_node(node: int, inputs: Inputs) -> Inputs:
-    """Release 0.3.0 named inputs by ids. They now use positions, with the called node at 0."""
-
-    def place(found: re.Match[str]) -> str:
-        other = int(found[0])
-        return str(0 if other == node else other if other < node else other - 1)
-
-    def renamed(label: str) -> str:
-        ids = r"(?<=\[)\d+(?=\])" if "spec." in label else r"(?<=\bp)\d+(?=\.)"
-        return re.sub(ids, place, label)
-
-    fixed = {"node": node, "node#2": node, "rank of config.max_drift": rank_of(0.05)}
-    return {**fixed, **{renamed(label): value for label, value in inputs.items()}}
 
 
 def reproduction(proof: CodeProof) -> str:

@@ -4,6 +4,7 @@ The journal is one file. Each record has its length and checksum, and names a me
 MemoryStorage with its arguments. It uses pickle, so open only journals that you wrote.
 """
 
+import io
 import os
 import pickle
 import struct
@@ -14,6 +15,14 @@ from ionian.impl.raft import Entries, MemoryStorage, StorageError
 from ionian.platforms.syncing import sync_file, sync_folder
 
 VERSION = 1
+
+
+class Unpickler(pickle.Unpickler):
+    """A journal from before Ionian 0.4.0 names its modules without `ionian.`."""
+
+    def find_class(self, module, name):
+        prefix = "ionian." if module.startswith("impl.") else ""
+        return super().find_class(prefix + module, name)
 
 
 class FileStorage(MemoryStorage):
@@ -48,7 +57,7 @@ class FileStorage(MemoryStorage):
                 if end + 8 + length > zeros and not begins_whole(payload, checksum):
                     break  # a torn end
                 raise StorageError(f"{self.path} is damaged in the record at byte {end}")
-            method, arguments = pickle.loads(payload)
+            method, arguments = Unpickler(io.BytesIO(payload)).load()
             if method != "header":
                 getattr(super(), method)(*arguments)
             elif arguments != (VERSION, self.owner):

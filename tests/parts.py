@@ -25,7 +25,7 @@ QUICK_FILES = {
     "ionian/explorer": ("test_steps.py",),
     # The promises to users of earlier releases.
     "released": ("test_manual.py",),
-    "stored_data": (),
+    "stored_data": ("test_formats.py",),
     # Engines and programs that neither a check nor a proof of a spec needs.
     "model_check/infer_lemmas": ("test_users_specs.py",),
     "benchmarks": ("test_benchmarks.py",),

@@ -9,14 +9,34 @@ from contextlib import contextmanager
 from typing import Any
 from unittest.mock import patch
 
+from ionian.model_check.explore.choose.methods import METHODS
 from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.contract import Options, Outcome
+from ionian.model_check.explore.common.method import Method
+from ionian.model_check.explore.prepare.normal_form.steps import normalized
+from ionian.model_check.explore.search.breadth_first.explorer import Explorer
+from ionian.model_check.explore.search.breadth_first.on_disk import SavedExplorer
+from ionian.model_check.explore.search.covering.search import CoveringSearch
 from ionian.model_check.explore.search.distributed import search
 from ionian.model_check.explore.search.distributed.part import Part
 from ionian.model_check.explore.search.program import engine
 from ionian.spec.language import Protocol
 
 compiled_once = functools.lru_cache(maxsize=8)(engine.Compiled)
+
+
+def explore(protocol: Protocol, options: Options) -> Outcome:
+    """One compiled search of single states. Nothing prepares it, or confirms its outcome."""
+    assert not any((options.boxes, options.diagrams)), "these have their own classes"
+    if options.save:
+        return SavedExplorer(protocol, options).run()
+    return (CoveringSearch if options.cover else Explorer)(protocol, options).run()
+
+
+def source(protocol: Protocol, *, symmetry: bool) -> str:
+    """The generated program of a breadth-first search."""
+    asked = Options(symmetry=symmetry, diagrams=False)
+    return METHODS[Method.STATES].program(normalized(protocol, False), asked)
 
 
 class Here:

@@ -31,7 +31,6 @@ from ionian.model_check.shared.running.evaluation import DEADLOCK
 from ionian.model_check.shared.running.python_advice import with_python_notes
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.verdicts.verdict import (
-    check_names,
     resolve_names,
 )
 from ionian.platforms.engine_lock import exclusive, may_wait
@@ -62,7 +61,6 @@ def check(
     unfair: tuple[str, ...] = (),
     start: Trace | None = None,
     progress: Callable[[Progress], None] | None = None,
-    search: str = "breadth-first",
     times_preparation: bool = True,
     prover: Prover | None = None,
     walks: bool = False,
@@ -106,7 +104,7 @@ def check(
 
     The search:
 
-    - `engine` is "native" or "interpreter". `search` has no effect: all are breadth-first.
+    - `engine` is "native" or "interpreter".
     - `diagrams` stores the states in decision diagrams; None does so once the search is large.
       By default, they answer only beyond 200 million states.
     - With `walks`, as in the command, a long search shares its time with random walks. They find
@@ -122,7 +120,6 @@ def check(
       `times_preparation=False`, the time begins after compiling.
     - With `save=Save(Path("folder"), resume=False)`, an unfinished search can be resumed.
     """
-    check_names("search", (search,), ("breadth-first", "depth-first"))
     options = Options(
         engine=engine,
         symmetry=bool(symmetry),

@@ -23,7 +23,7 @@ from ionian.model_check.shared.running.trace import Origin, scope_option, shippe
 from ionian.model_check.shared.words.caveats import TO_SEE_IT, Caveat
 from ionian.platforms.shell import joined
 from ionian.spec.language import Protocol, Scope, ScopeError, SpecError, ir
-from ionian.spec.language.declarations.scope_lists import scope_list_name
+from ionian.spec.language.declarations.scope_lists import declares_scopes
 
 Search = Callable[[Protocol, tuple[str, ...] | None], Result]
 """Searches one scope for some properties, or with None for all that the user has asked for."""
@@ -201,4 +201,4 @@ def node_sorts(spec: type[Protocol]) -> tuple[str, ...]:
 
 
 def _has_a_list(spec: type) -> bool:
-    return any(map(scope_list_name, spec.__mro__))
+    return any(map(declares_scopes, spec.__mro__))

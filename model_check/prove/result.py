@@ -9,7 +9,6 @@ from typing import Any
 
 from ionian.model_check.bounded.bmc import beyond_solvers, temporal_names
 from ionian.model_check.cross_check import CrossCheck, Refutation
-from ionian.model_check.explore.common.spec_digest import as_saved
 from ionian.model_check.prove.counterexamples.finite_models import LARGER_SLOTS, bounded_sets
 from ionian.model_check.prove.encoding.thresholds.inventory import inventory_of
 from ionian.model_check.prove.encoding.thresholds.other_guards import other_guards
@@ -119,7 +118,7 @@ class Proof(BaseResult):
     def to_json(self) -> dict[str, Any]:
         """The whole result as JSON data."""
         return {
-            "spec": as_saved(self.protocol).name,
+            "spec": self.protocol.ir.name,
             "verdict": self.verdict,
             "scope": scope_of(self.protocol, self.without),
             "assumed": assumptions(self.protocol, self.without),

@@ -12,7 +12,6 @@ from typing import Any
 import z3
 
 from ionian.model_check.cross_check import small_scopes
-from ionian.model_check.explore.common.spec_digest import as_saved
 from ionian.model_check.prove.hints.proof_hints import read_hints, solver_version
 from ionian.model_check.prove.preparation.optional_parts import (
     left_off,
@@ -161,7 +160,7 @@ class LivenessProof(BaseResult):
     def to_json(self) -> dict[str, Any]:
         """The whole result as JSON data."""
         return {
-            "spec": as_saved(self.protocol).name,
+            "spec": self.protocol.ir.name,
             "verdict": self.verdict,
             "theorems": as_json(self.theorems),
             "without": sorted(self.without),

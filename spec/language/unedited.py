@@ -76,6 +76,6 @@ def _text_of(file: Path) -> str:
 
 @functools.cache
 def _recorded() -> dict[str, str]:
-    """Empty if the folder `proofs/` is that of an earlier release."""
+    """Empty if the record has not been written yet."""
     digests: dict[str, str] = json.loads(_text_of(RECORD) or "{}")
     return digests

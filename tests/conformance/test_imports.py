@@ -1,6 +1,8 @@
 """What the refinement tests import: no inner name of a core, and no tests of another core."""
 
 import ast
+import subprocess
+import sys
 from importlib import import_module
 
 import pytest
@@ -14,7 +16,6 @@ from ionian.conformance.raft.refinement.rules.removal_contexts import (
 from ionian.impl.raft import removal
 from tests.conformance.mutants.injection import REPOSITORY
 from tests.conformance.refactor_check.repositories import Repository
-from tests.released.test_modules import python
 
 pytestmark = pytest.mark.inside
 
@@ -70,7 +71,8 @@ print(*sys.modules)
     ],
 )
 def test_the_tests_of_a_core_import_no_other_cores(core, others):
-    imported = python("-c", ONE_RUN, core).split()
+    command = [sys.executable, "-c", ONE_RUN, core]
+    imported = subprocess.check_output(command, cwd=REPOSITORY, text=True).split()
     assert f"ionian.conformance.{core}.scenarios" in imported
     assert [name for name in others if f"ionian.conformance.{name}" in imported] == []
 

@@ -15,7 +15,7 @@ import pytest
 
 from ionian import check
 from ionian.cli.main import run
-from ionian.model_check.prove.houdini import suggest
+from ionian.model_check.infer_lemmas.candidates.filtering import filter_candidates
 from ionian.model_check.prove.proof_obligations.obligations import obligations_of
 from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.spec.language import Protocol
@@ -144,9 +144,9 @@ def test_the_lemmas_hold_where_the_explorer_looks(load_spec: Load) -> None:
 @pytest.mark.slow
 @pytest.mark.usefixtures("brief_cross_check")
 def test_the_templates_complete_the_proof_too(load_spec: Load) -> None:
-    found = suggest(proof(load_spec, BEGIN))
-    assert found.complete
-    assert len(found.suggested) == 5
+    found = filter_candidates(proof(load_spec, BEGIN), None, Limits(timeout=30.0))
+    assert not found.open
+    assert len(found.needed) == 5
     assert (found.offered, found.true_there, found.states, found.inductive) == (270, 17, 99, 17)
 
 

@@ -70,6 +70,7 @@ COMMANDS = {
         "   [promises_bind, votes_bind]"
     ),
     'ionian why "vote once per term" --full': Command(),
+    "ionian refine impl raft": Command(long=True),
     "ionian prove deployed-raft": Command(long=True),
     "ionian prove any-raft": Command(long=True),
 }
@@ -77,7 +78,6 @@ ELSEWHERE = {
     "ionian prove impl raft",  # `.ci/run` runs these two
     "ionian prove impl paxos",
     "ionian prove multi-paxos",  # tests/proofs/paxos/test_multi_paxos.py
-    "ionian refine impl raft",  # tests/released/test_readmes.py
 }
 """They take minutes, and the README shows none of their output."""
 

@@ -56,7 +56,6 @@ def test_the_example_runs(capsys):
 
 def test_every_name_of_ionian_is_described():
     public = {*ionian.__all__, *ionian._modules(), *ionian.objects.__all__}
-    public -= {"assert_progress"}  # an alias, which `import *` still provides
     assert public - set(ionian.spec.language.__all__) <= set(re.findall(r"`(\w+)", API))
     for (call,), _ in table(API, "function"):
         name, *parameters = re.findall(r"\w+", call)

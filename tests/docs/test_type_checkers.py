@@ -10,7 +10,7 @@ import pytest
 from tests.docs.pages import DOCS, section, text_of
 
 FORMS = """
-from ionian import Map, Option, Ordered, Position, Protocol, Quorum, Rung, Seq, Set, Sort, lane
+from ionian import Map, Option, Ordered, Position, Protocol, Quorum, Seq, Set, Sort, column
 from ionian import Replika  # wrong
 from ionian import action, record, require
 class Node(Sort): pass

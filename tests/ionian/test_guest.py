@@ -10,7 +10,6 @@ import pytest
 
 from ionian.cli.main import run
 from ionian.folders import FOLDERS
-from ionian.former.names.finder import SWITCH
 
 ROOT = Path(__file__).parents[2]
 WRONG = """
@@ -36,12 +35,6 @@ LAYOUTS = {
     "a plain folder": ("{}.paxos", ["{}/paxos.py"]),
     "a package": ("{}.paxos", ["{}/paxos.py", "{}/__init__.py"]),
 }
-FORMER = """
-from impl.raft import Raft
-from spec import voting
-import ionian.impl.raft, ionian.spec.abstract.voting
-print(Raft is ionian.impl.raft.Raft and voting is ionian.spec.abstract.voting)
-"""
 
 
 def write(folder, files):
@@ -51,8 +44,8 @@ def write(folder, files):
 
 
 def output(folder, *words, python=None):
-    """Without another Python, the clone is on the path, where it competes with the user's files."""
-    environment = os.environ | {"PYTHONPATH": "" if python else str(ROOT)}
+    """Without another Python, this is the Ionian that the tests have installed."""
+    environment = os.environ | {"PYTHONPATH": ""}
     done = subprocess.run(
         [python or sys.executable, *words],
         cwd=folder,
@@ -78,94 +71,30 @@ def test_the_users_module_wins(tmp_path, layout):
     assert verdicts_on_users_files(tmp_path, layout) == ["violated"] * len(FOLDERS)
 
 
-def test_a_plain_folder_takes_only_the_names_of_its_files(tmp_path):
-    write(tmp_path, {"spec/paxos.py": WRONG, "impl/raft/raft.go": ""})
-    assert output(tmp_path, "-c", FORMER) == "True\n"
+@pytest.mark.parametrize("name", FOLDERS)
+def test_a_bare_name_is_never_ionians(name, tmp_path):
+    with pytest.raises(AssertionError, match=f"No module named '{name}'"):
+        output(tmp_path, "-c", f"import ionian.{name}; import {name}")
+    with pytest.raises(AssertionError, match=f"ImportError: write `ionian.{name}`"):
+        output(ROOT, "-c", f"import {name}")
 
 
-READ_DATA = """
-from importlib.resources import files
-for name in ("spec", "proofs", "impl.raft", "spec.paxos", "model_check"):
-    print((files(name) / "data.txt").read_text())
-"""
-DATA = {
-    f"{folder}/data.txt": folder
-    for folder in ("spec", "proofs", "impl/raft", "spec/paxos", "model_check")
-}
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("python", [None, sys.executable], ids=["clone", "installed"])
-def test_a_folder_without_python_wins_and_former_imports_still_work(tmp_path, python):
-    write(tmp_path, DATA)
-    former = "from model_check import check; from spec.paxos import *; print(check.__name__, Paxos)"
-    *data, same, names = output(
-        tmp_path, "-c", READ_DATA + FORMER + former, python=python
-    ).splitlines()
-    assert data == list(DATA.values())
-    assert (same, names) == ("True", "check <class 'ionian.spec.paxos.Paxos'>")
-
-
-def test_a_module_in_an_archive_wins_too(tmp_path):
-    write(tmp_path, {"app/spec/paxos.py": "mine = True"})
-    archive = shutil.make_archive(tmp_path / "app", "zip", tmp_path / "app")
-    program = f"import ionian.spec.paxos, sys; sys.path.append({archive!r}); from spec import paxos"
-    assert output(tmp_path, "-c", f"{program}; print(paxos.mine)") == "True\n"
-
-
-@pytest.mark.inside
-@pytest.mark.parametrize("first", ["", "import ionian.spec.raft"])
-def test_the_former_top_level_names_can_be_turned_off(tmp_path, monkeypatch, first):
-    monkeypatch.setenv(SWITCH, "1")
-    write(tmp_path, {"spec/data.txt": "", "later/impl.py": "mine = True"})
-    program = f"""{first}
-import spec, sys
-from importlib.util import find_spec
-print(find_spec("impl"), find_spec("spec.raft"), hasattr(spec, "raft"))
-sys.path.append("later")
-import impl, ionian.spec.voting
-print(impl.mine, ionian.spec.voting.__name__)
-"""
-    shown = output(tmp_path, "-c", program, python=sys.executable)
-    assert shown == "None None False\nTrue ionian.spec.abstract.voting\n"
-
-
-@pytest.mark.inside
-def test_a_clone_on_the_path_loads_once_without_the_top_level_names(tmp_path, monkeypatch):
-    monkeypatch.setenv(SWITCH, "1")
-    assert output(tmp_path, "-c", FORMER) == "True\n"
+def test_ionian_takes_no_package_of_the_user_for_its_own(tmp_path):
+    write(tmp_path, {f"{name}/__init__.py": "mine = True" for name in FOLDERS})
+    program = "; ".join(f"import ionian.{n}; print(hasattr(ionian.{n}, 'mine'))" for n in FOLDERS)
+    assert output(tmp_path, "-c", program).split() == ["False"] * len(FOLDERS)
 
 
 @pytest.mark.inside
 @pytest.mark.parametrize("file", ["mine.py", "spec/mine.py", "checks/mine.py"])
-def test_a_command_finds_the_users_module_and_then_ours(tmp_path, monkeypatch, file):
+def test_a_command_finds_the_users_module_or_names_ours(tmp_path, monkeypatch, capsys, file):
     variant = "from spec.paxos import Paxos\n\nclass Mine(Paxos): ...\n"
     write(tmp_path / "with", {"spec/paxos.py": WRONG, file: variant})
     write(tmp_path / "without", {file: variant})
-    small = "--acceptors 1 --ballots 1 --values 1 --property agreement"
-    for folder, scope, status in (("with", "", 1), ("without", small, 0)):
+    for folder, status in (("with", 1), ("without", 2)):
         monkeypatch.chdir(tmp_path / folder)
-        assert run(f"check {file} --engine interpreter --max-time 60 {scope}".split()) == status
-
-
-@pytest.mark.parametrize(
-    ("program", "folder"),
-    [
-        ("from spec.paxos import Paxos", "project"),
-        ("from spec import paxos", "."),
-        ("import ionian; import spec.paxos", "."),
-    ],
-)
-def test_a_module_of_the_user_off_the_path_is_not_replaced(tmp_path, program, folder):
-    write(tmp_path / "project", {"spec/paxos.py": WRONG, "tests/program.py": program})
-    with pytest.raises(AssertionError, match="`spec.paxos` may mean .*project.spec.paxos.py"):
-        output(tmp_path / folder, tmp_path / "project/tests/program.py")
-
-
-def test_nor_is_one_that_joins_the_path_later(tmp_path):
-    write(tmp_path, {"project/spec/paxos.py": WRONG})
-    with pytest.raises(AssertionError, match="`spec.paxos` may mean"):
-        output(tmp_path, "-c", "import spec, sys; sys.path.append('project'); import spec.paxos")
+        assert run(["check", file, "--engine", "interpreter"]) == status
+    assert "import `ionian.spec" in " ".join(capsys.readouterr().err.split())
 
 
 def test_a_file_that_hides_its_own_base_is_told_the_new_name(tmp_path, capsys):
@@ -195,9 +124,14 @@ def test_each_install_from_outside_the_checkout(tmp_path, way):
     write(project, {"impl/raft/raft.go": ""})
     imports = "from ionian import Replica, Protocol\nfrom ionian.impl.raft import Raft\n"
     write(project, {"typed.py": imports + "reveal_type(Raft.tick)\n"})
-    assert output(project, "-c", FORMER, python=python) == "True\n"
+    startup = [file.read_text() for file in (tmp_path / "venv").rglob("ionian.pth")]
+    assert [text for text in startup if text.startswith("import")] == []
+    small = ["--nodes", "3", "--terms", "2", "--index", "1"]
+    assert "HOLDS" in output(project, "-m", "ionian", "check", "raft", *small, python=python)
+    quick = ["refine", "impl", "raft", "--quick"]
+    assert "CONFORMS" in output(project, "-m", "ionian", *quick, python=python)
     assert "PROVED" in output(project, "-m", "ionian", "prove", "voting", python=python)
-    why = output(project, "-m", "ionian", "prove", "raft", "--why", "log_matching", python=python)
+    why = output(project, "-m", "ionian", "why", "log_matching", "--full", python=python)
     assert " impl/raft/" in why
     term = output(project, "-m", "ionian", "why", "inductive invariant", python=python)
     assert (project / term.partition("chapter: ")[2].splitlines()[0]).is_file()

@@ -19,12 +19,12 @@ from run_agreement import agree_on
 
 from ionian.cli.main import run
 from ionian.model_check.bounded.steps import Encoder
-from ionian.model_check.explore import native
 from ionian.model_check.shared.given_steps.run import Run
 from ionian.model_check.tla import export
 from ionian.spec.language import Protocol, ir
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft
+from tests import search_modes
 from tests.model_check import evaluation_order
 
 SILENT = '''"""x climbs, y stays at 0."""
@@ -68,7 +68,7 @@ COMMANDS = {
     "breadth-first": ["check", "--engine", "interpreter"],
     "compiled": ["check", "--engine", "native"],
     "walks": ["simulate", "--engine", "interpreter"],
-    "bmc": ["bmc", "--depth", "4"],
+    "bmc": ["bmc", "--max-depth", "4"],
     "induct": ["induct"],
 }
 
@@ -150,7 +150,7 @@ def written(protocol: Protocol) -> list[object]:
     (state, *_) = protocol.initial_states()
     move = encoder.step(encoder.domains.state(state))
     return [
-        native.source(protocol, symmetry=False),
+        search_modes.source(protocol, symmetry=False),
         text.split(),
         configuration,
         move.after,

@@ -106,7 +106,7 @@ def is_refused(name, fault):
 )
 @pytest.mark.one_in(2)
 def test_the_verdict_states_each_theorem_and_its_assumptions(name, capsys):
-    assert run(["prove", name, "--liveness", "--jobs", "1"]) == 0
+    assert run(["prove", name, "--liveness", "--workers", "1"]) == 0
     printed = " ".join(capsys.readouterr().out.split())
     assert "nothing calls" not in printed
     for theorem in theorems_of(find_liveness_proof(name)).values():

@@ -1,4 +1,4 @@
-"""The records of the properties agree with the hints and the runs, and `--why` prints them."""
+"""The records of the properties agree with the hints and the runs, and `ionian why` prints them."""
 
 import json
 from dataclasses import replace
@@ -8,6 +8,7 @@ import networkx as nx
 import pytest
 import z3
 
+from ionian.cli import main
 from ionian.generate.lemma_pages import supports
 from ionian.model_check.bounded.circuit import Solver
 from ionian.model_check.explain_proofs.stored_runs import run_of, take
@@ -157,7 +158,7 @@ def test_why_prints_the_record(spec, record, capsys, monkeypatch):
     monkeypatch.setattr(
         "ionian.shipped_proofs.property_cards.code_of", lambda *_: []
     )  # bears any refactor
-    text = printed(capsys, monkeypatch, spec, "--why", record.title)
+    text = printed(capsys, monkeypatch, spec, record.title)
     assert text.startswith(f"{record.title} ({record.paper}; spec/{spec}.py:")
     assert max(map(len, text.splitlines())) <= 80
     assert all(f'"{rule}"' in text for rule in record.rules)
@@ -166,7 +167,7 @@ def test_why_prints_the_record(spec, record, capsys, monkeypatch):
 
 
 def test_the_json_of_a_property_has_the_record_beside_the_lists(capsys, tmp_path):
-    says(capsys, "paxos", "--why", "agreement", "--json", tmp_path / "why.json")
+    says(capsys, "paxos", "agreement", "--json", tmp_path / "why.json")
     found = json.loads((tmp_path / "why.json").read_text())
     assert found.keys() >= {"lemma", "doc", "needs", "needed_by", "rules", "example", "open"}
     last = {"step": 12, "lemma": "agreement", "causes": ["proposals_are_safe"]}
@@ -175,7 +176,7 @@ def test_the_json_of_a_property_has_the_record_beside_the_lists(capsys, tmp_path
 
 @pytest.mark.usefixtures("no_solver")
 def test_a_lemma_gets_a_run_from_the_initial_state_and_the_rules_of_the_runs(capsys):
-    text = says(capsys, "raft", "--why", "choosable_is_in_later_leaders")
+    text = says(capsys, "raft", "choosable_is_in_later_leaders")
     assert "step n1 n2 n3 what happens 0 F0 [] F0 [] F0 [] initial state" in text
     assert "a state (" not in text
     assert "depends on the rule: candidate's log must be up to date" in text
@@ -184,7 +185,7 @@ def test_a_lemma_gets_a_run_from_the_initial_state_and_the_rules_of_the_runs(cap
 
 @pytest.mark.usefixtures("no_solver")
 def test_a_run_counts_although_it_lacks_the_sort_of_a_switch(capsys):
-    text = says(capsys, "multi-paxos", "--why", "agreement")
+    text = says(capsys, "multi-paxos", "agreement")
     assert "depends on the rule: keep the promise" in text
     assert "a state (" not in text
 
@@ -236,7 +237,7 @@ def test_the_papers_words_lead_to_names_of_the_proof(spec, synonyms):
 )
 @pytest.mark.usefixtures("no_solver")
 def test_why_explains_other_names(capsys, name, part):
-    assert part in says(capsys, "raft", "--why", name)
+    assert part in says(capsys, "raft", name)
 
 
 def test_a_proof_without_a_lemma(load_spec):
@@ -256,14 +257,18 @@ def test_a_proof_without_a_lemma(load_spec):
     ("words", "message"),
     [
         (
-            "--without Agreement",
+            "prove paxos --without Agreement",
             "not the property `agreement`; to explain it, use `ionian why`",
         ),
-        ("--why Agree-mnt", "safety property `Agree-mnt`; did you mean `agreement`?"),
-        ("--without shows_safe", "not the definition `shows_safe`"),
-        ("--without promises_bnd", "did you mean `promises_bind`?"),
-        ("--without votes_bind --property votes-bind", "cannot be both proved and removed"),
+        ("why Agree-mnt --spec paxos", "safety property `Agree-mnt`; did you mean `agreement`?"),
+        ("prove paxos --without shows_safe", "not the definition `shows_safe`"),
+        ("prove paxos --without promises_bnd", "did you mean `promises_bind`?"),
+        (
+            "prove paxos --without votes_bind --property votes-bind",
+            "cannot be both proved and removed",
+        ),
     ],
 )
 def test_a_wrong_name(capsys, words, message):
-    assert message in says(capsys, "paxos", *words.split(), status=2)
+    assert main.run(words.split()) == 2
+    assert message in " ".join(capsys.readouterr().err.split())

@@ -21,7 +21,7 @@ from ionian.spec.language import Protocol, lemma
 def proved(*arguments: str, tmp_path: Path, jobs: int = 1) -> tuple[int, dict]:
     """Exit status and JSON of `ionian prove`."""
     path = tmp_path / "proof.json"
-    status = run(["prove", *arguments, "--jobs", str(jobs), "--json", str(path)])
+    status = run(["prove", *arguments, "--workers", str(jobs), "--json", str(path)])
     return status, json.loads(path.read_text())
 
 
@@ -132,7 +132,7 @@ def test_a_part_of_a_proof_proves_nothing_by_itself(tmp_path, capsys) -> None:
     ],
 )
 def test_a_part_without_steps_says_what_it_is(action: str, means: str, capsys) -> None:
-    assert run(["prove", "paxos", "--action", action, "--jobs", "1"]) == 3
+    assert run(["prove", "paxos", "--action", action, "--workers", "1"]) == 3
     assert f"\nPARTLY PROVED  {means}\n" in capsys.readouterr().out
 
 
@@ -307,7 +307,7 @@ def test_what_a_proof_does_not_say_is_named_with_its_place(
 
 
 @pytest.mark.parametrize(
-    "command", [["prove"], ["bmc", "--depth", "3"], ["induct"]], ids=lambda c: c[0]
+    "command", [["prove"], ["bmc", "--max-depth", "3"], ["induct"]], ids=lambda c: c[0]
 )
 @pytest.mark.parametrize(
     ("lemma_says", "message"),
@@ -338,7 +338,17 @@ def test_stats_show_the_table_of_obligations(capsys) -> None:
     """A row for each lemma, a column for each action."""
     assert (
         run(
-            ["prove", "paxos", "--action", "phase_2a", "--action", "init", "--jobs", "1", "--stats"]
+            [
+                "prove",
+                "paxos",
+                "--action",
+                "phase_2a",
+                "--action",
+                "init",
+                "--workers",
+                "1",
+                "--stats",
+            ]
         )
         == 3
     )

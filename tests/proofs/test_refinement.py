@@ -266,7 +266,7 @@ def test_the_command_shows_what_becomes_of_the_abstract_state(
                 "phase_2b",
                 "--without",
                 "keep the promise",
-                "--jobs",
+                "--workers",
                 "1",
             ]
         )

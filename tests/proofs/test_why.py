@@ -1,4 +1,4 @@
-"""`ionian prove --why`, and the steps behind "needs"."""
+"""`ionian why`, and the steps behind "needs"."""
 
 from __future__ import annotations
 
@@ -76,7 +76,7 @@ class Lock(Protocol):
 
 
 def says(capsys, *arguments, status=0):
-    assert run(["prove", *map(str, arguments)]) == status
+    assert run(["why", "--full", "--spec", *map(str, arguments)]) == status
     printed = capsys.readouterr()
     return " ".join((printed.out + printed.err).split())
 
@@ -89,7 +89,7 @@ def lock(tmp_path):
 
 
 def test_the_answer_has_the_sentence_both_lists_and_a_step(capsys):
-    text = says(capsys, "paxos", "--why", "promises_report_the_highest", "--stats")
+    text = says(capsys, "paxos", "promises_report_the_highest", "--stats")
     assert "A promise reports the acceptor's highest vote below the promised ballot." in text
     assert "needs: votes_bind (phase_1b) promises_bind (phase_2b) needed by:" in text
     assert "depends on the rule: report the highest vote" in text
@@ -101,7 +101,7 @@ def test_the_answer_has_the_sentence_both_lists_and_a_step(capsys):
 
 def test_the_explanation_stays_on_the_screen(capsys, monkeypatch):
     monkeypatch.setenv("COLUMNS", "80")
-    assert run(["prove", "paxos", "--why", "proposals_are_safe"]) == 0
+    assert run(["why", "proposals_are_safe", "--spec", "paxos", "--full"]) == 0
     lines = capsys.readouterr().out.splitlines()
     assert len(lines) > 23
     assert any(
@@ -110,7 +110,7 @@ def test_the_explanation_stays_on_the_screen(capsys, monkeypatch):
 
 
 def test_without_a_name_the_lemmas_are_listed(capsys, lock, tmp_path):
-    text = says(capsys, lock, "--why", "--json", tmp_path / "list.json")
+    text = says(capsys, lock, "--json", tmp_path / "list.json")
     topics = json.loads((tmp_path / "list.json").read_text())["topics"]
     assert topics["safety properties"] == ["mutex"]
     names = [name for names in topics.values() for name in names]
@@ -121,12 +121,12 @@ def test_without_a_name_the_lemmas_are_listed(capsys, lock, tmp_path):
 
 
 def test_a_false_part_is_shown_with_its_negation(capsys):
-    text = says(capsys, "paxos", "--why", "promises_bind", "--stats")
+    text = says(capsys, "paxos", "promises_bind", "--stats")
     assert "): not self.below(self.max_bal[m.acceptor], m.ballot)" in text
 
 
 def test_agreement_is_not_needed_by_a_promise(capsys):
-    assert "needed by: no other lemma" in says(capsys, "paxos", "--why", "agreement", "--stats")
+    assert "needed by: no other lemma" in says(capsys, "paxos", "agreement", "--stats")
 
 
 @pytest.mark.parametrize(
@@ -136,7 +136,7 @@ def test_agreement_is_not_needed_by_a_promise(capsys):
 @pytest.mark.one_in(3)
 def test_every_lemma_has_a_step_that_goes_wrong_without_it(name):
     needs = Needs(shipped_proof(name))
-    assert provable_part(lambda: needs.protocol) is needs.protocol, "--why relies on this"
+    assert provable_part(lambda: needs.protocol) is needs.protocol, "`why` relies on this"
     assert is_complete(needs), "run: python -m ionian.generate"
     needed = [
         lemma for lemma in needs.invariants if any(link.needed for link in needs.links_to(lemma))
@@ -212,29 +212,25 @@ def test_a_lemma_without_a_step_is_only_used(capsys, tmp_path):
     shutil.copy("proofs/paxos/proof.py", tmp_path / "copy.py")
     shutil.copy("proofs/_records/paxos.hints.json", tmp_path / "copy.hints.json")
     (tmp_path / "copy.steps.json").write_text('{"protocol": "PaxosProof", "steps": []}')
-    text = says(capsys, f"{tmp_path}/copy.py:PaxosProof", "--why", "promises_report_the_highest")
+    text = says(capsys, f"{tmp_path}/copy.py:PaxosProof", "promises_report_the_highest")
     assert "uses (no step shows that this is needed): votes_bind" in text
     assert "needs:" not in text
 
 
 def test_a_proof_without_files(capsys, lock):
-    text = says(capsys, lock, "--why", "one_owner")
+    text = says(capsys, lock, "one_owner")
     assert text.endswith("One node owns the lock, [bold]and it is not free.")
     assert "one_owner in the proof: needs: no other lemma needed by: mutex (take)" in text
     assert "Without one_owner, take breaks mutex" in text
-    assert "needs: one_owner (take) needed by: no other lemma" in says(
-        capsys, lock, "--why", "mutex"
-    )
-    assert "No obligation fails without holders_asked" in says(
-        capsys, lock, "--why", "holders_asked"
-    )
+    assert "needs: one_owner (take) needed by: no other lemma" in says(capsys, lock, "mutex")
+    assert "No obligation fails without holders_asked" in says(capsys, lock, "holders_asked")
     assert [file.name for file in lock.parent.glob("*.json")] == []
 
 
 def test_an_open_proof_says_that_its_lists_may_lack_lemmas(capsys, lock):
     lock.write_text(OWN.replace("a == b and not self.free", "a == b"))
     assert "not proved, so these lists may lack lemmas: grant/one_owner" in says(
-        capsys, lock, "--why", "one_owner", status=3
+        capsys, lock, "one_owner", status=3
     )
 
 
@@ -247,16 +243,14 @@ def test_writing_a_hints_file_drops_a_needless_lemma_and_finds_the_rule(capsys, 
         if (entry["action"], entry["lemma"]) == ("take", "mutex"):
             entry["support"] = [["one_owner", "holders_asked"]]
     file.write_text(json.dumps(entries))
-    assert "uses (no step shows that this is needed): holders_asked" in says(
-        capsys, lock, "--why", "mutex"
-    )
+    assert "uses (no step shows that this is needed): holders_asked" in says(capsys, lock, "mutex")
     proof_hints.main([str(lock)], standalone_mode=False)
     assert (
         "redundant (no obligation of another lemma uses them): holders_asked"
         in capsys.readouterr().out
     )
-    assert "holders_asked" not in says(capsys, lock, "--why", "mutex")
-    assert "depends on the rule: grant only a free lock" in says(capsys, lock, "--why", "one_owner")
+    assert "holders_asked" not in says(capsys, lock, "mutex")
+    assert "depends on the rule: grant only a free lock" in says(capsys, lock, "one_owner")
 
 
 def test_a_lemma_that_has_no_hints_is_proved_again(capsys, tmp_path):
@@ -268,12 +262,12 @@ def test_a_lemma_that_has_no_hints_is_proved_again(capsys, tmp_path):
         return all(w.ballot != w.ballot for w in self.votes)
 """
     (tmp_path / "copy.py").write_text(Path("proofs/paxos/voting/proof.py").read_text() + further)
-    text = says(capsys, f"{tmp_path}/copy.py:VotingProof", "--why", "stability", status=3)
+    text = says(capsys, f"{tmp_path}/copy.py:VotingProof", "stability", status=3)
     assert "may lack lemmas: vote_for/nobody_votes" in text
 
 
 def test_json(capsys, tmp_path):
-    says(capsys, "paxos", "--why", "votes_bind", "--json", tmp_path / "why.json")
+    says(capsys, "paxos", "votes_bind", "--json", tmp_path / "why.json")
     found = json.loads((tmp_path / "why.json").read_text())
     assert {"lemma": "promises_report_the_highest", "action": "phase_1b", "needed": True} in found[
         "needed_by"
@@ -286,12 +280,9 @@ def test_json(capsys, tmp_path):
     ("arguments", "message"),
     [
         (
-            ["--why", "promises_bid"],
+            ["promises_bid"],
             "has no lemma or safety property `promises_bid`; did you mean `promises_bind`?",
         ),
-        (["--why", ""], f"write one of {PaxosProof.ir.safety_properties[0].name}, "),
-        (["--why", "agreement", "--without", "keep"], "leave out --without"),
-        (["--why", "agreement", "--suggest"], "leave out --suggest"),
     ],
 )
 def test_bad_input(capsys, arguments, message):
@@ -301,5 +292,5 @@ def test_bad_input(capsys, arguments, message):
 def test_a_damaged_file_of_steps_is_named(capsys, lock: Path):
     lock.with_suffix(".steps.json").write_text('{"protocol": "Lock", "steps": [{"action"')
     assert "lock.steps.json is not a file of counterexamples" in says(
-        capsys, lock, "--why", "mutex", status=2
+        capsys, lock, "mutex", status=2
     )

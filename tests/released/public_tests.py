@@ -62,10 +62,6 @@ def is_public(module, name):
     return f"{module}.{name}".strip(".") in shown or name in shown.get(module, ())
 
 
-
-
-
-
 def _imported_definitions(imported, folder):
     """What an import takes from a file of the checkout. Nothing if it is of a library."""
     place = folder.joinpath(*imported.module.split("."))

@@ -1,24 +1,15 @@
-"""A subclass keeps working if its base class gains a member or a field."""
+"""A subclass keeps working if its base class gains a member."""
 
-import inspect
-import pickle
 import pkgutil
 import re
-from dataclasses import dataclass, is_dataclass, replace
 
 import pytest
 
 from ionian import Scope, SpecError, check
-from ionian.former.names.positions import ADDED_FIELDS
-from ionian.impl.paxos import Config, ConfigError
 from ionian.model_check.shared.explaining.columns import Columns, diagram
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running.trace import Origin, Trace
-from ionian.model_check.symbolic.code.allowed_classes import fault_of_class
-from tests.released import surface
-from tests.released.records import entries_of
-from tests.released.spec_members import members_of
-from tests.released.test_surface import RECORDS
+from ionian.spec.language.introspection.added_properties import ADDED_PROPERTIES
 
 pytestmark = pytest.mark.slow
 
@@ -43,16 +34,6 @@ FORMS = {
 }
 
 
-def new_names():
-    """Each shipped spec, with each name that it has gained since some release."""
-    found = {}
-    for entry in entries_of("spec_members"):
-        name, *known = entry.text.split()
-        spec = find_protocol(name)
-        found |= {(spec, new): None for new in sorted(members_of(spec) - set(known))}
-    return list(found)
-
-
 def class_text(form, use, name):
     text = FORMS[form].replace("BODY", USES[use])
     if INIT in text and form != "subclass":
@@ -70,15 +51,23 @@ def subclass(load_spec, base, text):
 
 @pytest.mark.parametrize("form", FORMS)
 @pytest.mark.parametrize("use", USES)
-def test_a_subclass_may_reuse_any_name_that_its_release_did_not_have(use, form, load_spec):
-    cases = new_names() if form == "subclass" else [(find_protocol("paxos"), "leader_summary")]
-    assert (find_protocol("paxos"), "leader_summary") in cases
-    for base, name in cases:
-        protocol = subclass(load_spec, base, class_text(form, use, name))()
-        (claim,) = [p for p in protocol.ir.properties if p.name in (name, "own_claim")]
-        state = protocol.initial_states()[0]
-        assert protocol.holds(claim, state) is False
-        assert diagram(protocol, Trace(Origin.of(protocol), state)).is_summary or not base.ir.lane
+def test_a_subclass_may_reuse_the_name_of_a_column(use, form, load_spec):
+    name = "leader_summary"
+    protocol = subclass(load_spec, find_protocol("paxos"), class_text(form, use, name))()
+    (claim,) = [p for p in protocol.ir.properties if p.name in (name, "own_claim")]
+    state = protocol.initial_states()[0]
+    assert protocol.holds(claim, state) is False
+    assert diagram(protocol, Trace(Origin.of(protocol), state)).is_summary
+
+
+@pytest.mark.parametrize("use", USES)
+def test_a_subclass_may_reuse_the_name_of_an_added_property(use, load_spec):
+    for owner, names in ADDED_PROPERTIES.items():
+        for name in names:
+            text = class_text("subclass", use, name)
+            protocol = subclass(load_spec, pkgutil.resolve_name(owner), text)()
+            (claim,) = [p for p in protocol.ir.properties if p.name in (name, "own_claim")]
+            assert protocol.holds(claim, protocol.initial_states()[0]) is False
 
 
 def violation_of(load_spec, body):
@@ -124,102 +113,3 @@ def test_the_author_of_such_a_column_is_told(load_spec):
     table = diagram(*violation_of(load_spec, f"{body}\nclass Own(Mine): pass\nMine = Own"))
     assert (table.columns, table.is_summary) == (("a1", "a2"), False)
     assert re.match("left out: .* the column `summary` of a1 fails", table.legend)
-
-
-@dataclass(frozen=True)
-class Named(Config):
-    name: object = ""
-    port: int = 0
-
-
-@dataclass(frozen=True)
-class Labelled(Trace):
-    label: str = ""
-
-
-SEVEN = (1, (1,), (1, 2, 3), (1,), None, 10, 10)
-
-
-@pytest.mark.parametrize(
-    ("rest", "keywords", "fields"),
-    [
-        (("a",), {}, (None, None, "a", 0)),
-        ((2,), {"port": 80}, (None, None, 2, 80)),
-        ((7, 80), {}, (None, None, 7, 80)),
-        ((3, 1), {}, (3, 1, "", 0)),
-        ((3,), {"phase_2_quorum": 1}, (3, 1, "", 0)),
-        ((3, 1, "a", 80), {}, (3, 1, "a", 80)),
-        ((None, None, "a"), {}, (None, None, "a", 0)),
-    ],
-)
-def test_a_config_takes_the_positions_of_both_releases(rest, keywords, fields):
-    config = Named(*SEVEN, *rest, **keywords)
-    assert (config.phase_1_quorum, config.phase_2_quorum, config.name, config.port) == fields
-    assert replace(config) == config
-    assert "port" in inspect.signature(Named).parameters
-
-
-OWN_CONSTRUCTOR = """
-class Own(Config):
-    def __init__(self, phase_1_quorum=2, retry_ticks=10):
-        super().__init__(*SEVEN[:5], retry_ticks, 10, phase_1_quorum, 4 - phase_1_quorum)
-"""
-
-
-@pytest.mark.parametrize("file", ["own.py", "<string>"])
-def test_a_written_constructor_keeps_its_parameters(file):
-    names = {"Config": Config, "SEVEN": SEVEN}
-    exec(compile(OWN_CONSTRUCTOR, file, "exec"), names)
-    config = names["Own"](3)
-    assert (config.phase_1_quorum, config.phase_2_quorum, config.retry_ticks) == (3, 1, 10)
-
-
-@dataclass(frozen=True)
-class WithDefault(Named):
-    phase_2_quorum: int = 1
-
-
-class Derived(Named):
-    def __post_init__(self):
-        object.__setattr__(self, "phase_2_quorum", 4 - (self.phase_1_quorum or 2))
-        super().__post_init__()
-
-
-@pytest.mark.parametrize("cls", [WithDefault, Derived])
-def test_a_subclass_may_supply_the_second_size(cls):
-    config = cls(*SEVEN, 3)
-    assert (config.phase_1_quorum, config.phase_2_quorum, config.name) == (3, 1, "")
-
-
-def test_the_proof_of_the_code_refuses_a_class_that_translates_positions():
-    assert (fault_of_class(Config), fault_of_class(Named)) == ("", "`__new__`")
-
-
-def test_unsafe_sizes_are_still_refused():
-    for make in (
-        lambda: Config(*SEVEN, 1, 1),
-        lambda: Named(*SEVEN, 1, 1, "a"),
-        lambda: Named(*SEVEN, phase_1_quorum=1, phase_2_quorum=1),
-    ):
-        with pytest.raises(ConfigError, match="must exceed"):
-            make()
-
-
-def test_a_trace_takes_the_positions_of_both_releases():
-    six = (None, None, (), "", None, ())
-    old, new = Labelled(*six, "a"), Labelled(*six, frozenset("x"), "a")
-    assert (old.label, old.abridged, new.label, new.abridged) == ("a", set(), "a", {"x"})
-    assert pickle.loads(pickle.dumps(old)) == old
-
-
-def test_any_other_new_field_of_a_public_dataclass_is_keyword_only():
-    def positions(signature):
-        return re.findall(r"\w+", signature.partition("*")[0])
-
-    moved = []
-    for name, recorded in RECORDS["0.7.0"]["names"].items():
-        if recorded[""] and is_dataclass(cls := pkgutil.resolve_name(name)):
-            new = positions(surface.signature(cls))[len(positions(recorded[""])) :]
-            added = ADDED_FIELDS.get(cls.__module__)
-            moved += [f"{name}.{field}" for field in new if not added or field not in added.names]
-    assert moved == []

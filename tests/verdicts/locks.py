@@ -23,7 +23,7 @@ LEASES = {
     def free(""",
 }
 ON_BY_DEFAULT = {"Scope(node=2)": "Scope(node=2, leases=1)"}
-COMMANDS = ("check", "simulate", "bmc --depth 3", "induct", "prove --jobs 1")
+COMMANDS = ("check", "simulate", "bmc --max-depth 3", "induct", "prove --workers 1")
 
 
 def method(name, body, mark="", parameters="", returns="bool"):

@@ -41,7 +41,7 @@ def test_a_caption_that_fails(ionian, changed):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("command", ["bmc --depth 2", "induct", "export tla -o {}"])
+@pytest.mark.parametrize("command", ["bmc --max-depth 2", "induct", "export tla -o {}"])
 def test_a_spec_that_is_too_deep_to_translate(command, ionian, changed, tmp_path):
     branch = "        elif self.has[n]:\n            return False\n"
     helper = "\n    def free(self, n: Node) -> bool:\n" + (branch * 550).replace("elif", "if", 1)

@@ -10,7 +10,7 @@ from tests.model_check.traces.etcd.falsified_traces import write_lines
 SUM = "any(self.term[p] + 1 == self.term[n] for p in Node)"
 
 
-@pytest.mark.parametrize("command", ["check", "check --engine interpreter", "bmc --depth 2"])
+@pytest.mark.parametrize("command", ["check", "check --engine interpreter", "bmc --max-depth 2"])
 @pytest.mark.parametrize(("test", "status"), [("t + 1 == 2", 1), ("t - 2 == 6", 2)])
 def test_all_engines_visit_a_set_in_one_order(command, test, status, ionian, changed):
     edits = {
@@ -40,7 +40,7 @@ def test_a_dead_message_may_violate_an_action_property(option, ionian):
 
 def test_an_init_without_a_value_is_an_error_in_a_proof(ionian, changed):
     path = changed("below_zero.py", {"Count(0)": "Count(0) - 1", "-= 1": "+= 1"})
-    status, text = ionian(f"prove {path} --jobs 1")
+    status, text = ionian(f"prove {path} --workers 1")
     assert (status, "init is undefined" in text) == (2, True)
 
 
@@ -75,7 +75,7 @@ def test_weights_must_allow_a_quorum(ionian):
     assert (status, "give some member a weight" in text) == (2, True)
 
 
-@pytest.mark.parametrize("command", ["check", "bmc --depth 2"])
+@pytest.mark.parametrize("command", ["check", "bmc --max-depth 2"])
 def test_the_order_of_a_built_set_does_not_matter_to_a_sum(command, ionian, changed):
     path = changed("edge_symmetry.py", {SUM: "any(t + 1 == 2 for t in {Term(1), Term(8)})"})
     status, text = ionian(f"{command} {path} --terms 9")
@@ -96,7 +96,7 @@ def test_a_leader_has_the_older_entries_committed_in_its_term(
 
 
 @pytest.mark.parametrize(
-    ("command", "status"), [("bmc --depth 1", 0), ("bmc --depth 2", 1), ("induct", 1)]
+    ("command", "status"), [("bmc --max-depth 1", 0), ("bmc --max-depth 2", 1), ("induct", 1)]
 )
 def test_a_solver_does_not_pass_a_violation_behind_a_sum(command, status, ionian, changed):
     edits = {"tries + 1 <= 2": "tries + 2 <= 3", "action, ": "action, invariant, "}

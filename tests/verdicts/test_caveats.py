@@ -12,7 +12,7 @@ from ionian.model_check.shared.verdicts.spec_caveats import spec_caveats
 from ionian.spec.abstract.consensus import Consensus
 from ionian.spec.abstract.voting import Voting
 from ionian.spec.paxos import Paxos
-from tests.verdicts.locks import COMMANDS, STUCK, UNGUARDED, method, mixins, step
+from tests.verdicts.locks import ABOVE, COMMANDS, STUCK, UNGUARDED, method, mixins, step
 
 FUNCTIONS = {
     "check": lambda spec: check(spec(), deadlock=False),
@@ -49,7 +49,7 @@ def test_a_refinement_and_a_stopped_search_are_not_true():
 BUSY = method("busy", "return not self.free()", "constraint")
 
 
-@pytest.mark.parametrize("command", ["check", "check --engine interpreter", "bmc --depth 4"])
+@pytest.mark.parametrize("command", ["check", "check --engine interpreter", "bmc --max-depth 4"])
 def test_a_constraint_that_is_false_at_the_start_does_not_pass(command, with_caveats, lock):
     path = lock(UNGUARDED, more=BUSY)
     status, text, caveats = with_caveats(f"{command} {path} --constraint busy")
@@ -75,7 +75,7 @@ def test_a_spec_whose_steps_change_nothing_is_named(with_caveats, lock):
     assert all(caveats["never taken"] == ["release"] for *_, caveats in (checked, bounded, walked))
     assert "no step changes the state" in bounded[2]
     assert "the possible steps change nothing" in walked[1]
-    assert "no step changes the state" not in with_caveats(f"bmc --depth 3 {lock()}")[2]
+    assert "no step changes the state" not in with_caveats(f"bmc --max-depth 3 {lock()}")[2]
 
 
 def test_a_refinement_needs_a_step(with_caveats, lock):
@@ -87,7 +87,7 @@ def test_a_refinement_needs_a_step(with_caveats, lock):
 def test_a_depth_of_0_still_passes(with_caveats, lock):
     assert (
         with_caveats(f"check {lock()} --max-depth 0")[0]
-        == with_caveats(f"bmc {lock()} --depth 0")[0]
+        == with_caveats(f"bmc {lock()} --max-depth 0")[0]
         == 0
     )
 
@@ -167,6 +167,14 @@ def test_liveness_that_fails_without_fairness_gets_a_hint(with_caveats, lock):
     )
 
 
+def test_a_scope_list_under_another_name_is_not_ignored_silently(with_caveats, lock):
+    listed = "    scope_ladder = (ThoroughScope(Scope(node=3), by_default=True),)"
+    path = lock({ABOVE: "from ionian import ThoroughScope"}, more=listed)
+    _, text, caveats = with_caveats(f"check {path}")
+    assert caveats["not a setting of Ionian"] == ["scope_ladder"]
+    assert "write `thorough_scopes`" in text
+
+
 def test_fairness_is_named_as_an_assumption_and_needs_no_hint(with_caveats, lock):
     fair = lock(more=HELD + '    weakly_fair = ("acquire",)')
     status, _, caveats = with_caveats(f"check {fair}")
@@ -175,7 +183,7 @@ def test_fairness_is_named_as_an_assumption_and_needs_no_hint(with_caveats, lock
     assert (status, caveats) == (1, {})
 
 
-@pytest.mark.parametrize("command", ["check", "simulate", "bmc --depth 2"])
+@pytest.mark.parametrize("command", ["check", "simulate", "bmc --max-depth 2"])
 def test_properties_that_were_not_asked_for_are_named(command, with_caveats, lock):
     path = lock(UNGUARDED, more=method("sound", "return True", "invariant"))
     status, _, caveats = with_caveats(f"{command} {path} --property sound")

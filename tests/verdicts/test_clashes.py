@@ -124,7 +124,7 @@ OTHER_PROTOCOL = {
 def test_a_proof_of_another_protocol_does_not_pass(case, with_caveats, lock):
     change, more = OTHER_PROTOCOL[case]
     spec = f"{lock(WRONG, change, more=more)}:Proof"
-    status, _, caveats = with_caveats(f"prove {spec} --jobs 1")
+    status, _, caveats = with_caveats(f"prove {spec} --workers 1")
     assert (status, caveats["not a proof of Lock, whose members it replaces"]) == (3, ["free"])
     assert not prove(find_protocol(spec))
     with pytest.raises(AssertionError, match="free"):
@@ -147,7 +147,7 @@ def test_a_variant_or_a_spec_of_its_own_is_proved(lock):
     [
         ("check", f"class More(Lock):{RIGHT}"),
         ("induct", f"class More(Lock):{RIGHT}{TRUE}"),
-        ("prove --jobs 1", f"class Fixed(Lock):{RIGHT}\nclass More(Fixed):{LEMMA}"),
+        ("prove --workers 1", f"class Fixed(Lock):{RIGHT}\nclass More(Fixed):{LEMMA}"),
     ],
 )
 def test_a_helper_that_a_subclass_replaces_is_named(command, more, with_caveats, lock):

@@ -50,21 +50,34 @@ def test_threads_can_be_set_beside_a_sort_called_worker(ionian):
     assert ionian("check sort_worker.py --worker 2 --workers 3")[0] == 0
 
 
+def with_sort(sort, changed):
+    return changed("sort_worker.py", {"Worker": sort, "worker=": f"{sort.lower()}="})
+
+
+def test_an_option_with_two_meanings_is_refused(ionian, changed):
+    path = with_sort("Seed", changed)
+    status, text = ionian(f"simulate {path} --seed 3")
+    assert (status, "write --seeds N for the scope" in text) == (2, True)
+    for option in ("--seeds", "--scope-seed"):
+        status, text = ionian(f"simulate {path} --seed 4 {option} 3")
+        assert status in (1, 3)
+        assert "Pool --seeds 3" in text.replace("\\ ", "")
+
+
 @pytest.mark.parametrize(
-    ("sort", "command", "clashing", "instead"),
+    ("sort", "command", "options"),
     [
-        ("Walk", "simulate", "--walks", "--walk"),
-        ("Seed", "simulate", "--seed", "--seeds"),
-        ("Depth", "bmc", "--depth", "--depths"),
-        ("Slot", "induct", "--slots", "--slot"),
+        ("Run", "simulate {}", "--runs --run"),
+        ("Walk", "simulate {}", "--walks --walk"),
+        ("Show", "check {}", "--show"),
+        ("Depth", "bmc {} --max-depth 4", "--depth --depths"),
+        ("Slot", "induct {}", "--slots --slot"),
     ],
 )
-def test_an_option_with_two_meanings_is_refused(sort, command, clashing, instead, ionian, changed):
-    path = changed("sort_worker.py", {"Worker": sort, "worker=": f"{sort.lower()}="})
-    status, text = ionian(f"{command} {path} {clashing} 3")
-    assert (status, f"write {instead} N for the scope" in text) == (2, True)
-    for option in (instead, f"--scope-{sort.lower()}"):
-        status, text = ionian(f"{command} {path} {clashing} 4 {option} 3")
+def test_a_size_keeps_its_name_and_has_one_with_a_prefix(sort, command, options, ionian, changed):
+    command = command.format(with_sort(sort, changed))
+    for option in (*options.split(), f"--scope-{sort.lower()}"):
+        status, text = ionian(f"{command} {option} 3")
         assert status in (1, 3)
         assert f"Pool --{sort.lower()}s 3" in text.replace("\\ ", "")
 

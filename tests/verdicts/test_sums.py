@@ -27,7 +27,7 @@ PLAIN = "check --engine interpreter"
     ("command", "violated"),
     [
         ("check sum_chain.py:ChainProof", "answers_are_stored after 1 step"),
-        ("bmc sum_chain.py:ChainProof --depth 2", "answers_are_stored"),
+        ("bmc sum_chain.py:ChainProof --max-depth 2", "answers_are_stored"),
         ("induct sum_chain.py:ChainProof", "answers_are_stored"),
         ("simulate sum_chain.py:ChainProof", "answers_are_stored"),
         ("check sum_line.py:LineProof", "arrives"),
@@ -35,9 +35,13 @@ PLAIN = "check --engine interpreter"
         ("check sum_poll.py", "gets_an_answer"),
         ("check sum_slots.py:Buffer", "nothing_is_overwritten after 4 steps"),
         ("check sum_tries.py --max-depth 20", "lock_is_returned after 6 steps"),
-        ("bmc sum_tries.py --depth 6", "lock_is_returned"),
-        pytest.param("prove sum_chain.py:ChainProof --jobs 1", "answers", marks=pytest.mark.slow),
-        pytest.param("prove sum_relay.py:RelayProof --jobs 1", "one_works", marks=pytest.mark.slow),
+        ("bmc sum_tries.py --max-depth 6", "lock_is_returned"),
+        pytest.param(
+            "prove sum_chain.py:ChainProof --workers 1", "answers", marks=pytest.mark.slow
+        ),
+        pytest.param(
+            "prove sum_relay.py:RelayProof --workers 1", "one_works", marks=pytest.mark.slow
+        ),
     ],
 )
 def test_the_bug_is_found(command, violated, ionian):
@@ -54,7 +58,7 @@ BY_KEY = {
 }
 
 
-@pytest.mark.parametrize("command", [PLAIN, "bmc --depth 2", "induct"])
+@pytest.mark.parametrize("command", [PLAIN, "bmc --max-depth 2", "induct"])
 def test_a_run_whose_history_lacks_a_key_does_not_pass(command, ionian, changed):
     status, text = ionian(f"{command} {changed('sum_chain.py', BY_KEY)}:ChainProof")
     assert (status, "answers_are_stored fails in a run" in text) == (3, True), text
@@ -69,7 +73,7 @@ def test_a_count_from_the_end_of_its_own_sort_hides_no_step_from_z3(ionian, chan
         RECORDED: "if self.is_tail(n): self.first_silent = max(t for t in Time) + 1",
         "n < self.first_silent": "self.first_silent >= 0",
     }
-    status, text = ionian(f"prove {changed('sum_chain.py', edits)}:ChainProof --jobs 1")
+    status, text = ionian(f"prove {changed('sum_chain.py', edits)}:ChainProof --workers 1")
     assert (status, "no lemma can complete" in text) == (1, True), text
 
 
@@ -81,7 +85,7 @@ def test_a_ring_beside_a_value_beyond_its_end(test, status, ionian, changed):
         "self.stored |= {n}": "self.stored |= {next_in_ring(n), n + 1 - 1}",
         "self.answered <= self.stored": f"all(next_in_ring(n) {test} 0 for n in self.stored)",
     }
-    found, text = ionian(f"prove {changed('sum_chain.py', edits)}:Chain --jobs 1 --timeout 0.3")
+    found, text = ionian(f"prove {changed('sum_chain.py', edits)}:Chain --workers 1 --timeout 0.3")
     assert (found, "no lemma can complete" in text) == (status, bool(status)), text
 
 
@@ -90,7 +94,7 @@ READ_BY_A_STAGE = {"return self.at == self.to": "return self.at == self.to and s
 FORWARD = "self.at = self.at + 1"
 
 
-@pytest.mark.parametrize("command", ["prove --jobs 1", "check"])
+@pytest.mark.parametrize("command", ["prove --workers 1", "check"])
 @pytest.mark.parametrize("edits", [{}, READ_BY_A_STAGE])
 def test_history_hides_no_run_from_a_theorem(edits, command, ionian, changed):
     status, text = ionian(f"{command} {changed('sum_line.py', edits)}:LineProof --liveness")
@@ -108,11 +112,11 @@ def test_history_hides_no_run_from_a_theorem(edits, command, ionian, changed):
 )
 def test_a_liveness_proof_with_values_beyond_the_last_element(edits, status, ionian, changed):
     path = changed("sum_line.py", NEVER_LOST | edits)
-    found, text = ionian(f"prove {path}:LineProof --liveness --jobs 1")
+    found, text = ionian(f"prove {path}:LineProof --liveness --workers 1")
     assert found == status, text
 
 
-@pytest.mark.parametrize("command", ["check", "bmc --depth 4"])
+@pytest.mark.parametrize("command", ["check", "bmc --max-depth 4"])
 @pytest.mark.parametrize(
     "wraps",
     [
@@ -126,7 +130,7 @@ def test_each_way_to_wrap_round_is_a_step(wraps, command, ionian, changed):
     assert (status, "VIOLATED nothing_is" in text, "warning" in text) == (1, True, False), text
 
 
-@pytest.mark.parametrize("command", ["check", "bmc --depth 6"])
+@pytest.mark.parametrize("command", ["check", "bmc --max-depth 6"])
 def test_a_sequence_may_be_too_long_within_a_step(command, ionian, changed):
     edits = {
         "import Ordered": "import Position, Seq, Ordered",
@@ -153,13 +157,13 @@ def test_an_entry_beyond_the_scope_is_undefined(ionian, changed):
     assert (status, "the map has no entry for 3" in text) == (2, True)
 
 
-@pytest.mark.parametrize("command", [PLAIN, "bmc --depth 1"])
+@pytest.mark.parametrize("command", [PLAIN, "bmc --max-depth 1"])
 def test_history_removes_no_initial_state(command, ionian, changed):
     status, text = ionian(f"{command} {changed('sum_chain.py', IN_INIT)}:ChainProof")
     assert (status, "VIOLATED answers_are_stored" in text) == (1, True), text
 
 
-@pytest.mark.parametrize("command", [PLAIN, "bmc --depth 4", "induct"])
+@pytest.mark.parametrize("command", [PLAIN, "bmc --max-depth 4", "induct"])
 def test_a_property_of_history_beyond_the_scope_does_not_pass(command, ionian, changed):
     status, text = ionian(f"{command} {changed('sum_chain.py', FIXED)}:ChainProof")
     assert (status, "later_nodes_are_silent cannot be checked" in text) == (3, True), text
@@ -191,7 +195,7 @@ def test_a_run_with_history_beyond_the_scope_can_be_replayed(ionian, tmp_path):
     ],
 )
 def test_a_proof_shows_that_its_history_fits(edits, status, said, ionian, changed):
-    found, text = ionian(f"prove {changed('sum_chain.py', FIXED | edits)}:ChainProof --jobs 1")
+    found, text = ionian(f"prove {changed('sum_chain.py', FIXED | edits)}:ChainProof --workers 1")
     assert (found, said in text) == (status, True), text
 
 
@@ -253,7 +257,7 @@ def test_a_witness_of_history_makes_no_step_count_for_fairness(ionian, changed):
 
 
 def test_bmc_says_that_it_covers_no_deadlocks(with_caveats):
-    assert "not covered: deadlocks" in with_caveats("bmc sum_tries.py --depth 2")[1]
+    assert "not covered: deadlocks" in with_caveats("bmc sum_tries.py --max-depth 2")[1]
 
 
 def test_a_saved_search_that_lacks_steps_does_not_pass(ionian, tmp_path):

@@ -175,9 +175,11 @@ def decides(some: Set[Node], members: Members) -> bool:
 
 @pytest.mark.slow
 def test_a_proof_turns_off_only_the_switches_of_configurations(with_caveats, lock):
-    assert with_caveats(f"prove {lock(with_members('self.fast or self.free()'))} --jobs 1")[0] == 1
+    assert (
+        with_caveats(f"prove {lock(with_members('self.fast or self.free()'))} --workers 1")[0] == 1
+    )
     path = lock(with_members(), {"Scope(node=2)": "Scope(node=2, members=1, fast=1)"})
-    status, text, caveats = with_caveats(f"prove {path} --jobs 1")
+    status, text, caveats = with_caveats(f"prove {path} --workers 1")
     assert (status, caveats["switched off"], "with and without: fast" in text) == (
         0,
         ["members"],
@@ -188,7 +190,7 @@ def test_a_proof_turns_off_only_the_switches_of_configurations(with_caveats, loc
 
 def test_a_violation_behind_a_switch_that_the_proof_leaves_off_is_shown(with_caveats, lock):
     status, text, _ = with_caveats(
-        f"prove {lock(with_members(change='self.has[n] = True'))} --jobs 1"
+        f"prove {lock(with_members(change='self.has[n] = True'))} --workers 1"
     )
     assert (status, "needs a switch that the proof leaves off" in text) == (1, True)
 

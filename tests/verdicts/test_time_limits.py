@@ -124,15 +124,15 @@ def test_all_searches_of_a_command_share_one_clock():
         assert check(Consensus, engine="interpreter", max_time=0.2).stopped == "time limit of 0.2 s"
 
 
-@pytest.mark.parametrize("command", ["bmc --depth 2", "induct"])
+@pytest.mark.parametrize("command", ["bmc --max-depth 2", "induct"])
 def test_the_timeout_ends_the_writing_of_a_formula(command, with_caveats, changed):
     path = changed("majorities_meet.py", FOUR_SETS)
-    status, _, caveats = with_caveats(f"{command} {path} --nodes 8 --timeout 0.2")
+    status, _, caveats = with_caveats(f"{command} {path} --nodes 8 --max-time 0.2")
     assert (status, "stopped: timeout" in caveats) == (3, True)
 
 
-@pytest.mark.parametrize("command", ["bmc --depth 2", "induct"])
+@pytest.mark.parametrize("command", ["bmc --max-depth 2", "induct"])
 def test_the_timeout_ends_the_search_by_cpython(command, with_caveats, monkeypatch):
     monkeypatch.setattr("ionian.model_check.cross_check._Search.run", for_ever)
-    status, _, caveats = with_caveats(f"{command} lock.py --timeout 0.3")
+    status, _, caveats = with_caveats(f"{command} lock.py --max-time 0.3")
     assert (status, "stopped: timeout" in caveats) == (3, True)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import io
-import re
 import subprocess
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
@@ -17,7 +16,6 @@ Files: TypeAlias = Mapping[str, bytes]
 
 _FOLDERS = ("impl", "conformance", "spec", "proofs/code")
 """The code, its checker, its specs and its proofs."""
-_BARE_IMPORT = re.compile(rb"^( *from )(?=impl[. ])", re.MULTILINE)
 
 
 @dataclass(frozen=True)
@@ -42,9 +40,6 @@ def read_revision(root: Path, name: str) -> Revision:
     commit = _commit(root, name)
     blobs = {f: blob for f, blob in _blobs(root, commit, _FOLDERS).items() if f.endswith(".py")}
     contents = _contents(root, list(blobs.values()))
-    if not _output(root, "ls-tree", commit, "--", "ionian/folders.py"):
-        # Before 0.4.0, imports lacked this prefix. That is no change of the code.
-        contents = [_BARE_IMPORT.sub(rb"\1ionian.", content) for content in contents]
     return Revision(name, commit, dict(zip(blobs, contents, strict=True)))
 
 

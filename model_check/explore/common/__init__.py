@@ -16,6 +16,7 @@
 - `spec_digest.py`, `saved_options.py`: identify a spec, and the search that a folder holds.
 - `saved_digest.py`: lets that search recognize its spec, whichever release has saved it.
 - `saved_properties.py`: lets that search resume after the spec has gained properties.
+- `hashed_properties.py`: the properties in the digests of 0.10.0.
 - `former_specs.py`, `former_witnesses.py`: let it resume with the IR that an earlier release had.
 - `saved_lists.py`: recomputes a saved search whose release has ignored the order of a list.
 - `ir_copies.py`: copies parts of the IR, with values in place of names.

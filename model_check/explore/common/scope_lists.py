@@ -21,7 +21,7 @@ from ionian.model_check.shared.running.trace import scope_option
 from ionian.model_check.shared.words.caveats import Caveat
 from ionian.spec.language import IonianError, Protocol, Scope, ScopeError, SpecError, ThoroughScope
 from ionian.spec.language.declarations.optional_parts import not_taken_over
-from ionian.spec.language.declarations.scope_lists import scope_list_name
+from ionian.spec.language.declarations.scope_lists import declares_scopes
 from ionian.spec.language.declarations.scope_sizes import kind_names, sort_option
 from ionian.spec.language.scope_bounds.running import UNDEFINED
 from ionian.spec.language.unedited import is_unedited
@@ -61,11 +61,10 @@ class ScopeList:
 
     @classmethod
     def _declared_by(cls, owner: type, spec: type[Protocol], default: Scope) -> ScopeList:
-        attribute = scope_list_name(owner)
         entries = list[ThoroughScope]()
         unfit = list[ThoroughScope]()
         try:
-            for entry in _entries_for(spec, owner, vars(owner).get(attribute, ())):
+            for entry in _entries_for(spec, owner, vars(owner).get("thorough_scopes", ())):
                 if owner is spec:
                     completed = spec._complete(default.replace(**entry.scope.sizes))
                     entries.append(replace(entry, scope=completed))
@@ -78,7 +77,7 @@ class ScopeList:
                 else:
                     unfit.append(entry)
         except IonianError as error:
-            raise spec.ir.place.error(f"`{attribute}` of {spec.ir.name}: {error}") from None
+            raise spec.ir.place.error(f"`thorough_scopes` of {spec.ir.name}: {error}") from None
         return cls(spec, tuple(entries), unfit=tuple(unfit))
 
     def with_initial_states(self) -> ScopeList:
@@ -119,7 +118,7 @@ class ScopeList:
         """
         nearer = list[Scope]()
         for owner in _owners(self.spec):
-            if not vars(owner)[scope_list_name(owner)]:
+            if not vars(owner)["thorough_scopes"]:
                 return  # an empty list declares that the scopes of the bases are too large
             scope = _first_accepted(self.spec, _adapted(Scope(), owner, self.spec, default))
             is_new = scope and not any(self.includes(other, scope) for other in (default, *nearer))
@@ -362,7 +361,7 @@ def _is_large(protocol: Protocol, unlisted: Sequence[Scope]) -> bool:
 
 
 def _lists_of_bases(protocol: Protocol) -> Iterator[ScopeList]:
-    bases = filter(scope_list_name, type(protocol).__mro__)
+    bases = filter(declares_scopes, type(protocol).__mro__)
     return (ScopeList.of(base) for base in bases if issubclass(base, Protocol))
 
 
@@ -373,7 +372,7 @@ def _is_no_larger(scope: Scope, protocol: Protocol) -> bool:
 
 def _owners(spec: type[Protocol]) -> Iterator[type]:
     """The classes that declare a list, the nearest first."""
-    return filter(scope_list_name, spec.__mro__)
+    return filter(declares_scopes, spec.__mro__)
 
 
 def _entries_for(spec: type[Protocol], owner: type, declared: object) -> Iterator[ThoroughScope]:

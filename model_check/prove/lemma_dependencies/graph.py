@@ -14,7 +14,7 @@ from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import Obligation
 from ionian.model_check.shared.process.files import write_file
 from ionian.model_check.shared.words.wording import summary_of
-from ionian.spec.language import IonianError, Protocol
+from ionian.spec.language import Protocol
 
 Graph: TypeAlias = "nx.DiGraph[str]"
 Supports: TypeAlias = Mapping[Obligation, Sequence[Sequence[str]]]
@@ -54,12 +54,7 @@ def proof_graph(protocol: type[Protocol], supports: Supports) -> Graph:
 
 
 def write_proof_graph(protocol: type[Protocol], supports: Supports, path: Path) -> None:
-    """Draw the proof graph as .svg.
-
-    Raises IonianError for another extension, or if the file cannot be written.
-    """
-    if path.suffix != ".svg":
-        raise IonianError(f"{path}: the file name must end in .svg")
+    """Draw the proof graph as SVG. Raises IonianError if the file cannot be written."""
     write_file(path, to_svg(proof_graph(protocol, supports)))
 
 

@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator
 from functools import cache
 from pathlib import Path
 
-from ionian.folders import FOLDERS, source_of
+from ionian.folders import source_of
 
 _ENGINE = "ionian.model_check.symbolic"
 _IMPORT = re.compile(r"^ *(?:from ([\w.]+) )?import (\([^)]*\)|.*)", re.MULTILINE)
@@ -72,8 +72,6 @@ def imported_by(file: Path, package: str = "") -> Iterator[str]:
     for owner, name in imports_in(file):
         start = importlib.util.resolve_name(owner, package) if package else owner
         whole = f"{start}.{name}" if owner else name
-        if whole.partition(".")[0] in FOLDERS:
-            whole = f"ionian.{whole}"
         module = whole if _file_of(whole) else whole.rpartition(".")[0]
         if _file_of(module):
             yield module

@@ -18,7 +18,6 @@ from types import CellType, CodeType, FunctionType
 from ionian.spec.language import ir
 from ionian.spec.language.declarations.omissions import without_parts
 from ionian.spec.language.declarations.optional_parts import parts_of
-from ionian.spec.language.declarations.scope_lists import scope_list_name
 from ionian.spec.language.errors import SpecError
 from ionian.spec.language.introspection.functions import names_of, read_function
 from ionian.spec.language.introspection.marks import is_generated
@@ -109,7 +108,7 @@ def _copy(cls: type, bases: tuple[type, ...]) -> type:
             setattr(made, name, _method(member, gone, made))
         elif name == "theorems":
             setattr(made, name, tuple(theorem for theorem in member if theorem not in gone))
-        elif name == scope_list_name(cls):
+        elif name == "thorough_scopes":
             setattr(made, name, tuple(r for r in member if not any(map(r.scope.sizes.get, gone))))
         elif not name.startswith("__"):
             setattr(made, name, member)

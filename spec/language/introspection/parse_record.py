@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from typing import Any, TypeVar
 
 from ionian.spec.language import ir
-from ionian.spec.language.errors import SpecError, SpecWarning
+from ionian.spec.language.errors import SpecWarning
 from ionian.spec.language.introspection.functions import ABSENT, Definition
 from ionian.spec.language.introspection.snapshots import Snapshot
 from ionian.spec.language.ir import Helper, Procedure, Property
@@ -54,8 +54,6 @@ class Reading:
     theorems: tuple[Property, ...] = ()
     """The methods marked `@liveness`."""
     warnings: tuple[SpecWarning, ...] = ()
-    refusal: SpecError | None = None
-    """Why the IR does not mean what the text does. No engine may use such a class."""
 
     def definitions(self) -> Iterator[Definition]:
         """All functions that were read."""

@@ -7,7 +7,6 @@ import inspect
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
-from contextvars import ContextVar
 from dataclasses import dataclass, field, replace
 
 from ionian.spec.language import ir
@@ -109,22 +108,6 @@ def _deeper_recursion() -> Iterator[None]:
         sys.setrecursionlimit(limit)
 
 
-_refuses_on_use = ContextVar("refuses_on_use", default=False)
-
-
-@contextmanager
-def refusing_on_use() -> Iterator[None]:
-    """Refuse a class that shares a collection only when it is used, and not when it is defined.
-
-    Earlier releases accepted such a class, so it must not stop a check of another in its file.
-    """
-    token = _refuses_on_use.set(True)
-    try:
-        yield
-    finally:
-        _refuses_on_use.reset(token)
-
-
 def read_protocol(cls: type, base: type) -> Reading:
     """The IR of a protocol class, and the objects that it was made from."""
     with _deeper_recursion(), blaming_edited_spec(cls):
@@ -145,12 +128,7 @@ def read_protocol(cls: type, base: type) -> Reading:
     reading = Reading(whole, protocol, methods, functions, definitions.numbers, types, snapshots)
     reading = replace(reading, helpers=definitions.helpers(), theorems=tuple(definitions.theorems))
     reading.inline_steps = definitions.inline_steps()
-    try:
-        reading.warnings = check_sharing(whole, definitions.values_with_changes(whole))
-    except SpecError as refusal:
-        if not _refuses_on_use.get():
-            raise
-        reading.refusal = refusal
+    reading.warnings = check_sharing(whole, definitions.values_with_changes(whole))
     reading.warnings += tuple(unchecked_validations([*types, *_types(*reading.theorems)]))
     reading.warnings += tuple(definitions.warnings.values())
     return reading

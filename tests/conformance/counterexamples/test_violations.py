@@ -300,7 +300,7 @@ def test_a_syntax_error_in_the_implementation_has_its_place_and_no_traceback(tmp
 def test_the_size_of_a_cluster_may_be_given_in_servers(command, capsys, monkeypatch):
     plan = Runs.plan
     monkeypatch.setattr(Runs, "plan", lambda *given: islice(plan(*given), 2))
-    assert run([*command, "--servers", "5"]) == 0
+    assert run([*command, "--nodes", "5"]) == 0
     assert re.search(r"\b5[ -]node", capsys.readouterr().out)
 
 

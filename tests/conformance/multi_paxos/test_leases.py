@@ -11,13 +11,14 @@ from ionian.conformance.multi_paxos.scenarios import RUNS
 from tests.conformance.mutants.catalogue import named
 from tests.conformance.mutants.lease_mutants import LEASES
 from tests.conformance.mutants.paxos_changes import late_replies
+from tests.conformance.single_runs import focused
 
 pytestmark = pytest.mark.inside
 
 
 def test_the_scripted_runs_conform_and_take_every_kind_of_step():
     outcomes = [RUNS.scenario(scenario, 3) for scenario in LEASE_SCENARIOS]
-    outcomes += [RUNS.successions(number, 0, 3) for number in range(3)]
+    outcomes += [focused(RUNS, "change_leader", number, 0, 3, position=1) for number in range(3)]
     assert [outcome.failure for outcome in outcomes if outcome.failure] == []
     covered = sum((outcome.covered for outcome in outcomes), Counter())
     assert {action.name for action in RUNS.spec.ir.actions} <= covered.keys()
@@ -25,7 +26,7 @@ def test_the_scripted_runs_conform_and_take_every_kind_of_step():
 
 @pytest.mark.parametrize("nodes", [1, 2, 3, 5])
 def test_a_random_run_conforms(nodes):
-    assert RUNS.featured(0, nodes, nodes).failure is None
+    assert focused(RUNS, "propose", 0, nodes, nodes).failure is None
 
 
 def test_a_lease_vote_may_leave_after_another_has_replaced_it(monkeypatch):

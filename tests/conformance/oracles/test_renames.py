@@ -15,13 +15,14 @@ from ionian.impl.raft.state import State
 from ionian.report.shared.caveats import uncovered
 from ionian.spec.language.errors import IonianError
 from tests.conformance.mutants.injection import Replacement, hide
+from tests.conformance.single_runs import random_events, with_situation
 
 pytestmark = pytest.mark.inside
 
 
 def checks_off() -> list[str]:
     """What the JSON and the report list after a short run."""
-    outcome = RUNS.situation(0, 0, 3)
+    outcome = with_situation(RUNS, 0, 0, 3)
     assert outcome.failure is None
     campaign = Campaign(RUNS, covered=outcome.covered)
     found = campaign.to_json()["checks_off"]
@@ -79,13 +80,13 @@ def test_a_number_that_stays_large_is_listed(monkeypatch):
 def test_an_attribute_that_the_checker_needs_is_an_error(monkeypatch, implementation, owner, name):
     hide(monkeypatch, owner, name)
     with pytest.raises(IonianError, match=f"{owner.__name__} has no attribute `{name}`"):
-        IMPLEMENTATIONS[implementation].chaos(0, 3, 300)
+        random_events(IMPLEMENTATIONS[implementation], 0, 3, 300)
 
 
 def test_a_node_without_its_role_is_not_taken_for_one_of_single_decree_paxos(monkeypatch):
     monkeypatch.delattr(multi_paxos.Node, "role")
     with pytest.raises(IonianError, match="Node has no attribute `role`"):
-        IMPLEMENTATIONS["multi_paxos"].situation(0, 0, 3)
+        with_situation(IMPLEMENTATIONS["multi_paxos"], 0, 0, 3)
 
 
 def test_renamed_quorums_are_not_taken_for_majorities():

@@ -13,6 +13,7 @@ from ionian.conformance.raft.refinement.checker import Checker
 from ionian.conformance.scenarios.runs import Runs
 from ionian.impl.raft import Role
 from ionian.model_check.traces.raft_rules import LEADER_IS_COMPLETE, ONE_LEADER
+from tests.conformance.single_runs import random_events
 
 USURPER = """
 class Node:
@@ -80,7 +81,7 @@ def test_no_run_is_no_conformance():
 def test_a_run_with_undecided_progress_is_inconclusive(
     is_decided, status, said, monkeypatch, capsys
 ):
-    monkeypatch.setattr(Runs, "run", lambda runs, seed, nodes: runs.chaos(seed, nodes, 20))
+    monkeypatch.setattr(Runs, "run", lambda runs, seed, nodes: random_events(runs, seed, nodes, 20))
     monkeypatch.setattr(RaftCluster, "_serves", lambda *_: is_decided)
     assert run(["refine", "impl", "raft", "--seeds", "1"]) == status
     assert said in capsys.readouterr().out

@@ -28,6 +28,7 @@ from tests.conformance.own_raft.changed_rafts import (
     SendsBeforeItCommits,
     reference,
 )
+from tests.conformance.single_runs import random_events, with_situation
 from tests.model_check.violations import violations
 
 
@@ -36,7 +37,7 @@ def test_the_example_conforms() -> None:
     """tests/docs/test_check_your_own_raft.py has three and five nodes."""
     runs = runs_of(f"{EXAMPLE}:Node")
     for nodes in (1, 2):
-        outcome = runs.chaos(nodes, nodes)
+        outcome = random_events(runs, nodes, nodes)
         assert outcome.failure is None
         assert outcome.steps > 20
 
@@ -45,7 +46,7 @@ def test_the_example_conforms() -> None:
 @pytest.mark.parametrize("variant", CORRECT)
 def test_correct_rafts_may_differ(variant: type) -> None:
     runs = runs_of(reference(variant))
-    assert [runs.chaos(seed, 3).failure for seed in range(3)] == [None] * 3
+    assert [random_events(runs, seed, 3).failure for seed in range(3)] == [None] * 3
 
 
 @pytest.mark.slow
@@ -54,7 +55,9 @@ def test_a_bug_is_refused_with_its_rule(variant: type) -> None:
     seeds, rule = BUGS[variant]
     runs = runs_of(reference(variant))
     failures = [
-        failure for seed in range(seeds) if (failure := runs.chaos(seed, 3).failure) is not None
+        failure
+        for seed in range(seeds)
+        if (failure := random_events(runs, seed, 3).failure) is not None
     ]
     rules = [
         failure.error.reason.rule
@@ -69,11 +72,11 @@ def test_a_bug_that_chance_rarely_shows_is_found_in_a_situation(variant: type) -
     situation, rule = RARE[variant]
     correct, wrong = runs_of(f"{EXAMPLE}:Node"), runs_of(reference(variant))
     number = wrong.situations.index(situation)
-    assert [correct.situation(number, seed, 5).failure for seed in range(4)] == [None] * 4
+    assert [with_situation(correct, number, seed, 5).failure for seed in range(4)] == [None] * 4
     errors = [
         failure.error
         for seed in range(4)
-        if (failure := wrong.situation(number, seed, 5).failure) is not None
+        if (failure := with_situation(wrong, number, seed, 5).failure) is not None
     ]
     assert any(
         isinstance(error, RefinementViolation)
@@ -98,13 +101,13 @@ def test_nodes_that_send_more_and_more_cannot_flood_a_run() -> None:
 
 def test_too_many_messages_leave_progress_undecided(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr("ionian.conformance.own_raft.cluster._MAX_EVENTS", 1)
-    outcome = runs_of(f"{EXAMPLE}:Node").chaos(0, 3, count=10)
+    outcome = random_events(runs_of(f"{EXAMPLE}:Node"), 0, 3, count=10)
     assert (outcome.failure, outcome.covered[UNDECIDED]) == (None, 1)
 
 
 def test_the_same_seed_gives_the_same_run() -> None:
     runs = runs_of(f"{EXAMPLE}:Node")
-    assert runs.chaos(5, 3) == runs.chaos(5, 3)
+    assert random_events(runs, 5, 3) == random_events(runs, 5, 3)
 
 
 def test_the_properties_of_raft_hold_with_what_only_other_rafts_do() -> None:
@@ -151,7 +154,7 @@ def test_conforms_counts_nothing_that_is_not_checked(capsys) -> None:
 @pytest.mark.parametrize("variant", [CommitsByVote, CommitsByHeartbeat])
 def test_the_habits_of_raft_rs_need_their_step(variant: type) -> None:
     for seed in range(1, 9):
-        outcome = runs_of(reference(variant)).chaos(seed, 3)
+        outcome = random_events(runs_of(reference(variant)), seed, 3)
         assert outcome.failure is None
         if outcome.covered["learn_commit"]:
             break

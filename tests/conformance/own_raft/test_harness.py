@@ -20,6 +20,7 @@ from ionian.conformance.scenarios.runs import UNDECIDED
 from tests.conformance.own_raft import changed_asyncio_rafts as rafts
 from tests.conformance.own_raft.changed_asyncio_rafts import Node, adapted, changed
 from tests.conformance.own_raft.changed_rafts import EXAMPLE
+from tests.conformance.single_runs import focused, random_events
 
 pytestmark = pytest.mark.slow
 
@@ -28,7 +29,7 @@ def first_error(node, seeds=6):
     runs = runs_of(reference_to(node))
     with runs.surroundings():
         for seed in range(seeds):
-            outcome = runs.chaos(seed, 3, count=600)
+            outcome = random_events(runs, seed, 3, count=600)
             if outcome.failure:
                 return outcome.failure.error
             assert outcome.covered[APPLIED]
@@ -71,7 +72,7 @@ def test_the_state_machine_must_keep_up(progress):
 def test_the_liveness_oracle_takes_an_adapter():
     runs = runs_of(reference_to(changed(pre_vote=False)), liveness=True)
     with runs.surroundings():
-        outcome = runs.strained(0, 0, 3)
+        outcome = focused(runs, "change_leader", 0, 0, 3)
     assert (outcome.failure, outcome.covered[UNDECIDED]) == (None, 0)
 
 
@@ -192,7 +193,7 @@ class Batches(load(f"{EXAMPLE}:Node")):
 def test_many_messages_may_take_effect_in_one_later_event(node):
     runs = runs_of(reference_to(node))
     with runs.surroundings():
-        outcome = runs.chaos(1, 3, count=600)
+        outcome = random_events(runs, 1, 3, count=600)
     assert outcome.failure is None
     assert not outcome.covered[APPLIED]
 

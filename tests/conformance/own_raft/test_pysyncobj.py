@@ -12,6 +12,7 @@ import pytest
 
 from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.own_raft.runs import runs_of
+from tests.conformance.single_runs import random_events
 
 pytest.importorskip("pysyncobj", reason="needs pip install pysyncobj")
 ADAPTER = Path(__file__).parents[3] / "examples" / "pysyncobj_node.py"
@@ -27,7 +28,7 @@ KNOWN = {
 def test_the_known_bugs_of_this_version_are_found() -> None:
     runs, missing = runs_of(f"{ADAPTER}:Node"), set(KNOWN[version("pysyncobj")])
     for seed in range(40):
-        failure = runs.chaos(seed, 3).failure
+        failure = random_events(runs, seed, 3).failure
         if (
             failure is not None
             and isinstance(failure.error, RefinementViolation)

@@ -14,6 +14,7 @@ from ionian.conformance.scenarios.random_runs.stale_messages import deliver_stal
 from ionian.conformance.scenarios.runs import UNDECIDED
 from ionian.impl.raft.messages import Message
 from tests.conformance.mutants.catalogue import named
+from tests.conformance.single_runs import focused, random_events
 
 pytestmark = pytest.mark.inside
 
@@ -84,5 +85,9 @@ def test_messages_of_every_kind_come_back():
 
 def test_every_kind_of_run_counts_an_undecided_recovery(monkeypatch):
     monkeypatch.setattr(RaftCluster, "recover", lambda *_: False)
-    for outcome in (RUNS.routed(0, 0, 3), RUNS.featured(0, 0, 3), RUNS.chaos(0, 3, 10)):
+    for outcome in (
+        RUNS.routed(0, 0, 3),
+        focused(RUNS, "propose", 0, 0, 3),
+        random_events(RUNS, 0, 3, 10),
+    ):
         assert outcome.covered[UNDECIDED] == 1

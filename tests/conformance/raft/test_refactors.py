@@ -18,6 +18,7 @@ from ionian.impl.raft.messages import AppendReply
 from ionian.impl.raft.state import State
 from ionian.spec.raft import Node
 from tests.conformance.mutants.injection import Replacement, keeping
+from tests.conformance.single_runs import random_events
 
 pytestmark = pytest.mark.inside
 
@@ -83,7 +84,7 @@ def assert_conforms(seeds):
         for nodes, scenarios in RUNS.scenarios.items()
         for scenario in scenarios
     ]
-    outcomes += [RUNS.chaos(0, 3), *(RUNS.run(seed, MIX[seed]) for seed in seeds)]
+    outcomes += [random_events(RUNS, 0, 3), *(RUNS.run(seed, MIX[seed]) for seed in seeds)]
     assert [outcome.failure.error for outcome in outcomes if outcome.failure] == []
 
 
@@ -154,7 +155,7 @@ def test_a_busy_follower_may_drop_entries():
     with Replacement(
         "a busy follower drops entries", "replication.handle_append_entries", drops
     ).in_place():
-        assert RUNS.chaos(0, 3).failure is None
+        assert random_events(RUNS, 0, 3).failure is None
 
 
 def test_the_runs_read_only_the_documented_variables(monkeypatch):

@@ -12,7 +12,6 @@ from ionian.conformance.oracles import liveness
 from ionian.conformance.oracles.liveness import Stuck, World
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.raft.refinement import steps
-from ionian.conformance.raft.refinement.checker import Checker
 from ionian.conformance.raft.scenarios import (
     RUNS,
     SCENARIOS,
@@ -23,16 +22,16 @@ from ionian.conformance.raft.scenarios import (
     snapshot_under_way,
     snapshot_within_the_log,
 )
-from ionian.conformance.scenarios.random_runs.single_events import RandomEvents, Recorder
-from ionian.impl.raft import MessageError
+from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
 from ionian.impl.raft.messages import VoteReply
 from ionian.impl.simulation.cluster import SimulatedCluster
-from ionian.impl.simulation.network import Link
+from ionian.impl.simulation.nemesis import draw_faults
 from ionian.impl.simulation.simulation import Simulation
 from ionian.report.implementations.conformance import text
 from ionian.spec.language.errors import IonianError
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
 from tests.conformance.raft.refinement.full_comparison import all_differences
+from tests.conformance.single_runs import focused, random_events
 
 
 @pytest.mark.slow
@@ -40,7 +39,20 @@ from tests.conformance.raft.refinement.full_comparison import all_differences
 @pytest.mark.parametrize("nodes", [1, 2, 3, 5])
 def test_runs_in_which_anything_may_happen_at_any_time(nodes, budget):
     for seed in range(max(1, budget // 20)):
-        assert RUNS.chaos(seed, nodes).failure is None
+        assert random_events(RUNS, seed, nodes).failure is None
+
+
+def checked_events_of_a_simulation(seed, nodes):
+    def observe(event):
+        checker(event)
+
+    cluster = SimulatedCluster("raft", nodes, draw_settings(Random(f"settings of {seed}")))
+    faults = draw_faults(seed, cluster.ids, 1_000_000)
+    simulation = Simulation(cluster, faults=faults, seed=seed, observer=observe)
+    checker = RaftCluster.checker_class(simulation.hosts)
+    simulation.strict = True
+    simulation.run(1_000_000)
+    return checker.events
 
 
 @pytest.mark.slow
@@ -48,24 +60,7 @@ def test_runs_in_which_anything_may_happen_at_any_time(nodes, budget):
 @pytest.mark.parametrize("nodes", [3, 5])
 def test_runs_in_simulated_time(nodes, budget):
     for seed in range(max(1, budget // 30)):
-        outcome = RUNS.simulation(seed, nodes)
-        assert outcome.failure is None
-        assert outcome.events > 1_000
-
-
-@pytest.mark.inside
-@pytest.mark.parametrize("method", ["tick", "step", "ready", "advance", "propose", "read"])
-def test_an_error_of_a_node_in_the_simulator_is_a_failure_that_can_be_repeated(monkeypatch, method):
-    def refuse(*_):
-        raise MessageError("AppendEntries", "term", "injected")
-
-    monkeypatch.setattr(f"ionian.impl.raft.core.Raft.{method}", refuse)
-    failure = RUNS.simulation(0, 3).failure
-    assert "AppendEntries.term: injected" in str(failure.error)
-    short = shorten(failure, RUNS)
-    assert len(short.play.moves) <= 5
-    with pytest.raises(MessageError):
-        exec(short.as_code(), {})
+        assert checked_events_of_a_simulation(seed, nodes) > 1_000
 
 
 def test_the_comparison_of_what_changed_misses_nothing():
@@ -80,7 +75,7 @@ def test_the_comparison_of_what_changed_misses_nothing():
 
 
 def test_one_seed_is_one_run():
-    first, second = (RUNS.chaos(5, 3) for _ in range(2))
+    first, second = (random_events(RUNS, 5, 3) for _ in range(2))
     assert (first.events, first.steps) == (second.events, second.steps)
 
 
@@ -93,28 +88,6 @@ def test_a_run_is_a_value_that_happens_again():
     error, moves = cluster.play().replay()
     assert error is None
     assert moves == cluster.moves
-
-
-def test_a_simulated_run_is_a_run_of_calls_too():
-    """Messages that are lost, that overtake each other, and that come twice."""
-
-    def observe(event):
-        recorder(event)
-
-    simulation = Simulation(
-        SimulatedCluster(link=Link(loss=0.1, duplication=0.3, reordering=0.3)),
-        observer=observe,
-        seed=1,
-    )
-    recorder = Recorder(Checker(simulation.hosts))
-    simulation.run(300_000)
-    moves = recorder.moves()
-    assert any(move[0] == "deliver" and move[-1] is True for move in moves)
-    again = RaftCluster(3, 1)
-    for name, *arguments in moves:
-        getattr(again, name)(*arguments)
-    assert again.checker.events == recorder.checker.events
-    assert again.checker.run.steps == recorder.checker.run.steps
 
 
 def a_cluster_with_a_leader() -> RaftCluster:
@@ -205,7 +178,7 @@ def test_when_the_trouble_is_over_clients_are_served():
 def test_a_cluster_that_serves_nobody_is_stuck(monkeypatch):
     monkeypatch.setattr("ionian.conformance.scenarios.cluster.PATIENCE", 20)
     monkeypatch.setattr("ionian.impl.raft.core.Raft.step", lambda node, message: None)
-    failure = RUNS.chaos(1, 3, count=50).failure
+    failure = random_events(RUNS, 1, 3, count=50).failure
     assert isinstance(failure.error, Stuck)
     assert shorten(failure, RUNS).play.moves == [("recover", World())]
     assert "There has been no leader for 20 ticks." in text(failure)
@@ -249,7 +222,7 @@ def test_together_the_runs_take_every_step_that_the_spec_has():
         for _ in range(2_000):
             chaos.event()
         found += taken(cluster)
-        found += RUNS.featured(1, seed, 3).covered
+        found += focused(RUNS, "propose", 1, seed, 3).covered
     assert {a.name for a in DeployedRaft.ir.actions} - found.keys() <= {
         "restore_in_silence",
         "acknowledge_committed",
@@ -274,4 +247,4 @@ def test_what_the_checker_itself_cannot_read_is_no_divergence(monkeypatch):
         IonianError,
         match=r"Raft has no attribute `chief`, which conformance/oracles/liveness.py:1 reads",
     ):
-        RUNS.chaos(0, 3, count=10)
+        random_events(RUNS, 0, 3, count=10)

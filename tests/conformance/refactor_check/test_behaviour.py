@@ -21,6 +21,7 @@ from ionian.impl.paxos import Accept, Accepted, Ballot
 from ionian.impl.raft import Entries
 from ionian.impl.raft.messages import AppendEntries
 from tests.conformance.refactor_check.repositories import ROOT
+from tests.conformance.single_runs import focused, random_events
 
 pytestmark = pytest.mark.inside
 
@@ -88,14 +89,14 @@ def test_a_field_of_the_same_type_differs_before_any_output(edits, differs):
 
 def test_paired_hosts_do_not_change_a_run():
     _, runs = compared("paxos", ("self._refusals += 1", "self._refusals += 2"))
-    assert runs.chaos(0, 3, 500) == IMPLEMENTATIONS["paxos"].chaos(0, 3, 500)
+    assert random_events(runs, 0, 3, 500) == random_events(IMPLEMENTATIONS["paxos"], 0, 3, 500)
 
 
 def test_a_difference_is_shortened_and_can_be_repeated():
     behaviour, runs = compared(
         "paxos", ("message.sender, max_bal))", "message.sender, Ballot(99, 1)))")
     )
-    assert runs.chaos(0, 3, 500).failure is None
+    assert random_events(runs, 0, 3, 500).failure is None
     assert behaviour.differing == 1
     behaviour.shorten_example(IMPLEMENTATIONS["paxos"])
     (example,) = behaviour.examples
@@ -111,7 +112,7 @@ def test_generated_runs_are_compared():
     behaviour, runs = compared(
         "paxos", ("Proposal(m.ballot, m.value))", "Proposal(m.ballot, b''))")
     )
-    runs.featured(0, 0, 3)
+    focused(runs, "propose", 0, 0, 3)
     assert behaviour.examples[0].difference.contrast.old.endswith("value=b''))")
 
 

@@ -69,11 +69,11 @@ def test_only_a_person_gets_unchanged_and_no_earlier_check_hides_a_bug(tmp_path)
         result = json.loads(file.read_text())
         assert [each["name"] for each in result["against"]["rungs"]] == ["trees", "replay", "runs"]
         assert re.search(r"trees .*\d+ runs?; ", found.errors, re.DOTALL)
-        return found.status, result["verdict"], {*result["against"]["settled"]}
+        return found.status, result["verdict"], result["runs"] > 0
 
     repository.edit(PROPOSER, "import Machine", "import Machine  # a comment")
     assert "UNCHANGED" in repository.in_a_terminal(PAXOS)
-    assert check() == (0, "conforms", {"fresh"})
+    assert check() == (0, "conforms", True)
     head = re.search(r"def _put.*\n", (repository.folder / host).read_text())[0]
     repository.edit(host, head, f"{head}    return\n")
     repository.commit()

@@ -7,6 +7,7 @@ from functools import cache
 import pytest
 
 from ionian.conformance.campaign import IMPLEMENTATIONS
+from ionian.conformance.refactor_check.differential.loading import Copy
 from ionian.conformance.refactor_check.runner import Runner
 from ionian.conformance.refactor_check.source_diff.revision import Revision, read_working_tree
 from ionian.conformance.refactor_check.versions import Versions, root
@@ -90,11 +91,7 @@ def test_a_deleted_file_may_be_part_of_the_proof(monkeypatch):
     assert Versions.changes_the_proof.func(versions)
 
 
-def test_the_interface_of_0_4_0_still_makes_a_run():
-    from ionian.conformance.against.bench import Bench, RunName, Way
-    from ionian.conformance.against.crew import Crew
-
-    bench, run = Bench(versions_of("paxos")), RunName(2, 3, 1)
-    assert bench.recall(run).way is Way.UNKNOWN
-    (fresh,) = Crew(versions_of("paxos"), bench).settle([run], afresh=True)
-    assert (fresh.run, fresh.way, fresh.outcome.runs) == (run, Way.FRESH, 1)
+def test_a_revision_loads_without_the_aliases_that_0_12_0_imports():
+    start = b"from ionian.former.names import yield_name\n\nyield_name(__name__)\n"
+    copy = Copy({**read_working_tree(root()), "impl/__init__.py": start})
+    assert copy.module("ionian.impl.paxos").Config.__module__.startswith("impl_copy_")

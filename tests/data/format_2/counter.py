@@ -1,6 +1,6 @@
 """The spec of the two searches beside this file, which b66f991 saved with symmetry."""
 
-from spec.language import Map, Ordered, Protocol, Scope, Sort, action, invariant, require
+from ionian.spec.language import Map, Ordered, Protocol, Scope, Sort, action, invariant, require
 
 
 class Node(Sort):

@@ -1,7 +1,7 @@
 """Fast Paxos (Lamport, 2006), in which ballot 0 is fast."""
 
 from ionian import Quorum, Scope, Set, action, is_quorum, require
-from spec.paxos import Accept, Accepted, Acceptor, Ballot, Paxos, Promise, Proposal, Value
+from ionian.spec.paxos import Accept, Accepted, Acceptor, Ballot, Paxos, Promise, Proposal, Value
 
 
 class Fast(Quorum[Acceptor]):

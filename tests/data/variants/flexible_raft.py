@@ -1,7 +1,7 @@
 """Raft with the quorums of Flexible Paxos. Two elections of one term must also meet."""
 
 from ionian import Quorum, Scope, Set, is_quorum
-from spec.raft import Node, Raft, Role
+from ionian.spec.raft import Node, Raft, Role
 
 
 class Electing(Quorum[Node]):

@@ -1,7 +1,7 @@
 """A known misreading of "Paxos Made Simple" (Lamport, 2001): a vote does not raise the promise."""
 
 from ionian import action
-from spec.paxos import Accept, Acceptor, Paxos
+from ionian.spec.paxos import Accept, Acceptor, Paxos
 
 
 class Misread(Paxos, variant=True):

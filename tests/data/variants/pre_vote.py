@@ -1,7 +1,7 @@
 """Pre-Vote (Ongaro's dissertation, section 9.6)."""
 
 from ionian import Map, Set, Volatile, action, is_quorum, record, require
-from spec.raft import Node, Raft, RequestVote, Role, Term
+from ionian.spec.raft import Node, Raft, RequestVote, Role, Term
 
 
 @record

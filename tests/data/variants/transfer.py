@@ -1,7 +1,7 @@
 """Leadership transfer (Ongaro's dissertation, section 3.10)."""
 
 from ionian import Set, action, invariant, record, require
-from spec.raft import Node, Raft, Role, Term
+from ionian.spec.raft import Node, Raft, Role, Term
 
 
 @record

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import json
 
-from ionian.impl.raft import Entries, TraceLines
+import pytest
+
+from ionian.impl.raft import Entries, Snapshot, TraceLines
 from ionian.impl.raft.messages import (
     AppendEntries,
     AppendReply,
@@ -14,8 +16,6 @@ from ionian.impl.raft.messages import (
     TimeoutNow,
     VoteReply,
 )
-from ionian.impl.raft.storage import Snapshot
-from ionian.impl.raft.trace_lines import message_fields
 from tests.impl.raft.cluster import Cluster
 
 
@@ -94,7 +94,10 @@ def test_a_long_own_log_is_shown_whole():
     assert json.loads(texts[0])["entries"] == [[1, "a"], [1, "b"], [1, "c"]]
 
 
+@pytest.mark.inside
 def test_messages_have_the_fields_of_figure_2():
+    from ionian.impl.raft.trace_lines import message_fields
+
     sent = [
         RequestVote(3, 1, 2, 7, 2, False, False),
         VoteReply(3, 2, 1, True, False),

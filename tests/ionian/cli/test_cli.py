@@ -169,27 +169,6 @@ def test_scope_options_come_in_singular_plural_and_anywhere(capsys):
         assert "paxos --acceptors 2 --ballots 1 --values 1\n" in capsys.readouterr().out
 
 
-def test_servers_are_nodes(capsys):
-    assert (
-        run(
-            [
-                "check",
-                "raft",
-                "--servers",
-                "2",
-                "--terms",
-                "1",
-                "--index",
-                "1",
-                "--engine",
-                "interpreter",
-            ]
-        )
-        == 0
-    )
-    assert capsys.readouterr().out.startswith("raft --index 1 --nodes 2 ")
-
-
 def test_help_describes_every_command(capsys):
     assert run(["--help"]) == 0
     lines = capsys.readouterr().out.splitlines()

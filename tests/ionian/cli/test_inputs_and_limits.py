@@ -142,7 +142,7 @@ def test_a_huge_cluster_is_refused():
 
 def test_a_long_limit_of_the_solver_does_not_wrap():
     assert [*map(z3_limit, (0.1, 2**32 - 1, 2**32 + 5, math.inf))] == [1, 2**32 - 1, 0, 0]
-    assert run(["bmc", "consensus", "--depth", "1", "--timeout", "inf"]) == 0
+    assert run(["bmc", "consensus", "--max-depth", "1", "--max-time", "inf"]) == 0
 
 
 def test_a_long_chain_of_elif(tmp_path):

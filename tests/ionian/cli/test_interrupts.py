@@ -158,7 +158,7 @@ def check(self, *arguments, ask=circuit.Solver.check):
     return answer
 
 z3.AstRef.__del__, circuit.Solver.check = pressed, check
-sys.argv = ["ionian", "bmc", "paxos", "--depth", "6"]
+sys.argv = ["ionian", "bmc", "paxos", "--max-depth", "6"]
 ionian.main()
 """
     process = python(program)
@@ -225,7 +225,7 @@ for send in signal.raise_signal, lambda number: other.submit(signal.raise_signal
 IN_A_BATCH = """
 import sys
 from ionian import __main__ as ionian
-from ionian.model_check.shared import progress
+from ionian.model_check.shared.process import progress
 
 progress.BETWEEN = 0.5
 ionian.main()
@@ -244,11 +244,11 @@ ionian.main()
             "runs",
         ),
         (
-            ["bmc", "raft", "--nodes", "3", "--terms", "3", "--depth", "40"],
+            ["bmc", "raft", "--nodes", "3", "--terms", "3", "--max-depth", "40"],
             "no violation within",
             "depth",
         ),
-        (["prove", "raft", "--jobs", "2"], "obligations", "obligations"),
+        (["prove", "raft", "--workers", "2"], "obligations", "obligations"),
     ],
     ids=["check", "refine impl", "bmc", "prove"],
 )
@@ -303,7 +303,7 @@ ionian.main()
         ("check paxos --ballots 1 --engine interpreter", "holds"),
         ("simulate paxos --runs 3 --engine interpreter", "no violation found"),
         ("refine paxos voting --ballots 1 --engine interpreter", "holds"),
-        ("bmc paxos --depth 2", "holds"),
+        ("bmc paxos --max-depth 2", "holds"),
         ("induct voting --acceptors 2 --ballots 1", "holds"),
     ],
     ids=lambda text: text.split()[0],

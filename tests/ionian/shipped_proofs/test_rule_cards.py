@@ -29,7 +29,7 @@ def needs_of(name):
 
 def printed(capsys, monkeypatch, *arguments, status=0):
     monkeypatch.setenv("COLUMNS", "80")
-    assert run(["prove", *map(str, arguments)]) == status
+    assert run(["why", "--full", "--spec", *map(str, arguments)]) == status
     found = capsys.readouterr()
     return found.out + found.err
 
@@ -86,7 +86,7 @@ def test_a_rule_of_multi_paxos_does_not_show_the_code_of_paxos():
 @pytest.mark.slow
 @pytest.mark.parametrize("name", [CLAMP, "clamp-the-leaders-commit-index"])
 def test_why_shows_all_but_the_run_on_one_screen(capsys, monkeypatch, tmp_path, name):
-    text = printed(capsys, monkeypatch, "raft", "--why", name, "--json", tmp_path / "rule.json")
+    text = printed(capsys, monkeypatch, "raft", name, "--json", tmp_path / "rule.json")
     screen = " ".join(" ".join(text.splitlines()[-23:]).split())
     assert max(map(len, text.splitlines())) <= 80
     assert text.startswith("Run: without the rule, 16 steps violate state_machine_safety.")
@@ -100,7 +100,7 @@ def test_why_shows_all_but_the_run_on_one_screen(capsys, monkeypatch, tmp_path, 
 
 
 def test_a_misspelled_rule_gets_the_nearest_one(capsys, monkeypatch):
-    text = printed(capsys, monkeypatch, "paxos", "--why", "keep the promis", status=2)
+    text = printed(capsys, monkeypatch, "paxos", "keep the promis", status=2)
     assert "has no rule `keep the promis`; did you mean `keep the promise`?" in " ".join(
         text.split()
     )
@@ -116,7 +116,7 @@ def test_a_users_rule_is_explained_by_its_comment_also_after_formatting(
         "        )\n"
     )
     (tmp_path / "lock.py").write_text(OWN.replace(guard, spread))
-    text = printed(capsys, monkeypatch, tmp_path / "lock.py", "--why", "grant only a free lock")
+    text = printed(capsys, monkeypatch, tmp_path / "lock.py", "grant only a free lock")
     assert "  # Two [bold]grants would make two holders.\n  require(\n      self.free,\n" in text
     assert "Code:" not in text
     words = [word for word in text.split() if word != "\\"]  # the path decides where it wraps

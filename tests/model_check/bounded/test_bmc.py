@@ -290,7 +290,7 @@ def test_options_that_do_not_fit_are_refused() -> None:
 
 def test_the_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     json_file, itf_file = tmp_path / "result.json", tmp_path / "trace.itf.json"
-    arguments = ["bmc", "consensus", "--values", "2", "--depth", "3"]
+    arguments = ["bmc", "consensus", "--values", "2", "--max-depth", "3"]
     assert (
         run(
             [
@@ -331,7 +331,7 @@ def test_the_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None
         capsys.readouterr().out,
         flags=re.MULTILINE,
     )
-    assert run(["bmc", "raft", "--nodes", "3", "--depth", "40", "--timeout", "1"]) == 3
+    assert run(["bmc", "raft", "--nodes", "3", "--max-depth", "40", "--max-time", "1"]) == 3
     assert "INCONCLUSIVE  stopped: timeout; no violation within" in capsys.readouterr().out
     assert run(["bmc", "consensus"]) == 2
     assert "--max-depth" in capsys.readouterr().err

@@ -28,7 +28,7 @@ def test_an_interrupted_proof_reports_what_it_has_discharged(tmp_path) -> None:
         return re.search(r"[1-9]\d* of \d+ obligations proved", shown) is not None
 
     status, shown = interrupted(
-        ["prove", "raft", "--jobs", "2", "--json", str(file)], tmp_path, begun
+        ["prove", "raft", "--workers", "2", "--json", str(file)], tmp_path, begun
     )
     assert status == 3
     assert re.search(r"INCONCLUSIVE  interrupted with \d+ obligations open", shown)
@@ -43,7 +43,7 @@ def test_an_interrupted_proof_reports_what_it_has_discharged(tmp_path) -> None:
     ("command", "begun", "covered"),
     [
         (
-            ["bmc", "raft", "--nodes", "3", "--terms", "3", "--depth", "40"],
+            ["bmc", "raft", "--nodes", "3", "--terms", "3", "--max-depth", "40"],
             "no violation within",
             "; no violation within",
         ),
@@ -115,7 +115,7 @@ sys.exit(run(sys.argv[1:]))
     ("command", "covered"),
     [
         (
-            ["bmc", "raft", "--nodes", "3", "--terms", "3", "--index", "2", "--depth", "9"],
+            ["bmc", "raft", "--nodes", "3", "--terms", "3", "--index", "2", "--max-depth", "9"],
             "INCONCLUSIVE  stopped: out of memory; no violation within",
         ),
         (

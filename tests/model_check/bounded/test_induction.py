@@ -361,7 +361,7 @@ def test_the_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None
     found = json.loads(file.read_text())
     assert found["counterexample_to_induction"]["reachable"] == "not reachable"
     assert found["goals"]["agreement"]["verdict"] == "not inductive"
-    assert run(["induct", "raft", "--nodes", "3", "--timeout", "0.5"]) == 3
+    assert run(["induct", "raft", "--nodes", "3", "--max-time", "0.5"]) == 3
     assert "INCONCLUSIVE" in capsys.readouterr().out
 
 

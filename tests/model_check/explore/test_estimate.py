@@ -5,7 +5,6 @@ from __future__ import annotations
 import pytest
 
 from ionian.cli.main import run
-from ionian.model_check.explore import native
 from ionian.model_check.explore.common.contract import Options, Progress
 from ionian.model_check.explore.common.estimate import estimate
 from ionian.model_check.explore.search import interpreter
@@ -14,6 +13,7 @@ from ionian.spec.language import Scope
 from ionian.spec.paxos import Paxos
 from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 from ionian.spec.raft import Raft
+from tests import search_modes
 
 SEARCHES = [
     (Paxos(Scope(acceptor=3, ballot=3, value=2)), Options()),
@@ -27,7 +27,7 @@ SEARCHES = [
 @pytest.mark.slow
 @pytest.mark.parametrize(("protocol", "options"), SEARCHES, ids=lambda x: type(x).__name__)
 def test_the_range_has_the_right_number(protocol, options) -> None:
-    levels = native.explore(protocol, options).levels
+    levels = search_modes.explore(protocol, options).levels
     ranges = [estimate(levels[:depth]) for depth in range(10, len(levels))]
     made = [found for found in ranges if found]
     right = [low <= sum(levels) <= high for low, high in made]
@@ -59,7 +59,10 @@ def test_the_progress_line_has_states_time_and_disk() -> None:
 @pytest.mark.slow
 def test_engines_agree_on_the_levels() -> None:
     protocol = Paxos(Scope(acceptor=3, ballot=2, value=1))
-    exact, fast = interpreter.explore(protocol, Options()), native.explore(protocol, Options())
+    exact, fast = (
+        interpreter.explore(protocol, Options()),
+        search_modes.explore(protocol, Options()),
+    )
     assert exact.levels == fast.levels
     assert sum(exact.levels) == exact.distinct_states
 

@@ -78,7 +78,7 @@ def test_a_growing_table_gives_back_what_it_has_moved() -> None:
     before, after = in_new_process("""
 import numpy as np
 from ionian.model_check.explore.common.contract import Options
-from ionian.model_check.explore.search.breadth_first import engine
+from ionian.model_check.explore.search.program import engine
 from ionian.model_check.explore.search.storing import table as storing
 from ionian.spec.abstract.consensus import Consensus
 table = storing.Table(1, engine.Engine(Consensus(Consensus.default_scope), Options()).code)

@@ -51,12 +51,12 @@ def test_the_verdict_comes_before_a_slow_explanation(stale, monkeypatch, capsys)
         return explain(*arguments)
 
     monkeypatch.setattr(checker, "explain", slow)
-    assert run([*stale, "--timeout", "600"]) == 1
+    assert run([*stale, "--max-time", "600"]) == 1
     assert shown[1].startswith("NOT LINEARIZABLE")
     assert "does not fit: the value was 2" in capsys.readouterr().out
 
 
-@pytest.mark.parametrize(("options", "most"), [([], 60), (["--timeout", "600"], 600)])
+@pytest.mark.parametrize(("options", "most"), [([], 60), (["--max-time", "600"], 600)])
 def test_an_explanation_has_a_limit(options, most, stale, monkeypatch, capsys):
     allowed = []
 

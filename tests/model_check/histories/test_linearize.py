@@ -76,7 +76,7 @@ def test_the_verdicts_as_text_and_json(files, tmp_path, capsys) -> None:
 def test_the_exit_status_is_that_of_the_worst_file(files) -> None:
     assert linearize(files["good"]) == 0
     assert linearize(files["good"], files["stale"], files["good"]) == 1
-    assert linearize(files["hard"], options=("--timeout", "0.1")) == 3
+    assert linearize(files["hard"], options=("--max-time", "0.1")) == 3
 
 
 @pytest.mark.parametrize("broken", ["broken", "missing"])
@@ -101,7 +101,7 @@ def test_a_file_that_is_no_history_hides_no_other_verdict(broken, files, tmp_pat
         (),
         ("--model", "stack"),
         ("--model", "kv", "--format", "csv"),
-        ("--model", "kv", "--format", "kv", "--timeout", "0"),
+        ("--model", "kv", "--format", "kv", "--max-time", "0"),
     ],
 )
 def test_wrong_options(files, capsys, options) -> None:
@@ -199,7 +199,7 @@ def test_what_a_long_report_leaves_out(tmp_path, capsys) -> None:
     tests = "".join(line(50 + i, "cas", [f"\u001b[31m{i}", "x"], 2, False) for i in range(20))
     path = tmp_path / "long"
     path.write_text(unknown + tests + line(99, "read", [], 8, "never"))
-    assert linearize(str(path), options=("--timeout", "20", "--initial-values", "empty")) == 1
+    assert linearize(str(path), options=("--max-time", "20", "--initial-values", "empty")) == 1
     shown = capsys.readouterr().out
     assert "\u001b" not in shown
     assert len(shown.splitlines()) < 24

@@ -11,9 +11,12 @@ from types import ModuleType
 import pytest
 
 from ionian import check
-from ionian.model_check.infer_lemmas.candidates.filtering import explore
+from ionian.model_check.infer_lemmas.candidates.filtering import (
+    Filtered,
+    explore,
+    filter_candidates,
+)
 from ionian.model_check.infer_lemmas.candidates.templates import templates
-from ionian.model_check.prove.houdini import Suggestion, suggest
 from ionian.model_check.prove.proof_obligations.obligations import obligations_of
 from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.proofs.paxos.proof import PaxosProof
@@ -85,9 +88,9 @@ def offering(load_spec: Load, proof: type[Protocol], methods: str) -> type[Proto
     return offered
 
 
-def completed(load_spec: Load, deleted: tuple[str, ...]) -> Suggestion:
+def completed(load_spec: Load, deleted: tuple[str, ...]) -> Filtered:
     proof = without(load_spec, deleted)
-    return suggest(
+    return filter_candidates(
         proof,
         offering(load_spec, proof, "\n".join(METHODS[name] for name in deleted) + OTHERS),
         limits=PATIENT,
@@ -101,17 +104,20 @@ def test_the_proof_has_the_lemmas_that_are_deleted_here() -> None:
 @pytest.mark.long
 def test_two_deleted_lemmas_are_found_among_many_candidates(load_spec: Load) -> None:
     found = completed(load_spec, ("promises_report_the_highest", "proposals_are_safe"))
-    assert found.open_before
+    needed = {lemma.name for lemma in found.needed}
     assert found.offered >= 100
     assert found.true_there < found.offered
-    assert found.complete
-    assert "proposals_are_safe" in found.suggested
-    assert not {
-        "one_vote_per_acceptor",
-        "votes_agree_with_last_votes",
-        "promises_without_votes",
-        "proposals_follow_prepares",
-    } & set(found.suggested)
+    assert not found.open
+    assert "proposals_are_safe" in needed
+    assert (
+        not {
+            "one_vote_per_acceptor",
+            "votes_agree_with_last_votes",
+            "promises_without_votes",
+            "proposals_follow_prepares",
+        }
+        & needed
+    )
 
 
 @pytest.mark.long
@@ -119,19 +125,19 @@ def test_two_deleted_lemmas_are_found_among_many_candidates(load_spec: Load) -> 
 def test_every_two_deleted_lemmas_are_found(load_spec: Load, deleted: tuple[str, ...]) -> None:
     found = completed(load_spec, deleted)
     assert found.offered >= 100
-    assert found.complete
+    assert not found.open
 
 
 @pytest.mark.long
 def test_what_is_suggested_is_a_proof_by_itself(load_spec: Load) -> None:
     # The suggestion is put into a class of its own and proved from scratch, by the prover alone.
     proof = without(load_spec, ("promises_bind", "one_proposal_per_ballot"))
-    found = suggest(proof, limits=PATIENT)
-    assert found.complete, "the templates alone suffice"
+    found = filter_candidates(proof, None, limits=PATIENT)
+    assert not found.open, "the templates alone suffice"
     methods = "\n".join(
         f'    @lemma("found")\n    def {name}(self) -> bool:\n        """Found."""\n'
-        f"        return {text}\n"
-        for name, text in found.suggested.items()
+        f"        return {found.templates[name].text}\n"
+        for name in (lemma.name for lemma in found.needed)
     )
     whole = offering(load_spec, proof, methods)
     prover = Prover(whole, frozenset(), Limits())
@@ -140,9 +146,9 @@ def test_what_is_suggested_is_a_proof_by_itself(load_spec: Load) -> None:
 
 @pytest.mark.long
 def test_without_the_heart_of_the_proof_nothing_completes_it(load_spec: Load) -> None:
-    found = suggest(without(load_spec, ("proposals_are_safe",)), limits=Limits(timeout=2.0))
-    assert not found.complete
-    assert "agreement" in found.open_after
+    proof = without(load_spec, ("proposals_are_safe",))
+    found = filter_candidates(proof, None, Limits(timeout=2.0))
+    assert "agreement" in found.open
 
 
 def test_what_another_template_implies_is_not_tried(load_spec: Load) -> None:
@@ -181,4 +187,4 @@ def test_candidates_of_another_protocol_are_refused() -> None:
             "derived from PaxosProof"
         ),
     ):
-        suggest(PaxosProof, Paxos)
+        filter_candidates(PaxosProof, Paxos, PATIENT)

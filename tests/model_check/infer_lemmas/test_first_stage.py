@@ -49,7 +49,7 @@ def too_large(monkeypatch):
 
 def is_proved(path, text, name):
     path.write_text(text)
-    return run(["prove", f"{path}:{name}", "--jobs", "1"]) == 0
+    return run(["prove", f"{path}:{name}", "--workers", "1"]) == 0
 
 
 @pytest.mark.slow

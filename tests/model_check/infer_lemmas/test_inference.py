@@ -102,7 +102,7 @@ def pasted(report):
 @pytest.mark.slow
 def test_a_lock_service_goes_from_spec_to_proved(tmp_path, capsys):
     (tmp_path / "lock.py").write_text(LOCK)
-    assert run(["prove", str(tmp_path / "lock.py"), "--jobs", "1"]) == 3
+    assert run(["prove", str(tmp_path / "lock.py"), "--workers", "1"]) == 3
     capsys.readouterr()
     status, report = suggested(capsys, tmp_path / "lock.py")
     assert status == 0
@@ -110,7 +110,7 @@ def test_a_lock_service_goes_from_spec_to_proved(tmp_path, capsys):
     assert 1 <= report.count("@lemma") <= 7
     assert max(map(len, report.splitlines())) <= 80
     (tmp_path / "pasted.py").write_text(LOCK + pasted(report))
-    assert run(["prove", str(tmp_path / "pasted.py"), "--jobs", "1"]) == 0
+    assert run(["prove", str(tmp_path / "pasted.py"), "--workers", "1"]) == 0
     assert "The proof needs no further lemma." in suggested(capsys, tmp_path / "pasted.py")[1]
 
 

@@ -165,7 +165,7 @@ def proved_lemmas(capsys, path, text):
         re.findall(r"^(?:    .*)?\n", report.partition("subclass:\n")[2], re.MULTILINE)
     )
     path.write_text(text + lemmas)
-    assert run(["prove", str(path), "--jobs", "1"]) == 0
+    assert run(["prove", str(path), "--workers", "1"]) == 0
     return lemmas
 
 

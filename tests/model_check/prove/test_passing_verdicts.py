@@ -18,12 +18,12 @@ from ionian.model_check.bounded.circuit import FALSE, TRUE
 from ionian.model_check.bounded.induction import induct
 from ionian.model_check.bounded.steps import Encoder
 from ionian.model_check.cross_check import Claim, CrossCheck, cross_check
+from ionian.model_check.infer_lemmas.candidates.filtering import filter_candidates
 from ionian.model_check.infer_lemmas.inference import infer
 from ionian.model_check.prove import proof
 from ionian.model_check.prove.encoding import formulas
 from ionian.model_check.prove.encoding.environment import Naming
 from ionian.model_check.prove.encoding.sorts import le, lt
-from ionian.model_check.prove.houdini import suggest
 from ionian.model_check.prove.proof_obligations.obligations import Encoding
 from ionian.model_check.prove.proof_obligations.selection import Selection
 from ionian.model_check.prove.solving.prover import Limits, Prover
@@ -201,7 +201,7 @@ def test_a_true_claim_is_proved_and_says_what_cpython_searched(load, prove, case
 def test_cpython_also_refutes_one_lemma_and_a_suggestion(load, prove, wrong_translation):
     protocol = load(spec(WRAP))
     assert prove(protocol, "good").verdict == "violated"
-    assert suggest(protocol).verdict == "violated"
+    assert infer(protocol, protocol).verdict == "violated"
     assert "VIOLATED good after 3 steps" in shown(print_inference, infer(protocol, protocol))
 
 
@@ -232,14 +232,17 @@ def test_one_lemma_does_not_need_the_values_of_others(load, prove):
 
 def test_a_suggestion_needs_values_and_the_refinement(load):
     alone = "if all(n == a for n in Node):\n    self.x -= 1"
-    assert suggest(load(spec(alone, "True"))).open_after == ("defined",)
-    assert suggest(load(refining("self.up |= {a}", "pass"))).open_after == ("image",)
+    assert filter_candidates(load(spec(alone, "True")), None, Limits()).open == ("defined",)
+    assert filter_candidates(load(refining("self.up |= {a}", "pass")), None, Limits()).open == (
+        "image",
+    )
 
 
 def test_no_initial_state(load, prove):
     protocol = load(spec("pass", "True", start="any(n != n for n in Node)"))
-    for found in (prove(protocol), prove(protocol, "good"), suggest(protocol)):
+    for found in (prove(protocol), prove(protocol, "good")):
         assert (found.verdict, found.objection) == ("inconclusive", "no initial state was found")
+    assert infer(protocol).verdict == "not_proved"
     for engine in (induct, lambda each: bmc(each, 2)):
         with pytest.raises(SpecError, match="no initial state"):
             engine(protocol())
@@ -248,7 +251,12 @@ def test_no_initial_state(load, prove):
 @pytest.mark.parametrize("kind", ["@eventually", "@witness"])
 def test_no_safety_property(load, prove, kind):
     protocol = load(spec("require(self.x > 0)\nself.x -= 1", kind=kind))
-    for found in (prove(protocol), suggest(protocol), bmc(protocol(), 2), induct(protocol())):
+    for found in (
+        prove(protocol),
+        infer(protocol).proof,
+        bmc(protocol(), 2),
+        induct(protocol()),
+    ):
         assert (found.verdict, found.objection) == ("inconclusive", "no property was checked")
 
 

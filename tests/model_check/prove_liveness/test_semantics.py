@@ -57,7 +57,7 @@ def test_the_run_is_written_as_json(command, tmp_path):
         ("prove voting", "has no liveness proof"),
         ("prove paxos --suggest", "leave out --suggest"),
         ("prove paxos --property choise", "did you mean `choice`"),
-        ("prove paxos --why has_votd", "did you mean `has_voted`"),
+        ("why has_votd --spec paxos", "did you mean `has_voted`"),
         ("check voting", "has no liveness theorem"),
     ],
 )

@@ -15,9 +15,9 @@ from click.testing import CliRunner
 from ionian import Result, check
 from ionian.cli.main import run
 from ionian.cli.model_checking.export import export as export_command
-from ionian.model_check.checking.check import explorer_of
 from ionian.model_check.checking.refine import mapping_to, refine
 from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.explore.search import interpreter
 from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
 from ionian.model_check.shared.running.evaluation import abstraction
 from ionian.model_check.shared.running.history import without_history
@@ -31,6 +31,7 @@ from ionian.spec.raft import Raft
 from ionian.spec.raft_family.etcd_raft.protocol import EtcdRaft
 from tests.model_check.odd_corners import Counting, Lamp, MeetingNames, OddCorners, Painted, Watched
 from tests.model_check.tlc import JAR, Entry, ask, entries
+from tests.search_modes import explore
 
 TLC_COMMAND = "java -cp /path/to/tla2tools.jar tlc2.TLC -config Paxos.cfg Paxos"
 
@@ -141,7 +142,9 @@ def agrees_on_properties(entry: Entry, engine: str) -> None:
         whole = (
             result
             if entry.verdict == "holds"
-            else explorer_of(engine)(without_history(entry.protocol(), result.ignored), options)
+            else (interpreter.explore if engine == "interpreter" else explore)(
+                without_history(entry.protocol(), result.ignored), options
+            )
         )
         assert (whole.distinct_states, whole.depth) == (entry.distinct_states, entry.depth)
 

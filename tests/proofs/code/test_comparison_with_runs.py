@@ -286,7 +286,7 @@ class TestTheVerdict:
 def faults_in(folder, core):
     script = f"""if True:
         from ionian.conformance.code_proofs import compare_with_runs, subject_of
-        assert {str(folder)!r} in __import__("impl").__file__
+        assert {str(folder)!r} in __import__("ionian.impl").impl.__file__
         found = compare_with_runs(subject_of("{core}", {ANY_SIZE}))
         print(found.objection, *[doubt.reason for doubt in found.failures.values()])"""
     environment = os.environ | {"PYTHONPATH": f"{folder}{os.pathsep}{ROOT}"}

@@ -11,6 +11,7 @@ from ionian.conformance.campaign import IMPLEMENTATIONS
 from ionian.conformance.oracles.invariant_sampling import FAILED, HELD, Sampler
 from ionian.model_check.symbolic.values.signals import Claim
 from ionian.proofs.code.raft.invariant import INVARIANT
+from tests.conformance.single_runs import random_events
 from tests.proofs.code.editing import Edit, edited
 
 pytestmark = pytest.mark.inside
@@ -20,7 +21,7 @@ RUNS = {**IMPLEMENTATIONS, "raft": replace(IMPLEMENTATIONS["raft"], has_lax_call
 
 
 def findings(name, seeds):
-    outcomes = [RUNS[name].chaos(seed, 3) for seed in seeds]
+    outcomes = [random_events(RUNS[name], seed, 3) for seed in seeds]
     assert not any(outcome.failure for outcome in outcomes)
     return {found for outcome in outcomes for found in outcome.covered if "invariant" in found}
 
@@ -59,7 +60,7 @@ def test_a_node_that_forgets_its_write_is_noticed():
     with edited(
         Edit("raft.core", "log.unchanged = log.last_index", "log.unchanged = log.last_index + 1")
     ):
-        outcome = RUNS["raft"].chaos(0, 3)
+        outcome = random_events(RUNS["raft"], 0, 3)
     assert any(
         found.startswith(FAILED + "Up to the spec's `unchanged`") for found in outcome.covered
     )

@@ -171,7 +171,7 @@ def test_ordinary_edits_keep_the_proof(tmp_path):
         from tests.proofs.code.editing import prove_calls
         proof = prove_calls("raft", *{calls}, nodes=2)
         assert proof, (proof.refuted, [*proof.doubts])
-        assert "{tmp_path}" in __import__("impl").__file__"""
+        assert "{tmp_path}" in __import__("ionian.impl").impl.__file__"""
     ended = _python(tmp_path, "-c", script)
     assert ended.returncode == 0, ended.stderr
 

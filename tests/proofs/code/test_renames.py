@@ -228,7 +228,7 @@ def test_one_message_has_the_line_for_each_name_that_cannot_be_guessed(tmp_path)
     methods = {name: f"x_{name}" for name in ("see", "may_commit", "covers_read", "old_end")}
     rename(tmp_path, "raft", {"Lease": "ReadLease", "has_members": "any_change", **methods})
     _copy_with(tmp_path, ("impl/raft/members.py", "commands: list[bytes]", "commands: list"))
-    ended = _ionian(tmp_path, "prove", "impl", "raft", "--jobs", "1")
+    ended = _ionian(tmp_path, "prove", "impl", "raft", "--workers", "1")
     assert ended.returncode == 3
     assert ended.stdout.startswith("proofs/code/raft/view.py: the code no longer has Lease and has")
     assert 'MOVED = {\n    "Lease": "...",' in ended.stdout

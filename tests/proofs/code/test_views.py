@@ -469,7 +469,7 @@ def test_a_refactor_is_proved_for_any_size_with_its_view(name, tmp_path):
             VIEW.write_text(VIEW.read_text() + lines)
         proof = prove_calls("{refactor.core}", *calls, nodes={ANY_SIZE})
         assert proof, CodeProofResult(proof)
-        assert "{tmp_path}" in __import__("impl").__file__"""
+        assert "{tmp_path}" in __import__("ionian.impl").impl.__file__"""
     environment = os.environ | {"PYTHONPATH": f"{tmp_path}{os.pathsep}{ROOT}"}
     command = [sys.executable, "-c", script]
     ended = subprocess.run(

@@ -51,7 +51,7 @@ OPEN_WITHOUT = {
 
 def proved(tmp_path, *arguments):
     path = tmp_path / "proof.json"
-    status = run(["prove", "multi-paxos", *arguments, "--jobs", "1", "--json", str(path)])
+    status = run(["prove", "multi-paxos", *arguments, "--workers", "1", "--json", str(path)])
     return status, json.loads(path.read_text())
 
 

@@ -29,6 +29,7 @@ from tests.conformance.mutants.rare_mutants import (
     RARE_CALLS,
     REPLACED_WRITES,
 )
+from tests.conformance.single_runs import focused, random_events
 
 pytestmark = pytest.mark.inside
 
@@ -72,7 +73,7 @@ def first_failure(*kinds):
         nodes = MIX[seed % len(MIX)]
         for kind in kinds:
             if kind == "chaos":
-                outcomes = [RUNS.chaos(seed, nodes)]
+                outcomes = [random_events(RUNS, seed, nodes)]
             elif nodes in sizes[kind]:
                 outcomes = (getattr(RUNS, kind)(k, seed, nodes) for k in range(counts[kind]))
             else:
@@ -92,7 +93,7 @@ def assert_is_found(mutant, *kinds):
 
 
 def test_correct_code_passes_diverging_logs_and_gets_offers():
-    outcomes = [RUNS.rivalries(number, 1, 5) for number in range(10)]
+    outcomes = [focused(RUNS, "diverge_logs", number, 1, 5) for number in range(10)]
     assert [outcome.failure for outcome in outcomes if outcome.failure] == []
     assert sum(outcome.covered["send_snapshot"] for outcome in outcomes) > 2
 
@@ -210,6 +211,6 @@ def test_a_heartbeat_that_is_due_outlives_the_report_of_a_snapshot():
 def test_offers_that_cannot_be_made_are_listed_as_off(monkeypatch):
     monkeypatch.setattr(sendable_messages, "AppendEntries", lambda: None)
     monkeypatch.setattr(sendable_messages, "InstallSnapshot", lambda: None)
-    outcome = RUNS.rivalries(0, 1, 5)
+    outcome = focused(RUNS, "diverge_logs", 0, 1, 5)
     assert outcome.failure is None
     assert sendable_messages.UNMADE in Campaign(RUNS, covered=outcome.covered).checks_off

@@ -17,6 +17,7 @@ from ionian.impl.raft import Entries, core
 from ionian.impl.raft.messages import AppendEntries, AppendReply, VoteReply
 from ionian.impl.raft.state import State
 from ionian.report.implementations.conformance import text
+from tests.conformance.single_runs import random_events
 
 pytestmark = pytest.mark.inside
 
@@ -25,7 +26,7 @@ SEEDS = 12
 
 def found(nodes: int = 3) -> str:
     """The report of the first run that diverges."""
-    failures = (RUNS.chaos(seed, nodes).failure for seed in range(SEEDS))
+    failures = (random_events(RUNS, seed, nodes).failure for seed in range(SEEDS))
     failure = next(f for f in failures if f is not None)
     assert isinstance(failure.error, RefinementViolation)
     return text(failure)

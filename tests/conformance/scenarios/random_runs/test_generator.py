@@ -28,7 +28,7 @@ def test_the_last_runs_continue_from_a_rare_state():
 
 @pytest.mark.long
 def test_a_seed_repeats_in_another_process():
-    code = "from ionian.conformance.campaign import RAFT; print(RAFT.run(6, 2).events)"
+    code = "from ionian.conformance.raft.scenarios import RUNS; print(RUNS.run(6, 2).events)"
     printed = {
         subprocess.check_output(
             [sys.executable, "-c", code], env=os.environ | {"PYTHONHASHSEED": n}

@@ -19,6 +19,7 @@ from tests.conformance.mutants.recovery_mutants import (
     OF_MULTI_PAXOS,
     UNDER_PERMANENT_FAULTS,
 )
+from tests.conformance.single_runs import focused, random_events
 
 pytestmark = pytest.mark.inside
 
@@ -63,9 +64,9 @@ def test_a_caller_of_paxos_takes_answers_before_it_confirms_their_request():
 
     lax = IMPLEMENTATIONS["paxos"]
     with Replacement("", "machine.Receiver.step", trusts_its_caller, package="paxos").in_place():
-        seed = next(seed for seed in range(SEEDS) if lax.chaos(seed, 3).failure)
-        assert replace(lax, has_lax_callers=False).chaos(seed, 3).failure is None
-    assert lax.chaos(seed, 3).failure is None
+        seed = next(seed for seed in range(SEEDS) if random_events(lax, seed, 3).failure)
+        assert random_events(replace(lax, has_lax_callers=False), seed, 3).failure is None
+    assert random_events(lax, seed, 3).failure is None
 
 
 def led_by_n1(make, **settings):
@@ -143,4 +144,6 @@ def test_a_users_raft_gets_the_liveness_oracle_only_if_it_asks(monkeypatch):
         OwnRaftCluster(3, make_node=name, progress=True).recover(world)
     monkeypatch.setattr(Node, "pre_vote", False, raising=False)
     assert OwnRaftCluster(3, make_node=name, progress=True).recover(world)
-    assert find_implementation(name, liveness=True).strained(0, 0, 3).failure is None
+    assert (
+        focused(find_implementation(name, liveness=True), "change_leader", 0, 0, 3).failure is None
+    )

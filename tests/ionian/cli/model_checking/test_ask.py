@@ -273,7 +273,7 @@ def test_with_other_options(ask, options, status, says):
     assert says in ask(f"check door.py {options}", status=status)
 
 
-@pytest.mark.parametrize("option", ["--liveness", "--suggest", "--why only_the_owner"])
+@pytest.mark.parametrize("option", ["--liveness", "--suggest"])
 def test_a_proof_refuses_what_would_skip_the_question(ask, option):
     assert "leave out --invariant" in ask(f"prove door.py --invariant False {option}", status=2)
 

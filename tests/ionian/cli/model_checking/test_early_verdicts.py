@@ -66,7 +66,7 @@ def before(monkeypatch, capsys):
         (EXPLAINING, "check --engine interpreter"),
         (EXPLAINING, "check --engine interpreter --max-time 3000"),
         (EXPLAINING, "simulate --engine interpreter"),
-        (EXPLAINING, "bmc --depth 1"),
+        (EXPLAINING, "bmc --max-depth 1"),
         (
             "ionian.cli.shared.output:write_counterexample",
             "check --engine interpreter --html run.html",

@@ -58,11 +58,11 @@ async def test_a_running_node(cluster, capsys, with_tls):
     authority = trustme.CA()
     tls = certified(cluster.folder("tls"), authority, authority)
     flags = [
-        "--certificate",
+        "--cert-file",
         tls.certificate,
-        "--key",
+        "--key-file",
         tls.key,
-        "--authority",
+        "--trusted-ca-file",
         tls.authority,
     ] * with_tls
     await cluster.start(1, 2, tls=tls if with_tls else None)
@@ -103,15 +103,15 @@ async def test_bad_input(cluster, capsys):
         ([cluster.root / "missing"], "neither a folder nor an address"),
         ([cluster.addresses[1]], "name a running node"),
         (["node.invalid:1"], "--trusted-ca-file, or --insecure"),
-        ([cluster.addresses[1], "--key", __file__], "all three"),
+        ([cluster.addresses[1], "--key-file", __file__], "all three"),
         (
             [
                 cluster.addresses[1],
-                "--key",
+                "--key-file",
                 __file__,
-                "--certificate",
+                "--cert-file",
                 __file__,
-                "--authority",
+                "--trusted-ca-file",
                 __file__,
             ],
             "cannot load",

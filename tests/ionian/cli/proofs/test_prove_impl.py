@@ -62,7 +62,7 @@ def with_edit(folder, file, old, new):
         "paxos",
         "--nodes",
         "2",
-        "--jobs",
+        "--workers",
         "1",
         "--json",
         "result.json",
@@ -72,7 +72,9 @@ def with_edit(folder, file, old, new):
 @pytest.mark.slow
 def test_the_verdict_names_its_scope_its_assumptions_and_the_unreached_lines(tmp_path, capsys):
     file = tmp_path / "result.json"
-    assert run(["prove", "impl", "paxos", "--nodes", "2", "--jobs", "2", "--json", str(file)]) == 0
+    assert (
+        run(["prove", "impl", "paxos", "--nodes", "2", "--workers", "2", "--json", str(file)]) == 0
+    )
     out, result = capsys.readouterr().out, json.loads(file.read_text())
     assert out.startswith("PROVED  impl/paxos follows flexible-paxos, for each of 2 nodes\n")
     assert all(assumption in out for assumption in result["assumptions"])
@@ -147,7 +149,7 @@ def test_python_without_a_model_has_status_3_with_its_line(tmp_path):
         (["raft2"], "'raft2' is not one of 'raft', 'paxos'"),
         ([], "Missing argument 'NAME'"),
         (["raft", "--nodes", "6"], "6 is not in the range 1<=x<=5"),
-        (["raft", "--jobs", "0"], "0 is not in the range"),
+        (["raft", "--workers", "0"], "0 is not in the range"),
         (["raft", "--timeout", "nan"], "it must be a number above 0; got nan"),
         (["raft", "--json", "/no/such/folder/x.json"], "cannot be written"),
     ],
@@ -170,9 +172,9 @@ def test_the_function_refuses_a_wrong_argument(options):
 
 def test_a_state_outside_the_invariant_repeats_nothing():
     with pytest.raises(ionian.IonianError, match="no state that satisfies the invariant"):
-        repeat("paxos", 3, 1, "acceptor, Prepare", {"has state.max_bal": 1})
+        repeat("paxos", 3, 0, "acceptor, Prepare", {"has state.max_bal": 1})
     with pytest.raises(ionian.IonianError, match="has no call 'Prepare' at node 1 of 3"):
-        repeat("paxos", 3, 1, "Prepare", {})
+        repeat("paxos", 3, 0, "Prepare", {})
 
 
 def test_the_bars_and_the_report_of_an_interrupted_proof():
@@ -267,7 +269,7 @@ def test_a_worker_that_dies_leaves_its_obligation_open():
 
 
 def test_options_come_after_impl(capsys):
-    assert run(["prove", "--jobs", "2", "impl", "raft"]) == 2
+    assert run(["prove", "--workers", "2", "impl", "raft"]) == 2
     assert "write `impl` first" in capsys.readouterr().err
 
 

@@ -116,12 +116,9 @@ def test_a_typo_gets_the_nearest_name_of_either_protocol(why):
         (["--liveness"], "stage 1"),
     ],
 )
-def test_it_answers_like_the_former_option_of_prove(capsys, words, part):
+def test_the_full_answer_has_more_parts(capsys, words, part):
     assert run(["why", *words, "--spec", "paxos", "--full"]) == 0
-    answer = capsys.readouterr().out
-    assert part in answer
-    assert run(["prove", "paxos", "--why", *words]) == 0
-    assert capsys.readouterr().out == answer
+    assert part in capsys.readouterr().out
 
 
 @pytest.mark.slow

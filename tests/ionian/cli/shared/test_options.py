@@ -79,6 +79,6 @@ class Clock(Protocol):
 """
 
 
-@pytest.mark.parametrize("command", ["simulate --engine interpreter", "bmc --depth 1"])
+@pytest.mark.parametrize("command", ["simulate --engine interpreter", "bmc --max-depth 1"])
 def test_a_scope_keeps_a_name_that_the_command_gained_later(command, load_spec):
     assert run([*command.split(), load_spec(CLOCK).__file__, "--max-time", "5"]) == 1

@@ -29,7 +29,6 @@ def _in_a_folder(tmp_path, monkeypatch):
         "lab grade-all . --csv {}",
         "latency --plot {}",
         "prove voting --graph {}",
-        "graph consensus -o {}",
     ],
 )
 def test_an_input_is_refused_and_kept(command, capsys):

@@ -58,7 +58,7 @@ def report(tmp_path, monkeypatch, capsys):
     [
         CHECK,
         "simulate mine.py --engine interpreter",
-        "bmc mine.py --depth 1",
+        "bmc mine.py --max-depth 1",
         "prove mine.py --workers 1",
     ],
 )

@@ -50,7 +50,7 @@ def test_another_checkout_is_not_passed_over(
         (["check", "none.py"], ""),
         (["list"], ""),
         (["export", "tla", "raft"], ""),
-        (["prove", "raft", "--why", "log_matching"], ""),
+        (["why", "log_matching"], ""),
         (["prove", "raft"], f"spec/ in {ROOT}"),
     ],
     ids=lambda v: " ".join(v) if isinstance(v, list) else "",

@@ -20,11 +20,11 @@ from typing import Any
 
 import numpy as np
 
-from ionian.model_check.explore import native
 from ionian.model_check.explore.common.contract import Options, Outcome
 from ionian.model_check.explore.interpreted import random_walks as walks
 from ionian.model_check.explore.interpreted.random_walks import Task, Walked
 from ionian.model_check.explore.search import interpreter
+from ionian.model_check.simulation import compiled_walks
 from ionian.spec.language import IonianError, Map, Protocol, ScopeError, Seq, State, Window
 from ionian.spec.language.types import (
     BoolType,
@@ -40,6 +40,7 @@ from ionian.spec.language.types import (
     elements_of,
 )
 from ionian.spec.language.values import elements
+from tests import search_modes
 
 
 def figures(outcome: Outcome) -> dict[str, object]:
@@ -85,7 +86,7 @@ def compare(
     for count in workers:
         found = result(
             lambda n=count: figures(
-                native.explore(protocol, dataclasses.replace(options, workers=n))
+                search_modes.explore(protocol, dataclasses.replace(options, workers=n))
             )
         )
         agreed(expected, found, f"{protocol!r} {options} workers={count}")
@@ -102,7 +103,7 @@ def compare_walks(protocol: Protocol, task: Task) -> dict[str, object]:
 
     return agreed(
         result(lambda: walked(walks.walk)),
-        result(lambda: walked(native.walk)),
+        result(lambda: walked(compiled_walks.walk)),
         f"{protocol!r} {task}",
     )
 

@@ -23,7 +23,6 @@ import pytest
 from ionian.cli import main
 from ionian.model_check.checking.check import check
 from ionian.model_check.explore.common.contract import Options, Save
-from ionian.model_check.explore.native import explore
 from ionian.model_check.explore.search.breadth_first import explorer, on_disk
 from ionian.model_check.explore.search.breadth_first.on_disk import SavedExplorer
 from ionian.model_check.explore.search.program import engine
@@ -35,7 +34,7 @@ from ionian.platforms import syncing
 from ionian.spec.language import IonianError, Scope
 from ionian.spec.paxos import Paxos
 from tests.most_memory import MOST
-from tests.search_modes import answer, compiled_once, in_parts, without_memory
+from tests.search_modes import answer, compiled_once, explore, in_parts, without_memory
 
 ROOT = Path(__file__).parents[4]
 SCOPE = Scope(acceptor=3, ballot=2, value=2)

@@ -11,11 +11,11 @@ import pytest
 sys.path.insert(0, str(Path(__file__).parent))
 from differential import uncompiled
 
-from ionian.model_check.explore import native
 from ionian.model_check.explore.common.contract import Options
 from ionian.spec.language import IonianError, Scope
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft
+from tests import search_modes
 from tests.seeds import shifted
 
 
@@ -31,7 +31,9 @@ def test_functions_of_the_generated_program_have_names_of_their_own():
         Raft(Scope(node=3, term=2, index=2, value=2)),
         Paxos(Scope(acceptor=3, ballot=3, value=3)),
     ):
-        names = re.findall(r"^def (\w+)", native.source(protocol, symmetry=True), re.MULTILINE)
+        names = re.findall(
+            r"^def (\w+)", search_modes.source(protocol, symmetry=True), re.MULTILINE
+        )
         assert len(names) == len(set(names))
 
 
@@ -43,11 +45,11 @@ def test_orbits_long():
 def test_refused_where_quorums_tell_members_apart():
     weighted = {"acceptor": lambda size: [frozenset({0})]}
     with pytest.raises(IonianError, match="of Acceptor is not symmetric"):
-        native.explore(
+        search_modes.explore(
             Paxos(Scope(acceptor=3, ballot=2, value=2), quorums=weighted), Options(symmetry=True)
         )
 
 
 def test_refused_where_permutations_are_too_many():
     with pytest.raises(IonianError, match="permutations of .* are too many"):
-        native.explore(Paxos(Scope(acceptor=9, ballot=1, value=1)), Options(symmetry=True))
+        search_modes.explore(Paxos(Scope(acceptor=9, ballot=1, value=1)), Options(symmetry=True))

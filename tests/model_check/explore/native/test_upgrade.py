@@ -7,9 +7,8 @@ import pytest
 
 from ionian.cli.main import run
 from ionian.model_check.explore.common.contract import Options, Save
-from ionian.model_check.explore.native import explore
 from ionian.spec.language import IonianError
-from tests.search_modes import answer, in_parts
+from tests.search_modes import answer, explore, in_parts
 
 OLD = Path(__file__).parents[3] / "data" / "format_2"
 TEXT = (OLD / "counter.py").read_text(encoding="utf-8")

@@ -11,9 +11,9 @@ sys.path.insert(0, str(Path(__file__).parent))
 from differential import compare_walks
 
 from ionian import simulate
-from ionian.model_check.explore import native
 from ionian.model_check.explore.common.contract import Progress
 from ionian.model_check.explore.interpreted.random_walks import Task
+from ionian.model_check.simulation import compiled_walks
 from ionian.model_check.simulation import compiled_walks as walker
 from ionian.spec.language import Scope, SpecError
 from ionian.spec.paxos import Paxos
@@ -43,7 +43,7 @@ def test_raft():
 def test_long_walks_and_many_states():
     """More steps than the path has room for at first, more states than the table has."""
     compare_walks(Paxos(PAXOS), Task(1, walks=1, steps=1000))
-    found = native.walk(
+    found = compiled_walks.walk(
         Paxos(Scope(acceptor=3, ballot=3, value=2)), Task(1, walks=20_000, steps=1000)
     )
     assert found.distinct_states > 30_000
@@ -87,4 +87,4 @@ def test_an_undefined_expression_is_worded_by_the_interpreter(tmp_path):
     with pytest.raises(
         SpecError, match=r"step compare\(c=c1, x=0\) is undefined: `require\(self.top\[c\] < x\)`"
     ):
-        native.walk(careless(tmp_path), Task())
+        compiled_walks.walk(careless(tmp_path), Task())

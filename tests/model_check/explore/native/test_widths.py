@@ -9,8 +9,8 @@ import pytest
 
 from ionian import check, simulate
 from ionian.model_check.explore.common.contract import Options
-from ionian.model_check.explore.native import explore
 from ionian.spec.language import Scope, ScopeError
+from tests.search_modes import explore
 
 WIDE = '''
 from ionian.spec.language import Map, Ordered, Protocol, Sort, action

@@ -9,6 +9,7 @@ from xml.etree import ElementTree
 
 import pytest
 
+from ionian.cli.main import run
 from ionian.model_check.prove.hints.proof_hints import read_hints
 from ionian.model_check.prove.lemma_dependencies.graph import OWN, proof_graph, write_proof_graph
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
@@ -112,13 +113,13 @@ def test_equal_proofs_give_equal_pictures(tmp_path: Path) -> None:
     assert (tmp_path / "a.svg").read_text() == (tmp_path / "b.svg").read_text()
 
 
-@pytest.mark.parametrize(
-    ("name", "message"),
-    [
-        ("g.png", "the file name must end in .svg"),
-        ("no/such/folder/g.svg", "No such file|not found|cannot find"),
-    ],
-)
-def test_what_cannot_be_written_is_said(tmp_path: Path, name: str, message: str) -> None:
-    with pytest.raises(IonianError, match=message):
-        write_proof_graph(PaxosProof, SUPPORTS, tmp_path / name)
+def test_what_cannot_be_written_is_said(tmp_path: Path) -> None:
+    with pytest.raises(IonianError, match="No such file|not found|cannot find"):
+        write_proof_graph(PaxosProof, SUPPORTS, tmp_path / "no/such/folder/g.svg")
+
+
+@pytest.mark.parametrize("name", ["g.png", "g.dot", "g.json"])
+def test_another_format_is_refused_before_the_proof(name: str, tmp_path: Path, capsys) -> None:
+    assert run(["prove", "paxos", "--graph", str(tmp_path / name)]) == 2
+    printed = capsys.readouterr()
+    assert (printed.out, "the file name must end in .svg" in printed.err) == ("", True)

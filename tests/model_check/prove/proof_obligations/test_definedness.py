@@ -264,7 +264,16 @@ def test_the_command_names_what_has_no_value(tmp_path, capsys, monkeypatch) -> N
     path.write_text(SPEC.replace(old, new))
     assert (
         run(
-            ["prove", f"{path}:Logs", "--property", DEFINED, "--action", "step_back", "--jobs", "1"]
+            [
+                "prove",
+                f"{path}:Logs",
+                "--property",
+                DEFINED,
+                "--action",
+                "step_back",
+                "--workers",
+                "1",
+            ]
         )
         == 3
     )

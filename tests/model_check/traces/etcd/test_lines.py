@@ -12,9 +12,9 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
+from ionian.model_check.shared.inputs.file import InputFile
 from ionian.model_check.shared.inputs.input_lines import LONGEST_LINE, InputError, at_its_place
 from ionian.model_check.traces.etcd.lines import MAX_NODES, read_etcd_events
-from ionian.model_check.traces.typed_fields import TraceFile
 from ionian.model_check.traces.validate import check_trace
 
 GOOD = {
@@ -39,7 +39,7 @@ def read(text: str | bytes, tmp_path: Path, name: str = "lines.ndjson") -> list[
     path = tmp_path / name
     path.write_bytes(text.encode("utf-8", "surrogatepass") if isinstance(text, str) else text)
     with at_its_place(path):
-        return read_etcd_events(TraceFile(path))
+        return read_etcd_events(InputFile(path))
 
 
 def test_a_line_is_an_event_and_other_output_is_skipped(tmp_path: Path) -> None:
@@ -223,4 +223,4 @@ def test_whatever_bytes_a_file_holds_are_events_or_a_trace_error(
     path = tmp_path_factory.getbasetemp() / ("bytes.ndjson" if whole else "bytes.ndjson.gz")
     path.write_bytes(b'{"tag": "trace", ' + junk if whole else junk)
     with contextlib.suppress(InputError), at_its_place(path):
-        read_etcd_events(TraceFile(path))
+        read_etcd_events(InputFile(path))

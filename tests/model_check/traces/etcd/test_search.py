@@ -8,11 +8,11 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
+from ionian.model_check.shared.inputs.file import InputFile
 from ionian.model_check.traces.etcd import checker as etcd
 from ionian.model_check.traces.etcd.checker import TraceChecker
 from ionian.model_check.traces.etcd.lines import Event, read_etcd_events
 from ionian.model_check.traces.etcd.state import Replay, Way
-from ionian.model_check.traces.typed_fields import TraceFile
 from ionian.model_check.traces.validate import check_trace
 from ionian.model_check.traces.verdict import TraceMismatch
 from ionian.spec.raft_family.etcd_raft.records import Node
@@ -87,7 +87,7 @@ def test_what_was_presumed_not_to_bear_on_a_refusal_is_tried_before_it_is_final(
             raise TraceMismatch("compared", "the right pair", "another pair was taken")
 
     monkeypatch.setattr(etcd, "ways", ways)
-    events = read_etcd_events(TraceFile(trace.write(tmp_path / "trace.ndjson")))
+    events = read_etcd_events(InputFile(trace.write(tmp_path / "trace.ndjson")))
     assert etcd.check(events)[0] == "valid"
     assert TraceChecker(events).check()[0] == ("valid" if right == (1, 1) else "invalid")
 
@@ -104,6 +104,6 @@ def test_ways_to_come_back_that_lead_to_the_same_are_no_choice(tmp_path: Path) -
     trace.event("Ready", 3, vote=1)
     trace.start(3, conf=[1, 2, 3], log=3, commit=3, term=2, vote=2)
     trace.event("Ready", 3, log=9)
-    checker = TraceChecker(read_etcd_events(TraceFile(trace.write(tmp_path / "trace.ndjson"))))
+    checker = TraceChecker(read_etcd_events(InputFile(trace.write(tmp_path / "trace.ndjson"))))
     assert checker.check()[0] == "invalid"
     assert checker.retries == 0

@@ -7,10 +7,10 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
+from ionian.model_check.shared.inputs.file import InputFile
 from ionian.model_check.traces.etcd import checker, search_budget
 from ionian.model_check.traces.etcd.lines import read_etcd_events
 from ionian.model_check.traces.etcd.state import Replay
-from ionian.model_check.traces.typed_fields import TraceFile
 from ionian.model_check.traces.validate import check_trace
 from ionian.model_check.traces.verdict import NOT_ALL_TRIED
 from tests.model_check.traces.etcd.falsified_traces import read_lines, write_lines
@@ -50,7 +50,7 @@ def test_one_wrong_commit_index(explained, tmp_path, capsys):
 @pytest.mark.slow
 @pytest.mark.parametrize("change", [{"term": 9}, {"log": 1}, {"conf": ((2, 3), ())}], ids=str)
 def test_other_wrong_fields(change, explained):
-    events = read_etcd_events(TraceFile(MANY_CHOICES))
+    events = read_etcd_events(InputFile(MANY_CHOICES))
     events[2844] = replace(events[2844], **change)
     assert checker.check(events)[:2] == ("invalid", 2844)
     assert len(explained) < 2.1 * len(events)
@@ -67,7 +67,7 @@ def test_other_wrong_fields(change, explained):
     ids=["the next line has other voters", "nobody proposed it", "nobody proposed the learner"],
 )
 def test_a_membership_change_that_other_lines_contradict(position, change, failing, explained):
-    events = read_etcd_events(TraceFile(MANY_CHOICES))
+    events = read_etcd_events(InputFile(MANY_CHOICES))
     events[position] = replace(events[position], **change)
     if failing is None:
         later = range(position, len(events))
@@ -82,7 +82,7 @@ def test_no_correct_trace_contradicts_itself():
     correct = [path for path in DATA.glob("*.ndjson.gz") if not path.name.startswith("bad-")]
     assert correct
     for path in correct:
-        replay = Replay(read_etcd_events(TraceFile(path)))
+        replay = Replay(read_etcd_events(InputFile(path)))
         for at in range(len(replay.cluster.events)):
             assert not replay.cluster.contradicts_change(at), (path.name, at)
             assert not search_budget._sends_to_non_member(replay, at), (path.name, at)
@@ -93,7 +93,7 @@ def test_a_wrong_choice_about_members_is_fixed_without_any_effort_left(name, mon
     ways = checker.ways
     monkeypatch.setattr(checker, "ways", lambda *line: ways(*line)[::-1])
     monkeypatch.setattr(search_budget.SearchBudget, "is_spent", True)
-    assert checker.check(read_etcd_events(TraceFile(DATA / f"{name}.ndjson.gz")))[0] == "valid"
+    assert checker.check(read_etcd_events(InputFile(DATA / f"{name}.ndjson.gz")))[0] == "valid"
 
 
 @pytest.mark.parametrize(

@@ -189,7 +189,7 @@ def test_the_command_says_what_departs_and_writes_it_down(
         "monitor",
         "seconds",
     }
-    assert set(second) == own | {"caveats", "skipped", "explained", "version", "format_version"}
+    assert set(second) == own | {"caveats", "skipped", "version", "format_version"}
 
 
 @pytest.mark.parametrize(

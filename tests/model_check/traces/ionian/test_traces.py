@@ -238,7 +238,7 @@ def test_the_format_is_found_and_the_report_names_everything(
         "monitor",
         "seconds",
     }
-    assert set(second) == own | {"caveats", "explained", "version", "format_version"}
+    assert set(second) == own | {"caveats", "version", "format_version"}
 
 
 def test_a_simulated_run_can_be_written_and_validated(

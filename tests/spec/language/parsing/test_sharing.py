@@ -277,19 +277,6 @@ def test_a_loop_over_one_entry_may_change_others_with_a_warning(load_spec):
     assert warning.instead == "iterate over `list(self.sets[n])`"
 
 
-def test_a_refused_class_does_not_stop_the_check_of_another_in_its_file(tmp_path, capsys):
-    wrong, _ = wrong_and_right(spec_with(*REFUSED[0]))
-    other = (
-        "class Other(Base):\n    @invariant\n    def fine(self) -> bool: return self.size == 0\n"
-    )
-    file = tmp_path / "two_specs.py"
-    file.write_text(DECLARATIONS + wrong + other)
-    assert run(["check", f"{file}:Other", "--engine", "interpreter"]) == 0
-    for command in ("check", "prove", "simulate"):
-        assert run([command, f"{file}:P"]) == 2
-        assert "`q` may share" in capsys.readouterr().err
-
-
 def test_many_branches_do_not_multiply_the_cases(load_spec):
     tests = itertools.islice(itertools.cycle(["n in self.some", "p in self.other"]), 40)
     lines = (f"if {test}: self.sets[n] = self.sets[p]\nself.other.add(n)\n" for test in tests)

@@ -167,7 +167,7 @@ def test_a_pair_of_conditions(body, verdict, load_spec):
     text = BASE + LIVE.replace("BODY", body)
     spec = load_spec(text.replace("KIND", "leads_to")).Other
     assert check(spec, properties=("wakes",)).verdict == verdict
-    spec = load_spec(text.replace("KIND", "progress()")).Other
+    spec = load_spec(text.replace("KIND", "liveness()")).Other
     assert check_theorems(spec()).verdict == verdict
 
 

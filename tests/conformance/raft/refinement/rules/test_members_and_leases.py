@@ -15,6 +15,7 @@ from ionian.conformance.scenarios.outcome import Outcome
 from ionian.proofs import shipped_proof
 from tests.conformance.mutants.injection import Replacement, setting
 from tests.conformance.mutants.reported_mutants import MEMBERS_AND_LEASES, UNFINISHED_WORK
+from tests.conformance.single_runs import focused
 
 pytestmark = pytest.mark.inside
 
@@ -30,7 +31,7 @@ REPORTED = (
 
 def outcomes(seeds):
     for seed, number in product(range(seeds), range(12)):
-        yield RUNS.featured(number, seed, MIX[seed % len(MIX)])
+        yield focused(RUNS, "propose", number, seed, MIX[seed % len(MIX)])
 
 
 def first_failure(sentence):

@@ -8,6 +8,7 @@ from ionian.impl.raft.state import State
 from ionian.report.implementations.conformance import text
 from tests.conformance.mutants.injection import Replacement, hide, keeping
 from tests.conformance.mutants.reported_mutants import BELIEFS_AND_TIMERS
+from tests.conformance.single_runs import random_events
 
 pytestmark = pytest.mark.inside
 
@@ -25,7 +26,9 @@ SENTENCES = (
 
 def first_failure():
     return next(
-        filter(None, (RUNS.chaos(seed, 5 if seed % 2 else 3).failure for seed in range(20)))
+        filter(
+            None, (random_events(RUNS, seed, 5 if seed % 2 else 3).failure for seed in range(20))
+        )
     )
 
 

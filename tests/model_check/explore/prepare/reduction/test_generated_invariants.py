@@ -6,11 +6,11 @@ import re
 
 import pytest
 
-from ionian.model_check.explore import native
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.prepare.normal_form.steps import normalized
 from ionian.model_check.explore.prepare.reduction.messages import MessageReduction
 from ionian.spec.language import State
+from tests import search_modes
 from tests.model_check.explore.prepare.reduction.test_observed_messages import STEPS
 from tests.model_check.explore.search.boxes.random_clusters import action, claim, cluster
 from tests.seeds import shifted
@@ -151,9 +151,9 @@ def test_no_run_loses_its_violation(seed, load_spec):
 def assert_searches_agree(text, reductions, load_spec):
     """Returns the violation. The searches run bare: a cross-check would rescue so small a spec."""
     protocol = protocol_with([text], load_spec)
-    plain = native.explore(protocol, Options()).violation
+    plain = search_modes.explore(protocol, Options()).violation
     for options in reductions:
-        reduced = native.explore(normalized(protocol, options.cover), options).violation
+        reduced = search_modes.explore(normalized(protocol, options.cover), options).violation
         assert (reduced is None) == (plain is None), (options, text)
     return plain
 

@@ -1,12 +1,13 @@
 """Tasks in batches give the answers of single tasks, and make many shared values affordable."""
 
 import itertools
+import mmap
 
 import numpy as np
 import pytest
 
 from ionian import check
-from ionian.model_check.explore.native.compiling.pages import discard, reserved
+from ionian.model_check.explore.native.compiling.pages import discard
 from ionian.model_check.explore.search.boxes import frontier
 from ionian.spec.raft_family.durable_raft import DurableRaft
 from tests.model_check.explore.search.boxes.random_clusters import Author, action, small_protocols
@@ -46,7 +47,7 @@ def test_generated_specs(tmp_path, monkeypatch):
 
 
 def test_discarding_memory_spares_its_neighbours():
-    words = reserved(1 << 21, 0)
+    words = np.frombuffer(mmap.mmap(-1, 8 << 21, access=mmap.ACCESS_COPY), np.int64)
     words[:] = 1
     discard(words[5:-5])
     assert np.all(words[:5])

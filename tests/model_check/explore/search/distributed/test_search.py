@@ -10,7 +10,6 @@ from typing import Any
 
 import pytest
 
-from ionian.model_check.explore import native
 from ionian.model_check.explore.common.contract import Options, Save, Violation
 from ionian.model_check.explore.search import interpreter
 from ionian.model_check.explore.search.distributed import part, search
@@ -18,6 +17,7 @@ from ionian.model_check.explore.search.distributed.search import PartsSearch, Wo
 from ionian.spec.language import IonianError, Scope
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft
+from tests import search_modes
 from tests.search_modes import Here, answer, in_parts, without_memory
 
 PAXOS = Scope(acceptor=3, ballot=2, value=2)
@@ -59,7 +59,7 @@ class Lamp(Protocol):
 
 @functools.cache
 def expected(name: str) -> dict[str, Any]:
-    return answer(native.explore(*SEARCHES[name]))
+    return answer(search_modes.explore(*SEARCHES[name]))
 
 
 @pytest.mark.slow
@@ -83,7 +83,7 @@ def test_a_limit_ends_it_with_the_figures_so_far() -> None:
 def test_a_first_state_may_violate_a_property(load_spec) -> None:
     protocol = load_spec(AT_ONCE).Lamp(Scope())
     found = in_parts(protocol, Options(), 2)
-    assert answer(found) == answer(native.explore(protocol, Options()))
+    assert answer(found) == answer(search_modes.explore(protocol, Options()))
     assert found.violation == Violation("it_shines", (0,))
 
 
@@ -133,10 +133,10 @@ def test_a_search_without_memory_moves_between_one_machine_and_many(
     resumed = replace(options, save=Save(tmp_path, resume=True))
     with without_memory():
         in_parts(protocol, replace(options, save=Save(tmp_path), max_depth=4), 2)
-        native.explore(protocol, replace(resumed, max_depth=7, workers=2))
+        search_modes.explore(protocol, replace(resumed, max_depth=7, workers=2))
         in_parts(protocol, replace(resumed, max_depth=8), 2)
         assert answer(in_parts(protocol, resumed, 3)) == expected(name)
-    assert answer(native.explore(protocol, resumed)) == expected(name)
+    assert answer(search_modes.explore(protocol, resumed)) == expected(name)
 
 
 def test_a_worker_that_hangs_again_and_again_ends_the_search(
