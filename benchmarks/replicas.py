@@ -1,6 +1,7 @@
 """Three replicas in three processes on loopback, for `runtime.py`.
 
-The load comes from within one.
+The load comes from within one. Each process imports this module, perhaps with the code of 0.12.0.
+So the imports at its top need only documented names of Ionian.
 """
 
 from __future__ import annotations
@@ -8,7 +9,9 @@ from __future__ import annotations
 import asyncio
 import math
 import multiprocessing
+import os
 import pickle
+import subprocess
 import sys
 import time
 from contextlib import ExitStack, suppress
@@ -20,19 +23,16 @@ from typing import Any, Self
 
 import psutil
 
-from benchmarks.archives import unpack
-from benchmarks.page import ROOT, BenchmarkError
-from impl.runtime.replica.replica import Replica  # only this name leads to a release's code
-from impl.runtime.replica.status import Status
-from ionian.impl.runtime.testing.ports import reserve_address
+from benchmarks.archives import RELEASE, RELEASE_ARCHIVE, unpack
+from ionian import Replica, Status
 
 COMMAND = b"sixteen bytes..."
 ELECTION_TIMEOUT = 1.0
 VALUE_BYTES = 200
 LONGEST = 600
 SPAWN = multiprocessing.get_context("spawn")
-RELEASE = "d62713c0"
-_ARCHIVE = ROOT / "tests" / "data" / "stored" / RELEASE / "impl.tar.xz"
+_ROOT = Path(__file__).parents[1]
+_PROGRAM = "from benchmarks.replicas import serve; serve()"
 
 
 class Store:
@@ -81,6 +81,10 @@ class Node:
         """The status, once this node has caught up."""
         await self.replica.read(lambda _: None)
         return self.replica.status()
+
+    async def leader(self) -> int | None:
+        """The leader alone, because the parent may be unable to unpickle a release's status."""
+        return (await self.status()).leader
 
     async def load(self, window: int, seconds: float = math.inf, most: float = math.inf) -> int:
         """Keep commands outstanding. Returns how many were answered."""
@@ -134,9 +138,11 @@ class Node:
         return found
 
 
-def _serve(
-    pipe: Connection, node: int, members: dict[int, str], folder: Path, further: dict[str, Any]
-) -> None:
+def serve() -> None:
+    """Run one process. Its argument is the descriptor of the pipe to its parent."""
+    pipe = Connection(int(sys.argv[1]))
+    node, members, folder, further = pipe.recv()
+
     async def main() -> None:
         options = {"timeout": LONGEST, "election_timeout": ELECTION_TIMEOUT} | further
         async with Replica(Store(), id=node, members=members, folder=folder, **options) as replica:
@@ -155,19 +161,21 @@ class Cluster(ExitStack):
     """
 
     def __init__(self, *, of_release: bool = False, **options: Any) -> None:
+        from ionian.impl.runtime.testing import ports  # noqa: PLC0415  # only for the parent
+
         super().__init__()
         self._of_release = of_release
         self._options = options
-        self.members = {node: reserve_address(self) for node in (1, 2, 3)}
+        self.members = {node: ports.reserve_address(self) for node in (1, 2, 3)}
         self.behind: dict[int, str] = {}
         """Where a node listens if a relay has its address."""
 
     def __enter__(self) -> Self:
         self.root = Path(self.enter_context(TemporaryDirectory(prefix="ionian-benchmark-")))
         if self._of_release:
-            unpack(_ARCHIVE, self.root / RELEASE)
+            unpack(RELEASE_ARCHIVE, self.root / RELEASE)
         self._pipes: dict[int, Connection] = {}
-        self._processes: dict[int, multiprocessing.Process] = {}
+        self._processes: dict[int, subprocess.Popen[bytes]] = {}
         for node in self.members:
             self.start(node)
             self.callback(self.kill, node)
@@ -177,19 +185,19 @@ class Cluster(ExitStack):
         """Start a process."""
         self._pipes[node], theirs = SPAWN.Pipe()
         options = self._options | {"listen": self.behind.get(node)}
-        arguments = (theirs, node, self.members, self.root / str(node), options)
-        self._processes[node] = SPAWN.Process(target=_serve, args=arguments, daemon=True)
-        sys.path.insert(0, str(self.root / RELEASE))  # the child takes over this list
-        try:
-            self._processes[node].start()
-        finally:
-            del sys.path[0]
-        theirs.close()
+        code = self.root / RELEASE if self._of_release else _ROOT
+        with theirs:
+            self._processes[node] = subprocess.Popen(
+                [sys.executable, "-P", "-c", _PROGRAM, str(theirs.fileno())],
+                env=os.environ | {"PYTHONPATH": f"{code}{os.pathsep}{_ROOT}"},
+                pass_fds=[theirs.fileno()],
+            )
+        self._pipes[node].send((node, self.members, self.root / str(node), options))
 
     def kill(self, node: int) -> None:
         """Kill a process."""
         self._processes[node].kill()
-        self._processes[node].join()
+        self._processes[node].wait()
 
     def ask(self, node: int, method: str, *arguments: object) -> Any:
         """Call a method of `Node`."""
@@ -202,11 +210,13 @@ class Cluster(ExitStack):
                 self._pipes[node].send((method, arguments))
             return [self._pipes[node].recv() for node in nodes]
         except (EOFError, OSError):
+            from benchmarks.page import BenchmarkError  # noqa: PLC0415  # only for the parent
+
             raise BenchmarkError("a node has ended") from None
 
     def leader(self) -> int:
         """The leader, once all nodes have caught up."""
-        return [self.ask(node, "status").leader for node in self.members][-1]
+        return [self.ask(node, "leader") for node in self.members][-1]
 
     def processor_seconds(self) -> float:
         """The processor time of all processes so far."""

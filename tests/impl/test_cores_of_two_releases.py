@@ -1,7 +1,4 @@
-"""Earlier cores and present ones form one cluster, although their flow control differs.
-
-Each stored archive has its commit's `impl/`, as `git archive` wrote it. Never write it again.
-"""
+"""Cores of 0.12.0 and those of this tree form one cluster."""
 
 import tarfile
 from importlib import import_module
@@ -9,26 +6,41 @@ from random import Random
 
 import pytest
 
-from ionian.conformance.against.loading import Copy
+from benchmarks.archives import RELEASE_ARCHIVE
+from ionian.conformance.refactor_check.differential.loading import Copy
+from ionian.conformance.refactor_check.differential.outputs import fields_of
 from ionian.impl.host import CommandLog
-from tests.released.surface import STORED
-from tests.released.test_cores_of_0_3_0 import Mixed, translated
 
 pytestmark = pytest.mark.slow
 
 
-@pytest.fixture(scope="module", params=["3925216b", "a765f0b5"], ids=["0.10.0", "0.11.0"])
-def old(request):
-    with tarfile.open(STORED.with_name(request.param) / "impl.tar.xz") as archive:
+@pytest.fixture(scope="module")
+def old():
+    with tarfile.open(RELEASE_ARCHIVE) as archive:
         members = [m for m in archive if m.isfile() and m.name.startswith("impl/")]
         files = {m.name: archive.extractfile(m).read() for m in members}
+    files["impl/__init__.py"] = b""  # it imports a part of 0.12.0 that is outside `impl/`
     module = Copy(files).module
-    assert not hasattr(module("ionian.impl.host"), "EarlyBatches"), "this is no stored release"
+    assert hasattr(module("ionian.impl.raft.removal"), "QUESTION"), "this is not the release"
     return module
 
 
-class Unreliable(Mixed):
-    """Its links reorder messages, and lose the share `loss` of them. A batch has one command."""
+def translated(value, module):
+    """A message in the classes of a release, as a transport would make it."""
+    if type(value) is list:
+        return [translated(item, module) for item in value]
+    package, _, name = type(value).__module__.removeprefix("ionian.").partition(".")
+    if not package.startswith("impl"):
+        return value
+    parts = {field: translated(part, module) for field, part in fields_of(value).items()}
+    return getattr(module(f"ionian.impl.{name}"), type(value).__name__)(**parts)
+
+
+class Mixed:
+    """Four nodes. Messages to and from the nodes in `away` are lost. A batch has one command.
+
+    The links reorder messages, and lose the share `loss` of them.
+    """
 
     def __init__(self, protocol, old, upgraded, **settings):
         self.modules = {n: import_module if n in upgraded else old for n in (1, 2, 3, 4)}
@@ -42,6 +54,12 @@ class Unreliable(Mixed):
         self.loss = 0
         self.commands = []
         self.snapshots = 0
+
+    def run(self, ticks):
+        for _ in range(ticks):
+            for host in self.hosts.values():
+                host.tick()
+            self.settle()
 
     def settle(self):
         while busy := [host for host in self.hosts.values() if host.has_work()]:
@@ -57,6 +75,10 @@ class Unreliable(Mixed):
         if type(m).__name__ == "InstallSnapshot":
             self.snapshots += arrives
             self.hosts[m.sender].report_snapshot(m.receiver, arrives)
+
+    def leader(self):
+        (found,) = {host.node.leader for n, host in self.hosts.items() if n not in self.away}
+        return found
 
     def elect_first_node(self):
         while self.hosts[1].node.leader != 1:
@@ -76,13 +98,52 @@ class Unreliable(Mixed):
         return {n for n, host in self.hosts.items() if host.machine.commands == self.commands}
 
 
+@pytest.mark.parametrize("upgraded", [(1,), (2, 3), (1, 2, 4)], ids=str)
+@pytest.mark.parametrize("protocol", ["raft", "multi-paxos"])
+def test_leaders_of_both_releases_last_and_commit(old, protocol, upgraded):
+    c = Mixed(protocol, old, upgraded, **({"dynamic_members": True} if protocol == "raft" else {}))
+    commands, releases = [], set()
+    while len(releases) < 2 and len(commands) < 20:
+        c.run(80)
+        leader = c.leader()
+        for _ in range(30):
+            c.run(1)
+            assert c.leader() == leader
+        releases.add(leader in upgraded)
+        commands.append(b"%d" % len(commands))
+        c.hosts[leader].propose(commands[-1])
+        c.run(1)
+        c.away = {leader}
+    c.away = set()
+    c.run(80)
+    assert len(releases) == 2
+    assert all(host.machine.commands == commands for host in c.hosts.values())
+    assert not any(host.answered for host in c.hosts.values())
+
+
+@pytest.mark.inside
+@pytest.mark.parametrize("upgraded", [(4,), (1, 2, 3)], ids=str)
+def test_a_removed_node_learns_of_it_from_the_other_release(old, upgraded):
+    c = Mixed("raft", old, upgraded, dynamic_members=True)
+    c.away = {4}
+    c.run(60)
+    leader = c.hosts[c.leader()].node
+    leader.change_members([1, 2, 3])
+    c.run(5)
+    term, c.away = leader.current_term, set()
+    c.run(60)
+    assert not c.hosts[4].node.is_member
+    assert (leader.leader, leader.current_term) == (leader.id, term)
+    assert not c.hosts[4]._reads, "the question is no read of its caller"
+
+
 MIXES = pytest.mark.parametrize("upgraded", [(1,), (4,), (1, 2, 3), (2, 3, 4), (1, 4)], ids=str)
 
 
 @MIXES
 @pytest.mark.parametrize("protocol", ["raft", "multi-paxos"])
 def test_a_lagging_node_is_needed_after_a_failover(old, protocol, upgraded):
-    c = Unreliable(protocol, old, upgraded)
+    c = Mixed(protocol, old, upgraded)
     c.elect_first_node()
     c.away = {4}
     c.commit_a_burst()
@@ -102,7 +163,7 @@ def test_a_lagging_node_is_needed_after_a_failover(old, protocol, upgraded):
 
 @MIXES
 def test_a_node_that_was_away_gets_one_snapshot(old, upgraded):
-    c = Unreliable("raft", old, upgraded)
+    c = Mixed("raft", old, upgraded)
     c.elect_first_node()
     c.away = {4}
     c.commit_a_burst()
@@ -115,7 +176,7 @@ def test_a_node_that_was_away_gets_one_snapshot(old, upgraded):
 
 @pytest.mark.parametrize(("removed", "away"), [(1, set()), (4, set()), (4, {4})])
 def test_the_only_upgraded_node_learns_that_it_may_stop(old, removed, away):
-    c = Unreliable("raft", old, [removed], dynamic_members=True)
+    c = Mixed("raft", old, [removed], dynamic_members=True)
     c.elect_first_node()
     staying = c.hosts.keys() - {removed}
     c.away = away
@@ -128,3 +189,13 @@ def test_the_only_upgraded_node_learns_that_it_may_stop(old, removed, away):
     c.away = {removed}
     c.commit_a_burst()
     assert c.up_to_date() == staying
+
+
+@pytest.mark.parametrize("upgraded", [(), (1, 2, 3, 4)], ids=str)
+def test_ticking_one_node_of_multi_paxos_alone_elects_it(old, upgraded):
+    c = Mixed("multi-paxos", old, upgraded)
+    for n in (1, 2, 3, 4, 1):
+        while c.hosts[n].node.role.value != "candidate":
+            c.hosts[n].tick()
+        c.settle()
+        assert c.leader() == n

@@ -1,10 +1,12 @@
-"""A member or a client that uses objects and typed commands, with the code of any release.
+"""A member or a client that uses objects and typed commands, with 0.12.0 or with this tree.
 
+So it imports only documented names. The samples in `tests/data/stored` hold its classes.
 It prints a line of JSON for each acknowledgement, and ends when its standard input does.
 """
 
 import asyncio
 import enum
+import inspect
 import json
 import os
 import sys
@@ -16,11 +18,8 @@ from datetime import datetime, timedelta, timezone
 from decimal import Decimal
 from uuid import uuid4
 
-from impl.runtime.client.client import Client
-from impl.runtime.errors import ClaimLost, NotApplied, OutcomeUnknown
-from impl.runtime.objects.handles import Lock, Queue
-from impl.runtime.objects.store import Objects
-from impl.runtime.replica.replica import Replica
+from ionian import Client, NotApplied, OutcomeUnknown, Replica
+from ionian.objects import ClaimLost, Lock, Objects, Queue
 
 SECONDS = 2
 
@@ -53,6 +52,8 @@ class Bank(Objects):
 
     def snapshot(self):
         return super().snapshot().state, self.deposits
+
+    comparable_state = snapshot
 
     def restore(self, state):
         objects, self.deposits = state
@@ -107,5 +108,6 @@ async def main(options):
 
 
 if __name__ == "__main__":
+    assert inspect.getfile(Replica).startswith(sys.argv[2]), "this is the wrong release"
     threading.Thread(target=lambda: os._exit(len(os.read(0, 1))), daemon=True).start()
     asyncio.run(main(json.loads(sys.argv[1])))

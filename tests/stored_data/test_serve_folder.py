@@ -1,21 +1,19 @@
 """A data folder that `ionian serve` wrote at 195e72b9. Revision 11 is after its snapshot."""
 
 import shutil
-from pathlib import Path
 
 import pytest
 
+from benchmarks.archives import STORED
 from benchmarks.serve.clusters import IONIAN, Cluster, until
 from tests.ionian.serve.clients import EVERYTHING, Client, Watch, refusal
 from tests.ionian.serve.test_operation import page
 
 pytestmark = pytest.mark.needs("replicas")
 
-STORED = Path(__file__).parents[1] / "data" / "stored" / "195e72b9" / "serve"
-
 
 def test_it_opens_whole(tmp_path):
-    shutil.copytree(STORED, tmp_path / "m1")
+    shutil.copytree(STORED / "195e72b9" / "serve", tmp_path / "m1")
     with Cluster(IONIAN, tmp_path, 0) as cluster, Client((node := cluster.add()).client) as client:
         cluster.start(node)
         until(lambda: page(node, "/readyz")[0] == 200)  # with its alarm, it is not healthy

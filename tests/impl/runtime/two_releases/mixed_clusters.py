@@ -1,4 +1,4 @@
-"""A cluster of three in which some nodes run the stored runtime of an earlier release."""
+"""A cluster of three in which some nodes run the stored runtime of 0.12.0."""
 
 import ast
 import asyncio
@@ -6,25 +6,25 @@ import os
 import sys
 from asyncio.subprocess import PIPE
 
-from benchmarks.archives import unpack
+from benchmarks.archives import RELEASE_ARCHIVE, unpack
 from tests.impl.runtime.replica.test_changing_classes import Old, journal_of
 
 ALL = (1, 2, 3)
 NODE = """
+import inspect
 import sys
 from dataclasses import make_dataclass
 from ionian import BlockingReplica
-from ionian.impl.runtime.replica import replica as module
 
-assert module.__file__.startswith(sys.argv[2]), "this is not the stored release"
+assert inspect.getfile(BlockingReplica).startswith(sys.argv[2]), "this is not the stored release"
 
 Note = make_dataclass("Note", [("text", str), ("size", int, 1)])
 
 class Journal:
     replicated_types = [Note]
-    def __init__(self): self.items, self.tags = [], {}
+    def __init__(self): self.items = []
     def apply(self, note): self.items.append(note); return note
-    def snapshot(self): return self.items + list(self.tags)
+    def snapshot(self): return self.items
     def restore(self, items): self.items = items
 
 def compared():
@@ -46,11 +46,11 @@ def differences_in(caplog):
 class Mixed:
     """A cluster whose nodes run either release, all with `on_difference="stop"`."""
 
-    def __init__(self, cluster, stored):
+    def __init__(self, cluster):
         self.cluster = cluster
         self.released = {}
         cluster.options |= {"on_difference": "stop", "election_timeout": 1}
-        unpack(stored / "impl.tar.xz", cluster.folder("release"))
+        unpack(RELEASE_ARCHIVE, cluster.folder("release"))
 
     async def __aenter__(self):
         for n in ALL:
@@ -61,11 +61,12 @@ class Mixed:
         for n in list(self.released):
             await self.stop(n)
 
-    async def run_release(self, n):
+    async def run_release(self, n, **further):
         await self.stop(n)
         cluster = self.cluster
         members = {m: cluster.addresses[m] for m in ALL}
-        options = cluster.options | {"id": n, "members": members, "folder": str(cluster.folder(n))}
+        usual = {"id": n, "members": members, "folder": str(cluster.folder(n))}
+        options = cluster.options | usual | further
         code = str(cluster.folder("release").resolve())
         environment = os.environ | {"PYTHONPATH": code}
         command = [sys.executable, "-P", "-c", NODE, repr(options), code]
