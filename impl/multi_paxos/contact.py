@@ -4,7 +4,7 @@ A leader that can send but not receive commits nothing, and its heartbeats keep 
 starting an election. So it steps down.
 
 Followers do not answer heartbeats. A busy leader hears their votes. An idle one polls them: it asks
-as a read would, with a reserved context. Nodes of earlier releases answer that, too.
+as a read would, with a reserved context. So a transport needs no new kind of message.
 """
 
 from __future__ import annotations

@@ -14,8 +14,7 @@ from msgspec.structs import replace
 
 NodeId = Annotated[int, Meta(gt=0, le=2**63 - 1)]
 
-_WITH_PINGS = 1
-LEVEL = _WITH_HASHES = 2
+LEVEL = 2
 _CONFIRMED, _FAILED = 1, 2
 DISPUTED = ""
 """In place of a folder's name: two folders have used this id, so neither is accepted."""
@@ -33,15 +32,15 @@ class Reader(Struct, frozen=True, array_like=True):
 
     since: int
     shapes: bytes
-    """The schemas of its classes. Empty for a release that knows only format 1."""
+    """The schemas of its classes. Empty if they are unknown."""
     is_binding: bool = True
     """False unless the node has read the whole log with them."""
     previous: bytes = b""
     """The shapes that a rollback would return to, if there are any."""
     defaults: bytes = b""
-    """The defaults of its classes. Earlier releases neither state them nor pass them on."""
+    """The defaults of its classes. An old folder lacks them."""
     ends_defaults: bool = False
-    """Whether a default ends with its field. Up to release 0.6.0, it could outlive the field."""
+    """Whether a default ends with its field. In a folder up to 0.6.0, it may outlive it."""
 
 
 class Lease(Struct, frozen=True):
@@ -68,7 +67,7 @@ class Roster(Struct, frozen=True, omit_defaults=True):
     folders: dict[NodeId, str]
     addresses: dict[NodeId, str]
     version: int = 0
-    """This incarnation's version of `apply`. 0 in a release without versions and digests."""
+    """This incarnation's version of `apply`. 0 in an old folder, or before the first start."""
     given: dict[NodeId, str] = field(default_factory=dict)
     """The addresses in `members` at the start of this incarnation."""
     moves: dict[NodeId, Move] = field(default_factory=dict)
@@ -86,19 +85,6 @@ class Roster(Struct, frozen=True, omit_defaults=True):
     def seconds_since_restore(self) -> float:
         """The cluster's age at this node's start. Infinite if it did not begin from a backup."""
         return max(self.life - self.restored, 0) / 1e6 if self.restored else math.inf
-
-    @property
-    def is_earlier_release(self) -> bool:
-        """Whether the node predates pings, turns and clients.
-
-        It disconnects at an unknown frame.
-        """
-        return self.level < _WITH_PINGS
-
-    @property
-    def compares_states(self) -> bool:
-        """Whether the node knows the frames that compare whole states."""
-        return self.level >= _WITH_HASHES
 
     def address(self, node: int) -> str:
         """Where a node is dialed; empty if that is unknown."""
@@ -211,11 +197,12 @@ class Roster(Struct, frozen=True, omit_defaults=True):
         readers = dict(self.readers)
         for node, reader in other.readers.items():
             since = readers[node].since if node in readers else -1
-            # Release 0.4.0 passes on only the first two fields, so a node's own report wins a tie.
+            # A copy from an old folder may lack fields, so a node's own report wins a tie.
             is_newer = reader.since > since or (node == other.node and reader.since == since)
             if node != self.node and is_newer:
                 readers[node] = reader
         merged = replace(self, folders=folders, addresses=addresses, moves=moves, readers=readers)
         if other.node in other.readers:
             return merged
+        # Its reader did not fit into the handshake, so the one that is known may be outdated.
         return merged.with_reader(other.node, Reader(other.life, b""))

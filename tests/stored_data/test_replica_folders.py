@@ -19,6 +19,7 @@ from tests.impl.runtime.machine.test_defaults import Hundred, Thousand
 from tests.impl.runtime.replica.test_changing_classes import Old, journal_of
 from tests.impl.runtime.replica.test_withdrawn_releases import SECOND, jobs
 from tests.impl.runtime.two_releases.bank_program import Bank, Deposit, Rights
+from tests.impl.runtime.two_releases.mixed_clusters import assert_equal_states
 
 pytestmark = pytest.mark.needs("replicas")
 
@@ -58,12 +59,6 @@ async def assert_whole_bank(node, deposits=DEPOSITS):
     with pytest.raises(NotApplied, match="the lock 'held' is held"):
         await Lock(node, "held").acquire(timeout=0)
     assert await Lock(node, "held").renew(1)
-
-
-async def assert_equal_states(cluster):
-    while (found := await cluster[1].compare_states()).answer == "unknown":
-        pass  # a member is not connected yet
-    assert found.groups == ((1, 2, 3),)
 
 
 @each_bank
@@ -106,6 +101,10 @@ async def test_a_claim_that_was_refused_for_a_member_of_0_3_0_stays_refused(clus
         await assert_whole_bank(node, [*DEPOSITS, Deposit("while node 3 is down")])
     claims = await cluster[3].read(lambda bank: bank.snapshot()[0][2]["lock", "second lock"])
     assert claims == {4: (b"", 3600, 0)}
+    ask = cluster[3]._machine.query  # as a caller of 0.12.0 does that takes claims without owners
+    assert ask(("item", "lock", "second lock", 4)) == b""
+    assert ask(("chance", "lock", "second lock")) == [False, 4, pytest.approx(3600, abs=300), 4, 0]
+    assert [ask(("is_free_or_newer", "lock", "second lock", n)) for n in (3, 4)] == [True, False]
     await assert_equal_states(cluster)
 
 

@@ -9,7 +9,6 @@ from enum import Enum, Flag
 from typing import Any, Literal
 
 from msgspec import Struct, msgpack
-from msgspec.structs import replace
 
 from ionian.impl.runtime.errors import Unreadable
 from ionian.impl.runtime.machine import time_zones
@@ -133,31 +132,3 @@ class Foreign(Declared):
                 if recorded := self._defaults.recorded.get(key_of(name, filled)):
                     self.codec.decode(recorded)
         return object()
-
-
-class Observed(Declared):
-    """Reads what an earlier release wrote. It announces nothing, but its values show its fields."""
-
-    def __init__(self, declared: Declared) -> None:
-        super().__init__(())
-        self._declared = declared
-        self._fields: dict[str, frozenset[str]] = {}
-
-    def fields_of(self, name: str) -> Collection[str]:
-        """The fields that this node's class has."""
-        return self._declared.fields_of(name)
-
-    def drop(self, name: str, field: str, data: bytes) -> None:
-        """Drop a field under the same conditions as this node's classes."""
-        self._declared.drop(name, field, data)
-
-    def make(self, name: str, plain: object) -> object:
-        """The value with this form. Raises Unreadable."""
-        if type(plain) is dict:
-            self._fields[name] = frozenset(plain)
-        return self._declared.make(name, plain)
-
-    def guess(self, own: dict[str, Shape]) -> dict[str, Shape]:
-        """The shapes of that release: this node's, unless a value has shown others."""
-        seen = self._fields.copy().items()  # a thread may be restoring a snapshot
-        return own | {name: replace(own[name], names=names) for name, names in seen if name in own}

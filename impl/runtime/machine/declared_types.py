@@ -57,7 +57,7 @@ def bits_of(flag: Flag) -> Bits:
 
 
 def _flag(kind: type[Flag], plain: Bits | int) -> Flag:
-    if isinstance(plain, int):  # from release 0.3.0
+    if isinstance(plain, int):  # stored by release 0.3.0
         return kind(plain)
     number = plain.rest
     for name in plain.names:

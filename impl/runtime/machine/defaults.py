@@ -12,7 +12,7 @@ A record is final, so there is none while a member lacks the field: the release 
 withdrawn. Until then the default is *provisional*. A node uses its own, but leaves it out of its
 commands and snapshots, so nothing remains of it after a rollback.
 
-The records are in the baseline of `named_outcomes.py`, which release 0.4.0 keeps in its snapshots.
+The records are in the baseline of `named_outcomes.py`, so each snapshot keeps them.
 
 A record must not keep its field from being removed. So a *snapshot* may also lose values that had
 a later default. Nobody could fill these in again, so the baseline then marks the field as lost, and

@@ -3,8 +3,8 @@
 It is the sum of the checksums of all entries after an index, its origin. So two nodes that differ
 at one entry differ at all later ones, and a snapshot needs to carry only one digest.
 
-The origin is 0, unless the node began from a backup, or from a snapshot of a release without
-digests. Nodes then have different origins, until they `adopt` the earliest one.
+The origin is 0, unless the node began from a backup, or from an old snapshot without a
+digest. Nodes then have different origins, until they `adopt` the earliest one.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
 """The entries of the log: batches of commands.
 
-An entry without a version has the form that the first release reads. Commands with a later
-`apply_version`, with declared types, or from clients need a version. Such an entry has a form that
-the first release cannot read, so it stops before the entry. In format 2, the version has its
+An entry without a version is a plain batch. Commands with a later `apply_version`, with declared
+types, or from clients need a version, which precedes the batch. In format 2, the version has its
 highest bit set.
 """
 
@@ -37,7 +36,7 @@ class Reason(IntFlag):
     AUTOMATIC = 0
     REQUESTED = 1
     MAY_PAUSE = 2
-    # Release 0.6.0 may also set the bit 4, so that one must get no meaning.
+    # A log of 0.6.0 may also have the bit 4, so that one must get no meaning.
 
 
 class Head(Struct, array_like=True):
@@ -55,7 +54,7 @@ class Batch(Head):
 
     commands: list[bytes]
     forms: int = UNSTATED
-    """The format in which its results are compared. Earlier releases ignore the rest."""
+    """The format in which its results are compared. Old entries do not state it."""
     baseline: dict[str, bytes] | None = None
     """What its writer adds to the baseline of those forms."""
     defaults: dict[str, bytes] | None = None
@@ -113,7 +112,7 @@ def without_effect(node: int) -> bytes:
 
 
 def for_hashes(number: int, reason: Reason) -> bytes:
-    """An entry at which the members hash their states. Every release rejects it as out of order."""
+    """An entry at which the members hash their states. The sessions reject it as out of order."""
     return encode_batch(Batch(-1, 0, _FIRST_NUMBER + number, int(reason), []), UNVERSIONED)
 
 
@@ -126,8 +125,8 @@ def hashes_in(entry: bytes) -> tuple[int, int]:
 def with_defaults(defaults: dict[str, bytes]) -> bytes:
     """An entry that records defaults.
 
-    Nodes read it before they apply it, so no session may reject it, not even in release 0.4.0. It
-    has a session of its own, whose negative id follows from the content.
+    Nodes read it before they apply it, so no session may reject it. It has a session of its own,
+    whose negative id follows from the content.
     """
     digest = int.from_bytes(blake2b(msgpack.encode(defaults), digest_size=7).digest())
     return encode_batch(Batch(_LOWEST_ID + digest, 1, 0, 0, [], SECOND, defaults), 1, SECOND)

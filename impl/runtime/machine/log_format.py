@@ -7,13 +7,12 @@ from contextvars import ContextVar
 from functools import lru_cache
 
 from ionian.impl.runtime.formats import FIRST, SECOND
-from ionian.impl.runtime.machine.class_schemas import Observed
 from ionian.impl.runtime.machine.default_overrides import Overrides
 from ionian.impl.runtime.machine.defaults import Defaults
 from ionian.impl.runtime.machine.entries import Batch
 from ionian.impl.runtime.machine.named_outcomes import Baseline, NamedForms
 from ionian.impl.runtime.machine.outcomes import Forms
-from ionian.impl.runtime.machine.values import Codec, codec_of
+from ionian.impl.runtime.machine.values import codec_of
 
 
 class LogFormat:
@@ -23,11 +22,8 @@ class LogFormat:
         self.defaults = Defaults(codec_of(machine).declared.forms)
         declared = self.defaults.for_log.declared
         self.format = FIRST
-        """SECOND once the log has content that an earlier release cannot read."""
+        """SECOND once the log has content of format 2."""
         self.codec = self.defaults.for_log
-        self.observed = Observed(declared)
-        self.earlier_codec = Codec(self.observed)
-        """Reads what an earlier release has written."""
         self.named_forms = NamedForms(declared, {})
         self.forms = self._first_forms = Forms()
         """The forms for the current entry."""

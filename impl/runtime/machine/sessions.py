@@ -5,7 +5,7 @@ batch of a replica's latest incarnation is applied. So there is one session for 
 has to expire. A session keeps the results that its node may still wait for: that node may skip the
 entries, and get a snapshot instead.
 
-A snapshot has the form that the first release reads until an entry with a version was applied.
+A snapshot has the same form as in the oldest folders until an entry with a version was applied.
 """
 
 from __future__ import annotations
@@ -37,7 +37,7 @@ MAX_KEPT_RESULT = 4096
 _WHOLE_NUMBERS = frozenset({type(None), bool, int})
 _SKIPPED = "the command was not applied, since the option skip names its entry"
 _MARK = 0
-"""No node has this id. A snapshot has its digest there, where earlier releases ignore it."""
+"""No node has this id. A snapshot has its digest there, unless it is from 0.2.0."""
 
 
 class StateMachine(Protocol):
@@ -200,7 +200,7 @@ class Sessions:
         apply = self._begin(batch)
         if defaults.provisional and batch.baseline:
             yield from self._settle(batch.baseline)
-        decode = (self.codec if batch.forms else self.reading.earlier_codec).decode
+        decode = self.codec.decode
         guesses = defaults.guesses
         done = _Done([], [], [])
         results, kept, forms = done.results, done.kept, done.forms
@@ -404,7 +404,7 @@ class Sessions:
             self._clients.restore(rest[1])
         self.reading.restore(rest[2] if len(rest) > 2 else None)
         mark = Mark(*sessions.pop(_MARK, (index, index, 0)))
-        if mark.index != index:  # an earlier release has carried it over from an older snapshot
+        if mark.index != index:  # release 0.2.0 has carried it over from an older snapshot
             mark = Mark(index, index, 0)
         self._sessions = {node: _Session(*fields) for node, fields in sessions.items()}
         defaults = self.reading.defaults
@@ -421,7 +421,7 @@ class Sessions:
     def _decode(self, parts: Iterator[bytes]) -> Any:
         """The list in a snapshot. In format 2, its last item is the baseline."""
         if (head := next(parts)) != SECOND_SNAPSHOT:
-            return chunking.join(chain([head], parts), self.reading.earlier_codec)
+            return chunking.join(chain([head], parts), self.codec)
         with allowing_losses() as marks:
             *rest, baseline = chunking.join(parts, self.codec)
         check_losses(baseline, self.codec.declared)

@@ -53,7 +53,7 @@ def _available(_path: object) -> frozenset[str]:
 
 
 def as_plain(at: datetime | time) -> list[object]:
-    """The text, the fold, the zone, and its name or offsets, which release 0.3.0 ignores."""
+    """The text, the fold, the zone, and its name or offsets, which old data may lack."""
     plain: list[object] = [_without_zone(at).isoformat(), at.fold]
     zone = at.tzinfo
     if zone is None:

@@ -4,12 +4,11 @@ MessagePack alone would turn a set into a list. A node would then differ from th
 after it has restored a snapshot. So tuples, sets and large integers are extensions 1 to 4, and
 the values of declared classes are extension 5: the name of the class, and the value's form.
 
-Two forms say more than release 0.3.0 wrote, in ways that it ignores. So members, clients and
-workers of both releases share one encoding:
+Two forms are extensions of those in the oldest folders, which therefore decode in the same way:
 
 - The fields that have their default come last, and the first of them has its key twice. A reader
   whose class lacks such a field leaves it out, within the rules of `defaults.py`.
-- A `Flag` is the map `{class: names of members, number: other bits}`. That release reads the keys.
+- A `Flag` is the map `{class: names of members, number: other bits}`.
 """
 
 from __future__ import annotations
@@ -64,14 +63,10 @@ encode_unchecked = msgpack.Encoder(enc_hook=lambda extension: extension.value).e
 
 
 class Codec:
-    """Encodes plain values, and those of the declared types. Raises TypeError for a wrong type.
+    """Encodes plain values, and those of the declared types. Raises TypeError for a wrong type."""
 
-    With `is_terse`, it leaves defaults out, since release 0.3.0 stops at any unknown field.
-    """
-
-    def __init__(self, types: Iterable[object] | Declared = (), *, is_terse: bool = False) -> None:
+    def __init__(self, types: Iterable[object] | Declared = ()) -> None:
         self.declared = types if isinstance(types, Declared) else Declared(types)
-        self._is_terse = is_terse
         self._flag = lru_cache(1024)(lambda data: self._made(self.decode(data)))
         self._decode_carefully = msgpack.Decoder(ext_hook=self._extended_carefully).decode
         self.decode: Callable[[bytes | memoryview], Any]
@@ -132,7 +127,7 @@ class Codec:
                 return pairs if plain is SCALARS else self._prepared(pairs, plain, 2)
             return [kind.__name__, self._prepared(form, plain, room + 1)]
         fields: dict[Any, object] = record.plain(value)
-        if record.defaults and (defaults := record.take_defaults(fields)) and not self._is_terse:
+        if record.defaults and (defaults := record.take_defaults(fields)):
             fields[_Key(next(iter(defaults)))] = None
             fields |= defaults
         for name, item in fields.items():

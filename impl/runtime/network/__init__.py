@@ -11,6 +11,7 @@ arriving.
 
 - `frames.py`, `message_frames.py`: the frame types. `connection.py`: framing and size limits.
 - `endpoints.py`: addresses. `certificates.py`: TLS. `admission.py`: which peers are accepted.
+- `old_peers.py`: refuses a peer that is too old.
 - `listener.py`: incoming sockets. `peers.py`: dialing, handshakes and reconnecting.
 - `discovery.py`: lets a non-member ask who the members are.
 """

@@ -16,8 +16,8 @@ from zlib import crc32
 
 from msgspec import DecodeError
 
-from ionian.impl.runtime.network import frames
-from ionian.impl.runtime.network.frames import Frame, Ping, Pong
+from ionian.impl.runtime.network import frames, old_peers
+from ionian.impl.runtime.network.frames import Frame, Handshake, Ping, Pong
 from ionian.impl.runtime.system.current import system
 
 F = TypeVar("F", bound=Frame)
@@ -83,7 +83,7 @@ class Connection(asyncio.BufferedProtocol):
         if self._error is not None or self._transport.is_closing():
             return
         if self.is_full:
-            if type(frame) is frames.Handshake:  # nobody would repeat it, but a new connection does
+            if type(frame) is Handshake:  # nobody would repeat it, but a new connection does
                 self.close()
             return
         data = frames.encode(frame)
@@ -181,6 +181,8 @@ class Connection(asyncio.BufferedProtocol):
             frame: Frame = frames.decode(data)
         except (DecodeError, ValueError, RecursionError) as error:
             raise BadPeer(f"a frame is invalid: {error!a:.200}") from None
+        if type(frame) is Handshake and (refusal := old_peers.refusal(data)):
+            raise BadPeer(refusal)
         return frame
 
     def _read_preamble(self) -> None:

@@ -33,10 +33,10 @@ class Visit:
     """What a node tells a non-member."""
 
     roster: Roster
-    status: bytes | None
-    """The node's status as JSON. None from a node of an earlier release."""
+    status: bytes
+    """The node's status as JSON."""
     compared: Compared | None = None
-    """None unless a comparison was requested, and the node's release has them."""
+    """None unless a comparison was requested."""
 
 
 async def visit(
@@ -48,10 +48,8 @@ async def visit(
         with closing(await endpoints.dial(address, timeout, dials_again=False)) as connection:
             connection.send(Handshake(_NON_MEMBER, _NON_MEMBER.node, has_log=False))
             roster = (await connection.receive(Handshake, timeout)).roster
-            if roster.is_earlier_release:
-                return Visit(roster, None)
             status = (await connection.receive(Description, timeout)).status
-            if request is None or not roster.compares_states:
+            if request is None:
                 return Visit(roster, status)
             connection.send(request)
             compared = await connection.receive(Compared, request.timeout + timeout)

@@ -67,7 +67,7 @@ class LogLost(_Frame, tag=7):
 
 
 class Report(_Frame, tag=8):
-    """The sender's running digests from `first_index` on. Only for a roster with a version."""
+    """The sender's running digests from `first_index` on."""
 
     life: int
     start: _Number
@@ -101,15 +101,14 @@ class State(_Frame, tag=30):
 
 
 class Hashed(_Frame, tag=31):
-    """The hash of the sender's state at an entry that asks for it. Only for a roster of level 2."""
+    """The hash of the sender's state at an entry that asks for it."""
 
     index: _Number
     state: bytes = b""
     problem: str = ""
     """Why there is no hash; empty if there is one.
 
-    A quarantined node sends its hash together with a problem. Release 0.6.0 then ignores the hash,
-    which it would otherwise count as a vote.
+    A quarantined node sends its hash together with a problem, so that the hash is no vote.
     """
     seconds: Annotated[float, Meta(ge=0, le=1e9)] = 0.0
     """What the attempt has cost."""
@@ -118,16 +117,13 @@ class Hashed(_Frame, tag=31):
     classes: dict[str, int] = field(default_factory=dict)
     """The checksums of what the sender declares. See `machine/compared_state.py`."""
     release: int = 0
-    """Only release 0.6.0 reads this field and the next four.
-
-    Their defaults make it call any other hash unknown, and ask for no second one.
-    """
+    """This field and the next four are unused. Release 0.12.0 reads the rest by position."""
     fields: int = 0
     byte_sum: int = -1
     attributes: bytes = b""
-    obstacle: str = "a member runs a later release of Ionian"
+    obstacle: str = ""
     tuples: int | None = None
-    """The part of the hash that tells tuples from lists. None if the sender runs release 0.6.0."""
+    """The part of the hash that tells tuples from lists. None if there is no hash."""
     outline: int = 0
     """This field and the next are the checksums of `machine/state_summary.py`."""
     contents: int = 0
@@ -148,7 +144,7 @@ class Compared(_Frame, tag=38):
 
 
 class Ping(_Frame, tag=9):
-    """Asks for a Pong. This frame and the next six are unknown to earlier releases."""
+    """Asks for a Pong."""
 
 
 class Pong(_Frame, tag=10):
@@ -183,7 +179,7 @@ class GiveTurn(_Frame, tag=14):
 
 
 class Description(_Frame, tag=15):
-    """The sender's `Status` as JSON. It follows the handshake with a non-member of this release."""
+    """The sender's `Status` as JSON. It follows the handshake with a non-member."""
 
     status: bytes
 

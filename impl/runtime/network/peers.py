@@ -143,16 +143,6 @@ class Peers:
             return None
         return link.answered_at if link.connection is None else link.connection.heard_at
 
-    def is_earlier_release(self, peer: int) -> bool:
-        """Whether a peer may run an earlier release, and so must get no newer frame."""
-        link = self._links.get(peer)
-        return link is None or link.roster is None or link.roster.is_earlier_release
-
-    def compares_states(self, peer: int) -> bool:
-        """Whether a peer is connected, and may get the hash of a state."""
-        link = self._links.get(peer)
-        return link is not None and link.roster is not None and link.roster.compares_states
-
     def sending_long(self) -> Iterator[int]:
         """The peers from which a part of a frame has arrived since the last call."""
         for (peer, _), connection in self._accepted.items():
@@ -239,8 +229,8 @@ class Peers:
         pause = self._dialing.pause
         while True:
             await asyncio.sleep(pause)
-            for peer, link in self._links.items():
-                if link.connection is None or self.is_earlier_release(peer):
+            for link in self._links.values():
+                if link.connection is None:
                     continue
                 link.connection.ping()
                 if link.connection.silence > max(_DEAD, _MIN_AGE / pause):
@@ -274,7 +264,7 @@ class Peers:
             peer = handshake.roster.node
             connection.send(self._admission.handshake(peer))
             if not handshake.roster.founders:  # a non-member or a new node, which only asks
-                if not handshake.roster.is_earlier_release:
+                if handshake.roster.level:  # a new node has none yet, and needs no description
                     await self._serve_visitor(connection)
                 return
             self._admission.admit(handshake)
@@ -300,7 +290,7 @@ class Peers:
 
     def _welcome(self, connection: Connection, handshake: Handshake) -> None:
         roster = handshake.roster
-        connection.trust(None if roster.is_earlier_release else self._handlers.trouble)
+        connection.trust(self._handlers.trouble)
         earlier = self._accepted.get((roster.node, handshake.for_snapshot))
         if earlier is not None:
             earlier.close()

@@ -25,7 +25,7 @@ from ionian.impl.runtime.checks import check_seconds
 from ionian.impl.runtime.errors import ClaimLost, CommandFailed, NotApplied, OutcomeUnknown, Stopped
 from ionian.impl.runtime.objects.access import Access
 from ionian.impl.runtime.objects.claim_guard import OWN_SHARE, Guard
-from ionian.impl.runtime.objects.store import LOCK, Availability, Ending
+from ionian.impl.runtime.objects.store import LOCK, Ending
 from ionian.impl.runtime.objects.wait_queues import NOBODY, Turn
 from ionian.impl.runtime.system.current import system
 
@@ -52,8 +52,6 @@ class Claim:
         self.owner = system().random.randbytes(16)
         self.token = 0
         self.item = b""
-        self.is_owned = True
-        """False if it was taken while a member ran release 0.3.0. Only its token names it then."""
         self.failure: Ending = "failed"
         """How an exception ends it. An unused item keeps its place at the front of the queue."""
         self._access = access
@@ -65,7 +63,6 @@ class Claim:
         self._number = 0
         """Its number in the wait queue, once it has waited."""
         self._is_sent = False
-        self._taking_unowned: asyncio.Task[Any] | None = None
         self._is_taking = True
         self._holder: asyncio.Task[Any] | None = None
         """The task, while it is in the block."""
@@ -128,18 +125,12 @@ class Claim:
 
     async def _try(self) -> bool:
         try:
-            self.is_owned = True
             self.token = await self._try_in_line()
         except OutcomeUnknown:  # as after a restore; the owner makes it safe to repeat
             if self._left() <= 0:
                 raise
             self._number = 0
             return False
-        except (CommandFailed, ValueError) as error:
-            if "AttributeError" not in str(error):  # that is how release 0.3.0 answers
-                raise
-            self.is_owned, self.token = False, 0
-            self.token = await self._try_unowned()
         return bool(self.token) and await self._prepare()
 
     async def _try_in_line(self) -> int:
@@ -160,23 +151,6 @@ class Claim:
             return answer
         (self._number,) = answer
         return 0
-
-    async def _try_unowned(self) -> int:
-        chance = Availability(*await self._ask("chance"))
-        command: tuple[object, ...] = ("claim", *self._place, self._seconds)
-        if chance.seconds_left <= 0:
-            command = ("replace", *self._place, self._seconds, chance.token, chance.renewals)
-        elif not chance.is_free:
-            await self._wait_for("is_free_or_newer", chance.last_token, chance.seconds_left)
-            return 0
-        self._prepare_sending()
-        # Only its answer names the claim, so the command must outlive a caller that gives up.
-        taking = self._access.in_background(self._access.do(*command, timeout=math.inf))
-        self._taking_unowned = taking
-        if not await _is_done_within(taking, self._patience()):
-            raise NotApplied("timed out: the cluster has not answered")
-        self._taking_unowned = None
-        return taking.result() or 0
 
     async def _prepare(self) -> bool:
         """Get ready for the block. False if the claim has expired meanwhile."""
@@ -204,10 +178,7 @@ class Claim:
 
         The item is read, too: as a command's result, a large one would not survive a failover.
         """
-        if self.is_owned:
-            item, delay = await self._ask("start", self.owner) or (None, 0)
-        else:
-            item, delay = await self._ask("item", self.token), 0
+        item, delay = await self._ask("start", self.owner) or (None, 0)
         if item is None:
             return None
         self.item = item
@@ -215,12 +186,9 @@ class Claim:
 
     # --- Holding
 
-    def _name(self) -> bytes | int:
-        return self.owner if self.is_owned else self.token
-
     async def _renew(self, timeout: float) -> bool:
         self.sent_at = system().uptime()
-        return bool(await self._access.do("renew", *self._place, self._name(), timeout=timeout))
+        return bool(await self._access.do("renew", *self._place, self.owner, timeout=timeout))
 
     @asynccontextmanager
     async def kept(self) -> AsyncIterator[None]:
@@ -283,16 +251,12 @@ class Claim:
 
     async def _insist_on(self, ending: Ending) -> bool | None:
         """Withdraw the claim. No abandoned command is applied after this one."""
-        if self._taking_unowned is not None:
-            self.token = await _or_none(self._taking_unowned) or 0
-        command: tuple[object, ...] = ("leave", *self._place, self.owner, ending)
-        if not self.is_owned:
-            command = ("end", *self._place, self.token, ending == "done")
+        command = ("leave", *self._place, self.owner, ending)
         if_gone: bool | None = False
         while True:
             try:
                 return await self._access.do_newer(*command, timeout=math.inf) or if_gone
-            except (Stopped, CommandFailed):  # it expires, or the cluster has no owners yet
+            except (Stopped, CommandFailed):  # it expires
                 return None
             except OutcomeUnknown:
                 if_gone = None

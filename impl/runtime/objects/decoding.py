@@ -1,7 +1,7 @@
 """Reads the values of a `Dict` or a `Queue`. A field that they lack is the same for all readers.
 
 The members hold only bytes, and know no classes. So the first reader that needs a default records
-it in a hidden dict, with commands that every release has. Readers do not cache those records,
+it in a hidden dict, with the ordinary commands of a dict. Readers do not cache those records,
 because a restore from a backup may undo them.
 """
 

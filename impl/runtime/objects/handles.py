@@ -191,9 +191,8 @@ class Lock:
     async def _take(self, timeout: float) -> Claim:
         claim = Claim(self._access, LOCK, self.name, self._seconds)
         await claim.take(timeout)
-        if claim.is_owned:
-            self._last = Owner(claim.owner, claim.token, self._seconds, claim.sent_at)
-            self._access.note_owner(self.name, self._last)
+        self._last = Owner(claim.owner, claim.token, self._seconds, claim.sent_at)
+        self._access.note_owner(self.name, self._last)
         return claim
 
     def _owner(self, token: int) -> Owner | None:

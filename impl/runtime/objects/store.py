@@ -1,8 +1,7 @@
 """`Objects`: any number of dicts, queues and locks, by name. Their values are opaque bytes.
 
 A lock is a queue with one item that always comes back. Both are taken by a claim, which its holder
-renews. Logs and clients of release 0.3.0 take claims without owners, and without joining the wait
-queue.
+renews. Old logs have claims without owners, which were taken without joining the wait queue.
 """
 
 from __future__ import annotations
@@ -10,7 +9,7 @@ from __future__ import annotations
 import math
 from collections import deque
 from collections.abc import Callable
-from dataclasses import astuple, dataclass
+from dataclasses import astuple
 from typing import Any, Literal, TypeAlias
 
 from ionian.impl.runtime.machine.log_format import READING
@@ -24,20 +23,8 @@ LOCK = "lock"
 QUEUE = "queue"
 
 
-@dataclass(frozen=True)
-class Availability:
-    """What a waiter of release 0.3.0 needs to know of a lock or a queue."""
-
-    is_free: bool
-    last_token: int
-    seconds_left: float
-    """The seconds until the first claim expires; infinite if there is none."""
-    token: int
-    renewals: int
-
-
 def _need_owners() -> None:
-    """While a member may run release 0.3.0, a newer command must fail here as it does there."""
+    """In an entry with the forms of format 1, the command has failed, and so must its replay."""
     reading = READING.get()
     if reading is not None and reading.forms is not reading.named_forms:
         raise AttributeError("claims get owners once all members run release 0.4.0")
@@ -73,7 +60,7 @@ class Objects:
         """All objects. Values never change, so a shallow copy will do."""
         dicts = {name: dict(items) for name, items in self._dicts.items()}
         queues = {name: list(items) for name, items in self._queues.items()}
-        # Without owners and waiters, this is the form that release 0.3.0 reads.
+        # No empty owner or list of waiters: the state must hash as it does in 0.12.0.
         claims = {
             place: {
                 token: astuple(c)[: None if c.owner else -1] for token, c in line.claims.items()
@@ -229,10 +216,12 @@ class Objects:
         line.hold(self._last_token, claim)
         return self._last_token
 
-    # --- Claims of release 0.3.0
+    # --- Claims without owners
+    # Old logs have these commands. A caller of 0.12.0 falls back on them, and on the questions,
+    # if its member has heard nothing of another member since that one ran 0.3.0.
 
     def _ask_chance(self, kind: str, name: str) -> list[object]:
-        """The fields of an `Availability`."""
+        """Whether one is free, the last token, and the seconds, token and renewals of a claim."""
         line = self._line(kind, name)
         token = line.first_to_end()
         first = [line.seconds_left(token), token, line.claims[token].renewals if token else 0]

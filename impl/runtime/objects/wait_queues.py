@@ -17,7 +17,7 @@ from typing import NamedTuple
 from ionian.impl.runtime.system.current import system
 
 NOBODY = b""
-"""The owner of a claim that release 0.3.0 has taken."""
+"""The owner of a claim that was taken without one, as in old logs."""
 _TURN_SECONDS = 1.0
 _SECONDS_A_PLACE = 0.05
 """A waiter further back waits longer before it skips others, so that the first live one does it."""

@@ -84,7 +84,7 @@ def test_a_report_and_an_entry_with_a_version_keep_their_bytes():
 
 
 def test_a_digest_counts_only_at_its_own_index():
-    """An earlier release takes it for a session, and copies it into its later snapshots."""
+    """Release 0.2.0 took it for a session, and copied it into its later snapshots."""
     sessions = Sessions(Journal(), 9, 9, None)
     list(sessions.apply(Batch(1, 1, 0, 0, [b"\0"])))
     written = sessions.digests.last

@@ -20,8 +20,6 @@ from ionian.impl.runtime.replica.client_requests.commands import Commands
 from ionian.impl.runtime.replica.settings import ELECTION_TICKS
 
 _ASK_TICKS = ELECTION_TICKS // 2
-_GUESS_TICKS = 2 * ELECTION_TICKS
-"""Ticks to wait for the log of a leader that cannot be asked, since it runs an earlier release."""
 _READ_BYTES = 1 << 20
 
 
@@ -35,7 +33,7 @@ class _SuspectedLoss:
 
 
 class LostProposals:
-    """Sets `repeat_from` of the commands. `ask` returns False if the leader cannot be asked."""
+    """Sets `repeat_from` of the commands. `ask` sends to the leader."""
 
     def __init__(
         self,
@@ -43,7 +41,7 @@ class LostProposals:
         life: int,
         commands: Commands,
         applier: Applier,
-        ask: Callable[[Inquiry], bool],
+        ask: Callable[[Inquiry], None],
     ) -> None:
         self.doubt: _SuspectedLoss | None = None
         self.blocks = False
@@ -72,9 +70,8 @@ class LostProposals:
         if not is_due or self._node.role is Role.LEADER:  # a leader's batches are in its own log
             return
         doubt = self.doubt or self._begin(None)
-        is_unanswered = doubt.index is None
-        if is_unanswered and not self._ask(Inquiry(self._number)):
-            doubt.index = 0 if self._ticks % _GUESS_TICKS == 0 else None
+        if doubt.index is None:
+            self._ask(Inquiry(self._number))
 
     def receive(self, receipt: Receipt) -> None:
         """Handle the leader's answer."""

@@ -22,11 +22,7 @@ from ionian.impl.runtime.machine.sessions import Sessions
 from ionian.impl.runtime.network.frames import Appeal, Report
 from ionian.impl.runtime.replica.divergence import marker_file
 from ionian.impl.runtime.replica.divergence.audit import Audit
-from ionian.impl.runtime.replica.divergence.quarantine import (
-    WAY_OUT_AFTER_RESULTS,
-    Quarantine,
-    is_quarantined,
-)
+from ionian.impl.runtime.replica.divergence.quarantine import WAY_OUT_AFTER_RESULTS, Quarantine
 from ionian.impl.runtime.replica.divergence.tally import NO_ORIGIN, Difference, Tally
 from ionian.impl.runtime.replica.settings import ELECTION_TICKS, HEARTBEAT_TICKS
 from ionian.impl.runtime.roster import Roster
@@ -43,9 +39,8 @@ _TAKE_THEIRS = (
 
 @dataclass
 class _Partner:
-    """A peer whose release has digests."""
+    """What this node owes a peer."""
 
-    knows_appeals: bool
     told: int = -1
     """The last index that was reported to it; -1 if it needs all that is kept."""
     told_confirmed: int = 0
@@ -149,11 +144,8 @@ class Comparison:
         peer = roster.node
         if roster.life > self._incarnations[peer]:
             self._incarnations[peer] = roster.life
-            self._partners.pop(peer, None)
-            has_digests = roster.version > 0
-            if has_digests:  # an earlier release closes the connection at a frame it does not know
-                self._partners[peer] = _Partner(knows_appeals=peer in roster.readers)
-            self.tally.meet(peer, has_digests)
+            self._partners[peer] = _Partner()
+            self.tally.meet(peer)
             self._count_soon()
 
     def connected(self, peer: int) -> None:
@@ -166,8 +158,6 @@ class Comparison:
         """Handle a peer's report."""
         if report.life == self._incarnations[peer] and peer in self._partners:
             self._partners[peer].wants = report.wanted
-            if is_quarantined(self.audit.problem(peer)):  # release 0.7.0 still sends its digests
-                report = _without_digests(report.life, report.wanted)
             self.tally.hear(peer, report)
             self._count_soon()
 
@@ -274,10 +264,9 @@ class Comparison:
     def _is_audited(self, difference: Difference) -> bool:
         """Whether the node may continue, because its state is or may be the majority's."""
         audit = self.audit
-        peers = [peer for peer in difference.peers if self._partners[peer].knows_appeals]
-        if not peers or not audit.could_excuse(difference):
+        if not audit.could_excuse(difference):
             return False
-        peer = min(peers, key=lambda peer: bool(audit.problem(peer)))
+        peer = min(difference.peers, key=lambda peer: bool(audit.problem(peer)))
         if audit.problem(peer):
             self.tally.defer(peer)
         audit.turn_to(peer)
@@ -321,8 +310,6 @@ class Comparison:
         tally = self.tally
         own = tally.own
         appeals = self._sessions.differs_again or self.audit.peer is not None
-        if appeals and not partner.knows_appeals:
-            return
         first_index = max(partner.told, own.first_index, own.last.index - 2 * _KEPT)
         partner.told = own.last.index
         partner.told_confirmed = tally.confirmed

@@ -3,7 +3,7 @@
 The digests of `comparison.py` cover only results. This check finds whatever else has made two
 states differ, without knowing the cause. A node proposes an entry without commands. Each member
 hashes its state there, and tells all others, so each draws the same conclusion. A member that is
-behind just answers later, and one with an earlier release ignores the entry.
+behind just answers later.
 
 Automatic comparisons are at least 10 election timeouts apart, and at least 400 times the duration
 of a hash. An idle cluster makes no further ones, unless a member was too slow for the last.
@@ -35,11 +35,9 @@ from ionian.impl.runtime.replica.divergence.state_comparison import (
     ADVICE,
     BUSY,
     CHANGING,
-    EARLIER_RELEASE,
     IGNORES,
     LATE,
     LETS_PASS,
-    MIXED_RELEASES,
     SLOW,
     UNREACHABLE,
     StateComparison,
@@ -147,8 +145,6 @@ class StateCheck:
         if answer.problem == QUARANTINED:
             each.quarantined.add(node)
             answer = structs.replace(answer, problem="")
-        elif answer.tuples is None and not answer.problem:  # its hash takes a tuple for a list
-            answer = structs.replace(answer, problem=MIXED_RELEASES)
         each.answers[node] = answer
         each.heard_at = self._now()
         each.has_news = True
@@ -282,7 +278,7 @@ class StateCheck:
         problem = self._hooks.problem(node)
         if problem and not is_quarantined(problem):
             return f"{UNREACHABLE}: {problem}"
-        return "" if self._peers.compares_states(node) else EARLIER_RELEASE
+        return ""
 
     def _round(self, index: int) -> Round:
         each = self.rounds.setdefault(index, Round(index, self._now()))
@@ -326,5 +322,5 @@ class StateCheck:
             answer = structs.replace(answer, problem=QUARANTINED)
         self.receive(self._node.id, answer)
         for peer in self._node.members.nodes:
-            if peer != self._node.id and self._peers.compares_states(peer):
+            if peer != self._node.id:
                 self._peers.send(peer, answer)

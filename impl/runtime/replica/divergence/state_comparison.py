@@ -1,7 +1,7 @@
 """The result of comparing the members' whole states, and how it follows from their hashes.
 
 Two members are equal if their hashes are. Otherwise they differ, unless they declare different
-releases; then the answer is unknown. So it is for a member that runs Ionian 0.6.0.
+releases; then the answer is unknown.
 """
 
 from __future__ import annotations
@@ -23,8 +23,6 @@ CHANGING = "its state takes long to copy, and kept changing; stop the writes, or
 SLOW = "it takes too long to return its state"
 FAILED = "its snapshot failed"
 IGNORES = 'it has on_difference="ignore"'
-EARLIER_RELEASE = "it runs an earlier release of Ionian"
-MIXED_RELEASES = "Ionian 0.6.0 takes part, which calls some different states equal"
 OTHER_LAYOUT = "its release declares other fields, another apply_version or another method"
 
 _REMEDIES = {
@@ -34,8 +32,6 @@ _REMEDIES = {
     SLOW: "request a comparison, or give the object a fast comparable_state()",
     FAILED: "fix that method",
     IGNORES: "request a comparison",
-    EARLIER_RELEASE: "upgrade it",
-    MIXED_RELEASES: "upgrade Ionian on all members",
     OTHER_LAYOUT: "compare again after the upgrade",
 }
 _TO_BE_SURE = "to be sure, give the object a method comparable_state()"

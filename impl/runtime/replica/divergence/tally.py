@@ -5,9 +5,9 @@ of the voters has the same digest there as this node, or once a node with the sa
 it is confirmed. A node stops when it differs from a confirmed digest, or from so many voters that
 it cannot be in a majority. Until then, a voter that differs is a *rival*: more voters must report.
 
-During an upgrade, some voters cannot be compared: their release has no digests, or their digests
-have another origin. They *abstain*. While there is no rival, they count for this node, since the
-cluster must continue. What depends on them is `trusted`, but it is never reported as confirmed.
+After a start from an old snapshot, some voters cannot be compared, because their digests have
+another origin. They *abstain*. While there is no rival, they count for this node, since the cluster
+must continue. What depends on them is `trusted`, but it is never reported as confirmed.
 
 A node that repeats what a majority has once overruled *appeals*. It confirms nothing, and does not
 vote for others, until a majority has its digest without counting the node itself.
@@ -30,7 +30,7 @@ from ionian.impl.runtime.network.frames import Appeal, Report
 _MAX_AHEAD = 1 << 16
 """How many digests of one peer wait for this node to apply their entries."""
 NO_ORIGIN = 2**63 - 1
-"""The origin in a quarantined node's reports. No release adopts it or compares digests with it."""
+"""The origin in a quarantined node's reports. No node adopts it or compares digests with it."""
 
 
 @dataclass(frozen=True)
@@ -62,7 +62,6 @@ class Tally:
     def __init__(self, node: int, own: Digests) -> None:
         self._id = node
         self._witnesses: dict[int, _PeerReports] = {}
-        self._without_digests: set[int] = set()
         self.begin(own)
 
     def begin(self, own: Digests) -> None:
@@ -88,12 +87,9 @@ class Tally:
             witness.matched = -1
             witness.differs_at = None
 
-    def meet(self, peer: int, has_digests: bool) -> None:
+    def meet(self, peer: int) -> None:
         """A peer has started, perhaps with other code. Discard its earlier reports."""
         self._witnesses.pop(peer, None)
-        self._without_digests.discard(peer)
-        if not has_digests:
-            self._without_digests.add(peer)
 
     def defer(self, peer: int) -> None:
         """If several peers overrule this node, name another one next."""
@@ -186,8 +182,7 @@ class Tally:
 
     def _abstaining(self) -> set[int]:
         origin = self.own.last.origin
-        apart = {peer for peer, w in self._witnesses.items() if w.report.origin != origin}
-        return self._without_digests | apart
+        return {peer for peer, w in self._witnesses.items() if w.report.origin != origin}
 
     def _adopt_earliest_origin(self) -> None:
         for witness in self._witnesses.values():

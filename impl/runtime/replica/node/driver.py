@@ -161,7 +161,7 @@ class Driver:
             recording = Recording(Path(settings.record), roster)
             self._recording = self._opened.enter_context(closing(recording))
         self._turn = Turn(self._ask_leader)
-        self._turns = Turns(settings.election_timeout, self._send_new)
+        self._turns = Turns(settings.election_timeout, self.send)
         hooks = Hooks(
             self.wake,
             self._restored,
@@ -255,7 +255,7 @@ class Driver:
             losses=self._lost_proposals,
             turn=self._turn,
             turns=self._turns,
-            reply=self._send_new,
+            reply=self.send,
         )
 
     # --- Start and end
@@ -438,18 +438,10 @@ class Driver:
         else:
             self.peers.send(node, frame)
 
-    def _ask_leader(self, frame: frames.Inquiry | frames.AskTurn) -> bool:
-        """False if the leader is of an earlier release. If there is none, the frame is lost."""
-        leader = self.node.leader
-        if leader is None:
-            return True
-        self._send_new(leader, frame)
-        return leader not in self.admission.met or not self.admission.met[leader].is_earlier_release
-
-    def _send_new(self, node: int, frame: frames.Frame) -> None:
-        """Send a frame that earlier releases do not know."""
-        if node == self.id or not self.peers.is_earlier_release(node):
-            self.send(node, frame)
+    def _ask_leader(self, frame: frames.Inquiry | frames.AskTurn) -> None:
+        """If there is no leader, the frame is lost."""
+        if self.node.leader is not None:
+            self.send(self.node.leader, frame)
 
     def _arrive(self, peer: int, frame: frames.Frame, has_more: bool) -> None:
         """The work for a lone frame follows at once, which saves a turn of the event loop."""

@@ -133,8 +133,7 @@ async def move_member(driver: Driver, node: int, address: str, deadline: float) 
     def is_known() -> bool:
         peers = [peer for peer in driver.node.members.nodes if peer != driver.id]
         reached = [peer for peer in peers if not driver.peers.problem(peer)]
-        told = [peer for peer in reached if not driver.peers.is_earlier_release(peer)]
-        return has_it(driver.log.roster) and all(has_it(admission.met.get(p)) for p in told)
+        return has_it(driver.log.roster) and all(has_it(admission.met.get(p)) for p in reached)
 
     try:
         await until(driver, is_known, deadline)

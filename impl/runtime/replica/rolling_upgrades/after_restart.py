@@ -70,7 +70,7 @@ class Upgrade:
         self._ticks = 0
 
     def tick(self) -> None:
-        """A proposal may be lost, and the last member with an earlier release may be gone."""
+        """A proposal may be lost, and the last member that lacks a field may be gone."""
         self._ticks += 1
         if self._ticks % ELECTION_TICKS == 0:
             self._proposed = None
@@ -147,7 +147,7 @@ class Upgrade:
                 self._reported.add(key)
 
     def _warn_of_earlier_changes(self) -> None:
-        """Release 0.4.0 recorded no defaults, and no node knows what the others' snapshots hold."""
+        """A log of 0.4.0 records no defaults, and no node knows what other snapshots hold."""
         if len(self._node.members.nodes) == 1:
             return
         for name in self._applier.sessions.reading.named_forms.changed_before_record():
@@ -163,7 +163,7 @@ class Upgrade:
         if defaults.is_waiting:  # a node that lacks a field has no say in its default
             defaults.assume(defaults.guesses.keys() - defaults.own.keys())
         records: Encoded = {}
-        if unrecorded and self._readers.can_record():
+        if unrecorded:
             records = self._readers.records()
             if not defaults.provisional.union(records).issuperset(unrecorded):
                 defaults.make_provisional([key for key in unrecorded if key not in records])

@@ -14,12 +14,12 @@ from dataclasses import dataclass
 
 from ionian.impl.raft import Members, Raft
 from ionian.impl.runtime.errors import NotApplied, Unreadable
-from ionian.impl.runtime.formats import FIRST, SECOND
+from ionian.impl.runtime.formats import SECOND
 from ionian.impl.runtime.machine import class_schemas, clients
 from ionian.impl.runtime.machine.defaults import Encoded, field_of, key_of
 from ionian.impl.runtime.machine.entries import UNVERSIONED, Batch, encode_batch
 from ionian.impl.runtime.machine.log_format import LogFormat
-from ionian.impl.runtime.machine.values import Codec, codec_for
+from ionian.impl.runtime.machine.values import Codec
 from ionian.impl.runtime.network.admission import Admission
 from ionian.impl.runtime.replica.rolling_upgrades.default_choice import Choice, DefaultChoice
 from ionian.impl.runtime.roster import Reader, Roster
@@ -47,6 +47,7 @@ class Readers:
     """The other members, each with the last classes with which it has read the whole log.
 
     One that has never done so counts as equal to this node: a first majority must be able to work.
+    So does one whose classes an old folder does not record.
     `problem` says why a member does not answer.
     """
 
@@ -65,13 +66,10 @@ class Readers:
         self._election_timeout = election_timeout
         self._now = system().monotonic
         self._own = class_schemas.announced(admission.roster.shapes)
-        self._terse = Codec(codec_for(*reading.codec.declared.forms).declared, is_terse=True)
         self._roster: Roster | None = None
         self._members: Members | None = None
         self._unlike: dict[int, _Member] = {}
         """The members whose classes differ from this node's."""
-        self._earlier: list[int] = []
-        """The members that may run a release without format 2."""
         self._starts: dict[int, dict[int, float]] = {}
         """For each member: its current incarnation, and when this node noticed that life."""
         self._announced: list[Encoded] = []
@@ -89,19 +87,12 @@ class Readers:
         """Check for new members and classes. Returns whether commands need `fitted`."""
         if self._admission.roster is not self._roster or self._node.members is not self._members:
             self._sort(self._admission.roster, self._node.members)
-        if self._earlier and self._reading.format == SECOND:
-            self._earlier = []  # they stop in any case
         defaults = self._reading.defaults
         if self._chosen_for != (basis := (defaults.recorded, defaults.provisional)):
             self._chosen_for = basis
             binding = [member.binding for member in self._unlike.values()]
             self._choice = self._chooser(binding).for_apply()
-        return bool(self._unlike or (self._own and self._earlier) or self._choice.too_large)
-
-    def can_record(self) -> bool:
-        """Whether all members would keep recorded defaults."""
-        self.look()
-        return not self._earlier
+        return bool(self._unlike or self._choice.too_large)
 
     def records(self) -> Encoded:
         """The defaults that the log can record now: those of the fields that all members have.
@@ -134,20 +125,18 @@ class Readers:
         defaults = self._reading.defaults
         unapplied = defaults.own.keys() - self._reading.named_forms.baseline.keys()
         self._has_defaults = not unapplied
-        if self._has_defaults or not self.can_record():
+        if self._has_defaults:
             return False
         is_open = unapplied <= defaults.provisional and unapplied.isdisjoint(defaults.recorded)
         return not is_open or bool(self.records())
 
     def _sort(self, roster: Roster, members: Members) -> None:
         self._roster, self._members = roster, members
-        self._unlike, self._earlier, self._announced = {}, [], []
+        self._unlike, self._announced = {}, []
         self._chosen_for = None
         for node in filter(roster.folders.__contains__, members.nodes):
             reader = roster.readers.get(node)
-            if reader is None or not reader.shapes:
-                self._earlier.append(node)
-            elif node != roster.node:
+            if reader is not None and reader.shapes and node != roster.node:
                 member = self._member(node, reader)
                 self._announced.append(class_schemas.announced_defaults(reader.defaults))
                 if member.binding or member.unconfirmed:
@@ -181,12 +170,7 @@ class Readers:
             ticket.command = self.fitted(ticket.command)
             return clients.encode(ticket)
         codec = self._reading.defaults.for_copies
-        if self._earlier:
-            command = self._terse.encode(self._terse.decode(command))
-            guess = class_schemas.Foreign(self._reading.observed.guess(self._own), self._own).codec
-            if refusal := _refusal(self._earlier[0], guess, command):
-                raise refusal
-        elif any(r.first_defaults or r.provisional for r in codec.declared.records.values()):
+        if any(r.first_defaults or r.provisional for r in codec.declared.records.values()):
             command = codec.encode(codec.decode(command))  # its caller knew only the current ones
         for node, member in self._unlike.items():
             self._check(node, member, command)
@@ -226,10 +210,7 @@ class Readers:
             raise refusal
 
     def entry(self, batch: Batch, version: int) -> bytes:
-        """The entry for a batch. Plain ones stay in format 1, so such a cluster can downgrade."""
-        if self._earlier:
-            batch.forms = FIRST
-            return encode_batch(batch, version)
+        """The entry for a batch. A plain one keeps the log's format, as it does in 0.12.0."""
         batch.forms = SECOND
         news = self._reading.named_forms.news
         if news and (provisional := self._reading.defaults.provisional):

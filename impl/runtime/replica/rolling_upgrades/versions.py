@@ -40,12 +40,11 @@ class Versions:
         """Admit a command's version, or end its call. The node must know the current members."""
         if version <= self.admitted() or result.done():
             return
-        peers = [peer for peer in self._node.members.nodes if peer != self._node.id]
+        # Every member has version 1. It must work in a new cluster that has only a majority yet.
+        peers = [peer for peer in self._node.members.nodes if peer != self._node.id and version > 1]
         objections = [text for peer in peers if (text := self._objection(peer, version))]
         if objections:
             refusal = f"a command of version {version} needs that version on every member"
-            if version == 1:
-                refusal = "clients and declared types need this release of Ionian on every member"
             fix = "upgrade and start all members, or remove these"
             result.set_exception(NotApplied(f"{refusal}, but {' and '.join(objections)}; {fix}"))
         else:
@@ -54,9 +53,5 @@ class Versions:
     def _objection(self, peer: int, version: int) -> str:
         roster = self._rosters.get(peer)
         if roster is None:
-            # Version 1 must work in a new cluster of which only a majority has started.
-            unknown = f"node {peer} has not reported its version ({self._problem(peer)})"
-            return "" if version == 1 else unknown
-        if roster.version < version and version > 1:
-            return f"node {peer} has version {max(roster.version, 1)}"
-        return f"node {peer} has an earlier release" if roster.is_earlier_release else ""
+            return f"node {peer} has not reported its version ({self._problem(peer)})"
+        return f"node {peer} has version {roster.version}" if roster.version < version else ""

@@ -21,9 +21,9 @@ _LONGEST = 60.0
 
 
 class Turn:
-    """A node's own turn. `ask` returns False if the leader is of an earlier release."""
+    """A node's own turn. `ask` sends to the leader."""
 
-    def __init__(self, ask: Callable[[AskTurn], bool]) -> None:
+    def __init__(self, ask: Callable[[AskTurn], None]) -> None:
         self.stage: Literal["waits", "takes", "done"] = "done"
         self._ask = ask
         self._users: set[object] = set()
@@ -55,8 +55,8 @@ class Turn:
 
     def beat(self) -> None:
         """Ask again, or renew the turn."""
-        if self.stage != "done" and not self._ask(AskTurn(self.stage)):
-            self.stage = "takes"
+        if self.stage != "done":
+            self._ask(AskTurn(self.stage))
 
 
 @dataclass

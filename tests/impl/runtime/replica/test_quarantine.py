@@ -1,7 +1,6 @@
 """A node that was stopped for its state stays out until it has a majority's state."""
 
 import asyncio
-from types import SimpleNamespace
 
 import pytest
 
@@ -262,19 +261,6 @@ async def test_it_outvotes_nobody(virtual):
     assert (await virtual[1].compare_states()).groups == ((2, 3), (1,))
     assert (virtual.status(1).role, virtual.status(1).error) == ("leader", None)
     assert is_quarantined(virtual)
-
-
-@in_virtual_time
-async def test_its_results_do_not_count_even_if_it_sends_them(virtual):
-    await stop_node_3(virtual)
-    await restart(virtual, Journal, 3)
-    as_in_0_7_0 = SimpleNamespace(is_active=False)
-    virtual.node(3).replica._driver.comparison._quarantine = as_in_0_7_0
-    virtual.kill(2)
-    await asyncio.sleep(0.5)
-    await virtual[1].submit(1, timeout=2)
-    await asyncio.sleep(0.5)
-    assert await virtual[1].read(items, timeout=2) == [2, 1]
 
 
 @in_virtual_time

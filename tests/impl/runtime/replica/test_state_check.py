@@ -5,7 +5,6 @@ from contextlib import closing
 from itertools import combinations
 
 import pytest
-from msgspec.structs import replace
 
 from ionian import BlockingReplica, Copy, Diverged, Replica
 from ionian.impl.runtime.disk import markers
@@ -218,19 +217,6 @@ async def test_local_data_is_no_error(virtual):
     await asyncio.sleep(2)
     for status in map(virtual.status, ALL):
         assert (status.difference.groups, status.error) == (((1,), (2,), (3,)), None)
-
-
-@in_virtual_time
-async def test_a_member_with_an_earlier_release_gets_no_hash(virtual):
-    await virtual.found(machine=Quiet)
-    for n in (1, 2):
-        link = virtual.node(n).replica._driver.peers._links[3]
-        link.roster = replace(link.roster, level=1)
-    virtual.node(3).replica._driver.applier.at_hash_entry = None
-    await virtual[1].submit("odd")
-    found = await virtual[1].compare_states()
-    assert (found.groups, found.skipped) == (((1, 2),), {3: "it runs an earlier release of Ionian"})
-    assert not virtual.node(3).replica._driver.state_check.rounds
 
 
 @in_virtual_time

@@ -96,9 +96,9 @@ def test_a_node_that_always_lags_gets_confirmed(monkeypatch):
     assert own.confirmed > 100
 
 
-def test_nodes_of_an_earlier_release_abstain_until_there_is_a_rival():
+def test_nodes_with_another_origin_abstain_until_there_is_a_rival():
     own = node(1, 5)
-    own.meet(3, has_digests=False)
+    tell(node(3, 5, origin=2), own)
     own.count(THREE)
     assert (own.trusted, own.confirmed) == (5, 0)
     tell(node(2, 5, wrong_at=4), own)

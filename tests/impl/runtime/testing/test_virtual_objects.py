@@ -51,7 +51,7 @@ UNDONE = {
         "canary, a caller got",
     ),
     "equal states excuse nothing": (
-        (Comparison._is_audited, "if not peers", "if True"),
+        (Comparison._is_audited, "if not audit.could_excuse(difference)", "if True"),
         "classes, node . has stopped: .* differs",
     ),
     "a flag is read by its number": (
@@ -63,7 +63,7 @@ UNDONE = {
         "cut-off, the long lock has two holders",
     ),
     "a token names a claim": (
-        (Claim._name, "if self.is_owned", "if False"),
+        (Claim._renew, "self.owner", "self.token"),
         "restore, .* has two holders",
     ),
     "a holder begins at once after a restore": (

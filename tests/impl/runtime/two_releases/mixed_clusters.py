@@ -43,6 +43,12 @@ def differences_in(caplog):
     return [line for line in lines if "differ" in line and "only reports the diff" not in line]
 
 
+async def assert_equal_states(cluster):
+    while (found := await cluster[1].compare_states()).answer == "unknown":
+        pass  # a busy machine has made a member unreachable
+    assert found.groups == ((1, 2, 3),)
+
+
 class Mixed:
     """A cluster whose nodes run either release, all with `on_difference="stop"`."""
 

@@ -10,13 +10,14 @@ from itertools import pairwise
 
 import pytest
 
-from benchmarks.archives import RELEASE_ARCHIVE, unpack
+from benchmarks.archives import RELEASE_ARCHIVE, STORED, unpack
 from benchmarks.page import ROOT
 from ionian.impl.runtime.testing.ports import reserve_address
 from ionian.objects import Queue
 from tests.impl.runtime.clusters import PATIENCE, with_cluster
 from tests.impl.runtime.two_releases import bank_program
 from tests.impl.runtime.two_releases.bank_program import Bank, Deposit
+from tests.impl.runtime.two_releases.mixed_clusters import assert_equal_states
 
 pytestmark = pytest.mark.slow
 
@@ -110,6 +111,22 @@ async def test_objects_and_typed_commands_are_upgraded_and_rolled_back_under_loa
     for (token, _, ended), (next_token, began, _) in pairwise(sorted(programs.told("held"))):
         assert token < next_token
         assert ended < began
-    while (found := await cluster[1].compare_states()).answer == "unknown":
-        pass  # a busy machine has made a member unreachable
-    assert found.groups == ((1, 2, 3),)
+    await assert_equal_states(cluster)
+
+
+@with_cluster
+async def test_the_releases_agree_while_a_member_is_down_since_0_3_0(cluster):
+    """For that member, 0.12.0 writes format 1 and takes claims without owners."""
+    release = cluster.folder("release").resolve()
+    unpack(RELEASE_ARCHIVE, release)
+    unpack(STORED / "020426a6" / "member-of-0.3.0.tar.xz", cluster.root)
+    programs = Programs(cluster)
+    for name in (1, 2, "client of the release"):
+        programs.start(name, release)
+    await programs.progress()
+    programs.kill(2)
+    programs.start(2, ROOT)
+    await programs.progress()
+    programs.kill(*programs.running)
+    await cluster.start(1, 2, 3, machine=Bank)
+    await assert_equal_states(cluster)
