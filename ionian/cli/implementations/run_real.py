@@ -40,8 +40,6 @@ from ionian.report.shared.printing import console, put, verdict_line
 
 Plan: TypeAlias = real_run.Plan | virtual_run.Plan
 
-FAULT_NAMES = {"hand-over": "transfer", "crowd": "contention", "lasting": "permanent"}
-"""What users call some faults of `--virtual`. The keys are released, and stay in the JSON."""
 _EVENT_LOG = "story.txt"
 _HISTORY = "history.ndjson"
 _TRACE = "trace.ndjson"
@@ -187,7 +185,7 @@ def _print_success(out: Console, plan: Plan, done: Sequence[_Run]) -> None:
     summary = f"{runs} of {_system(plan)}: no command was lost or applied twice"
     out.print(verdict_line("linearizable", summary))
     faults = sum((run.outcome.faults for run in done), Counter[str]())
-    counts = (f"{FAULT_NAMES.get(kind, kind)} {number(faults[kind])}" for kind in plan.faults)
+    counts = (f"{kind} {number(faults[kind])}" for kind in plan.faults)
     kinds = ", ".join(counts) or "none"
     kills = counted(sum(run.outcome.kills for run in done), "kill")
     is_real = isinstance(plan, real_run.Plan)

@@ -29,8 +29,8 @@ from ionian.impl.runtime.testing.virtual.objects import episodes
 from ionian.impl.runtime.testing.virtual.process import World
 from ionian.impl.runtime.testing.virtual.store import AttachedObject, VirtualStore
 
-_ACTIONS = ("hand-over", "members", "snapshot")
-KINDS = (*OF_A_NODE, *OF_ALL, *_ACTIONS, "lasting", *episodes.OF_OBJECTS)
+_ACTIONS = ("transfer", "members", "snapshot")
+KINDS = (*OF_A_NODE, *OF_ALL, *_ACTIONS, "permanent", *episodes.OF_OBJECTS)
 MAX_NODES = 9
 _EPISODES = 2
 _LONGEST = 1000.0
@@ -105,7 +105,7 @@ class _Scenario:
                     await service.demand_burst(nodes.members)
                 for _ in range(_EPISODES):
                     await self._episode()
-                if self._draw(["lasting"], 0.3 if self._plan.faults[1:] else 1):
+                if self._draw(["permanent"], 0.3 if self._plan.faults[1:] else 1):
                     await self._permanent_episode()
                 await self._count()
         except (_Found, ReplicaError, TimeoutError) as error:
@@ -167,7 +167,7 @@ class _Scenario:
         serving = [node for node in healthy if action != "members" or node is not target]
         # A transfer needs its target. A removal must leave a healthy majority.
         left = len(self._nodes.members) - 1
-        is_promised = {"hand-over": target in healthy, "members": 2 * len(serving) > left}
+        is_promised = {"transfer": target in healthy, "members": 2 * len(serving) > left}
         with self._checking_liveness(during) as service:
             await service.demand_answers(serving)
             await service.demand_burst(serving)
@@ -186,7 +186,7 @@ class _Scenario:
             await service.demand_answers(self._nodes.members)
 
     async def _permanent_episode(self) -> None:
-        self.outcome.faults.update(["lasting"])
+        self.outcome.faults.update(["permanent"])
         nodes, spare = self._nodes, self._nodes.new()
         self._outsiders += [*nodes.members, spare]
         with self._checking_liveness("during permanent faults"):
@@ -203,7 +203,7 @@ class _Scenario:
         Returns why the call failed, if so.
         """
         calls: dict[str, Callable[[Replica[VirtualStore]], Awaitable[object]]] = {
-            "hand-over": lambda replica: replica.transfer_leadership(target.id, timeout=_LONGEST),
+            "transfer": lambda replica: replica.transfer_leadership(target.id, timeout=_LONGEST),
             "members": lambda replica: replica.remove_member(target.id, timeout=_LONGEST),
             "snapshot": lambda replica: replica.snapshot(timeout=_LONGEST),
         }

@@ -119,7 +119,7 @@ UNDONE = {
             (Requests._has_passed, "return trial.request.target not in down", "return True"),
             (Requests._grant, "_REST * self._election_timeout", "0"),
         ],
-        f"hand-over.*({UNSERVED}|writes at node)",
+        f"transfer.*({UNSERVED}|writes at node)",
     ),
     "a stale read does not wait after a start": (
         [(Driver._notice_catching_up, "if self.host.applied_index >=", "if 2**63 >=")],
@@ -153,7 +153,7 @@ def test_a_reverted_fix_is_found(monkeypatch, fix):
 @pytest.mark.inside
 @pytest.mark.slow
 def test_the_liveness_oracle_finds_a_member_that_never_learns_of_its_removal(monkeypatch):
-    plans = [Plan(seed, faults=("lasting",), clients=1) for seed in range(30)]
+    plans = [Plan(seed, faults=("permanent",), clients=1) for seed in range(30)]
     with monkeypatch.context() as patch:
         patch.setattr("ionian.impl.raft.removal.ask", lambda node: None)
         plan = next(plan for plan in plans if "not learned of the removal" in run(plan).error)
@@ -164,7 +164,7 @@ def test_the_liveness_oracle_finds_a_member_that_never_learns_of_its_removal(mon
 @pytest.mark.slow
 def test_the_liveness_oracle_demands_that_the_operator_succeeds(monkeypatch):
     monkeypatch.setattr("ionian.impl.raft.Raft.transfer_leadership", lambda node, target: None)
-    plans = (Plan(seed, faults=("hand-over", "hung-disk"), clients=1) for seed in range(30))
+    plans = (Plan(seed, faults=("transfer", "hung-disk"), clients=1) for seed in range(30))
     assert any("the operator's call has not ended" in run(plan).error for plan in plans)
 
 

@@ -88,7 +88,7 @@ UNDONE = {
     ),
     "all waiters wake": (
         (WaitQueue.turn, "self.position(owner)", "0"),
-        r"crowd, 3 items cost \d+ commands",
+        r"contention, 3 items cost \d+ commands",
     ),
 }
 

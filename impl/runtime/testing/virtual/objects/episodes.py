@@ -35,7 +35,7 @@ from ionian.impl.runtime.testing.virtual.process import Computer, VirtualProcess
 from ionian.impl.runtime.testing.virtual.store import VirtualStore
 
 _OF_UPGRADES = ("defaults", "canary")
-OF_OBJECTS = ("cancel", "cut-off", "late", "lag", "restore", "classes", "crowd", *_OF_UPGRADES)
+OF_OBJECTS = ("cancel", "cut-off", "late", "lag", "restore", "classes", "contention", *_OF_UPGRADES)
 _NEED_THREE = ("lag", "canary")
 _SECONDS = 3.0
 """The duration of a claim."""
@@ -74,7 +74,7 @@ class _Episode:
         self._nodes = self._new_nodes(size)
         # In episodes that must not rely on expiry, claims are too long to expire.
         self._oracle = ClaimOracle(
-            world, 10 * _LONGEST if kind in ("cancel", "crowd") else _SECONDS
+            world, 10 * _LONGEST if kind in ("cancel", "contention") else _SECONDS
         )
         self._workers = Workers(self._oracle, random, self._places)
         self._client, self._other_client = map(self._new_client, ("client-1", "client-2"))
@@ -208,7 +208,7 @@ class _Episode:
             await asyncio.gather(*map(nodes.start, group))
             await asyncio.gather(*map(self._workers.order, self._places()))
 
-    async def _crowd(self) -> None:
+    async def _contention(self) -> None:
         """Many workers wait for a few items."""
         taken = asyncio.Queue[int]()
 
