@@ -32,5 +32,5 @@ Also in this folder:
 - `deep_violation.py`: a spec on which to compare the two kinds of random walks.
 - `paxos_states.py`: counts the states of Paxos without a search.
 - `page.py`, `machines.py`: tables, targets and `--write`.
-- `archives.py`: unpacks an earlier release.
+- `archives.py`: unpacks the code of 0.12.0, and stored samples.
 """

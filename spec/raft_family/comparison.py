@@ -67,7 +67,7 @@ class Comparison(Protocol):
     """Nodes report running digests. A state spreads only once a majority has had its digest."""
 
     default_scope = Scope(node=3, index=2)
-    leaves_out = "membership changes, and nodes of releases without digests"
+    leaves_out = "membership changes, and nodes whose digests have different origins"
 
     last: Index
     """The end of the log."""
