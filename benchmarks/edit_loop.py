@@ -19,8 +19,9 @@ from statistics import median
 
 from benchmarks.code_proofs import Run, run_command
 from benchmarks.page import ROOT, BenchmarkError
+from ionian.folders import FOLDERS
 
-_PACKAGES = ("ionian", "spec", "impl", "model_check", "proofs", "conformance")
+_PACKAGES = (*FOLDERS, "ionian")
 _STATEMENT = "        self.role[n] = Role.CANDIDATE\n"
 """A line of the action `timeout`. The edit repeats it, so the states stay the same."""
 WORK = {

@@ -23,7 +23,7 @@ from typing import Any, TypeAlias
 import psutil
 
 from benchmarks.machines import with_named_machines
-from ionian.model_check.shared.process.resources import usable_cores
+from ionian.platforms.resources import usable_cores
 
 ROOT = Path(__file__).parents[1]
 PERFORMANCE = ROOT / "docs" / "reference" / "performance.md"

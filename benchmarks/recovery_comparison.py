@@ -24,7 +24,7 @@ from benchmarks.page import ROOT
 from benchmarks.timed_cluster import Network, Release, TimedCluster
 from ionian.conformance.refactor_check.differential.loading import Copy
 from ionian.conformance.refactor_check.source_diff.revision import read_revision
-from ionian.spec.language.errors import IonianError
+from ionian.errors import IonianError
 
 _MAX_RATIO = 1.2
 """The aim for each time, beside the best of the earlier commits."""

@@ -161,7 +161,7 @@ class Cluster(ExitStack):
     """
 
     def __init__(self, *, of_release: bool = False, **options: Any) -> None:
-        from ionian.impl.runtime.testing import ports  # noqa: PLC0415  # only for the parent
+        from ionian.service.replica.testing import ports  # noqa: PLC0415  # only for the parent
 
         super().__init__()
         self._of_release = of_release

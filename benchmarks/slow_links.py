@@ -9,7 +9,7 @@ from threading import Lock, Thread
 from typing import Self
 
 from benchmarks.replicas import Cluster
-from ionian.impl.runtime.testing.ports import reserve_address
+from ionian.service.replica.testing.ports import reserve_address
 
 _PACKET = 16 << 10
 

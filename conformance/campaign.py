@@ -45,10 +45,9 @@ from ionian.conformance.scenarios.outcome import Failure, Outcome, States
 from ionian.conformance.scenarios.quick_runs import Order
 from ionian.conformance.scenarios.replay import Play
 from ionian.conformance.scenarios.runs import OFF_COURSE, UNDECIDED, WITHOUT_DEMANDS, Planned, Runs
+from ionian.errors import IonianError
 from ionian.folders import path_of
 from ionian.impl.options import Option
-from ionian.model_check.shared.process.progress import doing, verdict_is_known
-from ionian.model_check.shared.process.worker_pool import WorkerDied, in_order
 from ionian.model_check.shared.verdicts.gate import Grounds, caveats_of, objection
 from ionian.model_check.shared.verdicts.verdict import BaseResult
 from ionian.model_check.shared.words.caveats import Caveat, naming, not_covered
@@ -56,8 +55,9 @@ from ionian.model_check.shared.words.wording import counted, listed
 from ionian.model_check.traces.monitor.rules import PROPERTIES
 from ionian.model_check.traces.reasons import Reason
 from ionian.platforms.engine_lock import exclusive
+from ionian.platforms.progress import doing, verdict_is_known
 from ionian.platforms.shell import quoted
-from ionian.spec.language.errors import IonianError
+from ionian.platforms.worker_pool import WorkerDied, in_order
 
 T = TypeVar("T")
 

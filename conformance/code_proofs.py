@@ -14,14 +14,15 @@ from typing import Final, NoReturn
 from ionian.conformance.cores import core_of, variant_for
 from ionian.conformance.mappings.variants import last_read
 from ionian.conformance.proof_sources import sources_of
-from ionian.model_check.symbolic.code.loaded_code import Program
-from ionian.model_check.symbolic.paths.replay import Inputs
-from ionian.model_check.symbolic.proving.changed_constants import has_changed, place_changed_by
-from ionian.model_check.symbolic.proving.changing_fields import (
+from ionian.language.errors import short_path
+from ionian.model_check.prove_code.code.loaded_code import Program
+from ionian.model_check.prove_code.paths.replay import Inputs
+from ionian.model_check.prove_code.proving.changed_constants import has_changed, place_changed_by
+from ionian.model_check.prove_code.proving.changing_fields import (
     prove_until_shapes_fit,
 )
-from ionian.model_check.symbolic.proving.edits import digests_of, edits_of
-from ionian.model_check.symbolic.proving.obligations import (
+from ionian.model_check.prove_code.proving.edits import digests_of, edits_of
+from ionian.model_check.prove_code.proving.obligations import (
     ANY_NODE,
     ANY_SIZE,
     SIZES,
@@ -29,15 +30,14 @@ from ionian.model_check.symbolic.proving.obligations import (
     ProofTarget,
     Settings,
 )
-from ionian.model_check.symbolic.proving.prover import unfit
-from ionian.model_check.symbolic.proving.replays import replay
-from ionian.model_check.symbolic.proving.results import AtFault, CodeProof, Doubt, RealRuns
-from ionian.model_check.symbolic.proving.runner import prove_all
-from ionian.model_check.symbolic.shapes.inference import known_to_change
-from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.prove_code.proving.prover import unfit
+from ionian.model_check.prove_code.proving.replays import replay
+from ionian.model_check.prove_code.proving.results import AtFault, CodeProof, Doubt, RealRuns
+from ionian.model_check.prove_code.proving.runner import prove_all
+from ionian.model_check.prove_code.shapes.inference import known_to_change
+from ionian.model_check.prove_code.values.signals import Undecided
 from ionian.platforms.engine_lock import exclusive
 from ionian.spec.language import IonianError
-from ionian.spec.language.errors import short_path
 
 PROVABLE: Final = ("raft", "paxos")
 """Each has its obligations in the folder of `proofs/code/` with its name."""

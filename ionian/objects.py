@@ -1,7 +1,7 @@
 """The built-in objects `Dict`, `Queue` and `Lock`, which share one `Replica(Objects())`."""
 
-from ionian.impl.runtime.errors import ClaimLost
-from ionian.impl.runtime.objects.handles import Dict, Lock, Queue
-from ionian.impl.runtime.objects.store import Objects
+from ionian.service.replica.errors import ClaimLost
+from ionian.service.replica.objects.handles import Dict, Lock, Queue
+from ionian.service.replica.objects.store import Objects
 
 __all__ = ["ClaimLost", "Dict", "Lock", "Objects", "Queue"]

@@ -37,10 +37,10 @@ from ionian.conformance.scenarios.random_runs.generator import (
     weights_of,
 )
 from ionian.conformance.scenarios.random_runs.quorums import Weighted
+from ionian.errors import IonianError
 from ionian.impl.host import Host, events
 from ionian.impl.host.host import StateMachine
 from ionian.platforms.engine_lock import exclusive
-from ionian.spec.language.errors import IonianError
 
 try:
     from hypothesis import strategies as st

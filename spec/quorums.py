@@ -8,9 +8,9 @@ from __future__ import annotations
 import itertools
 from collections.abc import Iterable
 
-from ionian.spec.language.declarations.quorum_kinds import majorities, of_size
-from ionian.spec.language.errors import ScopeError
-from ionian.spec.language.values.context import QuorumSystem
+from ionian.language.declarations.quorum_kinds import majorities, of_size
+from ionian.language.errors import ScopeError
+from ionian.language.values.context import QuorumSystem
 
 __all__ = ["explicit", "majorities", "of_size", "symmetric", "weighted"]
 

@@ -21,8 +21,7 @@ from hypothesis import settings
 
 from ionian.model_check.explore.search.walks import time_share
 from ionian.model_check.shared.loading import spec_modules
-from ionian.model_check.shared.process import progress
-from ionian.platforms import forks, shell
+from ionian.platforms import forks, progress, shell
 from tests import needs
 from tests.parts import PARTS, is_left_to_second_tier, part_of
 from tests.seeds import SEED

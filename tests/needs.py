@@ -57,7 +57,7 @@ NEEDS = {
 }
 
 _FOLDERS = {
-    "ionian/serve": ("replicas",),
+    "service/etcd": ("replicas",),
 }
 
 

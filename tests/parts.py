@@ -7,16 +7,16 @@ TESTS = Path(__file__).parent
 
 PARTS = {
     "reference": ("test_reference.py", "spec", "proofs", "impl", "conformance"),
-    "engines": ("spec/language", "model_check", "verdicts", "threads"),
-    "runtime": ("impl/runtime", "ionian/serve", "fuzz"),
+    "engines": ("language", "model_check", "verdicts", "threads"),
+    "runtime": ("service", "fuzz"),
     "interfaces": (".",),
 }
 """For `pytest --part` and `.ci/run`. The longest path decides, so each file has one part."""
 
 QUICK_FILES = {
     # The extras.
-    "impl/runtime": ("replica/test_commands.py", "test_applications.py"),
-    "ionian/serve": ("test_store.py",),
+    "service/replica": ("replica/test_commands.py", "test_applications.py"),
+    "service/etcd": ("test_store.py",),
     "model_check/traces": ("test_reasons.py", "test_recorded.py"),
     "model_check/histories": ("test_linearize.py", "test_formats.py"),
     "conformance/own_raft": ("test_interface.py",),

@@ -23,7 +23,7 @@ ROOT = Path(__file__).parents[1]
 _MODULES = (
     "pytest",
     "ionian.model_check.prove.proof",
-    "ionian.model_check.symbolic.proving.runner",
+    "ionian.model_check.prove_code.proving.runner",
     "ionian.proofs.paxos.proof",
     "ionian.proofs.raft.durable.proof",
 )

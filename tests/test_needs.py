@@ -57,7 +57,7 @@ def test_the_needs_of_a_file_are_read_without_importing_it(tmp_path):
     file = tmp_path / "test_it.py"
     file.write_text('import nothing\npytestmark = [slow, pytest.mark.needs("fork", "linux")]\n')
     assert needs.of_path(file) == ["fork", "linux"]
-    assert needs.of_path(needs.TESTS / "ionian" / "serve" / "test_ports.py") == ["replicas"]
+    assert needs.of_path(needs.TESTS / "service" / "etcd" / "test_ports.py") == ["replicas"]
 
 
 def test_the_reason_names_only_what_is_missing(monkeypatch):

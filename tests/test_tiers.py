@@ -76,8 +76,8 @@ def test_what_the_first_tier_leaves_out_is_in_the_second_unless_it_is_long():
         markers = [SimpleNamespace(name=name) for name in names]
         return is_in_second_tier(SimpleNamespace(path=TESTS / file, iter_markers=lambda: markers))
 
-    assert is_in_second("impl/runtime/test_clients.py")
-    assert not is_in_second("impl/runtime/test_clients.py", "long")
+    assert is_in_second("service/replica/test_clients.py")
+    assert not is_in_second("service/replica/test_clients.py", "long")
     assert is_in_second("test_reference.py", "slow")
     assert not is_in_second("test_reference.py")
 
@@ -99,7 +99,7 @@ def test_every_third_case_stays_and_the_others_are_long(position, request):
 
 def test_the_longest_path_decides_the_part():
     assert all((TESTS / path).exists() for paths in PARTS.values() for path in paths)
-    folders = ["spec", "spec/language", "impl/runtime/disk", "a_new_folder"]
+    folders = ["spec", "language", "service/replica/disk", "a_new_folder"]
     parts = [part_of(TESTS / folder / "test_it.py") for folder in folders]
     assert parts == ["reference", "engines", "runtime", "interfaces"]
 

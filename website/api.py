@@ -21,7 +21,7 @@ have their own pages.
 def page() -> str:
     """The page as Markdown, with directives for Sphinx's autodoc."""
     homes = ionian._modules()
-    of_replicas = [name for name, home in homes.items() if home.startswith("ionian.impl.")]
+    of_replicas = [name for name, home in homes.items() if home.startswith("ionian.service.")]
     return "\n".join(
         [
             _INTRODUCTION,

@@ -102,7 +102,7 @@ def mutants_of(runs: Runs) -> list[Deletion]:
 
 
 def _version(seeds: int) -> str:
-    folders = [ROOT / name for name in ("conformance", "impl", "spec")]
+    folders = [ROOT / name for name in ("conformance", "impl", "spec", "language")]
     files = [file for folder in folders for file in folder.rglob("*.py")]
     return _digest(b"%d" % seeds + b"".join(file.read_bytes() for file in sorted(files)))
 

@@ -23,9 +23,9 @@ from ionian.conformance.campaign import Campaign
 from ionian.conformance.labs.grading import loaded, run_stage
 from ionian.conformance.labs.solution import Solution
 from ionian.conformance.labs.stages import FIGURE_8, LEARNER, SKELETONS
-from ionian.model_check.shared.process.files import write_file
-from ionian.model_check.shared.process.garbage import rare_collections
-from ionian.spec.language.errors import IonianError
+from ionian.errors import IonianError
+from ionian.platforms.files import write_file
+from ionian.platforms.garbage import rare_collections
 from tests.conformance.labs.lab_files import SOLUTIONS, write
 
 _LAST_STAGES = {"raft": FIGURE_8, "paxos": LEARNER}

@@ -35,7 +35,7 @@ from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.explore.prepare.reduction.messages import is_eager_by_default
 from ionian.model_check.shared.loading.specs import find_protocol
-from ionian.model_check.shared.process.files import write_file
+from ionian.platforms.files import write_file
 from ionian.spec.language import Protocol, Scope, SpecError
 
 

@@ -16,7 +16,7 @@ from typing import Any, Self, TypeVar
 
 from prometheus_client.parser import text_string_to_metric_families
 
-from ionian.impl.runtime.testing.ports import reserve_address
+from ionian.service.replica.testing.ports import reserve_address
 
 T = TypeVar("T")
 

@@ -15,7 +15,7 @@ import grpc
 
 from benchmarks.page import BenchmarkError
 from benchmarks.serve.clusters import PATIENCE, Node
-from ionian.serve.api import messages as pb
+from ionian.service.etcd.api import messages as pb
 
 NO_H2LOAD = "h2load is missing; on Debian: apt-get install nghttp2-client"
 VALUE = bytes(range(256))

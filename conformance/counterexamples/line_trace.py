@@ -13,7 +13,7 @@ from dataclasses import dataclass, field
 from types import FrameType
 from typing import TYPE_CHECKING, NamedTuple
 
-from ionian.spec.language.errors import shown_place
+from ionian.language.errors import shown_place
 
 if TYPE_CHECKING:
     from _typeshed import TraceFunction

@@ -27,9 +27,9 @@ from ionian.conformance.oracles.violation import ContractViolation, RefinementVi
 from ionian.conformance.scenarios.outcome import Failure
 from ionian.impl import paxos, raft
 from ionian.impl.host import events
+from ionian.language.errors import short_path
+from ionian.language.source import module_tree, statements_around
 from ionian.model_check.traces.reasons import rule_of
-from ionian.spec.language.errors import short_path
-from ionian.spec.language.source import module_tree, statements_around
 from ionian.spec.rules import BY_SPEC
 
 MAX_PLACES = 3

@@ -13,10 +13,10 @@ from ionian.conformance.oracles.describe import name_nodes
 from ionian.conformance.oracles.failed_check import check_of
 from ionian.conformance.oracles.liveness import Stuck
 from ionian.conformance.oracles.violation import NOT_SENT, RefinementViolation
+from ionian.language.values import show
 from ionian.model_check.shared.explaining.refusal import Refusal
 from ionian.model_check.traces.reasons import rule_of
 from ionian.spec.abstract.voting import Ballot
-from ionian.spec.language.values import show
 from ionian.spec.rules import BY_SPEC
 
 SENTENCES: Final[Mapping[str, str]] = {

@@ -26,7 +26,7 @@ from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.own_raft.cleanup import one_run_at_a_time
 from ionian.conformance.own_raft.limits import events_bounded
 from ionian.conformance.own_raft.loading import reference_to
-from ionian.spec.language.errors import IonianError
+from ionian.errors import IonianError
 from ionian.spec.paxos import Paxos
 
 _SECONDS = 2

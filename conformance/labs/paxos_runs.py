@@ -25,8 +25,8 @@ from ionian.conformance.paxos.cluster import PaxosCluster
 from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
 from ionian.impl.host import Host, events
 from ionian.impl.paxos import Accept, Accepted, Ballot, Message, Phase, Prepare, Promise, Proposal
+from ionian.language.errors import nearest_or
 from ionian.model_check.traces.reasons import Reason
-from ionian.spec.language.errors import nearest_or
 from ionian.spec.rules.paxos import ADOPT_THE_VALUE, ONE_VALUE
 from ionian.spec.rules.record import Rule
 

@@ -17,9 +17,10 @@ from ionian.conformance.labs.helper_modules import HelperModules
 from ionian.conformance.labs.stages import FIRST_STAGES, Stage
 from ionian.conformance.own_raft.limits import limits_refused
 from ionian.conformance.own_raft.output import NodeOutput, Transcript
+from ionian.errors import IonianError
+from ionian.language.errors import short_path, shown_place
+from ionian.language.source import read_text
 from ionian.model_check.shared.words.wording import listed
-from ionian.spec.language.errors import IonianError, short_path, shown_place
-from ionian.spec.language.source import read_text
 
 _MODULE = "lab_solution"
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from ionian.spec.language.errors import IonianError
+from ionian.errors import IonianError
 
 
 @dataclass(frozen=True)

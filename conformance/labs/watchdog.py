@@ -23,9 +23,9 @@ from unittest.mock import patch
 
 from ionian.conformance.labs.solution import Solution
 from ionian.conformance.own_raft.output import event_of_this_thread
-from ionian.model_check.shared.process import threads
+from ionian.errors import IonianError
+from ionian.platforms import threads
 from ionian.platforms.forks import allow_forks_beside
-from ionian.spec.language.errors import IonianError
 
 _LOOK_EVERY = 0.1
 _LOOKS = 50

@@ -13,8 +13,8 @@ from ionian.conformance.mappings.limits import is_of_a_node
 from ionian.conformance.mappings.reading import can_be_explained
 from ionian.conformance.mappings.variants import Variant
 from ionian.conformance.oracles.violation import NOT_SENT, RefinementViolation
+from ionian.language import ir
 from ionian.model_check.traces.reasons import Reason
-from ionian.spec.language import ir
 
 
 class Assertion(NamedTuple):

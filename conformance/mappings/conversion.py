@@ -12,8 +12,8 @@ from typing import Any, Protocol
 
 from ionian.conformance.mappings.reading import MappingFunction
 from ionian.conformance.oracles.checker import WrongEvent
-from ionian.spec.language import types
-from ionian.spec.language.values.records import record_of
+from ionian.language import types
+from ionian.language.values.records import record_of
 
 
 class Commands(Protocol):

@@ -10,7 +10,8 @@ from typing import get_args
 
 from ionian.conformance.mappings.limits import growing_sets, own_variables
 from ionian.conformance.mappings.reading import Vocabulary
-from ionian.spec.language import Protocol, ir
+from ionian.language import ir
+from ionian.spec.language import Protocol
 
 
 @dataclass(frozen=True, eq=False, kw_only=True)

@@ -17,7 +17,8 @@ from typing import Any, NamedTuple, cast
 from ionian.conformance.mappings.node_sets import Item, Nodes, Sets
 from ionian.conformance.mappings.reading import MappingFunction
 from ionian.conformance.mappings.set_syntax import Loop, is_over_followers
-from ionian.spec.language import SpecError, ir
+from ionian.language import ir
+from ionian.spec.language import SpecError
 
 _OPERATORS: Mapping[type, Callable[[Any, Any], Any]] = {
     ast.Add: operator.add,

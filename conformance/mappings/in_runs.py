@@ -36,10 +36,10 @@ from ionian.conformance.mappings.variants import Variant
 from ionian.conformance.oracles.checker import WrongEvent
 from ionian.conformance.oracles.describe import describe_message
 from ionian.conformance.oracles.violation import RefinementViolation
+from ionian.language import ir, types
+from ionian.language.errors import shown_place
 from ionian.model_check.shared.given_steps.run import Run
 from ionian.model_check.traces.reasons import Reason
-from ionian.spec.language import ir, types
-from ionian.spec.language.errors import shown_place
 
 PLAIN = Logic()
 

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from ionian.spec.language import ir, types
+from ionian.language import ir, types
 
 
 @dataclass(frozen=True)

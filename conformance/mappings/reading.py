@@ -20,15 +20,16 @@ from ionian.conformance.mappings.decorators import Kind, Marked
 from ionian.conformance.mappings.limits import is_of_a_node
 from ionian.conformance.mappings.set_syntax import Holder, SetReader, SetSyntax, is_over_followers
 from ionian.conformance.mappings.spec_types import Mismatch, mismatches, type_of_part
-from ionian.spec.language import SpecError, ir, types
-from ionian.spec.language.errors import did_you_mean, nearest_or, shown_place
-from ionian.spec.language.source import (
+from ionian.language import ir, types
+from ionian.language.errors import did_you_mean, nearest_or, shown_place
+from ionian.language.source import (
     count,
     docstring,
     first_line,
     module_tree,
     without_docstring,
 )
+from ionian.spec.language import SpecError
 
 _PARAMETERS = {
     Kind.CARRIES: ("m, spec",),

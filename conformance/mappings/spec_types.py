@@ -10,8 +10,8 @@ import ast
 from collections.abc import Collection, Iterator, Mapping
 from typing import NamedTuple
 
-from ionian.spec.language import types
-from ionian.spec.language.errors import nearest_or
+from ionian.language import types
+from ionian.language.errors import nearest_or
 
 
 class Mismatch(NamedTuple):

@@ -31,13 +31,14 @@ from ionian.conformance.mappings.reading import (
     read_function,
     refuse_repeated_names,
 )
+from ionian.language import ir
+from ionian.language.declarations.optional_parts import not_taken_over
+from ionian.language.declarations.switches import with_switches
+from ionian.language.errors import short_path
 from ionian.model_check.shared.loading.spec_modules import import_file, texts_of
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.page_paths import with_paths
-from ionian.spec.language import IonianError, Protocol, ir
-from ionian.spec.language.declarations.optional_parts import not_taken_over
-from ionian.spec.language.declarations.switches import with_switches
-from ionian.spec.language.errors import short_path
+from ionian.spec.language import IonianError, Protocol
 
 
 @dataclass(frozen=True, eq=False)

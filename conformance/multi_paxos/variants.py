@@ -9,8 +9,8 @@ from ionian.conformance.mappings.set_syntax import majority_of
 from ionian.conformance.paxos.variants import TRANSLATED
 from ionian.impl import multi_paxos
 from ionian.impl.multi_paxos import messages
+from ionian.language import ir
 from ionian.spec.abstract.voting import Acceptor
-from ionian.spec.language import ir
 from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 
 

@@ -22,13 +22,13 @@ from ionian.conformance.oracles.violation import (
     RefinementViolation,
     distance,
 )
+from ionian.errors import IonianError
 from ionian.folders import path_of
 from ionian.impl.host import events
+from ionian.language.values import show
 from ionian.model_check.shared.given_steps.run import Run
 from ionian.model_check.shared.running.effects import place_of_change
 from ionian.spec.language import Step
-from ionian.spec.language.errors import IonianError
-from ionian.spec.language.values import show
 
 HUGE = 1 << 40
 """A scope that no run exceeds.

@@ -10,7 +10,7 @@ import sys
 from collections.abc import Collection
 from enum import StrEnum
 
-from ionian.spec.language.errors import shown_place
+from ionian.language.errors import shown_place
 
 _LOGS = ("raft", "multi-paxos")
 """A check outside the folder of a protocol applies to these, unless it names others."""

@@ -15,8 +15,8 @@ from ionian.impl.paxos import Ballot, Proposal
 from ionian.impl.raft import Entries, Members, Snapshot
 from ionian.impl.simulation import faults
 from ionian.impl.simulation.latency import SECOND
+from ionian.language.errors import shown_place
 from ionian.model_check.shared.words.wording import abridged, listed
-from ionian.spec.language.errors import shown_place
 
 _MAX_NAMED = 4
 _ADDRESS = ("sender", "receiver")

@@ -20,7 +20,7 @@ def _reader(core: str) -> Callable[[object, bool], Any]:
         view = getattr(import_module(f"ionian.proofs.code.{core}.abstract"), f"{core}_view")()
     except Exception:  # there is no proof, or a refactor has renamed a class that it imports
         return lambda node, _: node
-    return partial(import_module("ionian.model_check.symbolic.views.plain").readable, view)
+    return partial(import_module("ionian.model_check.prove_code.views.plain").readable, view)
 
 
 def abstract(node: object, trusts_guesses: bool = True) -> Any:

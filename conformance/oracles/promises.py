@@ -30,7 +30,7 @@ from typing import NamedTuple
 
 from ionian.conformance.oracles.checker import WrongEvent
 from ionian.conformance.oracles.checks import Check, Kind, checks_of
-from ionian.spec.language.errors import IonianError
+from ionian.errors import IonianError
 
 
 class BrokenPromise(NamedTuple):

@@ -9,9 +9,9 @@ from dataclasses import dataclass
 from itertools import islice, product
 from typing import Any, ClassVar, TypeAlias
 
+from ionian.language import ir
 from ionian.model_check.shared.explaining.refusal import Refusal
 from ionian.model_check.shared.given_steps.run import Run
-from ionian.spec.language import ir
 
 DEPTH = 3
 BUDGET = 4_000

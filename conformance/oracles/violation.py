@@ -9,9 +9,9 @@ from functools import partial
 from typing import Any, NamedTuple
 
 from ionian.conformance.oracles.search import CloseStep
+from ionian.language.values import show
 from ionian.model_check.shared.explaining.refusal import Refusal
 from ionian.model_check.traces.reasons import Reason, wrong_fields
-from ionian.spec.language.values import show
 
 NO_MESSAGE = "no such message"
 """A placeholder for a message that the spec has not sent."""

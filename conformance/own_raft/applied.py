@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Collection, Sequence
 
+from ionian.errors import IonianError
 from ionian.model_check.traces.ionian.lines import ShownEntry
 from ionian.model_check.traces.reasons import Reason
-from ionian.spec.language.errors import IonianError
 
 APPLIED = "runs with applied commands"
 """Counted in `Outcome.covered`."""

@@ -22,12 +22,12 @@ from ionian.conformance.own_raft.applied import APPLIED, Applied
 from ionian.conformance.own_raft.host import Host
 from ionian.conformance.own_raft.steps import FollowedNode
 from ionian.conformance.own_raft.values import Moment
+from ionian.errors import IonianError
 from ionian.impl.host import events
+from ionian.language.values.context import activate
 from ionian.model_check.traces.ionian.checker import TraceChecker
 from ionian.model_check.traces.reasons import Reason
 from ionian.model_check.traces.verdict import TraceMismatch
-from ionian.spec.language.errors import IonianError
-from ionian.spec.language.values.context import activate
 
 
 class Checker:

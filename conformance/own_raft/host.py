@@ -15,9 +15,9 @@ from ionian.conformance.own_raft.limits import limits_refused
 from ionian.conformance.own_raft.node import Disk, MakeNode, Node
 from ionian.conformance.own_raft.output import NodeOutput, Transcript
 from ionian.conformance.own_raft.values import Moment, Reader, Sent, unpacked
+from ionian.errors import IonianError
 from ionian.impl.host import events, host
 from ionian.model_check.traces.ionian.lines import Header, ShownEntry
-from ionian.spec.language.errors import IonianError
 
 _DEFENCES = ("pre_vote", "check_quorum")
 """A node may set these attributes to False. `--liveness` then cuts fewer links."""

@@ -13,7 +13,8 @@ from types import FrameType
 from ionian.conformance.oracles.describe import is_users
 from ionian.conformance.own_raft.node import Disk
 from ionian.conformance.own_raft.output import present_event
-from ionian.spec.language.errors import IonianError, shown_place
+from ionian.errors import IonianError
+from ionian.language.errors import shown_place
 
 SECONDS = 5
 """The limit in processor time, so neither a busy machine nor a debugger ends an event."""

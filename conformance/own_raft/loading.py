@@ -12,9 +12,10 @@ from types import ModuleType
 
 from ionian.conformance.own_raft.limits import limits_refused
 from ionian.conformance.own_raft.node import MakeNode
+from ionian.errors import IonianError
+from ionian.language.errors import nearest_or
+from ionian.language.source import read_text
 from ionian.platforms.standard_output import streams_may_change
-from ionian.spec.language.errors import IonianError, nearest_or
-from ionian.spec.language.source import read_text
 
 _given: dict[str, MakeNode] = {}
 

@@ -19,7 +19,7 @@ from ionian.conformance.scenarios.cluster import hurried
 from ionian.conformance.scenarios.outcome import Outcome
 from ionian.conformance.scenarios.replay import Play
 from ionian.conformance.scenarios.runs import Runs
-from ionian.spec.language.errors import IonianError
+from ionian.errors import IonianError
 from ionian.spec.raft_family.any_raft import AnyRaft
 
 _AMBIGUOUS = "runs with an ambiguous order"

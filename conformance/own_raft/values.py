@@ -14,7 +14,9 @@ from typing import Any, Final
 
 from ionian.conformance.oracles.describe import place_of
 from ionian.conformance.own_raft.node import ATTRIBUTES, METHODS
+from ionian.errors import IonianError
 from ionian.impl.raft import Entries
+from ionian.language.errors import nearest_or, short_path
 from ionian.model_check.shared.inputs.input_lines import BadLine
 from ionian.model_check.traces.ionian.lines import (
     MESSAGES,
@@ -25,7 +27,6 @@ from ionian.model_check.traces.ionian.lines import (
     ShownEntry,
 )
 from ionian.page_paths import with_paths
-from ionian.spec.language.errors import IonianError, nearest_or, short_path
 
 OTHER = "other"
 """The kind of a message that Figure 2 does not have."""

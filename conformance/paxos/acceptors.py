@@ -62,17 +62,17 @@ from ionian.conformance.paxos.mapped_steps import MappedSteps
 from ionian.conformance.paxos.translation import Translation
 from ionian.folders import path_of
 from ionian.impl.host import events
+from ionian.language.values.context import activate
 from ionian.model_check.shared.given_steps.run import Run
 from ionian.model_check.traces.reasons import Reason
 from ionian.spec.abstract.voting import Acceptor, Ballot
 from ionian.spec.language import Step as TakenStep
-from ionian.spec.language.values.context import activate
 from ionian.spec.paxos import Prepare
 
 Step: TypeAlias = tuple[Ballot, str, Any]
 """A ballot, an action, and the message that a proposer sends or an acceptor answers."""
 PREPARE, PROMISE, PROPOSE, VOTE = "phase_1a", "phase_1b", "phase_2a", "phase_2b"
-OUR_PACKAGES = ("builtins", "conformance", "model_check", "spec")
+OUR_PACKAGES = ("builtins", "conformance", "language", "model_check", "spec")
 """A node holds no objects from these packages."""
 
 

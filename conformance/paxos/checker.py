@@ -30,11 +30,11 @@ from ionian.conformance.paxos.variants import CORE, kinds_of
 from ionian.impl.host import events
 from ionian.impl.host.paxos_host import PaxosHost
 from ionian.impl.paxos import Config, Message
+from ionian.language.declarations.scope_sizes import sort_option
 from ionian.model_check.shared.given_steps.run import Run
 from ionian.model_check.shared.words.wording import counted, listed
 from ionian.spec.abstract.voting import Acceptor
 from ionian.spec.language import IonianError, Protocol
-from ionian.spec.language.declarations.scope_sizes import sort_option
 from ionian.spec.paxos import Accept, Proposal
 
 _RECEIVERS = safety("receivers", "A message goes only to nodes with a role that takes it.")

@@ -17,9 +17,9 @@ from ionian.conformance.oracles.search import StepSearch
 from ionian.conformance.oracles.violation import Difference
 from ionian.conformance.paxos.mapped_steps import MappedSteps
 from ionian.impl.host import events
+from ionian.language import ir
 from ionian.model_check.shared.given_steps.run import Run
 from ionian.spec.abstract.voting import Acceptor
-from ionian.spec.language import ir
 
 
 def proposes(mapped: MappedSteps, search: StepSearch, n: int, a: Acceptor, m: Any) -> bool:

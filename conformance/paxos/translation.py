@@ -9,10 +9,10 @@ from functools import lru_cache
 from ionian.conformance.oracles.checker import HUGE
 from ionian.conformance.oracles.describe import describe_ballot
 from ionian.impl import paxos as impl
+from ionian.language.declarations.scope_sizes import sort_option
 from ionian.spec.abstract.consensus import Value
 from ionian.spec.abstract.voting import Acceptor, Ballot
 from ionian.spec.language import Protocol, Scope, Set
-from ionian.spec.language.declarations.scope_sizes import sort_option
 from ionian.spec.paxos import Proposal
 from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 

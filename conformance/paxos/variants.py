@@ -9,8 +9,8 @@ from ionian.conformance.mappings.core import Core
 from ionian.conformance.mappings.set_syntax import majority_of
 from ionian.impl import paxos
 from ionian.impl.paxos import messages
+from ionian.language import ir
 from ionian.spec.abstract.voting import Acceptor
-from ionian.spec.language import ir
 from ionian.spec.paxos import Paxos
 from ionian.spec.paxos_family.flexible_paxos import FlexiblePaxos
 

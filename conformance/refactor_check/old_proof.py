@@ -19,7 +19,7 @@ import msgspec
 from ionian.conformance.refactor_check.source_diff.revision import Revision, copy_files
 from ionian.conformance.refactor_check.versions import root
 from ionian.folders import FOLDERS
-from ionian.model_check.symbolic.proving.obligations import ANY_SIZE
+from ionian.model_check.prove_code.proving.obligations import ANY_SIZE
 
 
 class OldStatus(StrEnum):

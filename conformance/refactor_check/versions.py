@@ -26,9 +26,9 @@ from ionian.conformance.refactor_check.source_diff.statements import Version, mo
 from ionian.conformance.scenarios.global_state import GlobalState
 from ionian.conformance.scenarios.runs import Runs
 from ionian.folders import folder_of
+from ionian.model_check.prove_code.code.imports import may_read_from_outside
+from ionian.model_check.prove_code.proving.trusted_files import trusted_files
 from ionian.model_check.shared.loading.spec_modules import files_of
-from ionian.model_check.symbolic.code.imports import may_read_from_outside
-from ionian.model_check.symbolic.proving.trusted_files import trusted_files
 from ionian.spec.language import IonianError
 
 

@@ -37,13 +37,13 @@ from ionian.conformance.scenarios.enabled_logging import all_logging, logging_na
 from ionian.conformance.scenarios.limits import set_limit
 from ionian.conformance.scenarios.replay import Play
 from ionian.conformance.scenarios.worst_case_caller import Advance, LaxCaller, relaxed
+from ionian.errors import IonianError
 from ionian.impl.host.host import CommandLog, Host
 from ionian.impl.raft import TraceLines
 from ionian.impl.simulation.cluster import SimulatedCluster
+from ionian.language.values.context import activate
 from ionian.model_check.traces.reasons import Reason
 from ionian.platforms.engine_lock import exclusive_methods
-from ionian.spec.language.errors import IonianError
-from ionian.spec.language.values.context import activate
 
 MAX_TICKS = 40
 """In a group with a majority, an election ends within this time."""

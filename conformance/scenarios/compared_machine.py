@@ -16,7 +16,7 @@ from inspect import isroutine
 from types import ModuleType
 
 from ionian.impl.host.host import CommandLog, StateMachine
-from ionian.impl.runtime.testing.comparing import Seen, View, difference, state_of
+from ionian.service.replica.testing.comparing import Seen, View, difference, state_of
 
 _MAX_RESTORED = 20
 """`check_restores` tries this many positions. Its cost grows with their square."""

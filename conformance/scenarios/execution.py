@@ -16,7 +16,7 @@ from ionian.conformance.scenarios.limits import limits_restored
 from ionian.conformance.scenarios.option_values import values_in
 from ionian.conformance.scenarios.outcome import Failure, Outcome
 from ionian.conformance.scenarios.replay import Play
-from ionian.spec.language.errors import IonianError
+from ionian.errors import IonianError
 
 Scenario: TypeAlias = Callable[[Any], None]
 """A scripted run. Its argument is a new cluster."""

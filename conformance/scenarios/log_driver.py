@@ -26,11 +26,11 @@ from ionian.conformance.scenarios.limits import limits_restored
 from ionian.conformance.scenarios.outcome import Failure, Outcome
 from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
 from ionian.conformance.scenarios.replay import Play
+from ionian.errors import IonianError
 from ionian.impl.host import events
 from ionian.model_check.shared.given_steps.run import Run
 from ionian.model_check.traces.reasons import Reason
 from ionian.platforms.engine_lock import exclusive_methods
-from ionian.spec.language.errors import IonianError
 
 LOG_RUNS = "runs of the log alone"
 """Counted in `Outcome.covered`."""

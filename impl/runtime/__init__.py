@@ -1,22 +1,5 @@
-"""The runtime: replicates a Python object on real disks and sockets. Users import from `ionian`.
+"""Raft's wire format. The replicas that use it are in `service/replica/`.
 
-The runtime contains no Raft logic. It turns timers, frames and finished writes into events for the
-`RaftHost` that `ionian refine impl` tests. Each item below imports only from later items.
-
-- `testing/`: runs this runtime under faults, on a simulated system or in real processes.
-- `objects/`: the built-in dict, queue and lock.
-- `replica/`: `Replica`, and the loop that drives the host. `client/`: `Client`.
-  `wire.py`: Raft's messages as bytes, for programs with a transport of their own.
-- `disk/`: the data folder. `network/`: the connections. `machine/`: the user's state machine.
-- `roster.py`: the identities of a cluster's nodes. `tasks.py`: background work.
-  `loop_thread.py`: the thread of a blocking replica or client. `checks.py`: argument checks.
-  `close_hooks.py`: callbacks that run before a replica or client closes.
-- `system/`: clocks, files, sockets and threads. `errors.py`: the exceptions.
-  `formats.py`: the two versions of the storage format.
-
-An *incarnation* of a node lasts from one start to the next. Its number is stored in the field
-`life`, and parameters have the same name.
-
-Folders, backups and frames outlive a release. Each begins with its version, and
-`tests/impl/runtime/test_formats.py` holds samples that every release must read.
+- `wire.py`: messages as bytes, for a program with a transport of its own.
+- `message_frames.py`: the frame of each message.
 """

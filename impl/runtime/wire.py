@@ -1,7 +1,7 @@
 """Raft's messages as bytes, for a program that embeds the core and has its own transport.
 
 The bytes are a MessagePack array of the sender, the receiver, and the frame that replicas use for
-that message (`network/message_frames.py`). So they share the frames' compatibility between
+that message (`message_frames.py`). So they share the frames' compatibility between
 releases. They have no length prefix, no checksum and no authentication.
 """
 
@@ -14,7 +14,7 @@ from typing import Any
 from msgspec import DecodeError, defstruct, msgpack
 
 from ionian.impl.raft import Message, MessageError
-from ionian.impl.runtime.network.message_frames import FRAMES, from_message, offered, to_message
+from ionian.impl.runtime.message_frames import FRAMES, from_message, offered, to_message
 
 __all__ = ["decode_message", "encode_message"]
 

@@ -11,8 +11,8 @@ from dataclasses import dataclass, replace
 from string import ascii_lowercase
 from urllib.parse import urlencode
 
+from ionian.language.declarations.scope_sizes import kind_names
 from ionian.spec.language import IonianError, Protocol, Scope
-from ionian.spec.language.declarations.scope_sizes import kind_names
 
 MAX_STEPS = 2000
 """The longest path that an address may have."""

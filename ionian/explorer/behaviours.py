@@ -10,10 +10,11 @@ from dataclasses import replace
 from functools import lru_cache, partial
 
 from ionian.explorer.address import MAX_STEPS, Address, Move, protocol_at
+from ionian.language import ir
 from ionian.model_check.shared.explaining.columns import Diagram, diagram
 from ionian.model_check.shared.running.evaluation import outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
-from ionian.spec.language import IonianError, Protocol, State, Step, ir
+from ionian.spec.language import IonianError, Protocol, State, Step
 
 _KEPT = 32
 

@@ -17,14 +17,15 @@ from html import escape
 from typing import Any
 
 from ionian.explorer.steps import brief, words
+from ionian.language import ir
+from ionian.language.errors import shown_place
+from ionian.language.source import sources_of
+from ionian.language.types import EnumType, RecordType, SeqType, SetType, SortType, Type
+from ionian.language.values import show, sort_key
+from ionian.language.values.context import activate
 from ionian.model_check.shared.explaining.columns import Columns
 from ionian.model_check.shared.explaining.leaders import Leader
-from ionian.spec.language import Protocol, Sort, State, ir
-from ionian.spec.language.errors import shown_place
-from ionian.spec.language.source import sources_of
-from ionian.spec.language.types import EnumType, RecordType, SeqType, SetType, SortType, Type
-from ionian.spec.language.values import show, sort_key
-from ionian.spec.language.values.context import activate
+from ionian.spec.language import Protocol, Sort, State
 
 _HUES = 8
 _SHOWN_ENTRIES = 11

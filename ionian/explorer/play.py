@@ -9,9 +9,9 @@ from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.levels import LEVELS, Level
 from ionian.explorer.steps import steps_from
+from ionian.language.values import rule_id
 from ionian.model_check.shared.explaining.columns import Columns
 from ionian.spec.language import IonianError, Protocol
-from ionian.spec.language.values import rule_id
 
 
 @dataclass(frozen=True)

@@ -13,11 +13,12 @@ from typing import Any
 
 from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
+from ionian.language import ir
+from ionian.language.types import SortType
+from ionian.language.values import sort_key
 from ionian.model_check.shared.running.trace import Trace
 from ionian.report.counterexamples.recording import Recording
-from ionian.spec.language import Map, Ordered, Protocol, Seq, Sort, State, Step, ir
-from ionian.spec.language.types import SortType
-from ionian.spec.language.values import sort_key
+from ionian.spec.language import Map, Ordered, Protocol, Seq, Sort, State, Step
 
 LISTED = 15
 """The elements of a sort up to this size are all offered."""

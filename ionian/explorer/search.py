@@ -17,17 +17,17 @@ from ionian.cli.shared.protocols import rebuild
 from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.levels import Sequel
+from ionian.language.values import rule_id
 from ionian.model_check.checking.check import check
 from ionian.model_check.explore.common.contract import Progress
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.rule_removal.experiments import EXPERIMENTS, Experiment, run_experiment
-from ionian.model_check.shared.process.children import wait_for
-from ionian.model_check.shared.process.resources import default_workers
 from ionian.model_check.shared.running.evaluation import outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.words.wording import counted
+from ionian.platforms.children import wait_for
+from ionian.platforms.resources import default_workers
 from ionian.spec.language import IonianError, Protocol, Scope, State, Step
-from ionian.spec.language.values import rule_id
 
 _SPAWN = multiprocessing.get_context("spawn")
 _WITHOUT_COMPILER = 3.0

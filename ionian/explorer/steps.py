@@ -13,6 +13,11 @@ from dataclasses import dataclass, fields, is_dataclass, replace
 from typing import Any
 
 from ionian.explorer.address import Move
+from ionian.language import ir
+from ionian.language.errors import ForbiddenByRule
+from ionian.language.source import comment_above
+from ionian.language.types import EnumType, RecordType, SetType
+from ionian.language.values import show, sort_key
 from ionian.model_check.shared.explaining.columns import Columns
 from ionian.model_check.shared.explaining.focus import Focus
 from ionian.model_check.shared.explaining.refusal import Refusal, false_helpers, nearest_of, refusal
@@ -22,11 +27,7 @@ from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.model_check.shared.words.wording import abridged
 from ionian.model_check.traces.reasons import rule_of
 from ionian.report.counterexamples.columns import readable
-from ionian.spec.language import Map, NotEnabled, Protocol, Seq, State, Step, Window, ir
-from ionian.spec.language.errors import ForbiddenByRule
-from ionian.spec.language.source import comment_above
-from ionian.spec.language.types import EnumType, RecordType, SetType
-from ionian.spec.language.values import show, sort_key
+from ionian.spec.language import Map, NotEnabled, Protocol, Seq, State, Step, Window
 
 _SHOWN_EFFECTS, _SHOWN_MEMBERS = 3, 16
 

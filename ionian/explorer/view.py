@@ -13,6 +13,7 @@ from ionian.explorer.lemmas import Lemmas
 from ionian.explorer.play import Task
 from ionian.explorer.recorded import RecordedBehaviours
 from ionian.explorer.steps import Possible, steps_from, words
+from ionian.language import ir
 from ionian.model_check.shared.explaining.columns import Columns, for_ever
 from ionian.model_check.shared.explaining.deadlock import is_deadlock
 from ionian.model_check.shared.explaining.explain import Explanation, explain
@@ -23,7 +24,7 @@ from ionian.model_check.shared.words.wording import summary_of
 from ionian.report.counterexamples.columns import causes_in_html, columns_in_html, readable
 from ionian.report.counterexamples.questions import answers_with_names
 from ionian.report.counterexamples.recording import renamed
-from ionian.spec.language import IonianError, Protocol, ir
+from ionian.spec.language import IonianError, Protocol
 
 _WIDEST_CELLS = 28
 """If the states in a row of the table have more letters, only dots fit beside the cluster."""

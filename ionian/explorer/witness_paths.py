@@ -12,8 +12,9 @@ from dataclasses import dataclass
 from functools import lru_cache
 from itertools import combinations
 
+from ionian.language import ir
 from ionian.model_check.shared.running.evaluation import guarded, successors
-from ionian.spec.language import Map, Protocol, State, Step, ir
+from ionian.spec.language import Map, Protocol, State, Step
 
 _WANTED, _MAX_TRIED, _MAX_STEPS = 2, 6000, 20
 """The search ends with this many witnesses, or when it has tried this many steps.

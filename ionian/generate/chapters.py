@@ -25,6 +25,7 @@ from pathlib import Path
 from ionian.folders import folder_of
 from ionian.generate import chapter_models, chapter_query, rule_pages
 from ionian.generate.clone import require_clone
+from ionian.language.values.context import activate
 from ionian.model_check.explain_proofs.definitions import defined
 from ionian.model_check.explain_proofs.markdown import Section, as_code, table
 from ionian.model_check.explain_proofs.stored_runs import take
@@ -36,7 +37,6 @@ from ionian.proofs.raft.one_page import runs
 from ionian.shipped_proofs.properties import BY_SPEC
 from ionian.shipped_proofs.property_cards import property_cards
 from ionian.spec.language import IonianError, Protocol, State, quorums
-from ionian.spec.language.values.context import activate
 
 FOLDER = folder_of("proofs") / "chapters"
 _INCLUDE = re.compile(r"(<!-- include: (\S+) (.*?) -->\n).*?(<!-- end -->)", re.DOTALL)

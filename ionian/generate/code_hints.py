@@ -8,12 +8,12 @@ import click
 
 from ionian.conformance.code_proofs import PROVABLE, subject_of
 from ionian.generate.clone import require_clone
-from ionian.model_check.shared.process.files import write_file
-from ionian.model_check.symbolic.paths.hints import Hint
-from ionian.model_check.symbolic.proving.hint_files import read_hints, shipped_file, text_of
-from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
-from ionian.model_check.symbolic.proving.runner import prove_all
-from ionian.spec.language.errors import short_path
+from ionian.language.errors import short_path
+from ionian.model_check.prove_code.paths.hints import Hint
+from ionian.model_check.prove_code.proving.hint_files import read_hints, shipped_file, text_of
+from ionian.model_check.prove_code.proving.obligations import ANY_SIZE, Settings
+from ionian.model_check.prove_code.proving.runner import prove_all
+from ionian.platforms.files import write_file
 
 SIZES = (ANY_SIZE, 3)
 """The default, and the size at which a counterexample is sought first."""

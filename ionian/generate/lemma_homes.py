@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from functools import cache
 
+from ionian.language.introspection.parse_record import reading_of
 from ionian.model_check.explain_proofs.definitions import defined
 from ionian.proofs import SHIPPED, shipped_proof
-from ionian.spec.language.introspection.parse_record import reading_of
 
 
 @cache

@@ -16,6 +16,9 @@ from ionian.folders import folder_of
 from ionian.generate import chapters, rule_pages
 from ionian.generate.clone import require_clone
 from ionian.generate.lemma_homes import extended_by, home_of
+from ionian.language import ir
+from ionian.language.introspection.functions import names_of
+from ionian.language.introspection.parse_record import reading_of
 from ionian.model_check.explain_proofs.definitions import defined
 from ionian.model_check.prove.hints.proof_hints import hints_file_of, read_hints
 from ionian.model_check.prove.lemma_dependencies.graph import proof_graph, to_svg
@@ -26,9 +29,7 @@ from ionian.model_check.shared.words.wording import listed
 from ionian.proofs import HOMES, OF_THE_PAPERS, SHIPPED, shipped_proof
 from ionian.shipped_proofs.catalogue import Entry, Related, anchor, topics
 from ionian.shipped_proofs.properties import BY_SPEC
-from ionian.spec.language import IonianError, Protocol, ir
-from ionian.spec.language.introspection.functions import names_of
-from ionian.spec.language.introspection.parse_record import reading_of
+from ionian.spec.language import IonianError, Protocol
 
 FOLDER = folder_of("proofs")
 PICTURE = FOLDER / "raft" / "lemmas.svg"

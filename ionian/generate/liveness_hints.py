@@ -26,7 +26,7 @@ from ionian.model_check.prove_liveness.parsing import selected
 from ionian.model_check.prove_liveness.proof_rule import claims_of
 from ionian.model_check.prove_liveness.queries import Queries
 from ionian.model_check.prove_liveness.solving import ClaimProver, Outcome
-from ionian.model_check.shared.process.files import write_file
+from ionian.platforms.files import write_file
 from ionian.shipped_proofs.liveness import SHIPPED, find_liveness_proof
 from ionian.spec.language import Protocol
 

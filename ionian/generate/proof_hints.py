@@ -42,7 +42,7 @@ from ionian.model_check.prove.proof_obligations.obligations import (
 )
 from ionian.model_check.prove.solving.processes import IN_THIS_PROCESS
 from ionian.model_check.prove.solving.prover import Discharge, Limits, Prover, Support
-from ionian.model_check.shared.process.files import write_file
+from ionian.platforms.files import write_file
 from ionian.proofs import find_proof
 from ionian.shipped_proofs.inherited import prove_with_inherited, shipped_base
 from ionian.spec.language import IonianError, Protocol

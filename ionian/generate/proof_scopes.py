@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from pathlib import Path
 
-from ionian.model_check.symbolic.proving.scope import Limit
+from ionian.model_check.prove_code.proving.scope import Limit
 from ionian.proofs.code.paxos.scope import SCOPE as PAXOS
 from ionian.proofs.code.raft.scope import SCOPE as RAFT
 

@@ -25,8 +25,8 @@ from ionian.generate.lemma_pages import supports
 from ionian.model_check.prove.proof_obligations.obligations import Obligation, Query
 from ionian.model_check.prove.smt_lib.query_files import QueryFiles
 from ionian.model_check.prove.solving.prover import Discharge, Prover, Support
-from ionian.model_check.shared.process.extras import install_command
-from ionian.model_check.shared.process.files import write_file
+from ionian.platforms.extras import install_command
+from ionian.platforms.files import write_file
 from ionian.proofs import shipped_proof
 from ionian.spec.language import IonianError, Protocol
 

@@ -9,8 +9,8 @@ from dataclasses import asdict
 from ionian.conformance.code_proofs import PROVABLE
 from ionian.conformance.proof_sources import sources_of
 from ionian.generate.clone import require_clone
-from ionian.model_check.shared.process.files import write_file
-from ionian.model_check.symbolic.proving.edits import digests_of, record_of
+from ionian.model_check.prove_code.proving.edits import digests_of, record_of
+from ionian.platforms.files import write_file
 
 
 def main() -> None:

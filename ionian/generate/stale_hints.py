@@ -31,7 +31,7 @@ from ionian.model_check.prove.proof_obligations.obligations import (
     untouched,
 )
 from ionian.model_check.prove.solving.prover import Discharge, Limits, Prover
-from ionian.model_check.shared.process.files import write_file
+from ionian.platforms.files import write_file
 from ionian.proofs import SHIPPED, shipped_proof
 
 

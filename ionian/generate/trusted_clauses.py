@@ -1,7 +1,7 @@
 """Declares the present clauses as trusted: `python -m ionian.generate.trusted_clauses`."""
 
 from ionian.generate.clone import require_clone
-from ionian.model_check.shared.process.files import write_file
+from ionian.platforms.files import write_file
 from ionian.proofs.code.trusted_clauses import RECORD, definitions
 
 if __name__ == "__main__":

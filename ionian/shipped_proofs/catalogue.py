@@ -9,11 +9,12 @@ import textwrap
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 
+from ionian.language import ir
+from ionian.language.introspection.parse_record import reading_of
 from ionian.model_check.prove.lemma_dependencies.needs import Link, Needs
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import IMPLICATION
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.introspection.parse_record import reading_of
+from ionian.spec.language import Protocol
 
 PROVED = "what is proved"
 """The topic of the spec's own properties and mappings."""

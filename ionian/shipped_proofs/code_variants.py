@@ -19,8 +19,8 @@ from ionian.model_check.prove.result import Origin, Proof, axioms_of
 from ionian.model_check.prove.solving.cache import Caching
 from ionian.model_check.prove.solving.processes import IN_THIS_PROCESS
 from ionian.model_check.prove.solving.prover import Limits
+from ionian.model_check.prove_code.proving.results import CodeProof, Doubt
 from ionian.model_check.shared.words.wording import abridged, listed
-from ionian.model_check.symbolic.proving.results import CodeProof, Doubt
 from ionian.platforms.shell import quoted
 from ionian.proofs import find_proof, shipped_proof
 from ionian.proofs.code.same_spec import check_same_spec, states

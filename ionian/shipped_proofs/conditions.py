@@ -23,7 +23,7 @@ from ionian.model_check.shared.loading.conditions import (
     errors_in,
     with_claims,
 )
-from ionian.model_check.shared.process.progress import aside
+from ionian.platforms.progress import aside
 from ionian.shipped_proofs.inherited import Load, with_all_lemmas
 from ionian.shipped_proofs.named import prove_named, prove_undiagnosed
 from ionian.spec.language import Protocol

@@ -11,6 +11,12 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
+from ionian.language import ir
+from ionian.language.introspection.inline_names import is_inline
+from ionian.language.introspection.marks import is_generated
+from ionian.language.introspection.parse_record import reading_of
+from ionian.language.introspection.reused_names import added_properties
+from ionian.language.protocol import joined_class
 from ionian.model_check.explain_proofs.broken_lemmas import BrokenLemmas, find_broken_lemmas
 from ionian.model_check.prove.encoding.sort_order import default_order
 from ionian.model_check.prove.hints.proof_hints import read_hints, users_of, with_users
@@ -22,15 +28,10 @@ from ionian.model_check.prove.result import Proof
 from ionian.model_check.prove.solving.prover import Discharge
 from ionian.model_check.shared.loading.other_bases import extends_a_proof
 from ionian.model_check.shared.loading.specs import find_protocol, proof_beside
-from ionian.model_check.shared.process.progress import announce
 from ionian.model_check.shared.running.trace import Trace, base_suffix, shipped_name, spec_reference
+from ionian.platforms.progress import announce
 from ionian.proofs import SHIPPED, proof_under_variants, shipped_proof
-from ionian.spec.language import Protocol, SpecError, ir
-from ionian.spec.language.introspection.inline_names import is_inline
-from ionian.spec.language.introspection.marks import is_generated
-from ionian.spec.language.introspection.parse_record import reading_of
-from ionian.spec.language.introspection.reused_names import added_properties
-from ionian.spec.language.protocol import joined_class
+from ionian.spec.language import Protocol, SpecError
 
 Load = Callable[[], type[Protocol]]
 

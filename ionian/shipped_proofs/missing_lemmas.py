@@ -7,14 +7,15 @@ from __future__ import annotations
 
 from contextlib import suppress
 
+from ionian.language import ir
+from ionian.language.source import read_text
 from ionian.model_check.shared.loading.other_bases import extends_a_proof
 from ionian.model_check.shared.loading.specs import file_of
 from ionian.model_check.shared.running.derived import instance_like
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.proofs import SHIPPED
 from ionian.shipped_proofs.inherited import with_all_lemmas
-from ionian.spec.language import Protocol, ScopeError, SpecError, State, ir
-from ionian.spec.language.source import read_text
+from ionian.spec.language import Protocol, ScopeError, SpecError, State
 
 
 def proof_of_same_text(spec: type[Protocol]) -> str | None:

@@ -12,13 +12,13 @@ import re
 from collections.abc import Sequence
 from typing import Any
 
+from ionian.language.source import sources_of
 from ionian.model_check.checking import answers
 from ionian.model_check.shared.loading.conditions import Condition, claims_for, with_claims
 from ionian.model_check.shared.loading.scope_limits import searchable
 from ionian.model_check.shared.running.derived import instance_like
 from ionian.platforms.engine_lock import exclusive
 from ionian.spec.language import Protocol, SpecError
-from ionian.spec.language.source import sources_of
 
 _MIN_SIMILARITY = 0.85
 

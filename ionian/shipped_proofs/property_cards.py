@@ -4,14 +4,15 @@ from __future__ import annotations
 
 from functools import partial
 
+from ionian.language import ir
+from ionian.language.values import rule_id
 from ionian.model_check.explain_proofs.property_summary import Places, PropertyCard
 from ionian.model_check.prove.hints.proof_hints import read_hints
 from ionian.proofs import shipped_proof
 from ionian.shipped_proofs.properties import recorded_base, records_of
 from ionian.shipped_proofs.rules.card import code_of
 from ionian.shipped_proofs.rules.excerpts import guards
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.values import rule_id
+from ionian.spec.language import Protocol
 
 
 def property_cards(protocol: type[Protocol]) -> dict[str, PropertyCard]:

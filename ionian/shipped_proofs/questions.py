@@ -8,6 +8,13 @@ from dataclasses import dataclass
 from functools import lru_cache
 from typing import Any
 
+from ionian.language.execution.action_arguments import values_in
+from ionian.language.introspection.parse_record import until_read_again
+from ionian.language.parsing.questions import Question, QuestionError, parse_question
+from ionian.language.scope_bounds.running import UNDEFINED
+from ionian.language.values import Undefined, show
+from ionian.language.values.context import activate
+from ionian.language.values.sorts import UNBOUNDED, Unbounded
 from ionian.model_check.shared.explaining.columns import Answers
 from ionian.model_check.shared.loading.specs import proof_beside
 from ionian.model_check.shared.running.switches import switched_off_values
@@ -15,13 +22,6 @@ from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.words.wording import counted, listed, number
 from ionian.platforms.engine_lock import exclusive
 from ionian.spec.language import IonianError, Protocol, State
-from ionian.spec.language.execution.action_arguments import values_in
-from ionian.spec.language.introspection.parse_record import until_read_again
-from ionian.spec.language.parsing.questions import Question, QuestionError, parse_question
-from ionian.spec.language.scope_bounds.running import UNDEFINED
-from ionian.spec.language.values import Undefined, show
-from ionian.spec.language.values.context import activate
-from ionian.spec.language.values.sorts import UNBOUNDED, Unbounded
 
 _MAX_ITERATIONS = 200_000
 """For a whole run. A link must not keep the explorer busy."""

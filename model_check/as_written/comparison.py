@@ -10,23 +10,19 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
+from ionian.errors import InternalError
+from ionian.language import ir
+from ionian.language.errors import HistoryOverflow, LeavesScope, NotEnabled, shown_place
+from ionian.language.execution.ties import Tie
+from ionian.language.scope_bounds.running import UNDEFINED
+from ionian.language.values import show
+from ionian.language.values.context import activate
 from ionian.model_check.as_written.declared_types import fits
 from ionian.model_check.as_written.frames import Frame, Line
 from ionian.model_check.as_written.program import Program
 from ionian.model_check.as_written.syntax import Hook
 from ionian.model_check.as_written.values import NotComparable, PlainMap, PlainSeq, shown, shuffling
-from ionian.spec.language import Protocol, State, Step, ir
-from ionian.spec.language.errors import (
-    HistoryOverflow,
-    InternalError,
-    LeavesScope,
-    NotEnabled,
-    shown_place,
-)
-from ionian.spec.language.execution.ties import Tie
-from ionian.spec.language.scope_bounds.running import UNDEFINED
-from ionian.spec.language.values import show
-from ionian.spec.language.values.context import activate
+from ionian.spec.language import Protocol, State, Step
 
 HELPER = "helper"
 """As the kind of a property: it is a helper, so its whole result counts, and not only its truth."""

@@ -6,15 +6,7 @@ import types
 import typing
 from typing import Any
 
-from ionian.model_check.as_written.values import (
-    FrozenList,
-    PlainMap,
-    PlainSeq,
-    PlainSet,
-    frozen,
-    numbers_of,
-)
-from ionian.spec.language.types import (
+from ionian.language.types import (
     INT,
     IntType,
     MapType,
@@ -28,8 +20,16 @@ from ionian.spec.language.types import (
     WindowType,
     number_of_keys,
 )
-from ionian.spec.language.values import Map, Ordered, Position, Seq
-from ionian.spec.language.values.context import active
+from ionian.language.values import Map, Ordered, Position, Seq
+from ionian.language.values.context import active
+from ionian.model_check.as_written.values import (
+    FrozenList,
+    PlainMap,
+    PlainSeq,
+    PlainSet,
+    frozen,
+    numbers_of,
+)
 
 UNCONVERTED = Type()
 """Any type whose values need no conversion, such as a node or a record."""

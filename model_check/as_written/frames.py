@@ -7,9 +7,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
+from ionian.language.types import Type
 from ionian.model_check.as_written.declared_types import converted
 from ionian.model_check.as_written.values import thawed
-from ionian.spec.language.types import Type
 
 
 class Line(NamedTuple):

@@ -13,6 +13,13 @@ from functools import partial
 from types import CellType, FunctionType, MethodType, ModuleType, SimpleNamespace
 from typing import Any
 
+from ionian.language import ir, values
+from ionian.language.errors import NotEnabled
+from ionian.language.execution.action_arguments import enabled, values_in
+from ionian.language.introspection.functions import Definition, names_of
+from ionian.language.introspection.inline_names import is_second_name
+from ionian.language.introspection.parse_record import reading_of
+from ionian.language.types import RecordType
 from ionian.model_check.as_written.declared_types import (
     UNCONVERTED,
     converted,
@@ -33,13 +40,7 @@ from ionian.model_check.as_written.values import (
     numbers_of,
     order,
 )
-from ionian.spec.language import Protocol, ir, values
-from ionian.spec.language.errors import NotEnabled
-from ionian.spec.language.execution.action_arguments import enabled, values_in
-from ionian.spec.language.introspection.functions import Definition, names_of
-from ionian.spec.language.introspection.inline_names import is_second_name
-from ionian.spec.language.introspection.parse_record import reading_of
-from ionian.spec.language.types import RecordType
+from ionian.spec.language import Protocol
 
 
 class Program:

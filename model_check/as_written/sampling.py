@@ -13,18 +13,19 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
+from ionian.language import ir
+from ionian.language.execution.action_arguments import values_in
+from ionian.language.introspection.functions import Definition, names_of
+from ionian.language.introspection.parse_record import Reading, reading_of
+from ionian.language.scope_bounds.running import UNDEFINED
+from ionian.language.types import BoolType, EnumType, SortType
+from ionian.language.values.context import activate
 from ionian.model_check.as_written.comparison import HELPER, Comparison
 from ionian.model_check.as_written.program import Program
 from ionian.model_check.explore.common.cost import COSTLY, Costs
 from ionian.model_check.shared.running.derived import instance_like
 from ionian.model_check.shared.running.evaluation import abstraction
-from ionian.spec.language import IonianError, Protocol, State, Step, ir
-from ionian.spec.language.execution.action_arguments import values_in
-from ionian.spec.language.introspection.functions import Definition, names_of
-from ionian.spec.language.introspection.parse_record import Reading, reading_of
-from ionian.spec.language.scope_bounds.running import UNDEFINED
-from ionian.spec.language.types import BoolType, EnumType, SortType
-from ionian.spec.language.values.context import activate
+from ionian.spec.language import IonianError, Protocol, State, Step
 
 EFFORT = 80_000
 """The work of one comparison, in iterations of a comprehension."""

@@ -13,10 +13,10 @@ from collections.abc import Callable
 from types import CodeType
 from typing import Any
 
+from ionian.language.introspection.functions import Definition
+from ionian.language.introspection.inline_names import means_inline, second_name
 from ionian.model_check.as_written.frames import attribute_to_change, entry_to_change
 from ionian.model_check.as_written.values import PlainMap, PlainSeq, PlainSet, thawed
-from ionian.spec.language.introspection.functions import Definition
-from ionian.spec.language.introspection.inline_names import means_inline, second_name
 
 _CHANGING = ("add", "discard", "remove", "update", "clear", "append", "extend", "send")
 _TAKING = ("pop", "receive")

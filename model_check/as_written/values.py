@@ -14,8 +14,8 @@ from collections.abc import Callable, Iterable, Iterator
 from contextvars import ContextVar
 from typing import Any, ClassVar, Self
 
-from ionian.spec.language.errors import EmptyChannel
-from ionian.spec.language.values import Ordered, Sort
+from ionian.language.errors import EmptyChannel
+from ionian.language.values import Ordered, Sort
 
 MAX_KEYS = 1 << 16
 

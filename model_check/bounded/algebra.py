@@ -5,6 +5,9 @@ from __future__ import annotations
 import operator
 from collections.abc import Callable, Iterable, Iterator, Sequence
 
+from ionian.language.types import (
+    Type,
+)
 from ionian.model_check.bounded.circuit import FALSE, TRUE, Circuit, Literal
 from ionian.model_check.bounded.values import (
     Domains,
@@ -19,9 +22,6 @@ from ionian.model_check.bounded.values import (
     Truth,
     Value,
     ordinal,
-)
-from ionian.spec.language.types import (
-    Type,
 )
 
 

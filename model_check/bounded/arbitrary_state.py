@@ -8,6 +8,23 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
+from ionian.language import ir
+from ionian.language.scope_bounds.capping import all_parts_fit
+from ionian.language.scope_bounds.inlining import Inliner
+from ionian.language.types import (
+    BoolType,
+    EnumType,
+    MapType,
+    OptionType,
+    RecordType,
+    SeqType,
+    SetType,
+    SortType,
+    Type,
+    WindowType,
+    closure,
+    sorts_of,
+)
 from ionian.model_check.bounded.circuit import FALSE, Literal
 from ionian.model_check.bounded.expressions import Evaluator
 from ionian.model_check.bounded.values import (
@@ -21,23 +38,6 @@ from ionian.model_check.bounded.values import (
     Truth,
     Value,
     Variables,
-)
-from ionian.spec.language import ir
-from ionian.spec.language.scope_bounds.capping import all_parts_fit
-from ionian.spec.language.scope_bounds.inlining import Inliner
-from ionian.spec.language.types import (
-    BoolType,
-    EnumType,
-    MapType,
-    OptionType,
-    RecordType,
-    SeqType,
-    SetType,
-    SortType,
-    Type,
-    WindowType,
-    closure,
-    sorts_of,
 )
 
 if TYPE_CHECKING:

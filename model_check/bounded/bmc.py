@@ -16,6 +16,8 @@ from dataclasses import dataclass, field
 from functools import partial
 from typing import Any
 
+from ionian.language import ir
+from ionian.language.protocol import refresh
 from ionian.model_check.bounded.circuit import TRUE, Answer, Literal, Solver
 from ionian.model_check.bounded.steps import Encoder
 from ionian.model_check.bounded.symmetry_breaking import Precedence
@@ -27,7 +29,6 @@ from ionian.model_check.explore.common.contract import ending_in_order
 from ionian.model_check.shared.explaining.explain import Explanation
 from ionian.model_check.shared.explaining.refusal import no_initial_state
 from ionian.model_check.shared.loading.nesting import blaming_nesting
-from ionian.model_check.shared.process.reasons import LackOfMemory, reason_of_z3
 from ionian.model_check.shared.running.evaluation import attempts, guarded
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.verdicts.gate import NO_CHANGE, NO_PROPERTY, Grounds, no_step
@@ -45,8 +46,8 @@ from ionian.model_check.shared.verdicts.verdict import (
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, naming
 from ionian.model_check.shared.words.wording import counted
 from ionian.platforms.engine_lock import exclusive, may_wait
-from ionian.spec.language import IonianError, Protocol, ir
-from ionian.spec.language.protocol import refresh
+from ionian.platforms.reasons import LackOfMemory, reason_of_z3
+from ionian.spec.language import IonianError, Protocol
 
 
 @dataclass(kw_only=True, repr=False)

@@ -18,10 +18,10 @@ from typing import Any, TypeAlias
 
 import z3
 
-from ionian.model_check.shared.process.deadline import check_deadline
-from ionian.model_check.shared.process.threads import ThreadPool
-from ionian.model_check.shared.process.time_limit import poll
-from ionian.model_check.shared.process.z3_context import allow_frees_from_any_thread
+from ionian.platforms.deadline import check_deadline
+from ionian.platforms.threads import ThreadPool
+from ionian.platforms.time_limit import poll
+from ionian.platforms.z3_context import allow_frees_from_any_thread
 
 allow_frees_from_any_thread()
 

@@ -13,6 +13,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import MISSING, dataclass, fields
 from typing import Any
 
+from ionian.language import ir
+from ionian.language.execution.states import within_scope
 from ionian.model_check.bounded.arbitrary_state import Arbitrary
 from ionian.model_check.bounded.circuit import FALSE, Answer, Literal, Solver
 from ionian.model_check.bounded.refinement import Abstraction
@@ -23,8 +25,7 @@ from ionian.model_check.explore.interpreted.checks import RefinementMapping
 from ionian.model_check.shared.explaining.explain import Explanation, explain
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.verdicts.verdict import EngineError, as_json
-from ionian.spec.language import Protocol, SpecError, State, Step, ir
-from ionian.spec.language.execution.states import within_scope
+from ionian.spec.language import Protocol, SpecError, State, Step
 
 DEFINED = "every expression has a value"
 """The goal that no action or property evaluates an undefined expression."""

@@ -3,7 +3,7 @@
 They compute what CPython would compute, for all states at once.
 
 Evaluation is as lazy as CPython's. An expression that is undefined counts only on the *path* on
-which CPython would evaluate it. Sums and sequences are capped (`spec/language/scope_bounds`).
+which CPython would evaluate it. Sums and sequences are capped (`language/scope_bounds`).
 """
 
 from __future__ import annotations
@@ -12,6 +12,21 @@ import operator
 from collections.abc import Callable, Iterator
 from typing import TypeVar
 
+from ionian.language import ir
+from ionian.language.scope_bounds.conditions import in_numbers
+from ionian.language.types import (
+    BoolType,
+    EnumType,
+    IntType,
+    MapType,
+    OptionType,
+    RecordType,
+    SeqType,
+    SetType,
+    SortType,
+    Type,
+    WindowType,
+)
 from ionian.model_check.bounded.algebra import Algebra
 from ionian.model_check.bounded.circuit import FALSE, TRUE, Literal
 from ionian.model_check.bounded.values import (
@@ -27,22 +42,7 @@ from ionian.model_check.bounded.values import (
     Variables,
     ordinal,
 )
-from ionian.model_check.shared.process.time_limit import poll
-from ionian.spec.language import ir
-from ionian.spec.language.scope_bounds.conditions import in_numbers
-from ionian.spec.language.types import (
-    BoolType,
-    EnumType,
-    IntType,
-    MapType,
-    OptionType,
-    RecordType,
-    SeqType,
-    SetType,
-    SortType,
-    Type,
-    WindowType,
-)
+from ionian.platforms.time_limit import poll
 
 V = TypeVar("V", bound=Value)
 OPERATIONS: dict[str, Callable[[int, int], int]] = {

@@ -14,6 +14,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from ionian.language.protocol import refresh
 from ionian.model_check.bounded.bmc import (
     BmcResult,
     beyond_solvers,
@@ -36,8 +37,6 @@ from ionian.model_check.explore.common.contract import (
 from ionian.model_check.explore.confirm.unused_reductions import permutation_count
 from ionian.model_check.explore.search import interpreter
 from ionian.model_check.shared.loading.nesting import blaming_nesting
-from ionian.model_check.shared.process.progress import doing
-from ionian.model_check.shared.process.resources import default_workers
 from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT
 from ionian.model_check.shared.running.trace import Origin
 from ionian.model_check.shared.verdicts.gate import Grounds
@@ -46,8 +45,9 @@ from ionian.model_check.shared.verdicts.verdict import EngineResult, Verdict, re
 from ionian.model_check.shared.words.caveats import Caveat, naming
 from ionian.model_check.shared.words.wording import counted
 from ionian.platforms.engine_lock import exclusive, may_wait
+from ionian.platforms.progress import doing
+from ionian.platforms.resources import default_workers
 from ionian.spec.language import IonianError, Protocol, ScopeError, State
-from ionian.spec.language.protocol import refresh
 from ionian.spec.quorums import symmetric
 
 SECONDS_IN_CPYTHON, SECONDS_COMPILED = 0.5, 10.0

@@ -8,11 +8,12 @@ all combinations are written out, and the solver has nothing to choose.
 
 from __future__ import annotations
 
+from ionian.language import ir
 from ionian.model_check.bounded.circuit import FALSE, TRUE, Literal
 from ionian.model_check.bounded.expressions import Evaluator
 from ionian.model_check.bounded.steps import Encoder, Executor
 from ionian.model_check.bounded.values import Variables
-from ionian.spec.language import Protocol, ir
+from ionian.spec.language import Protocol
 
 
 class Abstraction:

@@ -12,6 +12,9 @@ from __future__ import annotations
 from collections.abc import Callable
 from dataclasses import dataclass
 
+from ionian.language import ir
+from ionian.language.scope_bounds.steps import explicit
+from ionian.language.types import SetType, Type, closure
 from ionian.model_check.bounded.algebra import Algebra
 from ionian.model_check.bounded.arbitrary_state import Arbitrary
 from ionian.model_check.bounded.circuit import FALSE, TRUE, Answer, Circuit, Literal
@@ -26,9 +29,7 @@ from ionian.model_check.bounded.values import (
     Variables,
 )
 from ionian.model_check.shared.loading.known_kinds import refuse_unknown_kinds
-from ionian.spec.language import Protocol, Step, ir
-from ionian.spec.language.scope_bounds.steps import explicit
-from ionian.spec.language.types import SetType, Type, closure
+from ionian.spec.language import Protocol, Step
 
 
 class Executor(Evaluator):

@@ -8,11 +8,11 @@ appear in their order.
 
 from __future__ import annotations
 
+from ionian.language.types import Type
 from ionian.model_check.bounded.circuit import FALSE, TRUE, Literal
 from ionian.model_check.bounded.steps import Encoder, Move
 from ionian.model_check.bounded.values import Element, Value
 from ionian.spec.language import Sort
-from ionian.spec.language.types import Type
 from ionian.spec.quorums import symmetric
 
 

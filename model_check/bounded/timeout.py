@@ -6,8 +6,8 @@ from collections.abc import Callable
 from typing import TypeVar
 
 from ionian.model_check.explore.common.contract import Stopped
-from ionian.model_check.shared.process.time_limit import TimeLimit
 from ionian.model_check.shared.verdicts.verdict import EngineResult
+from ionian.platforms.time_limit import TimeLimit
 
 R = TypeVar("R", bound=EngineResult)
 TIMEOUT = "timeout"

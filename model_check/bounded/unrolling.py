@@ -7,12 +7,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 
+from ionian.language import ir
 from ionian.model_check.bounded.circuit import FALSE, Answer, Literal
 from ionian.model_check.bounded.steps import Encoder, Move
 from ionian.model_check.bounded.values import Variables
 from ionian.model_check.shared.running.evaluation import guarded, leads
 from ionian.model_check.shared.verdicts.verdict import EngineError
-from ionian.spec.language import Protocol, State, Step, ir
+from ionian.spec.language import Protocol, State, Step
 
 
 class Unrolling:

@@ -21,10 +21,8 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from typing import Any, TypeAlias
 
-from ionian.model_check.bounded.circuit import FALSE, TRUE, Answer, Literal
-from ionian.spec.language import Map, Protocol, Seq, State, Window
-from ionian.spec.language.scope_bounds.headroom import sizes_with_room, too_much_room
-from ionian.spec.language.types import (
+from ionian.language.scope_bounds.headroom import sizes_with_room, too_much_room
+from ionian.language.types import (
     BoolType,
     EnumType,
     IntType,
@@ -40,8 +38,10 @@ from ionian.spec.language.types import (
     number_of_elements,
     number_of_keys,
 )
-from ionian.spec.language.values import sort_key
-from ionian.spec.language.values.records import record_of
+from ionian.language.values import sort_key
+from ionian.language.values.records import record_of
+from ionian.model_check.bounded.circuit import FALSE, TRUE, Answer, Literal
+from ionian.spec.language import Map, Protocol, Seq, State, Window
 
 MASK_LIMIT = 128
 """By default, a set with at most this many possible members has a literal for each."""
@@ -138,7 +138,7 @@ class Domains:
             found = "this value may exceed the scope by more than the SAT encoding allows"
             raise place.error(f"{found}; bound it with `min`, or use `ionian check`")
         self.coded = sizes_with_room(protocol.ir, protocol.context)
-        """The sizes of the sorts, including their headroom (`spec/language/scope_bounds`)."""
+        """The sizes of the sorts, including their headroom (`language/scope_bounds`)."""
         self.values: Callable[[Type], list[Any]] = functools.cache(
             lambda type_: list(self._enumerate(type_))
         )

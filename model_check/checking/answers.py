@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
+from ionian.language import ir
 from ionian.model_check.checking.check import check
 from ionian.model_check.checking.default_check import DefaultCheckResult
 from ionian.model_check.checking.thorough import EXPECTS_A_VIOLATION, ThoroughResult
@@ -23,7 +24,6 @@ from ionian.model_check.shared.loading.conditions import (
     with_claims,
 )
 from ionian.model_check.shared.loading.scope_limits import searchable
-from ionian.model_check.shared.process.time_limit import in_time
 from ionian.model_check.shared.running.derived import instance_like
 from ionian.model_check.shared.running.history import projected
 from ionian.model_check.shared.running.switches import (
@@ -37,7 +37,8 @@ from ionian.model_check.shared.verdicts.verdict import BaseResult, as_json
 from ionian.model_check.shared.words.caveats import Caveat, not_covered
 from ionian.model_check.shared.words.shown import Shown
 from ionian.platforms.engine_lock import exclusive
-from ionian.spec.language import IonianError, Protocol, ScopeError, ir
+from ionian.platforms.time_limit import in_time
+from ionian.spec.language import IonianError, Protocol, ScopeError
 
 Checked = Result | DefaultCheckResult | ThoroughResult
 

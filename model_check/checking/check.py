@@ -26,7 +26,6 @@ from ionian.model_check.explore.common.temporal import temporal
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.liveness.with_safety import explore_with_liveness
 from ionian.model_check.shared.loading.scope_limits import searchable
-from ionian.model_check.shared.process.time_limit import one_clock
 from ionian.model_check.shared.running.evaluation import DEADLOCK
 from ionian.model_check.shared.running.python_advice import with_python_notes
 from ionian.model_check.shared.running.trace import Trace
@@ -34,6 +33,7 @@ from ionian.model_check.shared.verdicts.verdict import (
     resolve_names,
 )
 from ionian.platforms.engine_lock import exclusive, may_wait
+from ionian.platforms.time_limit import one_clock
 from ionian.spec.language import IonianError, Protocol
 
 

@@ -14,16 +14,17 @@ from contextlib import nullcontext, suppress
 from dataclasses import dataclass
 from enum import Enum
 
+from ionian.language import ir
+from ionian.language.declarations.scope_lists import declares_scopes
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.shared.loading.conditions import claims_of
 from ionian.model_check.shared.loading.specs import SHIPPED
-from ionian.model_check.shared.process.progress import without_early_verdict
 from ionian.model_check.shared.running.trace import Origin, scope_option, shipped_name
 from ionian.model_check.shared.words.caveats import TO_SEE_IT, Caveat
+from ionian.platforms.progress import without_early_verdict
 from ionian.platforms.shell import joined
-from ionian.spec.language import Protocol, Scope, ScopeError, SpecError, ir
-from ionian.spec.language.declarations.scope_lists import declares_scopes
+from ionian.spec.language import Protocol, Scope, ScopeError, SpecError
 
 Search = Callable[[Protocol, tuple[str, ...] | None], Result]
 """Searches one scope for some properties, or with None for all that the user has asked for."""

@@ -15,6 +15,7 @@ import math
 from collections.abc import Callable
 from dataclasses import replace
 
+from ionian.language.unedited import is_unedited
 from ionian.model_check.checking.deadlocks import with_deadlocks_of_smaller_scopes
 from ionian.model_check.checking.smaller_searches import in_scopes, only_for_a_run
 from ionian.model_check.explore.common import effort
@@ -31,9 +32,8 @@ from ionian.model_check.explore.confirm.result import Fallback, Result
 from ionian.model_check.explore.confirm.unused_reductions import unused_reductions
 from ionian.model_check.explore.pipeline import explore
 from ionian.model_check.explore.prepare.stage import prepare
-from ionian.model_check.shared.process.time_limit import one_clock
 from ionian.model_check.shared.running.evaluation import DEADLOCK
-from ionian.spec.language.unedited import is_unedited
+from ionian.platforms.time_limit import one_clock
 
 TRIAL_SECONDS = 1.5
 """Nominal seconds: about a million states."""

@@ -9,16 +9,17 @@ from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 
+from ionian.language import ir
 from ionian.model_check.checking.schedule import run_schedule
 from ionian.model_check.checking.witness_runs import with_witness_runs
 from ionian.model_check.explore.common.contract import Options, Progress, Save
-from ionian.model_check.explore.common.spec_digest import spec_digest
 from ionian.model_check.explore.common.stages import Request
 from ionian.model_check.explore.confirm.refinement import RefinementResult
 from ionian.model_check.explore.history_overflow import explore_despite_history
+from ionian.model_check.explore.saved.spec_digest import spec_digest
 from ionian.model_check.shared.loading.scope_limits import searchable
 from ionian.platforms.engine_lock import exclusive, may_wait
-from ionian.spec.language import IonianError, Protocol, ir
+from ionian.spec.language import IonianError, Protocol
 
 
 def mapping_to(protocol: type[Protocol], abstract: type[Protocol]) -> ir.Refinement:

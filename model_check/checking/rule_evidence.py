@@ -19,6 +19,8 @@ from dataclasses import replace
 from functools import cache as memoized
 
 from ionian.folders import folder_of
+from ionian.language.unedited import is_unedited
+from ionian.language.values import rule_id
 from ionian.model_check.checking.smaller_searches import (
     Memo,
     end_if_cut_short,
@@ -26,7 +28,7 @@ from ionian.model_check.checking.smaller_searches import (
     only_for_a_run,
 )
 from ionian.model_check.checking.stored_runs import replay, texts_of, with_more_nodes
-from ionian.model_check.explore.common import cache, effort
+from ionian.model_check.explore.common import effort
 from ionian.model_check.explore.common.contract import Stopped
 from ionian.model_check.explore.common.method import Method
 from ionian.model_check.explore.common.scope_lists import ScopeList
@@ -34,12 +36,11 @@ from ionian.model_check.explore.common.stages import Request
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.liveness.with_safety import explore_with_liveness
-from ionian.model_check.shared.process.progress import aside
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.verdicts.verdict import Bounds
+from ionian.platforms import cache
+from ionian.platforms.progress import aside
 from ionian.spec.language import IonianError, Protocol, SpecError
-from ionian.spec.language.unedited import is_unedited
-from ionian.spec.language.values import rule_id
 
 MAX_SECONDS = 1.5
 """The nominal seconds of one search. After failures of as many in the requested scope, only listed

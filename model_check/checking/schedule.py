@@ -14,20 +14,20 @@ from typing import TypeVar
 from ionian.model_check.as_written.sampling import Sample, compare_with_text
 from ionian.model_check.explore.common.contract import NotCompilable
 from ionian.model_check.explore.common.effort import EFFORT_SPENT
-from ionian.model_check.explore.common.saved_lists import recomputation_of, recomputation_past_ties
-from ionian.model_check.explore.common.saved_properties import (
+from ionian.model_check.explore.common.stages import Request
+from ionian.model_check.explore.confirm.result import Result
+from ionian.model_check.explore.prepare.stage import without_lost_reductions
+from ionian.model_check.explore.saved.lists import recomputation_of, recomputation_past_ties
+from ionian.model_check.explore.saved.properties import (
     corrected_properties,
     skipped_properties,
     with_saved_properties,
 )
-from ionian.model_check.explore.common.stages import Request
-from ionian.model_check.explore.confirm.result import Result
-from ionian.model_check.explore.prepare.stage import without_lost_reductions
-from ionian.model_check.shared.process.progress import announce
-from ionian.model_check.shared.process.time_limit import one_clock
 from ionian.model_check.shared.running.evaluation import DEADLOCK, may_end
 from ionian.model_check.shared.running.trace import Origin
 from ionian.model_check.shared.verdicts.precedence import preferred_to
+from ionian.platforms.progress import announce
+from ionian.platforms.time_limit import one_clock
 from ionian.spec.language import IonianError, Protocol, SpecError
 
 R = TypeVar("R", bound=Result)

@@ -11,14 +11,14 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Any
 
-from ionian import model_check
-from ionian.model_check.explore.common import cache
+from ionian.language.declarations.scope_sizes import kind_names
 from ionian.model_check.explore.common.contract import Figures, Options, Stopped
 from ionian.model_check.explore.common.effort import EFFORT_SPENT
-from ionian.model_check.explore.common.spec_digest import spec_digest
 from ionian.model_check.explore.common.stages import Request
+from ionian.model_check.explore.saved.spec_digest import spec_digest
+from ionian.platforms import cache
 from ionian.spec.language import IonianError, Protocol, Scope
-from ionian.spec.language.declarations.scope_sizes import kind_names
+from ionian.version import __version__
 
 _FOLDER = "searched"
 
@@ -59,7 +59,7 @@ class Memo:
     def __init__(self, request: Request, *subject: object) -> None:
         protocol = request.protocol
         asked = replace(only_for_a_run(request.options), workers=1, max_time=None, max_memory=None)
-        about = spec_digest(protocol.ir, asked, subject), model_check.__version__
+        about = spec_digest(protocol.ir, asked, subject), __version__
         # A system of quorums may be any function, and has no digest.
         self._is_kept = not protocol.quorum_systems and request.start is None
         self._key = repr((about, protocol.scope, sorted(protocol.without)))

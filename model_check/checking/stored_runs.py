@@ -14,12 +14,12 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from functools import partial
 
+from ionian.language.element_names import with_initials
+from ionian.language.values import elements
 from ionian.model_check.explore.interpreted.permutations import permute
 from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.spec.language import Protocol, Sort, State, Step
-from ionian.spec.language.element_names import with_initials
-from ionian.spec.language.values import elements
 
 _WORD = re.compile(r"\w+")
 _SET_OR_MAP = re.compile(r"\{[^{}]*\}")

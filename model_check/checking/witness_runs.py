@@ -17,6 +17,8 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import TypeVar
 
+from ionian.language import ir
+from ionian.language.types import BOOL
 from ionian.model_check.checking.smaller_searches import (
     Memo,
     end_if_cut_short,
@@ -35,13 +37,12 @@ from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.interpreted.goal_runs import runs_to
 from ionian.model_check.explore.prepare.stage import prepare
 from ionian.model_check.explore.search.stage import search
-from ionian.model_check.shared.process.garbage import rare_collections
-from ionian.model_check.shared.process.progress import aside
-from ionian.model_check.shared.process.time_limit import seconds_on_clock
 from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.model_check.shared.running.trace import Trace
-from ionian.spec.language import IonianError, Protocol, State, ir
-from ionian.spec.language.types import BOOL
+from ionian.platforms.garbage import rare_collections
+from ionian.platforms.progress import aside
+from ionian.platforms.time_limit import seconds_on_clock
+from ionian.spec.language import IonianError, Protocol, State
 
 R = TypeVar("R", bound=Result)
 

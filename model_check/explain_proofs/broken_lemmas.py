@@ -11,6 +11,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Any
 
+from ionian.language import ir
 from ionian.model_check.explain_proofs.stored_runs import after
 from ionian.model_check.prove.counterexamples.cti_records import truth
 from ionian.model_check.prove.proof_obligations.obligations import (
@@ -20,7 +21,7 @@ from ionian.model_check.prove.proof_obligations.obligations import (
 )
 from ionian.model_check.prove.solving.prover import Discharge
 from ionian.model_check.shared.running.trace import Origin, Trace
-from ionian.spec.language import Protocol, State, Step, ir
+from ionian.spec.language import Protocol, State, Step
 
 ProofHints = Mapping[Obligation, Discharge]
 

@@ -10,12 +10,13 @@ import textwrap
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.errors import shown_place
-from ionian.spec.language.introspection.clashes import calls_super
-from ionian.spec.language.introspection.functions import Definition, name_after_super, names_of
-from ionian.spec.language.introspection.parse_record import reading_of
-from ionian.spec.language.types import EnumType, RecordType, SortType
+from ionian.language import ir
+from ionian.language.errors import shown_place
+from ionian.language.introspection.clashes import calls_super
+from ionian.language.introspection.functions import Definition, name_after_super, names_of
+from ionian.language.introspection.parse_record import reading_of
+from ionian.language.types import EnumType, RecordType, SortType
+from ionian.spec.language import Protocol
 
 NamedType = SortType | EnumType | RecordType
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection
 
+from ionian.language.protocol import joined_class
 from ionian.spec.language import Protocol
-from ionian.spec.language.protocol import joined_class
 
 
 def without_lemmas(load: Callable[[], type[Protocol]], lemmas: Collection[str]) -> type[Protocol]:

@@ -7,8 +7,8 @@ from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+from ionian.language import ir
 from ionian.model_check.explain_proofs.property_summary import PropertyCard, ScenarioRun
-from ionian.spec.language import ir
 
 
 @dataclass(frozen=True)

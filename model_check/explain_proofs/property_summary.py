@@ -6,6 +6,8 @@ from collections.abc import Callable, Iterator
 from dataclasses import asdict, dataclass, replace
 from typing import Any
 
+from ionian.language import ir
+from ionian.language.errors import shown_place
 from ionian.model_check.explain_proofs.broken_lemmas import (
     BrokenLemmas,
     ProofHints,
@@ -15,8 +17,7 @@ from ionian.model_check.explain_proofs.property_record import Property, Scenario
 from ionian.model_check.explain_proofs.stored_runs import run_of
 from ionian.model_check.shared.explaining.columns import Columns, legend
 from ionian.model_check.shared.words.wording import summary_of
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.errors import shown_place
+from ionian.spec.language import Protocol
 
 
 @dataclass(frozen=True)

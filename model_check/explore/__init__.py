@@ -8,10 +8,11 @@
 | `certify/` | checks the fixpoint's certificate; after a rejection, the next search reduces less |
 | `confirm/` | replays a violation under CPython, and builds the result |
 
-The stages use three further folders, which depend on no search and no reduction:
+The stages use four further folders, which depend on no search and no reduction:
 
 - `native/`: generates code from a spec, and compiles it.
 - `interpreted/`: evaluates a spec under CPython. Where the two differ, CPython is right.
+- `saved/`: the folder of a saved search, and how a search resumes from it.
 - `common/`: the records that pass between the stages, and the limits of effort and memory.
 
 `evidence.py` writes into each result what it claims, and whether that is certified.

@@ -18,7 +18,7 @@ from ionian.model_check.prove.proof_obligations.obligations import Obligation, o
 from ionian.model_check.prove.proof_obligations.selection import Selection
 from ionian.model_check.prove.result import Proof
 from ionian.model_check.prove.solving.prover import Discharge, Limits, Prover
-from ionian.model_check.shared.process.deadline import TimeIsUpError
+from ionian.platforms.deadline import TimeIsUpError
 from ionian.spec.language import SpecError
 
 _OTHER_ORDERS = 5

@@ -25,9 +25,9 @@ from ionian.model_check.prove.preparation.untranslatable import refuse_untransla
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.result import Proof
 from ionian.model_check.prove.solving.prover import Discharge, Limits
-from ionian.model_check.shared.process.deadline import TimeIsUpError, check_deadline, deadline
 from ionian.model_check.shared.verdicts.verdict import BaseResult
 from ionian.model_check.shared.words.caveats import Caveat
+from ionian.platforms.deadline import TimeIsUpError, check_deadline, deadline
 from ionian.platforms.engine_lock import exclusive
 from ionian.spec.language import Protocol
 

@@ -11,6 +11,8 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from types import ModuleType
 
+from ionian.language import ir
+from ionian.language.types import EnumType, RecordType, SortType, closure
 from ionian.model_check.infer_lemmas.language.clauses import Clause
 from ionian.model_check.infer_lemmas.language.formulas import split
 from ionian.model_check.infer_lemmas.language.history import History, source_of
@@ -20,8 +22,7 @@ from ionian.model_check.infer_lemmas.language.unparsing import CONJUNCT, Writer
 from ionian.model_check.infer_lemmas.language.wrapping import statement
 from ionian.model_check.infer_lemmas.scopes.induction import Goal
 from ionian.model_check.shared.loading.specs import find_protocol
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.types import EnumType, RecordType, SortType, closure
+from ionian.spec.language import Protocol
 
 _MAX_CONCLUSIONS = 3
 _modules = itertools.count()

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from ionian.language import ir
+from ionian.language.types import SeqType, WindowType, closure
 from ionian.model_check.infer_lemmas.scopes.sizes import first_scopes
 from ionian.model_check.prove.encoding.thresholds.inventory import inventory_of
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.types import SeqType, WindowType, closure
+from ionian.spec.language import Protocol
 
 
 def replicates_logs(protocol: ir.ProtocolIR) -> bool:

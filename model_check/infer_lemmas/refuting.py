@@ -16,10 +16,10 @@ from ionian.model_check.cross_check import (
 from ionian.model_check.explore.interpreted.checks import RefinementMapping
 from ionian.model_check.infer_lemmas.scopes.induction import goals_of
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
-from ionian.model_check.shared.process.deadline import TimeIsUpError, check_deadline
 from ionian.model_check.shared.running.evaluation import outcome
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.verdicts.verdict import violation
+from ionian.platforms.deadline import TimeIsUpError, check_deadline
 from ionian.spec.language import Protocol, ScopeError, State, Step
 
 

@@ -21,7 +21,7 @@ from ionian.model_check.infer_lemmas.search.strengthening import Strengthening
 from ionian.model_check.prove.counterexamples.cti_records import first_state
 from ionian.model_check.prove.result import Proof
 from ionian.model_check.prove.solving.prover import Limits
-from ionian.model_check.shared.process.deadline import TimeIsUpError
+from ionian.platforms.deadline import TimeIsUpError
 from ionian.spec.language import Protocol
 
 _OTHER_LEMMAS = 2

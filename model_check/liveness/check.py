@@ -13,9 +13,9 @@ from ionian.model_check.explore.search import interpreter
 from ionian.model_check.liveness.graph import Graph, interpreted_graph
 from ionian.model_check.liveness.lasso import replay, taken
 from ionian.model_check.liveness.search import Search
-from ionian.model_check.shared.process.progress import doing
 from ionian.model_check.shared.running.fairness import Fairness
 from ionian.model_check.shared.running.lassos import instances
+from ionian.platforms.progress import doing
 from ionian.spec.language import Protocol
 
 

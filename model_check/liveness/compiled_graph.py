@@ -9,6 +9,7 @@ import numpy as np
 import numpy.typing as npt
 
 from ionian.model_check.explore.common import memory
+from ionian.model_check.explore.common.chunks import Chunk, Positions, Words
 from ionian.model_check.explore.common.contract import NotCompilable, Options
 from ionian.model_check.explore.common.temporal import temporal
 from ionian.model_check.explore.native.compiling import kernel
@@ -20,8 +21,7 @@ from ionian.model_check.explore.search.program.codegen import Program
 from ionian.model_check.explore.search.program.engine import generating
 from ionian.model_check.explore.search.program.search_kernel import Edge
 from ionian.model_check.explore.search.program.workspace import Workspace
-from ionian.model_check.explore.search.storing.chunks import Chunk, Positions
-from ionian.model_check.explore.search.storing.table import Hashes, Words
+from ionian.model_check.explore.search.storing.table import Hashes
 from ionian.model_check.liveness import cycles, graph_kernel
 from ionian.model_check.liveness.graph import Graph
 from ionian.model_check.shared.running.fairness import Fairness

@@ -26,9 +26,9 @@ from ionian.model_check.prove.proof_obligations.obligations import (
 )
 from ionian.model_check.prove.result import Proof
 from ionian.model_check.prove.solving.prover import Discharge
-from ionian.model_check.shared.process.progress import aside
-from ionian.model_check.shared.process.workers import lacked_memory
 from ionian.model_check.shared.running.trace import Trace
+from ionian.platforms.progress import aside
+from ionian.platforms.workers import lacked_memory
 
 _TOO_FEW_FACTS = "the facts about counts are too weak, or a counterexample is large"
 

@@ -11,6 +11,7 @@ import math
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
+from ionian.language import ir
 from ionian.model_check.prove.encoding.environment import Frame
 from ionian.model_check.prove.encoding.thresholds.inventory import inventory_of
 from ionian.model_check.prove.encoding.unsupported import refuse_what_needs_a_scope
@@ -27,7 +28,7 @@ from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.model_check.shared.running.history import ir_without_history, unread_history
 from ionian.model_check.shared.running.scope_bounds import growing_history
 from ionian.model_check.shared.verdicts.quorum_notes import unmet
-from ionian.spec.language import Protocol, SpecError, ir
+from ionian.spec.language import Protocol, SpecError
 
 _SECONDS = 0.5
 """The time for one query, in the solver's own steps. A hard proof is not worth the wait."""

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from ionian.language import ir
 from ionian.platforms.engine_lock import exclusive
-from ionian.spec.language import Protocol, ir
+from ionian.spec.language import Protocol
 
 
 @exclusive

@@ -19,6 +19,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from itertools import islice
 
+from ionian.language.errors import HistoryOverflow
 from ionian.model_check.cross_check import (
     EFFORT,
     Claim,
@@ -57,10 +58,9 @@ from ionian.model_check.prove.result import Proof
 from ionian.model_check.prove.solving.cache import Caching, trim
 from ionian.model_check.prove.solving.processes import Task, discharge_all
 from ionian.model_check.prove.solving.prover import Discharge, Limits
-from ionian.model_check.shared.process.progress import aside, verdict_is_known
 from ionian.platforms.engine_lock import exclusive
+from ionian.platforms.progress import aside, verdict_is_known
 from ionian.spec.language import Protocol, SpecError
-from ionian.spec.language.errors import HistoryOverflow
 
 
 @dataclass(frozen=True)

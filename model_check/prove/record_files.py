@@ -5,10 +5,10 @@ from __future__ import annotations
 from pathlib import Path
 
 from ionian.folders import folder_of
+from ionian.language.introspection.lazy_parsing import is_unread
+from ionian.language.source import class_text
 from ionian.model_check.shared.running.trace import base_suffix
 from ionian.spec.language import Protocol
-from ionian.spec.language.introspection.lazy_parsing import is_unread
-from ionian.spec.language.source import class_text
 
 RECORDS = folder_of("proofs").resolve() / "_records"
 """The folder with the generated files of the shipped proofs."""

@@ -7,6 +7,8 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from typing import Any
 
+from ionian.language import ir
+from ionian.language.types import SeqType
 from ionian.model_check.bounded.bmc import beyond_solvers, temporal_names
 from ionian.model_check.cross_check import CrossCheck, Refutation
 from ionian.model_check.prove.counterexamples.finite_models import LARGER_SLOTS, bounded_sets
@@ -36,8 +38,7 @@ from ionian.model_check.shared.verdicts.redefined import redefinitions
 from ionian.model_check.shared.verdicts.spec_caveats import class_caveats, removed_rules, unasked
 from ionian.model_check.shared.verdicts.verdict import BaseResult, as_json
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, naming
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.types import SeqType
+from ionian.spec.language import Protocol
 
 
 @dataclass(frozen=True)

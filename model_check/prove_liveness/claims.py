@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 
+from ionian.language import ir
+from ionian.language.types import BOOL
 from ionian.model_check.prove_liveness.theorems import Applied, Steps
-from ionian.spec.language import ir
-from ionian.spec.language.types import BOOL
 
 TRUE = ir.Const(type=BOOL, value=True)
 

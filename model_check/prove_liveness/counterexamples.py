@@ -10,6 +10,9 @@ import time
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 
+from ionian.language import ir
+from ionian.language.declarations.switches import at_switches
+from ionian.language.values import show
 from ionian.model_check.bounded.circuit import Literal
 from ionian.model_check.bounded.counterexample import InductionSteps
 from ionian.model_check.bounded.steps import Executor
@@ -22,9 +25,7 @@ from ionian.model_check.prove.counterexamples.finite_models import (
 from ionian.model_check.prove_liveness.claims import Claim, call, variables_in
 from ionian.model_check.prove_liveness.semantics import settings_of, with_all_variables
 from ionian.model_check.prove_liveness.theorems import Steps, of_step
-from ionian.spec.language import Protocol, Scope, ir
-from ionian.spec.language.declarations.switches import at_switches
-from ionian.spec.language.values import show
+from ionian.spec.language import Protocol, Scope
 
 Names = Mapping[str, Value]
 

@@ -13,6 +13,8 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 
+from ionian.language import ir
+from ionian.language.errors import HistoryOverflow
 from ionian.model_check.as_written.sampling import Sample, compare_with_text
 from ionian.model_check.prove_liveness.semantics import (
     FairnessCondition,
@@ -27,8 +29,7 @@ from ionian.model_check.prove_liveness.sort_bounds import starts_with_more_room
 from ionian.model_check.prove_liveness.theorems import Theorem
 from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
-from ionian.spec.language import Protocol, State, Step, ir
-from ionian.spec.language.errors import HistoryOverflow
+from ionian.spec.language import Protocol, State, Step
 
 RUNS = 40
 """The maximum number of runs of a theorem before PROVED. A theorem with a rare start gets fewer."""

@@ -21,6 +21,8 @@ from dataclasses import dataclass
 
 import z3
 
+from ionian.language import ir
+from ionian.language.types import Type
 from ionian.model_check.prove.encoding.environment import Frame, Ground, Later, Naming
 from ionian.model_check.prove.encoding.formulas import Case, Formulas
 from ionian.model_check.prove.encoding.opaque_helpers import is_opaque
@@ -28,8 +30,6 @@ from ionian.model_check.prove.encoding.sorts import TRUE, fold_and, signed
 from ionian.model_check.prove.encoding.values import Presence, Scalar, Signature, Value
 from ionian.model_check.prove.proof_obligations.obligations import Encoding
 from ionian.model_check.prove_liveness.claims import variables_in
-from ionian.spec.language import ir
-from ionian.spec.language.types import Type
 
 
 @dataclass

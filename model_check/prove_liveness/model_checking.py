@@ -21,6 +21,7 @@ from typing import Any
 import networkx as nx
 import numpy as np
 
+from ionian.language.errors import HistoryOverflow
 from ionian.model_check.as_written.sampling import Sample, compare_with_text
 from ionian.model_check.liveness.graph import OUTSIDE, Edge, Numbers, breadth_first, graph_of
 from ionian.model_check.liveness.search import Mask, Search
@@ -48,7 +49,6 @@ from ionian.model_check.shared.verdicts.verdict import BaseResult, EngineError, 
 from ionian.model_check.shared.words.caveats import Caveat, naming, not_covered
 from ionian.platforms.engine_lock import exclusive
 from ionian.spec.language import Protocol, State
-from ionian.spec.language.errors import HistoryOverflow
 
 MAX_STATES = 10_000
 _SAMPLED_RUNS = 200

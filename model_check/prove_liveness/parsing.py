@@ -5,6 +5,17 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 
+from ionian.language import ir
+from ionian.language.declarations.liveness_decorators import (
+    Rises,
+    StageMark,
+    StepsMark,
+    TheoremMark,
+)
+from ionian.language.errors import nearest_or
+from ionian.language.introspection.parse_record import reading_of
+from ionian.language.protocol import refresh
+from ionian.language.types import BOOL
 from ionian.model_check.prove_liveness.theorems import (
     Applied,
     Assumption,
@@ -17,17 +28,7 @@ from ionian.model_check.prove_liveness.theorems import (
 )
 from ionian.model_check.shared.running.fairness import read_entries
 from ionian.page_paths import with_paths
-from ionian.spec.language import Protocol, SpecError, ir
-from ionian.spec.language.declarations.liveness_decorators import (
-    Rises,
-    StageMark,
-    StepsMark,
-    TheoremMark,
-)
-from ionian.spec.language.errors import nearest_or
-from ionian.spec.language.introspection.parse_record import reading_of
-from ionian.spec.language.protocol import refresh
-from ionian.spec.language.types import BOOL
+from ionian.spec.language import Protocol, SpecError
 
 _PROVABLE = ("leads_to", "eventually", "infinitely_often")
 _A_THEOREM = "name a method with @leads_to, @eventually, @infinitely_often or @liveness"

@@ -11,6 +11,7 @@ from typing import Any
 
 import z3
 
+from ionian.language import ir
 from ionian.model_check.cross_check import small_scopes
 from ionian.model_check.prove.hints.proof_hints import read_hints, solver_version
 from ionian.model_check.prove.preparation.optional_parts import (
@@ -36,15 +37,15 @@ from ionian.model_check.prove_liveness.solving import ClaimProver, Outcome
 from ionian.model_check.prove_liveness.sort_bounds import growing_sorts
 from ionian.model_check.prove_liveness.soundness import finite_sorts, refuse_unsound, restated
 from ionian.model_check.prove_liveness.theorems import Theorem
-from ionian.model_check.shared.process import workers
 from ionian.model_check.shared.verdicts.gate import Grounds, caveats_of, objection
 from ionian.model_check.shared.verdicts.redefined import redefinitions
 from ionian.model_check.shared.verdicts.spec_caveats import class_caveats, removed_rules
 from ionian.model_check.shared.verdicts.verdict import BaseResult, as_json
 from ionian.model_check.shared.words.caveats import Caveat, naming, not_covered
 from ionian.model_check.shared.words.wording import listed
+from ionian.platforms import workers
 from ionian.platforms.engine_lock import exclusive
-from ionian.spec.language import Protocol, ir
+from ionian.spec.language import Protocol
 
 _SCOPES = 3
 """CPython samples runs in the default scope, and with two and three elements in each sort."""

@@ -25,6 +25,9 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
+from ionian.language import ir
+from ionian.language.scope_bounds.conditions import compare
+from ionian.language.types import BOOL, SetType
 from ionian.model_check.prove_liveness.claims import (
     Claim,
     Disabled,
@@ -46,9 +49,6 @@ from ionian.model_check.prove_liveness.theorems import (
     Theorem,
     of_step,
 )
-from ionian.spec.language import ir
-from ionian.spec.language.scope_bounds.conditions import compare
-from ionian.spec.language.types import BOOL, SetType
 
 Claims = Iterator[Claim]
 

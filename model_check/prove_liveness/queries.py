@@ -8,6 +8,8 @@ from dataclasses import dataclass
 
 import z3
 
+from ionian.language import ir
+from ionian.language.types import SortType
 from ionian.model_check.prove.encoding import steps as symbolic
 from ionian.model_check.prove.encoding.environment import Frame, Ground
 from ionian.model_check.prove.encoding.sort_bounds import body_of, in_scope
@@ -25,8 +27,6 @@ from ionian.model_check.prove.proof_obligations.obligations import IMPLICATION, 
 from ionian.model_check.prove_liveness.claims import Claim, call, is_offered, variables_in
 from ionian.model_check.prove_liveness.encoding import ClaimEncoding
 from ionian.model_check.prove_liveness.theorems import Steps, of_step
-from ionian.spec.language import ir
-from ionian.spec.language.types import SortType
 
 _FIRST_NAME = 1_000_000
 """Paths and lemmas number their constants from 0. Those of claims must differ."""

@@ -9,16 +9,16 @@ import itertools
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 
+from ionian.language.execution.action_arguments import values_in
+from ionian.language.protocol import with_variables_of
+from ionian.language.values import show
+from ionian.language.values.context import activate
 from ionian.model_check.prove_liveness.theorems import Steps, Theorem, of_step
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.running.fairness import moves_from
 from ionian.model_check.shared.running.history import unread_history, with_history, without_history
 from ionian.model_check.shared.running.trace import Trace
 from ionian.spec.language import Protocol, Scope, State, Step
-from ionian.spec.language.execution.action_arguments import values_in
-from ionian.spec.language.protocol import with_variables_of
-from ionian.spec.language.values import show
-from ionian.spec.language.values.context import activate
 
 
 @dataclass(frozen=True)

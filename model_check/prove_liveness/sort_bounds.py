@@ -10,12 +10,13 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 
+from ionian.language import ir
+from ionian.language.execution.action_arguments import initial_choices
+from ionian.language.types import MapType, Type, closure
 from ionian.model_check.prove_liveness.semantics import Instance, with_all_variables
 from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.model_check.shared.running.scope_bounds import exceeding
-from ionian.spec.language import NotEnabled, State, Step, ir
-from ionian.spec.language.execution.action_arguments import initial_choices
-from ionian.spec.language.types import MapType, Type, closure
+from ionian.spec.language import NotEnabled, State, Step
 
 
 def growing_sorts(protocol: ir.ProtocolIR) -> set[Type]:

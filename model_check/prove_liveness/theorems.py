@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
+from ionian.language import ir
 from ionian.model_check.shared.words.wording import summary_of
-from ionian.spec.language import ir
 
 
 def of_step(parameter: str) -> str:

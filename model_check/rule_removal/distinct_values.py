@@ -11,13 +11,14 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from ionian.language import ir
+from ionian.language.types import MapType, SortType, closure
 from ionian.model_check.explore.interpreted.permutations import Permutation, permute
 from ionian.model_check.shared.explaining.explain import Explanation
 from ionian.model_check.shared.running.evaluation import successors
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.verdicts.verdict import EngineError, confirm
-from ionian.spec.language import Protocol, Scope, Sort, State, Step, ir
-from ionian.spec.language.types import MapType, SortType, closure
+from ionian.spec.language import Protocol, Scope, Sort, State, Step
 
 
 def with_distinct_values(

@@ -14,6 +14,11 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any
 
+from ionian.language import ir
+from ionian.language.declarations.switches import switches_for
+from ionian.language.unedited import is_unedited
+from ionian.language.values import rule_id
+from ionian.language.values.context import QuorumSystem
 from ionian.model_check.checking.check import check
 from ionian.model_check.explore.common.contract import Progress
 from ionian.model_check.explore.common.scope_lists import ScopeList
@@ -25,11 +30,7 @@ from ionian.model_check.shared.running.evaluation import outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.verdicts.verdict import as_json, confirm, properties_of, violation
 from ionian.platforms.engine_lock import exclusive
-from ionian.spec.language import IonianError, Protocol, Scope, State, ThoroughScope, ir
-from ionian.spec.language.declarations.switches import switches_for
-from ionian.spec.language.unedited import is_unedited
-from ionian.spec.language.values import rule_id
-from ionian.spec.language.values.context import QuorumSystem
+from ionian.spec.language import IonianError, Protocol, Scope, State, ThoroughScope
 from ionian.spec.rules import BY_SPEC, Search
 
 

@@ -12,6 +12,7 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
 
+from ionian.language.unedited import is_unedited
 from ionian.model_check.checking.check import check
 from ionian.model_check.checking.declared_scopes import (
     DeclaredScopes,
@@ -34,7 +35,6 @@ from ionian.model_check.shared.verdicts.verdict import BaseResult, as_json, prop
 from ionian.model_check.shared.words.caveats import Caveat, naming
 from ionian.model_check.shared.words.wording import counted
 from ionian.spec.language import Protocol, Scope
-from ionian.spec.language.unedited import is_unedited
 
 SECONDS_WITH_ALL_RULES = 10.0
 """Nominal seconds for each scope. A search that finds nothing may otherwise take hours."""

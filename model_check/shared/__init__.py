@@ -6,7 +6,6 @@
 - `running/`: steps and behaviours of a spec under CPython.
 - `inputs/`: reads users' files, and reports their errors.
 - `loading/`: finds the spec that a command names, and rejects what no engine supports.
-- `process/`: workers, interrupts, the progress line, output files and the cache.
 - `words/`: caveats, and the formatting of numbers and lists.
 
 **CPython decides.** An engine answers with a property and a path: the number of the initial state,

@@ -5,13 +5,13 @@ from __future__ import annotations
 import random
 from dataclasses import dataclass
 
+from ionian.model_check.explore.common.chunks import Words
 from ionian.model_check.explore.common.contract import AuditError, ending_in_order
 from ionian.model_check.explore.common.cost import is_affordable
 from ionian.model_check.explore.interpreted.random_walks import Task, Walked
 from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.search.audit.reference import Reference, weight
 from ionian.model_check.explore.search.audit.sample import SEED, Budget, Sample
-from ionian.model_check.explore.search.storing.table import Words
 from ionian.model_check.simulation.audit import WalkStep, audit_step
 from ionian.model_check.simulation.compiled_walks import CompiledWalks
 from ionian.model_check.simulation.walk_batch import WalkBatch, WalkEngine

@@ -22,8 +22,8 @@ from ionian.model_check.explore.interpreted.random_walks import Task, Walked
 from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.search.program.engine import PROGRESS_SECONDS
 from ionian.model_check.explore.search.storing.table import Table
-from ionian.model_check.shared.process.threads import ThreadPool
 from ionian.model_check.simulation.walk_batch import WalkBatch, WalkEngine
+from ionian.platforms.threads import ThreadPool
 from ionian.spec.language import Protocol
 
 SLICE = 4_096

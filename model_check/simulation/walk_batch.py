@@ -6,6 +6,7 @@ import time
 
 import numpy as np
 
+from ionian.model_check.explore.common.chunks import Words
 from ionian.model_check.explore.common.contract import Options, Violation
 from ionian.model_check.explore.interpreted import walk_guide
 from ionian.model_check.explore.interpreted.random_walks import Task, Walker
@@ -16,7 +17,7 @@ from ionian.model_check.explore.search.program import walk_steps, workspace
 from ionian.model_check.explore.search.program.arena import Arena
 from ionian.model_check.explore.search.program.codegen import Program
 from ionian.model_check.explore.search.program.engine import BatchLimit, Engine
-from ionian.model_check.explore.search.storing.table import Table, Words
+from ionian.model_check.explore.search.storing.table import Table
 from ionian.model_check.simulation import walk_kernel
 from ionian.model_check.simulation.walk_kernel import Aspect, Guide, SeededWalk, Visit
 from ionian.spec.language import Protocol

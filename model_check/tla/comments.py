@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from ionian.spec.language import ir
-from ionian.spec.language.source import comment_above
+from ionian.language import ir
+from ionian.language.source import comment_above
 
 
 def prose(text: str) -> tuple[str, ...]:

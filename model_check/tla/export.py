@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
+from ionian.language import ir
+from ionian.language.protocol import refresh
+from ionian.language.types import SortType
 from ionian.model_check.shared.running.fairness import Fairness
 from ionian.model_check.shared.running.history import unread_history, without_history
 from ionian.model_check.tla.comments import block, prose
 from ionian.model_check.tla.module import Module
 from ionian.platforms.engine_lock import exclusive
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.protocol import refresh
-from ionian.spec.language.types import SortType
+from ionian.spec.language import Protocol
 from ionian.spec.quorums import symmetric
 
 MARK = "\\* Ionian's next export to this folder replaces this file."

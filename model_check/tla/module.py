@@ -5,6 +5,17 @@ These are constants, sorts, records, variables, operators, Init, actions and pro
 
 from __future__ import annotations
 
+from ionian.language import ir
+from ionian.language.types import (
+    EnumType,
+    OptionType,
+    RecordType,
+    SeqType,
+    SetType,
+    SortType,
+    Type,
+    closure,
+)
 from ionian.model_check.shared.loading.known_kinds import refuse_unknown_kinds
 from ionian.model_check.shared.running.evaluation import abstraction
 from ionian.model_check.shared.running.fairness import Entry, Fairness, Part
@@ -17,17 +28,7 @@ from ionian.model_check.tla.library import LIBRARY
 from ionian.model_check.tla.names import FAIRNESS, KEYWORDS, RESERVED, fresh
 from ionian.model_check.tla.steps import Stepper, formula, leaving, written
 from ionian.model_check.tla.types import greatest, members_of, mentioned, record_set, type_set
-from ionian.spec.language import Protocol, SpecError, ir
-from ionian.spec.language.types import (
-    EnumType,
-    OptionType,
-    RecordType,
-    SeqType,
-    SetType,
-    SortType,
-    Type,
-    closure,
-)
+from ionian.spec.language import Protocol, SpecError
 from ionian.spec.quorums import majorities
 
 _INDENT = "    "

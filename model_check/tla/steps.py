@@ -13,14 +13,14 @@ from dataclasses import dataclass, field, replace
 from functools import reduce
 from typing import TYPE_CHECKING
 
+from ionian.language import ir
+from ionian.language.parsing.checks import accesses
+from ionian.language.scope_bounds.capping import Sums
+from ionian.language.scope_bounds.steps import explicit
 from ionian.model_check.tla import layout as tla
 from ionian.model_check.tla.comments import above
 from ionian.model_check.tla.expressions import Translator, function
 from ionian.model_check.tla.layout import Bullet, Piece, atom
-from ionian.spec.language import ir
-from ionian.spec.language.parsing.checks import accesses
-from ionian.spec.language.scope_bounds.capping import Sums
-from ionian.spec.language.scope_bounds.steps import explicit
 
 if TYPE_CHECKING:
     from ionian.model_check.tla.module import Module

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from ionian.model_check.tla.layout import SETS, Piece, atom, enclosed, hang, infix
-from ionian.spec.language import ir
-from ionian.spec.language.types import (
+from ionian.language import ir
+from ionian.language.types import (
     BoolType,
     EnumType,
     KeyType,
@@ -18,6 +17,7 @@ from ionian.spec.language.types import (
     WindowType,
     closure,
 )
+from ionian.model_check.tla.layout import SETS, Piece, atom, enclosed, hang, infix
 
 
 def mentioned(protocol: ir.ProtocolIR) -> list[Type]:

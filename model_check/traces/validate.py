@@ -16,8 +16,6 @@ from ionian.model_check.shared.inputs.detection import Format, detect
 from ionian.model_check.shared.inputs.file import InputFile, readable
 from ionian.model_check.shared.inputs.input_lines import BadLine, InputError, at_its_place
 from ionian.model_check.shared.inputs.log_lines import Fields, Records
-from ionian.model_check.shared.process.garbage import rare_collections
-from ionian.model_check.shared.process.progress import verdict_is_known
 from ionian.model_check.shared.verdicts.gate import Grounds, objection
 from ionian.model_check.traces import log_shortening
 from ionian.model_check.traces.etcd import logger_output as etcd_logged
@@ -32,6 +30,8 @@ from ionian.model_check.traces.monitor.ionian_lines import LineMonitor
 from ionian.model_check.traces.monitor.rules import PROPERTIES, MonitorReport
 from ionian.model_check.traces.verdict import Findings, InvalidLine, Result, TraceMismatch
 from ionian.platforms.engine_lock import exclusive
+from ionian.platforms.garbage import rare_collections
+from ionian.platforms.progress import verdict_is_known
 
 _NO_TRACE = (
     f"{NO_HEADER}\n"

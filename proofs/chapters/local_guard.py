@@ -6,7 +6,8 @@ one in every reachable state.
 
 from __future__ import annotations
 
-from ionian.spec.language import Protocol, ir
+from ionian.language import ir
+from ionian.spec.language import Protocol
 
 _OF_THE_NODE = ("log", "current_term", "acked")
 _OF_THE_READ = ("read_index", "read_term")

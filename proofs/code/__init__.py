@@ -29,7 +29,7 @@ A write takes several steps, and a crash may follow any of them. The spec is saf
 **2. An invariant ties a node to the spec.** Its clauses read only one node, its storage, and its
 own variables in the spec (`local_state.py`). `trusted_clauses.py` notices an edit of one. They read
 the abstract node, and each call must end in a real node that the view builds from it.
-`model_check/symbolic/views/` says why no view can give a false PROVED.
+`model_check/prove_code/views/` says why no view can give a false PROVED.
 
 **3. Each call refines steps of the spec.** An *obligation* is one kind of call at any node. The
 real constructor makes the node from symbolic ids and options. The call starts in any state that
@@ -105,7 +105,7 @@ highest vote, and an arbitrary one. Its proposers include the lowest one.
 
 - The engine *joins* the paths through an `if` or a call, so that the rest runs only once.
   Hypothesis compares it with CPython on random programs, with and without joins
-  (`pytest tests/model_check/symbolic`).
+  (`pytest tests/model_check/prove_code`).
 - Each obligation replays a seeded sample of its paths in CPython, where all claims must hold. If
   the replay is sure to take the same path, its results must be equal too. The report counts both.
   A replay of a Raft node runs the real classes instead of their summaries, so only a proof for

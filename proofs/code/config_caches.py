@@ -25,10 +25,10 @@ from functools import cache
 from pathlib import Path
 from typing import Any, TypeVar
 
-from ionian.model_check.symbolic.code.allowed_classes import is_own
-from ionian.model_check.symbolic.proving.obligations import call
-from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.prove_code.code.allowed_classes import is_own
+from ionian.model_check.prove_code.proving.obligations import call
+from ionian.model_check.prove_code.values.run import now
+from ionian.model_check.prove_code.values.signals import Undecided
 
 T = TypeVar("T")
 

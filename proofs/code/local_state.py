@@ -15,10 +15,10 @@ import copy
 from collections.abc import Callable
 from typing import Any, NoReturn, TypeVar
 
-from ionian.model_check.symbolic.spec.state import State
-from ionian.model_check.symbolic.values.run import Fact
-from ionian.model_check.symbolic.values.signals import Unanswered
-from ionian.model_check.symbolic.values.terms import implies
+from ionian.model_check.prove_code.spec.state import State
+from ionian.model_check.prove_code.values.run import Fact
+from ionian.model_check.prove_code.values.signals import Unanswered
+from ionian.model_check.prove_code.values.terms import implies
 
 W = TypeVar("W")
 _OF_ONE_NODE = ("commit_bound",)

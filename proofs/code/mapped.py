@@ -38,11 +38,14 @@ from ionian.conformance.mappings.evaluation import (
 from ionian.conformance.mappings.reading import MappingFunction
 from ionian.conformance.mappings.variants import Variant
 from ionian.conformance.proof_sources import sources_of
-from ionian.model_check.explore.common.spec_digest import spec_digest
-from ionian.model_check.symbolic.proving.obligations import Invariant, ProofTarget
-from ionian.model_check.symbolic.spec.state import State
-from ionian.model_check.symbolic.spec.values import either, equal
-from ionian.model_check.symbolic.values.choices import (
+from ionian.language import ir, types
+from ionian.language.errors import shown_place
+from ionian.language.values.records import record_of
+from ionian.model_check.explore.saved.spec_digest import spec_digest
+from ionian.model_check.prove_code.proving.obligations import Invariant, ProofTarget
+from ionian.model_check.prove_code.spec.state import State
+from ionian.model_check.prove_code.spec.values import either, equal
+from ionian.model_check.prove_code.values.choices import (
     cases_of,
     choice,
     mapped,
@@ -51,16 +54,13 @@ from ionian.model_check.symbolic.values.choices import (
     truth,
     type_of,
 )
-from ionian.model_check.symbolic.values.lists import length
-from ionian.model_check.symbolic.values.outboxes import Outbox
-from ionian.model_check.symbolic.values.run import Fact, now
-from ionian.model_check.symbolic.values.signals import Claim, Unanswered, Violation
-from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, not_
-from ionian.model_check.symbolic.views.confinement import without_effects
+from ionian.model_check.prove_code.values.lists import length
+from ionian.model_check.prove_code.values.outboxes import Outbox
+from ionian.model_check.prove_code.values.run import Fact, now
+from ionian.model_check.prove_code.values.signals import Claim, Unanswered, Violation
+from ionian.model_check.prove_code.values.terms import all_of, any_of, implies, not_
+from ionian.model_check.prove_code.views.confinement import without_effects
 from ionian.proofs.code.node_sets import Count, SymbolicSets
-from ionian.spec.language import ir, types
-from ionian.spec.language.errors import shown_place
-from ionian.spec.language.values.records import record_of
 
 
 class Formulas(Logic):

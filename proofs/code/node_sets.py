@@ -1,7 +1,7 @@
 """Evaluates a variant's statements about sets of nodes, such as `len(a & b) >= 2`, on a path.
 
 That is hard in a cluster of any size. A path has the items of only three *watched* nodes, and just
-counts the *unseen* others (`model_check/symbolic/values/clusters.py`). So each set here also has
+counts the *unseen* others (`model_check/prove_code/values/clusters.py`). So each set here also has
 bounds on the number of its unseen nodes, and its size is any number that these allow. The real size
 is among them. Hence a formula means the same when it is assumed and when it is claimed, under `not`
 and `or` too. With the watched nodes alone, `a <= b or b <= a` would be proved of any two sets.
@@ -20,8 +20,8 @@ from typing import Any, NamedTuple
 
 from ionian.conformance.mappings.evaluation import Logic
 from ionian.conformance.mappings.node_sets import Item, Nodes, Sets
-from ionian.model_check.symbolic.spec.values import Members
-from ionian.model_check.symbolic.values.choices import (
+from ionian.model_check.prove_code.spec.values import Members
+from ionian.model_check.prove_code.values.choices import (
     as_int,
     cases_of,
     choice,
@@ -29,15 +29,22 @@ from ionian.model_check.symbolic.values.choices import (
     same,
     type_of,
 )
-from ionian.model_check.symbolic.values.clusters import Cluster, is_zero, unseen_in
-from ionian.model_check.symbolic.values.dicts import Dict, entries_of
-from ionian.model_check.symbolic.values.per_node_containers import PerNodeContainer
-from ionian.model_check.symbolic.values.per_node_dicts import PerNodeDict
-from ionian.model_check.symbolic.values.rows import as_set, demand, go_through_all_nodes, refuse
-from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.signals import Undecided
-from ionian.model_check.symbolic.values.tables import elements_of
-from ionian.model_check.symbolic.values.terms import all_of, any_of, greatest, implies, least, not_
+from ionian.model_check.prove_code.values.clusters import Cluster, is_zero, unseen_in
+from ionian.model_check.prove_code.values.dicts import Dict, entries_of
+from ionian.model_check.prove_code.values.per_node_containers import PerNodeContainer
+from ionian.model_check.prove_code.values.per_node_dicts import PerNodeDict
+from ionian.model_check.prove_code.values.rows import as_set, demand, go_through_all_nodes, refuse
+from ionian.model_check.prove_code.values.run import now
+from ionian.model_check.prove_code.values.signals import Undecided
+from ionian.model_check.prove_code.values.tables import elements_of
+from ionian.model_check.prove_code.values.terms import (
+    all_of,
+    any_of,
+    greatest,
+    implies,
+    least,
+    not_,
+)
 
 
 class Unseen(NamedTuple):

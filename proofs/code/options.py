@@ -11,8 +11,8 @@ from __future__ import annotations
 from dataclasses import fields
 
 from ionian.impl.options import options_of
-from ionian.model_check.symbolic.proving.scope import shape_of_a_float
-from ionian.model_check.symbolic.shapes import FLAG, AtLeast, Shape, Table
+from ionian.model_check.prove_code.proving.scope import shape_of_a_float
+from ionian.model_check.prove_code.shapes import FLAG, AtLeast, Shape, Table
 
 
 def declared_shapes(config: type) -> Table:

@@ -15,9 +15,9 @@ from collections.abc import Collection, Hashable, Iterable, Sequence
 from dataclasses import dataclass, fields, is_dataclass, replace
 from typing import Any
 
+from ionian.language import ir, types
 from ionian.model_check.prove.encoding.min_max import sorts_with_an_end
 from ionian.model_check.shared.running.scope_bounds import exceeding
-from ionian.spec.language import ir, types
 
 _FOR_REPORTS = ("name", "doc", "place", "lane", "further_columns")
 _NEVER_ASSUMED = ("refinements", "counting_facts", "named_elements")

@@ -11,15 +11,16 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from ionian.conformance.mappings.variants import Variant
+from ionian.language import ir, types
+from ionian.language.errors import short_path
+from ionian.language.scope_bounds.conditions import compare
+from ionian.language.source import text_at
 from ionian.model_check.prove.encoding.environment import Frame, Later
 from ionian.model_check.prove.encoding.thresholds.recognizer import NO_NAMES, without_state
 from ionian.model_check.prove.encoding.thresholds.terms import follows, number, size_of
-from ionian.model_check.symbolic.proving.obligations import ANY_SIZE
-from ionian.model_check.symbolic.values.signals import Unanswered
-from ionian.spec.language import SpecError, ir, types
-from ionian.spec.language.errors import short_path
-from ionian.spec.language.scope_bounds.conditions import compare
-from ionian.spec.language.source import text_at
+from ionian.model_check.prove_code.proving.obligations import ANY_SIZE
+from ionian.model_check.prove_code.values.signals import Unanswered
+from ionian.spec.language import SpecError
 
 
 def check_quorums(variant: Variant) -> None:

@@ -16,8 +16,8 @@ from collections.abc import Callable, Iterator
 from functools import cache
 from pathlib import Path
 
-from ionian.model_check.symbolic.values.signals import Unanswered
-from ionian.spec.language.errors import short_path
+from ionian.language.errors import short_path
+from ionian.model_check.prove_code.values.signals import Unanswered
 
 _FOLDER = Path(__file__).parent
 RECORD = _FOLDER.parent / "_records" / "trusted-clauses.txt"

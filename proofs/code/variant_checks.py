@@ -13,9 +13,9 @@ from collections.abc import Callable, Collection
 from dataclasses import replace
 
 from ionian.conformance.mappings.variants import Variant
+from ionian.language import ir
+from ionian.language.errors import is_shipped, nearest_or
 from ionian.proofs.code.same_spec import states
-from ionian.spec.language import ir
-from ionian.spec.language.errors import is_shipped, nearest_or
 
 
 def check_properties(

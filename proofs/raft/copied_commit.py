@@ -1,6 +1,6 @@
 """The history of a commit, for a variant whose `advance_commit` is a copy of the original.
 
-`spec/language/declarations/copied_actions.py` adds this class to the proof of such a variant.
+`language/declarations/copied_actions.py` adds this class to the proof of such a variant.
 """
 
 from __future__ import annotations

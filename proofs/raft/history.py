@@ -8,9 +8,9 @@ still that of `spec/raft.py`.
 
 from __future__ import annotations
 
+from ionian.language.declarations.copied_actions import HistoryOfCopies
 from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
 from ionian.spec.language import History, Map, Quorum, Seq, Set, action, inline, is_quorum, record
-from ionian.spec.language.declarations.copied_actions import HistoryOfCopies
 from ionian.spec.raft import AppendEntries, Node, Raft, RequestVote, Role
 
 

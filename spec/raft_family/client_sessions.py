@@ -1,6 +1,6 @@
 """A client retries its commands, and sessions apply each at most once (dissertation, section 6.3).
 
-This is the protocol of `client/client.py` and `machine/clients.py` in `impl/runtime/`. It begins
+This is the protocol of `client/client.py` and `machine/clients.py` in `service/replica/`. It begins
 where Raft ends: there is one log, and a member that proposes a request gets it into that log at
 most once.
 

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
+from ionian.language.values.context import QuorumSystem
 from ionian.spec.language import Scope
-from ionian.spec.language.values.context import QuorumSystem
 
 
 @dataclass(frozen=True)

@@ -7,7 +7,7 @@ import sys
 import pytest
 
 from benchmarks.page import call
-from tests.ionian.serve.clients import needs_etcd
+from tests.service.etcd.clients import needs_etcd
 
 pytestmark = pytest.mark.needs("replicas")
 

@@ -24,10 +24,10 @@ from ionian.conformance.scenarios.contract import read_outlives_a_former_leader
 from ionian.conformance.scenarios.outcome import Failure, Outcome
 from ionian.conformance.scenarios.replay import Play
 from ionian.conformance.scenarios.runs import Runs, with_settings
+from ionian.errors import IonianError
 from ionian.impl.raft import Config, Overloaded
 from ionian.impl.simulation.cluster import CONFIGS
 from ionian.report.implementations.conformance import text
-from ionian.spec.language.errors import IonianError
 from tests.conformance.mutants.catalogue import named
 from tests.conformance.mutants.injection import Replacement
 from tests.conformance.mutants.timing_mutants import NEEDLESS

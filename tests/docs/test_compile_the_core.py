@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 
 from benchmarks import compiled
+from ionian.folders import FOLDERS
 from tests.docs.pages import section
 
 ROOT = Path(__file__).parents[2]
@@ -40,7 +41,7 @@ def test_the_link_leads_to_the_rates() -> None:
 @pytest.mark.skipif(bool(compiled.missing()), reason=compiled.missing())
 def test_the_wheel_has_the_core_compiled_only_where_it_is_asked_for(tmp_path: Path) -> None:
     (command,) = re.findall(r"`IONIAN_COMPILE=1 (pip wheel [^`]*)`", TEXT)
-    for name in ("impl", "spec", "model_check", "proofs", "conformance", "ionian"):
+    for name in (*FOLDERS, "ionian"):
         shutil.copytree(
             ROOT / name, tmp_path / name, ignore=shutil.ignore_patterns("__pycache__", "*.so")
         )

@@ -9,10 +9,11 @@ from pathlib import Path
 import pytest
 
 from ionian import Scope, check
+from ionian.language import ir
 from ionian.model_check.rule_removal.experiments import Experiment, run_experiment
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running.fairness import Fairness
-from ionian.spec.language import Protocol, ir
+from ionian.spec.language import Protocol
 from tests.model_check.tlc import JAR, check_with_tlc
 
 FOLDER = Path(__file__).parents[2] / "examples" / "protocols"

@@ -7,8 +7,8 @@ import pytest
 
 from ionian.cli.main import run
 from ionian.conformance.raft import RaftCluster
+from ionian.language.introspection.parse_record import reading_of
 from ionian.proofs import shipped_proof
-from ionian.spec.language.introspection.parse_record import reading_of
 from tests.docs.pages import section
 from tests.docs.test_references import table
 

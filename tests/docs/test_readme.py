@@ -16,7 +16,8 @@ from pathlib import Path
 
 import pytest
 
-from ionian.model_check.shared.process.cache_folder import cache_root
+from ionian.folders import FOLDERS
+from ionian.platforms.cache_folder import cache_root
 from tests.docs.pages import assert_shown, text_of, transcripts
 from tests.needs import link_or_copy
 
@@ -87,7 +88,7 @@ def ionian(tmp_path: Path):
     """Run a command of the README in a folder that looks like the checkout and may be
     written to.
     """
-    for package in ("spec", "model_check", "proofs", "impl", "conformance", "tests"):
+    for package in (*FOLDERS, "tests"):
         link_or_copy(tmp_path / package, ROOT / package)
 
     def run(command: str) -> tuple[int, str]:

@@ -12,7 +12,7 @@ import trustme
 from benchmarks.serve.clusters import IONIAN, PATIENCE, Cluster, environment
 from ionian.cli.main import run
 from tests.docs.pages import DOCS
-from tests.ionian.serve.clients import etcdctl, needs_etcd
+from tests.service.etcd.clients import etcdctl, needs_etcd
 
 pytestmark = pytest.mark.needs("replicas")
 
@@ -77,7 +77,7 @@ def test_each_command_for_operators(tmp_path):
 
 
 def test_the_flags_of_a_real_member_are_accepted(tmp_path, monkeypatch):
-    """The member does not start here: its hosts do not exist. tests/ionian/serve/test_start.py
+    """The member does not start here: its hosts do not exist. tests/service/etcd/test_start.py
     starts one with TLS.
     """
     authority = trustme.CA()
@@ -92,7 +92,9 @@ def test_the_flags_of_a_real_member_are_accepted(tmp_path, monkeypatch):
         content.write_to_path(tmp_path / name)
     started = []
     monkeypatch.chdir(tmp_path)
-    monkeypatch.setattr("ionian.serve.start.process.run", lambda config, *_: started.append(config))
+    monkeypatch.setattr(
+        "ionian.service.etcd.start.process.run", lambda config, *_: started.append(config)
+    )
     assert run(shlex.split(REAL_MEMBER.replace("\\\n", ""))[1:]) == 0
     assert started[0].tls.authority.name == "clients.pem"
     assert started[0].peers.cluster["a"] == "a.example:2380"

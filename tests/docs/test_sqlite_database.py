@@ -13,9 +13,9 @@ from random import Random
 import pytest
 
 from ionian import CommandFailed
-from ionian.impl.runtime.testing.ports import reserve_address
-from tests.impl.runtime.clusters import PATIENCE
-from tests.impl.runtime.worlds import in_virtual_time
+from ionian.service.replica.testing.ports import reserve_address
+from tests.service.replica.clusters import PATIENCE
+from tests.service.replica.worlds import in_virtual_time
 
 FILE = Path(__file__).parents[2] / "examples" / "sqlite_database.py"
 EXAMPLE = runpy.run_path(str(FILE))

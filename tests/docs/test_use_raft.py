@@ -19,11 +19,11 @@ import pytest
 
 import ionian
 from ionian import objects
-from ionian.impl.runtime.replica.settings import Options, Settings
-from ionian.impl.runtime.testing.ports import reserve_address
+from ionian.service.replica.replica.settings import Options, Settings
+from ionian.service.replica.testing.ports import reserve_address
 from tests.docs.pages import text_of
-from tests.impl.runtime.clusters import PATIENCE
-from tests.impl.runtime.testing.test_mutants import BUGS
+from tests.service.replica.clusters import PATIENCE
+from tests.service.replica.testing.test_mutants import BUGS
 
 ROOT = Path(__file__).parents[2]
 PAGE = text_of(

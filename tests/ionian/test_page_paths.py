@@ -28,17 +28,17 @@ PRINTED_ELSEWHERE = {
     "conformance/multi_paxos/variants.py": "core.example",
     "conformance/paxos/variants.py": "core.example",
     "conformance/raft/refinement/variants.py": "core.example",
-    "impl/runtime/replica/divergence/state_comparison.py": "ADVICE",
+    "service/replica/replica/divergence/state_comparison.py": "ADVICE",
     "ionian/report/labs/rules.py": "page_for(failure.error, request.stage)",
-    "model_check/symbolic/proving/retries.py": "doubt.advice",
-    "model_check/symbolic/shapes/objects.py": "doubt.advice",
-    "model_check/symbolic/values/signals.py": "doubt.advice",
-    "model_check/symbolic/views/file.py": "doubt.advice",
+    "model_check/prove_code/proving/retries.py": "doubt.advice",
+    "model_check/prove_code/shapes/objects.py": "doubt.advice",
+    "model_check/prove_code/values/signals.py": "doubt.advice",
+    "model_check/prove_code/views/file.py": "doubt.advice",
     "proofs/chapters/terms.py": "chapter",
     "proofs/code/paxos/fields.py": "doubt.advice",
     "proofs/code/raft/fields.py": "doubt.advice",
     "proofs/code/trusted_clauses.py": "doubt.advice",
-    "spec/language/parsing/expressions/operators.py": "REFERENCE",
+    "language/parsing/expressions/operators.py": "REFERENCE",
 }
 """Files with names in constants, and what `with_paths` gets where such a constant is printed."""
 WRITE_PAGES = (

@@ -13,13 +13,13 @@ import pytest
 from ionian import IonianError, Scope, check
 from ionian.cli.main import run
 from ionian.folders import FOLDERS
-from ionian.model_check.explore.common import cache
 from ionian.model_check.explore.common.contract import Save
+from ionian.model_check.explore.saved.folder import Checkpoints, Draft
 from ionian.model_check.explore.search.breadth_first import on_disk
-from ionian.model_check.explore.search.storing.saved import Checkpoints, Draft
-from ionian.model_check.symbolic.paths.hints import Example, Fork, UnsatCore
-from ionian.model_check.symbolic.proving import cache as proof_cache
-from ionian.model_check.symbolic.proving import hint_files
+from ionian.model_check.prove_code.paths.hints import Example, Fork, UnsatCore
+from ionian.model_check.prove_code.proving import cache as proof_cache
+from ionian.model_check.prove_code.proving import hint_files
+from ionian.platforms import cache
 from ionian.spec.paxos import Paxos
 from website.output import replace_site
 
@@ -159,7 +159,7 @@ def test_writing_queries(tmp_path, brief_cross_check):
 @pytest.mark.needs("replicas")
 def test_the_folder_of_a_replica(tmp_path):
     from ionian import BlockingReplica, DamagedFile
-    from tests.impl.runtime.clusters import Journal
+    from tests.service.replica.clusters import Journal
 
     with keeping(tmp_path, "snapshot-1", "snapshot-1-0123456789abcdef.copy", "raft-log.new"):
         for command in range(3):
@@ -175,8 +175,8 @@ def test_the_folder_of_a_replica(tmp_path):
 @pytest.mark.needs("replicas")
 @pytest.mark.parametrize("slow", [{}, {"snapshot": 2.0}])
 def test_the_mark_of_slowness(slow, tmp_path):
-    from ionian.impl.runtime.disk.files import Folder
-    from ionian.impl.runtime.replica.divergence.slow_marker import SlowMarker, read_slow_methods
+    from ionian.service.replica.disk.files import Folder
+    from ionian.service.replica.replica.divergence.slow_marker import SlowMarker, read_slow_methods
 
     with closing(Folder(tmp_path)) as folder:
         marker = SlowMarker(folder, {}, None)
@@ -190,9 +190,9 @@ def test_the_mark_of_slowness(slow, tmp_path):
 
 @pytest.mark.needs("replicas")
 def test_the_data_folder_of_serve(tmp_path):
-    from ionian.impl.runtime.disk.files import UNFINISHED
-    from ionian.serve.services.backups import Backups
-    from ionian.serve.start import identity
+    from ionian.service.etcd.services.backups import Backups
+    from ionian.service.etcd.start import identity
+    from ionian.service.replica.disk.files import UNFINISHED
 
     transit = tmp_path / identity.TRANSIT
     with keeping(tmp_path, "member.json.new"), keeping(transit, "backup.copy"):
@@ -221,13 +221,13 @@ DELETING = {
     "conformance/own_raft/node.py": "a temporary folder",
     "conformance/raft/storage_tests/random_writes.py": "a temporary folder",
     "conformance/refactor_check/differential/loading.py": "a temporary folder",
-    "impl/runtime/system/files.py": "test_the_folder_of_a_replica",
+    "service/replica/system/files.py": "test_the_folder_of_a_replica",
     "ionian/cli/implementations/run_real.py": "a temporary folder",
     "ionian/cli/shared/watch.py": "Python's bytecode of a watched file",
     "ionian/platforms/own_files.py": "the tests above",
-    "ionian/serve/start/server.py": "two files that a start writes",
-    "model_check/explore/common/cache.py": "test_trimming_the_cache",
-    "model_check/explore/search/storing/chunks.py": "the file that the same call writes",
+    "service/etcd/start/server.py": "two files that a start writes",
+    "ionian/platforms/cache.py": "test_trimming_the_cache",
+    "model_check/explore/common/chunks.py": "the file that the same call writes",
     "website/output.py": "test_building_the_site",
 }
 

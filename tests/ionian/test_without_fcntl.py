@@ -7,8 +7,8 @@ from contextlib import ExitStack
 import pytest
 
 from ionian import BlockingReplica
-from ionian.impl.runtime.testing.ports import reserve_address
 from ionian.objects import Dict, Objects
+from ionian.service.replica.testing.ports import reserve_address
 
 pytestmark = pytest.mark.slow
 

@@ -18,10 +18,11 @@ from agreement import folded_step, of_interpreter
 from run_agreement import agree_on
 
 from ionian.cli.main import run
+from ionian.language import ir
 from ionian.model_check.bounded.steps import Encoder
 from ionian.model_check.shared.given_steps.run import Run
 from ionian.model_check.tla import export
-from ionian.spec.language import Protocol, ir
+from ionian.spec.language import Protocol
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft
 from tests import search_modes

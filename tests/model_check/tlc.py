@@ -16,12 +16,13 @@ from dataclasses import asdict, dataclass, field, fields, replace
 from functools import cache
 from pathlib import Path
 
+from ionian.language import ir
 from ionian.model_check.checking.refine import mapping_to
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running.evaluation import abstraction
 from ionian.model_check.shared.running.history import unread_history, without_history
 from ionian.model_check.tla import abstract_module, export
-from ionian.spec.language import Protocol, Scope, ir
+from ionian.spec.language import Protocol, Scope
 from ionian.spec.quorums import explicit
 
 JAR = "TLA2TOOLS_JAR"

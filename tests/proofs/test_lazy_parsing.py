@@ -9,8 +9,8 @@ PROGRAM = """
 from ionian.model_check.prove.lemma_dependencies.needs import Needs
 from ionian.model_check.shared.verdicts.redefined import redefinitions, specs_of
 from ionian.proofs.raft.durable.proof import DurableRaftProof as Proof
-from ionian.spec.language.introspection.lazy_parsing import is_unread
-from ionian.spec.language.protocol import refresh
+from ionian.language.introspection.lazy_parsing import is_unread
+from ionian.language.protocol import refresh
 
 refresh(Proof)
 before = Proof.ir, Proof.theorems, specs_of(Proof), redefinitions(Proof)

@@ -8,14 +8,15 @@ import pytest
 import z3
 
 from ionian import simulate
+from ionian.language import ir
+from ionian.language.introspection.reused_names import added_properties
 from ionian.model_check.prove.counterexamples.finite_models import SmallClusters
 from ionian.model_check.prove.hints.proof_hints import read_hints, redundant, users_of
 from ionian.model_check.prove.proof_obligations.obligations import Obligation, Query
 from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.proofs.paxos.proof import PaxosProof
 from ionian.proofs.raft.proof import RaftProof
-from ionian.spec.language import Protocol, Scope, ir, lemma
-from ionian.spec.language.introspection.reused_names import added_properties
+from ionian.spec.language import Protocol, Scope, lemma
 from tests.proofs.test_prove import proved
 from tests.seeds import in_turn
 

@@ -10,6 +10,8 @@ import z3
 
 from ionian.cli import main
 from ionian.generate.lemma_pages import supports
+from ionian.language import ir
+from ionian.language.values import rule_id
 from ionian.model_check.bounded.circuit import Solver
 from ionian.model_check.explain_proofs.stored_runs import run_of, take
 from ionian.model_check.prove.lemma_dependencies.graph import proof_graph
@@ -22,8 +24,6 @@ from ionian.shipped_proofs.properties import BY_SPEC, names_of
 from ionian.shipped_proofs.property_cards import property_cards
 from ionian.shipped_proofs.rules import runs
 from ionian.shipped_proofs.rules.card import card, rule_names
-from ionian.spec.language import ir
-from ionian.spec.language.values import rule_id
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft
 from ionian.spec.rules import rules_of

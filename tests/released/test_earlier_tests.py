@@ -12,7 +12,7 @@ def inner(): return run_schedule
 TESTS = """
 import pytest
 from ionian.cli.main import run
-from ionian.impl.runtime.disk.log import Log
+from ionian.service.replica.disk.log import Log
 from ionian.spec.raft import Raft
 from tests import helpers
 from tests.helpers import inner, outer
@@ -27,8 +27,8 @@ def test_inner_name(): assert Log
 def test_inner_fixture(log): pass
 def test_inner_helper(): assert inner()
 def test_whole_helper(): assert helpers
-def test_patch(monkeypatch): monkeypatch.setattr("ionian.impl.runtime.disk.log.NAME", None)
-def test_late_import(): from ionian.impl.runtime.disk.log import NAME
+def test_patch(monkeypatch): monkeypatch.setattr("ionian.service.replica.disk.log.NAME", None)
+def test_late_import(): from ionian.service.replica.disk.log import NAME
 """
 
 

@@ -9,16 +9,16 @@ from functools import partial
 import pytest
 
 from ionian import IonianError, Scope, assert_holds, check, prove
+from ionian.language.introspection.added_properties import ADDED_PROPERTIES
+from ionian.language.introspection.reused_names import added_to
 from ionian.model_check.bounded.bmc import bmc
 from ionian.model_check.explore.common.contract import Options, Save
-from ionian.model_check.explore.common.saved_options import PROPERTY_NAMES, asked_of
-from ionian.model_check.explore.common.saved_properties import unsaved_properties
-from ionian.model_check.explore.search.storing.saved import Checkpoints
+from ionian.model_check.explore.saved.folder import Checkpoints
+from ionian.model_check.explore.saved.options import PROPERTY_NAMES, asked_of
+from ionian.model_check.explore.saved.properties import unsaved_properties
 from ionian.model_check.shared.verdicts import redefined
 from ionian.model_check.shared.verdicts.spec_caveats import spec_caveats
 from ionian.proofs.paxos.proof import PaxosProof
-from ionian.spec.language.introspection.added_properties import ADDED_PROPERTIES
-from ionian.spec.language.introspection.reused_names import added_to
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft
 from ionian.spec.raft_family.any_raft import AnyRaft

@@ -3,7 +3,7 @@
 import pytest
 
 from ionian import check
-from ionian.model_check.explore.common.spec_digest import spec_digest
+from ionian.model_check.explore.saved.spec_digest import spec_digest
 from ionian.model_check.prove.proof_obligations.selection import Selection
 from ionian.model_check.prove.solving.processes import IN_THIS_PROCESS
 from ionian.model_check.shared.loading.specs import find_protocol

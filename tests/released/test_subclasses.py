@@ -6,10 +6,10 @@ import re
 import pytest
 
 from ionian import Scope, SpecError, check
+from ionian.language.introspection.added_properties import ADDED_PROPERTIES
 from ionian.model_check.shared.explaining.columns import Columns, diagram
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running.trace import Origin, Trace
-from ionian.spec.language.introspection.added_properties import ADDED_PROPERTIES
 
 pytestmark = pytest.mark.slow
 

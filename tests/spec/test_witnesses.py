@@ -11,10 +11,10 @@ from pathlib import Path
 import pytest
 
 from ionian import Protocol, Scope, check
+from ionian.language.introspection.reused_names import added_properties
 from ionian.model_check.explore.common.witness_scopes import REACHED_IN
 from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
 from ionian.model_check.shared.running.history import unread_history
-from ionian.spec.language.introspection.reused_names import added_properties
 from ionian.spec.paxos import Paxos
 from ionian.spec.paxos_family.flexible_paxos import FlexiblePaxos
 from ionian.spec.paxos_family.multi_paxos import MultiPaxos

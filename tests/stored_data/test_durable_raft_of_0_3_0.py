@@ -5,7 +5,7 @@ import shutil
 import pytest
 
 from ionian import ScopeError
-from ionian.model_check.explore.common.spec_digest import original_ir, spec_digest
+from ionian.model_check.explore.saved.spec_digest import original_ir, spec_digest
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.spec.raft_family.durable_raft import DurableRaft
 from tests.stored_data.stored_files import STORED

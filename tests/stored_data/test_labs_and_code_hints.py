@@ -10,7 +10,7 @@ import pytest
 
 from ionian import IonianError, assert_stage
 from ionian.cli.main import run
-from ionian.model_check.symbolic.proving import hint_files
+from ionian.model_check.prove_code.proving import hint_files
 from tests.tiers import long_except
 
 pytestmark = pytest.mark.inside

@@ -9,7 +9,7 @@ from ionian import check
 from ionian.cli.main import run
 from ionian.explorer.address import read_address
 from ionian.explorer.behaviours import Behaviours
-from ionian.model_check.explore.common.spec_digest import original_ir, spec_digest
+from ionian.model_check.explore.saved.spec_digest import original_ir, spec_digest
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 from tests.stored_data.stored_files import STORED

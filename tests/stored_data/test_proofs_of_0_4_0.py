@@ -79,7 +79,7 @@ def test_each_renamed_proof_is_found(reference):
 
 def test_a_renamed_proof_keeps_the_identity_of_its_saved_searches():
     from ionian.model_check.explore.common.ir_copies import with_ir
-    from ionian.model_check.explore.common.spec_digest import as_saved, original_ir, spec_digest
+    from ionian.model_check.explore.saved.spec_digest import as_saved, original_ir, spec_digest
     from ionian.proofs.paxos.liveness import PaxosLiveness
 
     spec = as_saved(with_ir(PaxosLiveness(), original_ir(PaxosLiveness)))

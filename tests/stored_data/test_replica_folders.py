@@ -12,14 +12,14 @@ import pytest
 
 from benchmarks.archives import STORED, unpack
 from ionian import BlockingReplica, Diverged, NotApplied, Outdated, salvage
-from ionian.impl.runtime.disk import records
 from ionian.objects import Dict, Lock, Queue
-from tests.impl.runtime.clusters import Journal, items, until, with_cluster
-from tests.impl.runtime.machine.test_defaults import Hundred, Thousand
-from tests.impl.runtime.replica.test_changing_classes import Old, journal_of
-from tests.impl.runtime.replica.test_withdrawn_releases import SECOND, jobs
-from tests.impl.runtime.two_releases.bank_program import Bank, Deposit, Rights
-from tests.impl.runtime.two_releases.mixed_clusters import assert_equal_states
+from ionian.service.replica.disk import records
+from tests.service.replica.clusters import Journal, items, until, with_cluster
+from tests.service.replica.machine.test_defaults import Hundred, Thousand
+from tests.service.replica.replica.test_changing_classes import Old, journal_of
+from tests.service.replica.replica.test_withdrawn_releases import SECOND, jobs
+from tests.service.replica.two_releases.bank_program import Bank, Deposit, Rights
+from tests.service.replica.two_releases.mixed_clusters import assert_equal_states
 
 pytestmark = pytest.mark.needs("replicas")
 

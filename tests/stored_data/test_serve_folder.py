@@ -6,8 +6,8 @@ import pytest
 
 from benchmarks.archives import STORED
 from benchmarks.serve.clusters import IONIAN, Cluster, until
-from tests.ionian.serve.clients import EVERYTHING, Client, Watch, refusal
-from tests.ionian.serve.test_operation import page
+from tests.service.etcd.clients import EVERYTHING, Client, Watch, refusal
+from tests.service.etcd.test_operation import page
 
 pytestmark = pytest.mark.needs("replicas")
 

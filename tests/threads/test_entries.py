@@ -47,12 +47,15 @@ BROKEN = ("skip only early",)
 SMALL = Scope(acceptor=2, ballot=2, value=2)
 
 NEED_NO_LOCK = {
-    "each thread has its own context, and the parser has its own lock": "ionian.spec.",
+    "each thread has its own context, and the parser has its own lock": (
+        "ionian.spec. ionian.language."
+    ),
     "the cores, the hosts and the runtime keep their state in their objects": (
         "ionian.impl.raft. ionian.impl.paxos. ionian.impl.multi_paxos. ionian.impl.host. "
-        "ionian.impl.runtime.client. ionian.impl.runtime.errors. ionian.impl.runtime.machine. "
-        "ionian.impl.runtime.network. ionian.impl.runtime.objects. ionian.impl.runtime.replica. "
-        "ionian.impl.runtime.roster. ionian.conformance.raft.storage. "
+        "ionian.service.replica.client. ionian.service.replica.errors. "
+        "ionian.service.replica.machine. ionian.service.replica.network. "
+        "ionian.service.replica.objects. ionian.service.replica.replica. "
+        "ionian.service.replica.roster. ionian.conformance.raft.storage. "
         "ionian.conformance.raft.storage_tests. ionian.impl.runtime.wire."
     ),
     "the checker of histories uses no spec and no solver": "ionian.model_check.histories.",

@@ -12,8 +12,7 @@ from ionian import Scope, check, refine, simulate, state_graph
 from ionian.model_check.bounded.bmc import bmc
 from ionian.model_check.bounded.induction import induct
 from ionian.model_check.explore.search import interpreter
-from ionian.model_check.shared.process import threads
-from ionian.platforms import engine_lock
+from ionian.platforms import engine_lock, threads
 from ionian.spec.abstract.consensus import Consensus
 from ionian.spec.abstract.voting import Voting
 from tests.threads.gate import Count, Gate

@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from ionian.model_check.shared.process import threads, time_limit
+from ionian.platforms import threads, time_limit
 
 
 def in_a_pool(make):

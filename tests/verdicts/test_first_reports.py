@@ -6,8 +6,8 @@ from types import ModuleType
 import pytest
 
 from ionian import SpecError, check
+from ionian.language.element_names import distinct_names
 from ionian.model_check.checking.stored_runs import replay
-from ionian.spec.language.element_names import distinct_names
 
 SPEC = """
 from ionian import *

@@ -10,7 +10,7 @@ from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.common.stages import Cause
 from ionian.model_check.explore.confirm.result import Fallback
 from ionian.model_check.histories import MODELS, check_history, read_history
-from ionian.model_check.shared.process.reasons import LackOfMemory
+from ionian.platforms.reasons import LackOfMemory
 from ionian.spec.abstract.consensus import Consensus
 from ionian.spec.abstract.voting import Voting
 from ionian.spec.paxos import Paxos

@@ -5,11 +5,11 @@ import time
 import pytest
 
 from ionian.cli.shared.internal_error import report_internal_error
+from ionian.errors import InternalError
 from ionian.explorer.address import Address
 from ionian.explorer.search import Search
 from ionian.model_check.bounded import induction
 from ionian.model_check.shared.loading.specs import find_protocol
-from ionian.spec.language.errors import InternalError
 from tests.verdicts.test_sums import BY_KEY
 
 EVEN = """

@@ -12,8 +12,8 @@ from ionian.model_check.explore.confirm.result import UNAUDITED
 from ionian.model_check.explore.search import endings
 from ionian.model_check.explore.search.decision_diagrams import search as diagrams
 from ionian.model_check.shared.loading.specs import find_protocol
-from ionian.model_check.shared.process import time_limit
 from ionian.model_check.shared.verdicts import verdict
+from ionian.platforms import time_limit
 from ionian.spec.abstract.consensus import Consensus
 
 FOUR_SETS = {

@@ -8,8 +8,8 @@ from functools import cache
 from typing import Any
 
 from ionian.conformance.own_raft.values import GUESS
+from ionian.errors import IonianError
 from ionian.model_check.traces.ionian.lines import MESSAGES
-from ionian.spec.language.errors import IonianError
 
 _KINDS = {
     "request_vote": "a RequestVote",

@@ -12,7 +12,7 @@ from contextvars import Context
 from itertools import count
 from typing import Any, NamedTuple, NoReturn, TypeAlias, cast
 
-from ionian.spec.language.errors import IonianError
+from ionian.errors import IonianError
 
 _Function: TypeAlias = Callable[..., object]
 

@@ -25,7 +25,7 @@ from ionian.conformance.own_raft.harness.loop import NodeLoop, is_programming_er
 from ionian.conformance.own_raft.harness.replies import Replies
 from ionian.conformance.own_raft.node import Disk, Message
 from ionian.conformance.own_raft.values import OTHER, described, packed, unpacked
-from ionian.spec.language.errors import IonianError
+from ionian.errors import IonianError
 
 _ELECTION_TICKS = 12
 _CALL_TICKS = 40

@@ -5,7 +5,7 @@ from __future__ import annotations
 from keyword import iskeyword
 from pathlib import Path
 
-from ionian.spec.language.errors import IonianError
+from ionian.errors import IonianError
 
 _TEXT = '''\
 """Lets Ionian run my Raft. Adapt each line that uses `Raft` or `raft`."""

@@ -50,13 +50,13 @@ from ionian.conformance.raft.refinement.variants import TAKEN_BY_CHECKERS, load_
 from ionian.impl.host import events
 from ionian.impl.host.raft_host import RaftHost
 from ionian.impl.raft import Config, Raft, Ready, members_in, messages
+from ionian.language.values.context import activate
 from ionian.model_check.shared.explaining.refusal import false_helpers
 from ionian.model_check.shared.given_steps.run import Run
 from ionian.model_check.traces.raft_rules import CANDIDATE_YIELDS
 from ionian.model_check.traces.reasons import Reason
 from ionian.spec.abstract.replicated_log import Index, Term, Value
 from ionian.spec.language import Protocol, Scope, Set
-from ionian.spec.language.values.context import activate
 from ionian.spec.raft import Node, Role
 
 ENDLESS = 100

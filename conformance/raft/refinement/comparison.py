@@ -16,11 +16,11 @@ from ionian.conformance.raft.refinement.mapping import NodeState, View
 from ionian.conformance.raft.refinement.steps import NodeEvent
 from ionian.conformance.raft.refinement.translation import Translation
 from ionian.impl.raft import Ready, messages
+from ionian.language.values import show
 from ionian.model_check.shared.given_steps.run import Run
 from ionian.model_check.shared.words.wording import counted
 from ionian.model_check.traces.ionian.initial_disks import common_length
 from ionian.spec.abstract.replicated_log import Entry
-from ionian.spec.language.values import show
 
 UNCHANGED = 1 << 62
 _IN_VIEW = ("voted_for", "current_term", "role")

@@ -10,7 +10,7 @@ from ionian.conformance.mappings.variants import Variant, last_read
 from ionian.conformance.raft.refinement import shipped_mapping
 from ionian.impl import raft
 from ionian.impl.raft import messages
-from ionian.spec.language import ir
+from ionian.language import ir
 from ionian.spec.raft import Node
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
 from ionian.spec.raft_family.durable_raft import DurableRaft

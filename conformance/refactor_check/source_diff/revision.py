@@ -14,8 +14,8 @@ from ionian.spec.language import IonianError
 Files: TypeAlias = Mapping[str, bytes]
 """The content of each file, by a path such as `impl/raft/log.py`."""
 
-_FOLDERS = ("impl", "conformance", "spec", "proofs/code")
-"""The code, its checker, its specs and its proofs."""
+_FOLDERS = ("impl", "conformance", "spec", "language", "proofs/code")
+"""The code, its checker, its specs with their language, and its proofs."""
 
 
 @dataclass(frozen=True)

@@ -15,16 +15,16 @@ from ionian.cli.shared.seconds import Seconds
 from ionian.cli.shared.short_help import CommandGroup
 from ionian.conformance.labs.solution import Solution
 from ionian.conformance.labs.stages import FIRST_STAGES, PAGES, SKELETONS, STAGES, stage_named
-from ionian.model_check.shared.process.files import write_file
-from ionian.model_check.shared.process.progress import live_line
+from ionian.errors import IonianError
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.page_paths import with_paths
+from ionian.platforms.files import write_file
+from ionian.platforms.progress import live_line
 from ionian.platforms.shell import quoted
 from ionian.report.labs.class_table import as_csv, as_json, print_grades
 from ionian.report.labs.grade import Request, grade
 from ionian.report.labs.submissions import grade_all, submissions_in
 from ionian.report.shared.printing import console, print_next
-from ionian.spec.language.errors import IonianError
 
 _seed_option = click.option(
     "--seed",

@@ -16,14 +16,8 @@ from rich.console import Console
 from rich.text import Text
 
 from ionian.cli.shared.files import write_json
-from ionian.impl.runtime.tasks import logger
-from ionian.impl.runtime.testing import real_run
-from ionian.impl.runtime.testing.real_run import Outcome
-from ionian.impl.runtime.testing.virtual import run as virtual_run
 from ionian.impl.simulation.history import to_text
 from ionian.model_check import histories
-from ionian.model_check.shared.process.files import write_file
-from ionian.model_check.shared.process.progress import live
 from ionian.model_check.shared.running.itf import Json
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, BaseResult, as_json
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, not_covered
@@ -32,11 +26,17 @@ from ionian.model_check.traces.ionian.merge import merge
 from ionian.model_check.traces.validate import check_trace
 from ionian.model_check.traces.verdict import CLIENTS_NOT_CHECKED
 from ionian.model_check.traces.verdict import Result as TraceResult
+from ionian.platforms.files import write_file
+from ionian.platforms.progress import live
 from ionian.report.implementations.files import print_caveats_of_runs
 from ionian.report.implementations.histories import print_result
 from ionian.report.implementations.traces import print_trace_result
 from ionian.report.shared.caveats import uncovered
 from ionian.report.shared.printing import console, put, verdict_line
+from ionian.service.replica.tasks import logger
+from ionian.service.replica.testing import real_run
+from ionian.service.replica.testing.real_run import Outcome
+from ionian.service.replica.testing.virtual import run as virtual_run
 
 Plan: TypeAlias = real_run.Plan | virtual_run.Plan
 

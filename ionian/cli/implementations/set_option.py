@@ -7,9 +7,9 @@ from typing import Any
 
 import click
 
+from ionian.errors import IonianError
 from ionian.impl.options import find_option
 from ionian.impl.simulation.cluster import CONFIGS, check_fixed
-from ionian.spec.language.errors import IonianError
 
 _TIMERS = ("election_ticks", "lease_ticks", "retry_ticks", "backoff_ticks")
 _MAXIMA = {**dict.fromkeys(_TIMERS, 100), "max_drift": 0.5}

@@ -13,11 +13,11 @@ from ionian.cli.shared.help_with_pages import GroupedCommandWithPages
 from ionian.cli.shared.questions import show_option
 from ionian.model_check.shared.inputs.file import InputFile
 from ionian.model_check.shared.inputs.input_lines import InputError
-from ionian.model_check.shared.process.files import write_file
-from ionian.model_check.shared.process.progress import live_line
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, worst_status
 from ionian.model_check.traces.ionian.merge import merge as merged
 from ionian.model_check.traces.validate import FORMATS, check_trace
+from ionian.platforms.files import write_file
+from ionian.platforms.progress import live_line
 from ionian.report.counterexamples.page import write_recording
 from ionian.report.counterexamples.questions import is_asking
 from ionian.report.counterexamples.recording import SHOWN_STEPS

@@ -17,9 +17,9 @@ from ionian.model_check.shared.loading.conditions import (
     Condition,
     claims_for,
 )
-from ionian.model_check.shared.process.files import write_file
 from ionian.model_check.shared.running import itf
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
+from ionian.platforms.files import write_file
 from ionian.report.model_checking.answer import print_answer, reason_for_page
 from ionian.report.shared.printing import console, print_next
 from ionian.shipped_proofs.proof_names import with_names_for

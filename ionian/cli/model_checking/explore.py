@@ -12,8 +12,8 @@ import click
 from ionian.cli.shared.command_kinds import SpecCommand
 from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.model_check.shared.loading.specs import find_protocol
-from ionian.model_check.shared.process.extras import install_command
-from ionian.model_check.shared.process.progress import live_line
+from ionian.platforms.extras import install_command
+from ionian.platforms.progress import live_line
 from ionian.report.shared.printing import console
 from ionian.spec.language import IonianError, Protocol
 

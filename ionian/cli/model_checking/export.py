@@ -12,9 +12,9 @@ from ionian.model_check import tla
 from ionian.model_check.checking.refine import mapping_to
 from ionian.model_check.shared.loading.nesting import blaming_nesting
 from ionian.model_check.shared.loading.specs import find_protocol
-from ionian.model_check.shared.process.files import check_replaceable, check_writable, write_file
 from ionian.model_check.shared.running.evaluation import abstraction
 from ionian.model_check.tla.export import MARK
+from ionian.platforms.files import check_replaceable, check_writable, write_file
 from ionian.platforms.own_files import FileKind
 from ionian.platforms.shell import in_folder
 from ionian.spec.language import IonianError, Protocol

@@ -9,6 +9,7 @@ from rich.console import Console
 from rich.text import Text
 
 from ionian.cli.shared.option_groups import GroupedCommand
+from ionian.language.errors import short_path
 from ionian.model_check.shared.loading.specs import GROUPS, find_protocol
 from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT
 from ionian.model_check.shared.running.trace import scope_option, spec_reference, switch_option
@@ -17,7 +18,6 @@ from ionian.platforms.shell import quoted
 from ionian.proofs import SHIPPED as PROVED
 from ionian.report.shared.printing import console, put
 from ionian.spec.language import Protocol, Scope
-from ionian.spec.language.errors import short_path
 
 DEFAULT_SIZES = {
     "raft": "--nodes 3 --terms 2 --index 2",

@@ -6,12 +6,12 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from ionian.cli.shared.conditions import asking_check, asking_prove
+from ionian.language.unedited import is_unedited
 from ionian.model_check.explore.common.scope_lists import nearest_declared_scope
 from ionian.model_check.shared.loading.conditions import Claim
 from ionian.model_check.shared.running.trace import Origin, shipped_name
 from ionian.proofs import SHIPPED
 from ionian.spec.language import Protocol
-from ionian.spec.language.unedited import is_unedited
 
 
 def quicker_commands(protocol: Protocol, claims: Sequence[Claim] = ()) -> list[str]:

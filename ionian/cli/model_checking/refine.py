@@ -22,8 +22,8 @@ from ionian.cli.shared.output import Output, output_options
 from ionian.cli.shared.search_options import search_options, settings_of
 from ionian.model_check.checking.refine import refine as run_refine
 from ionian.model_check.shared.loading.specs import find_protocol
-from ionian.model_check.shared.process.progress import live_line
 from ionian.model_check.shared.running.trace import shipped_name
+from ionian.platforms.progress import live_line
 from ionian.platforms.shell import quoted
 from ionian.report.model_checking.check import print_refinement
 from ionian.report.model_checking.search_progress import live_progress

@@ -10,13 +10,13 @@ import click
 from click.core import ParameterSource
 
 from ionian.cli.shared.output import Output
+from ionian.language.unedited import is_unedited
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.shared.loading.conditions import Claim
 from ionian.model_check.shared.running.trace import Origin
 from ionian.model_check.shared.words.wording import counted
 from ionian.platforms.shell import joined, quoted
 from ionian.spec.language import Protocol, Scope
-from ionian.spec.language.unedited import is_unedited
 
 _OF_ONE_SCOPE = ("quorum_texts", "from_file", "at", "save", "resume")
 _NOT_A_WHOLE_SEARCH = ("constraints", "max_depth", "estimate", "print_code")

@@ -1,5 +1,5 @@
 """The commands that run and inspect a real cluster.
 
-- `serve.py`: the flags of `ionian/serve`.
+- `serve.py`: the flags of `service/etcd`.
 - `inspect_replica.py`: `inspect`.
 """

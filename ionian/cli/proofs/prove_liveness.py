@@ -8,8 +8,8 @@ from pathlib import Path
 from ionian.cli.shared.files import write_json
 from ionian.model_check.prove.solving.prover import Limits
 from ionian.model_check.prove_liveness.proof import prove_liveness
-from ionian.model_check.shared.process.progress import live_line
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
+from ionian.platforms.progress import live_line
 from ionian.report.proofs import liveness_proof as report
 from ionian.report.shared.printing import console, print_next_why
 from ionian.shipped_proofs.liveness import find_liveness_proof

@@ -6,8 +6,8 @@ import time
 
 from ionian.model_check.prove.solving.prover import Limits
 from ionian.model_check.shared.loading.specs import find_protocol
-from ionian.model_check.shared.process.progress import live_line
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
+from ionian.platforms.progress import live_line
 from ionian.proofs import find_proof
 from ionian.report.shared.printing import console
 

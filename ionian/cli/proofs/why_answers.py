@@ -10,6 +10,8 @@ from typing import Any
 from rich.console import Console
 
 from ionian.cli.shared.files import write_json
+from ionian.language.unedited import is_unedited
+from ionian.language.values import rule_id
 from ionian.model_check.explain_proofs.broken_lemmas import most_informative
 from ionian.model_check.explain_proofs.definitions import defined, defined_type
 from ionian.model_check.explain_proofs.names import Meaning, Names
@@ -19,9 +21,9 @@ from ionian.model_check.prove.lemma_dependencies.why import Why, why
 from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.solving.prover import Limits
 from ionian.model_check.shared.loading.specs import find_protocol
-from ionian.model_check.shared.process.progress import live_line
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.page_paths import with_paths
+from ionian.platforms.progress import live_line
 from ionian.proofs import SHIPPED, find_proof
 from ionian.proofs.chapters.terms import (
     FEATURES,
@@ -56,8 +58,6 @@ from ionian.shipped_proofs.property_cards import property_cards
 from ionian.shipped_proofs.rules import runs
 from ionian.shipped_proofs.rules.card import broken_lemmas_of, card, rule_names
 from ionian.spec.language import Protocol, SpecError
-from ionian.spec.language.unedited import is_unedited
-from ionian.spec.language.values import rule_id
 
 
 @dataclass(frozen=True)

@@ -8,6 +8,7 @@ from pathlib import Path
 from rich.console import Console
 
 from ionian.cli.shared.files import write_json
+from ionian.language.errors import nearest_or
 from ionian.model_check.prove.lemma_dependencies.why import why as explain_lemma
 from ionian.model_check.prove.preparation.provable import check_provable
 from ionian.model_check.prove.solving.prover import Limits
@@ -15,16 +16,15 @@ from ionian.model_check.prove_liveness.parsing import selected
 from ionian.model_check.prove_liveness.proof import part_for_liveness
 from ionian.model_check.prove_liveness.solving import ClaimProver
 from ionian.model_check.prove_liveness.theorems import Theorem
-from ionian.model_check.shared.process.progress import live_line
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, as_json
 from ionian.model_check.shared.words.wording import summary_of
+from ionian.platforms.progress import live_line
 from ionian.report.explanations.lemma import print_why, print_why_briefly
 from ionian.report.proofs import liveness_proof as report
 from ionian.report.proofs.theorems import print_heading, print_theorem
 from ionian.report.shared.printing import console, print_next_why, put
 from ionian.shipped_proofs.liveness import SHIPPED, find_liveness_proof
 from ionian.spec.language import Protocol, SpecError
-from ionian.spec.language.errors import nearest_or
 
 _DEFAULT_SPEC = "raft"
 

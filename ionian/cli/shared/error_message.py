@@ -12,8 +12,8 @@ from types import FrameType, ModuleType
 import click
 
 from ionian.cli import USAGE_ERROR
+from ionian.language.errors import short_path
 from ionian.page_paths import with_installed_files
-from ionian.spec.language.errors import short_path
 
 _IMPL = "ionian.impl."
 
@@ -48,7 +48,7 @@ def error_of_an_edit(error: Exception) -> str:
     if missing:
         verb = "imports" if isinstance(error, ImportError) else "reads"
         return f"{missing}, which {place} {verb}. Restore it, or change that line"
-    if frame.f_globals.get("__name__", "").startswith(_IMPL):
+    if frame.f_globals.get("__name__", "").startswith((_IMPL, "ionian.service.replica.")):
         return f"{place}: {type(error).__name__}: {error}"
     return ""
 

@@ -14,8 +14,8 @@ import traceback
 import click
 
 from ionian.cli import INTERNAL_ERROR
+from ionian.errors import InternalError
 from ionian.platforms.shell import joined
-from ionian.spec.language.errors import InternalError
 
 _LONGEST = 600
 """The maximum length of the message. The file has all of it."""

@@ -68,7 +68,7 @@ def former_defaults(resume: Path | None) -> dict[str, object]:
     """
     if resume is None:
         return {}
-    from ionian.model_check.explore.search.storing.upgrade import asked_formerly  # noqa: PLC0415  # only native runs need LLVM
+    from ionian.model_check.explore.saved.upgrade import asked_formerly  # noqa: PLC0415  # only native runs need LLVM
 
     asked = asked_formerly(Save(resume))
     sizes = {f"scope_{name}": size for name, size in asked.get("scope", {}).items()}

@@ -13,9 +13,9 @@ import click
 from ionian.cli.shared.broken_lemmas import broken_lemmas_option, show_broken_lemmas
 from ionian.cli.shared.files import result_options, together, write_counterexample, write_json
 from ionian.cli.shared.questions import show_option
-from ionian.model_check.shared.process.interrupts import report
-from ionian.model_check.shared.process.progress import live_line, verdict_is_known
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, EngineResult, as_json
+from ionian.platforms.interrupts import report
+from ionian.platforms.progress import live_line, verdict_is_known
 from ionian.report.shared.printing import console, print_next
 from ionian.spec.language import Protocol
 

@@ -15,7 +15,7 @@ from pathlib import Path
 from ionian.model_check.shared.inputs.detection import detect
 from ionian.model_check.shared.inputs.file import InputFile, read_text
 from ionian.model_check.shared.inputs.input_lines import InputError, at_its_place
-from ionian.model_check.shared.process.files import is_special
+from ionian.platforms.files import is_special
 from ionian.platforms.own_files import FileKind
 
 MAY_BE_ARGUMENT = "may be one of the files to check"

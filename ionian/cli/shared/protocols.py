@@ -6,6 +6,9 @@ from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
 
+from ionian.language import ir
+from ionian.language.declarations.optional_parts import sizes_of_parts
+from ionian.language.values.context import QuorumSystem
 from ionian.model_check.shared.inputs.file import read_text
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running import itf
@@ -15,9 +18,7 @@ from ionian.model_check.shared.running.trace import (
     scope_option,
     spec_reference,
 )
-from ionian.spec.language import IonianError, Protocol, Scope, ScopeError, SpecError, ir
-from ionian.spec.language.declarations.optional_parts import sizes_of_parts
-from ionian.spec.language.values.context import QuorumSystem
+from ionian.spec.language import IonianError, Protocol, Scope, ScopeError, SpecError
 from ionian.spec.quorums import explicit, majorities, weighted
 
 # With larger sorts, the sets of members and quorums alone do not fit in memory.

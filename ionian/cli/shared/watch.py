@@ -19,9 +19,9 @@ from pathlib import Path
 import click
 
 from ionian.cli.shared.command_kinds import SpecCommand
+from ionian.language.errors import short_path
 from ionian.model_check.shared.loading.specs import file_of
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
-from ionian.spec.language.errors import short_path
 
 _PAUSE = 0.1
 """The polling interval, in seconds."""

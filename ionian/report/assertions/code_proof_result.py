@@ -8,9 +8,9 @@ from typing import Any
 
 from ionian.conformance.code_proofs import reproduction
 from ionian.folders import path_of
+from ionian.model_check.prove_code.proving.results import CodeProof
 from ionian.model_check.shared.verdicts.verdict import BaseResult
 from ionian.model_check.shared.words.caveats import Caveat
-from ionian.model_check.symbolic.proving.results import CodeProof
 from ionian.platforms.engine_lock import exclusive
 from ionian.report.implementations.code_proof import print_code_proof
 from ionian.report.notebook.cell import Cell

@@ -8,11 +8,11 @@ from pathlib import Path
 
 from ionian.conformance.labs.solution import Solution
 from ionian.conformance.labs.stages import stage_named
+from ionian.errors import IonianError
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.platforms.engine_lock import exclusive
 from ionian.report.labs.grade import Request, grade
 from ionian.report.shared.printing import console
-from ionian.spec.language.errors import IonianError
 
 
 @exclusive

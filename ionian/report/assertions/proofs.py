@@ -218,7 +218,7 @@ def prove_impl(
     """
     check_sources()
     from ionian.conformance.code_proofs import DEFAULT_NODES, prove_code  # noqa: PLC0415  # imports Z3
-    from ionian.model_check.symbolic.proving.obligations import Settings  # noqa: PLC0415  # imports Z3
+    from ionian.model_check.prove_code.proving.obligations import Settings  # noqa: PLC0415  # imports Z3
     from ionian.report.assertions.code_proof_result import CodeProofResult  # noqa: PLC0415  # imports Z3
 
     _check_limits(timeout, seed)

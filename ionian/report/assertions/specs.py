@@ -16,8 +16,8 @@ from ionian.model_check.checking.declared_scopes import caveats_of_warnings
 from ionian.model_check.checking.default_check import with_further_scopes
 from ionian.model_check.checking.vacuity import empty_scopes
 from ionian.model_check.explore.common.scope_lists import ScopeList
-from ionian.model_check.explore.common.spec_digest import added_by_releases
 from ionian.model_check.explore.confirm.result import Result
+from ionian.model_check.explore.saved.spec_digest import added_by_releases
 from ionian.model_check.prove.on_demand import prover
 from ionian.model_check.shared.loading.scope_limits import searchable
 from ionian.platforms.engine_lock import exclusive

@@ -6,12 +6,12 @@ from typing import TYPE_CHECKING
 
 from rich.console import Console
 
+from ionian.language.unedited import is_unedited
 from ionian.model_check.shared.running.trace import Trace, shipped_name
 from ionian.page_paths import with_paths
 from ionian.proofs import SHIPPED
 from ionian.report.shared.printing import put
 from ionian.spec.language import IonianError, Protocol
-from ionian.spec.language.unedited import is_unedited
 
 if TYPE_CHECKING:
     from ionian.model_check.explain_proofs.broken_lemmas import BrokenLemmas

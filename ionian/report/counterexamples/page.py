@@ -15,6 +15,9 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any, NamedTuple, cast
 
+from ionian.language import ir
+from ionian.language.types import RecordType, SetType
+from ionian.language.values import Map, SparseMap, show, sort_key
 from ionian.model_check.explore.confirm.refinement import refused_images
 from ionian.model_check.shared.explaining.columns import Diagram, Row, diagram, for_ever
 from ionian.model_check.shared.explaining.explain import Explanation
@@ -27,9 +30,7 @@ from ionian.report.counterexamples.counterexample import reason_lines
 from ionian.report.counterexamples.other_invariants import other_invariants
 from ionian.report.counterexamples.questions import answers_in_recording, diagram_with_answers
 from ionian.report.counterexamples.recording import Recording, renamed
-from ionian.spec.language import Protocol, State, ir
-from ionian.spec.language.types import RecordType, SetType
-from ionian.spec.language.values import Map, SparseMap, show, sort_key
+from ionian.spec.language import Protocol, State
 
 _TEMPLATE, _STYLE = Path(__file__).with_name("page.html"), Path(__file__).with_name("style.css")
 

@@ -6,15 +6,16 @@ from collections.abc import Sequence
 
 from rich.console import Console
 
+from ionian.language import ir
+from ionian.language.declarations.switches import switches_until
+from ionian.language.values import rule_id
 from ionian.model_check.explain_proofs.definitions import Defined, Text
 from ionian.model_check.explain_proofs.names import Meaning
 from ionian.model_check.shared.running.trace import spec_reference, switch_option
 from ionian.platforms.shell import joined
 from ionian.report.explanations.rule import print_source
 from ionian.report.shared.printing import print_next, print_next_why, put
-from ionian.spec.language import Protocol, Scope, ir
-from ionian.spec.language.declarations.switches import switches_until
-from ionian.spec.language.values import rule_id
+from ionian.spec.language import Protocol, Scope
 
 
 def print_definition(out: Console, found: Defined) -> None:

@@ -10,6 +10,10 @@ from dataclasses import replace
 
 from rich.console import Console
 
+from ionian.language import ir
+from ionian.language.errors import shown_place
+from ionian.language.values import show
+from ionian.language.values.context import activate
 from ionian.model_check.explain_proofs.broken_lemmas import BrokenLemmas
 from ionian.model_check.explain_proofs.definitions import helpers_in
 from ionian.model_check.explain_proofs.property_record import Property
@@ -26,10 +30,7 @@ from ionian.report.counterexamples.columns import print_columns
 from ionian.report.counterexamples.questions import diagram_with_answers
 from ionian.report.explanations.property import print_chapter, print_formula
 from ionian.report.shared.printing import put
-from ionian.spec.language import Map, Protocol, State, ir
-from ionian.spec.language.errors import shown_place
-from ionian.spec.language.values import show
-from ionian.spec.language.values.context import activate
+from ionian.spec.language import Map, Protocol, State
 
 _MAX_OPEN = 4
 _MAX_NEIGHBOURS = 5

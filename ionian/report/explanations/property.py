@@ -10,15 +10,15 @@ from pathlib import PurePath
 from rich.console import Console
 from rich.text import Text
 
+from ionian.language import ir
+from ionian.language.errors import short_path, shown_place
+from ionian.language.values import rule_id
 from ionian.model_check.explain_proofs.property_summary import PropertyCard, ScenarioRun
 from ionian.model_check.shared.words.wording import listed
 from ionian.page_paths import with_paths
 from ionian.report.counterexamples.questions import answers_in
 from ionian.report.explanations.rule import print_source
 from ionian.report.shared.printing import print_next_why, put
-from ionian.spec.language import ir
-from ionian.spec.language.errors import short_path, shown_place
-from ionian.spec.language.values import rule_id
 
 _NARROWEST = 16
 """The minimum width of the text in a table."""

@@ -15,12 +15,12 @@ from rich.text import Text
 from ionian.conformance.code_proofs import DEFAULT_NODES, reproduction
 from ionian.conformance.refactor_check.source_diff.line_changes import Change
 from ionian.folders import path_of
-from ionian.model_check.shared.process.progress import announce
+from ionian.model_check.prove_code.proving.edits import Edits
+from ionian.model_check.prove_code.proving.obligations import ANY_SIZE, Settings
+from ionian.model_check.prove_code.proving.results import CodeProof, Doubt, Outcome
 from ionian.model_check.shared.words.wording import abridged, counted, duration, number
-from ionian.model_check.symbolic.proving.edits import Edits
-from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
-from ionian.model_check.symbolic.proving.results import CodeProof, Doubt, Outcome
 from ionian.page_paths import with_paths
+from ionian.platforms.progress import announce
 from ionian.platforms.shell import quoted
 from ionian.report.implementations.edits_of_a_doubt import print_edits_of
 from ionian.report.implementations.variants import print_new_actions, variant_option

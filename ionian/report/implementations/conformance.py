@@ -33,6 +33,7 @@ from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.refactor_check.source_diff.line_changes import Change
 from ionian.conformance.scenarios.outcome import Failure
 from ionian.conformance.scenarios.replay import Effect, Play, as_call
+from ionian.language.errors import shown_place
 from ionian.model_check.shared.explaining.refusal import Refusal
 from ionian.model_check.shared.words.wording import counted, summary_of
 from ionian.model_check.traces.reasons import guard_text
@@ -48,7 +49,6 @@ from ionian.report.implementations.shown_events import ShownEvents
 from ionian.report.implementations.uncommitted import CHANGES, as_diff, change_rows
 from ionian.report.implementations.variants import print_new_actions
 from ionian.report.shared.printing import console, height_of, put
-from ionian.spec.language.errors import shown_place
 
 SCREEN = 23
 """Lines of a small terminal, without the next prompt."""

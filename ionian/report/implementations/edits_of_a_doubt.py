@@ -13,7 +13,7 @@ from rich.console import Console
 from rich.text import Text
 
 from ionian.conformance.refactor_check.source_diff.line_changes import Change
-from ionian.model_check.symbolic.proving.results import Doubt, Outcome
+from ionian.model_check.prove_code.proving.results import Doubt, Outcome
 from ionian.report.shared.printing import put
 
 _MAX_SHOWN = 3

@@ -18,6 +18,7 @@ from ionian.impl.simulation.history import Operation as ClientOperation
 from ionian.impl.simulation.latency import MILLISECOND, SECOND
 from ionian.impl.simulation.simulation import Simulation
 from ionian.impl.simulation.workload import READS
+from ionian.language.errors import shown_place
 from ionian.model_check.histories import MODELS, Result
 from ionian.model_check.shared.running.itf import Json
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS, BaseResult, as_json
@@ -27,7 +28,6 @@ from ionian.report.implementations.files import print_caveats_of_runs
 from ionian.report.implementations.histories import print_result
 from ionian.report.shared.caveats import uncovered
 from ionian.report.shared.printing import put, verdict_line
-from ionian.spec.language.errors import shown_place
 
 _FAULTS = 4
 """The number of faults shown with a violation."""

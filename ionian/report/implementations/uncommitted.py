@@ -6,8 +6,8 @@ import textwrap
 from collections.abc import Sequence
 
 from ionian.conformance.refactor_check.source_diff.line_changes import Change, ChangeKind
+from ionian.language.errors import shown_place
 from ionian.model_check.shared.words.wording import number
-from ionian.spec.language.errors import shown_place
 
 CHANGES = "Uncommitted changes in functions that this run entered"
 _MIN_CODE = 12

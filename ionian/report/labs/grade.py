@@ -18,18 +18,19 @@ from ionian.conformance.labs.stages import FIGURE_8, PROOF, Stage
 from ionian.conformance.oracles.describe import capitalized, place_of
 from ionian.conformance.oracles.liveness import Stuck
 from ionian.conformance.scenarios.outcome import Failure
-from ionian.model_check.shared.process.files import write_file
-from ionian.model_check.shared.process.progress import live_line
+from ionian.errors import IonianError
+from ionian.language.errors import shown_place
 from ionian.model_check.shared.words.wording import counted
 from ionian.page_paths import with_paths
 from ionian.platforms.engine_lock import exclusive
+from ionian.platforms.files import write_file
+from ionian.platforms.progress import live_line
 from ionian.platforms.shell import joined
 from ionian.report.implementations.conformance import SCREEN
 from ionian.report.labs.failing_run import Event, FailingRun, repeated
 from ionian.report.labs.page import page_of
 from ionian.report.labs.rules import page_for, reason_for
 from ionian.report.shared.printing import console, print_next, print_verdict, put
-from ionian.spec.language.errors import IonianError, shown_place
 
 _FRAMES = _PRINTED = 2
 _MAX_EVENTS = 200

@@ -10,7 +10,7 @@ from typing import cast
 from ionian.conformance.counterexamples.line_trace import Execution, LineTrace
 from ionian.conformance.labs.runs import LabCluster
 from ionian.conformance.scenarios.replay import Play
-from ionian.spec.language.errors import short_path
+from ionian.language.errors import short_path
 
 
 def traced(play: Play, call: int, files: Collection[str], n: int, field: str) -> Execution:

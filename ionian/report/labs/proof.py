@@ -23,17 +23,17 @@ from ionian.conformance.labs.paxos_votes import FORMS, votes_translated
 from ionian.conformance.labs.solution import Solution, place_of_function
 from ionian.conformance.labs.stages import PAGES
 from ionian.impl import paxos
-from ionian.model_check.shared.process.progress import live
+from ionian.language.errors import short_path, shown_place
+from ionian.model_check.prove_code.coverage.exclusions import Excluded
+from ionian.model_check.prove_code.proving.obligations import ANY_SIZE, SIZES, Settings
+from ionian.model_check.prove_code.proving.results import CodeProof, Counterexample, Doubt
+from ionian.model_check.prove_code.proving.scope import Limit
 from ionian.model_check.shared.words.wording import counted
-from ionian.model_check.symbolic.coverage.exclusions import Excluded
-from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, SIZES, Settings
-from ionian.model_check.symbolic.proving.results import CodeProof, Counterexample, Doubt
-from ionian.model_check.symbolic.proving.scope import Limit
 from ionian.page_paths import with_paths
+from ionian.platforms.progress import live
 from ionian.proofs.code.paxos import abstract, scope
 from ionian.report.implementations.code_proof import bars, count_of
 from ionian.report.shared.printing import console, print_next, print_verdict, put
-from ionian.spec.language.errors import short_path, shown_place
 
 _MAX_DOUBTS = 3
 _SIMPLER = "write this in another way; the page below says what the proof cannot handle"

@@ -18,14 +18,14 @@ import psutil
 
 from ionian.conformance.labs.solution import Solution
 from ionian.conformance.labs.stages import Stage, stages_of
-from ionian.model_check.shared.process.children import Child, start_method
+from ionian.errors import IonianError
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
+from ionian.platforms.children import Child, start_method
 from ionian.platforms.standard_output import disconnect_streams
 from ionian.report.labs.archives import is_unpacked
 from ionian.report.labs.grade import Request, graded
 from ionian.report.labs.uploads import is_document, is_visible, solution_in
 from ionian.report.shared.printing import console
-from ionian.spec.language.errors import IonianError
 
 ERROR = "error"
 """In place of a verdict, if the file cannot run."""

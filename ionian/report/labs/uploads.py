@@ -11,9 +11,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ionian.conformance.labs.stages import FIRST_STAGES, SKELETONS
+from ionian.errors import IonianError
 from ionian.model_check.shared.words.wording import listed
 from ionian.page_paths import with_paths
-from ionian.spec.language.errors import IonianError
 
 _ARCHIVES = (".zip", ".tar", ".gz", ".tgz", ".bz2", ".xz", ".zst", ".7z", ".rar")
 _NOT_BY_STUDENTS = {

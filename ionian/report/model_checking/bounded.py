@@ -11,11 +11,12 @@ from rich.console import Console
 from rich.table import Table
 from rich.text import Text
 
+from ionian.language import ir
 from ionian.model_check.bounded.bmc import BmcResult
 from ionian.model_check.bounded.counterexample import Counterexample
 from ionian.model_check.bounded.induction import InductionResult
-from ionian.model_check.shared.process.progress import shown_early
 from ionian.model_check.shared.words.wording import counted, duration, number
+from ionian.platforms.progress import shown_early
 from ionian.report.counterexamples.counterexample import (
     print_change,
     print_counterexample,
@@ -33,7 +34,7 @@ from ionian.report.shared.printing import (
     put,
 )
 from ionian.report.shared.property_names import in_order, print_names, print_property_names
-from ionian.spec.language import Protocol, ir
+from ionian.spec.language import Protocol
 
 
 def print_bmc(out: Console, result: BmcResult, *, full: bool = False, stats: bool = False) -> None:

@@ -17,11 +17,11 @@ from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.confirm.refinement import RefinementResult
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.shared.explaining.columns import for_ever
-from ionian.model_check.shared.process.progress import announced
 from ionian.model_check.shared.running.evaluation import DEADLOCK, TYPE_INVARIANT
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.model_check.shared.words.wording import counted, duration, in_bytes, number, summary_of
 from ionian.model_check.simulation.simulate import Simulation
+from ionian.platforms.progress import announced
 from ionian.report.counterexamples.counterexample import print_end, print_images, print_trace
 from ionian.report.model_checking.reservations import with_reservations
 from ionian.report.shared.printing import (

@@ -14,8 +14,8 @@ from ionian.model_check.explore.common.contract import Progress
 from ionian.model_check.explore.common.estimate import DISK_BYTES, estimate
 from ionian.model_check.explore.common.method import Method
 from ionian.model_check.explore.confirm.result import Result
-from ionian.model_check.shared.process.progress import announced, current_task, display
 from ionian.model_check.shared.words.wording import counted, in_bytes, number
+from ionian.platforms.progress import announced, current_task, display
 from ionian.report.shared.printing import print_next
 
 _BY_METHOD = dict.fromkeys(Method, "state by state") | {

@@ -8,12 +8,12 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from ionian.language.declarations.scope_sizes import kind_names
 from ionian.model_check.checking.declared_scopes import node_sorts
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.prove.result import Proof
 from ionian.model_check.shared.running.trace import scope_option
 from ionian.spec.language import Protocol, Scope
-from ionian.spec.language.declarations.scope_sizes import kind_names
 
 
 def options_for_counterexample(

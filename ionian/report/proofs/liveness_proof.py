@@ -7,14 +7,15 @@ from collections.abc import Sequence
 from rich.console import Console
 from rich.text import Text
 
+from ionian.language.types import BOOL, SetType
 from ionian.model_check.prove.hints.proof_hints import solver_version
 from ionian.model_check.prove.result import scope_of
 from ionian.model_check.prove_liveness.proof import LivenessProof
 from ionian.model_check.prove_liveness.semantics import with_all_variables
 from ionian.model_check.prove_liveness.solving import Outcome
 from ionian.model_check.prove_liveness.theorems import Applied, RankPart, Stage, Theorem
-from ionian.model_check.shared.process.workers import MEMORY_ADVICE, lacked_memory
 from ionian.model_check.shared.words.wording import counted, duration, number
+from ionian.platforms.workers import MEMORY_ADVICE, lacked_memory
 from ionian.report.counterexamples.counterexample import print_steps
 from ionian.report.counterexamples.questions import answers_in_steps
 from ionian.report.model_checking.cross_check import print_refutation, refuted
@@ -37,7 +38,6 @@ from ionian.report.shared.printing import (
 from ionian.report.shared.property_names import print_names
 from ionian.shipped_proofs.catalogue import formula
 from ionian.spec.language import Protocol, Scope
-from ionian.spec.language.types import BOOL, SetType
 
 
 def print_liveness_proof(out: Console, proof: LivenessProof, stats: bool = False) -> None:

@@ -12,6 +12,8 @@ from dataclasses import replace
 from rich.console import Console
 from rich.text import Text
 
+from ionian.language import ir
+from ionian.language.errors import shown_place
 from ionian.model_check.cross_check import Refutation
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.prove.counterexamples.failing_sizes import in_words
@@ -35,12 +37,12 @@ from ionian.model_check.prove.proof_obligations.obligations import (
 from ionian.model_check.prove.result import Proof, scope_of
 from ionian.model_check.prove.solving.prover import Discharge, Support
 from ionian.model_check.shared.loading.conditions import claims_of
-from ionian.model_check.shared.process.workers import MEMORY_ADVICE, lacked_memory
 from ionian.model_check.shared.running.trace import base_suffix, scope_option, spec_reference
 from ionian.model_check.shared.words.caveats import Caveat
 from ionian.model_check.shared.words.wording import counted, duration, number, summary_of
 from ionian.page_paths import with_paths
 from ionian.platforms.shell import quoted
+from ionian.platforms.workers import MEMORY_ADVICE, lacked_memory
 from ionian.proofs import SHIPPED, module_of
 from ionian.report.model_checking.answer import print_claims
 from ionian.report.model_checking.bounded import print_counterexample_to_induction
@@ -55,8 +57,7 @@ from ionian.report.shared.caveats import meaning, routine_lines
 from ionian.report.shared.printing import console, print_caveats, print_next_why, print_verdict, put
 from ionian.report.shared.property_names import in_order
 from ionian.shipped_proofs.inherited import unproved
-from ionian.spec.language import Protocol, Scope, ir
-from ionian.spec.language.errors import shown_place
+from ionian.spec.language import Protocol, Scope
 
 _MARKS = {
     "unsat": ("·", "green"),

@@ -8,6 +8,8 @@ from typing import TYPE_CHECKING
 
 from rich.console import Console
 
+from ionian.language import ir
+from ionian.language.errors import shown_place
 from ionian.model_check.prove_liveness.semantics import Lasso
 from ionian.model_check.prove_liveness.theorems import Assumption, Theorem
 from ionian.model_check.shared.running.trace import Origin
@@ -17,8 +19,7 @@ from ionian.report.counterexamples.counterexample import print_trace
 from ionian.report.shared.printing import print_origin, print_verdict_and_caveats, put
 from ionian.report.shared.property_names import print_names
 from ionian.shipped_proofs.catalogue import formula
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.errors import shown_place
+from ionian.spec.language import Protocol
 
 if TYPE_CHECKING:
     from ionian.model_check.prove_liveness.model_checking import Checked

@@ -6,11 +6,12 @@ from collections.abc import Collection
 
 from rich.console import Console
 
+from ionian.language import ir
+from ionian.language.errors import is_shipped
 from ionian.model_check.shared.words.wording import listed, summary_of
 from ionian.report.shared.printing import put
 from ionian.shipped_proofs.properties import records_of
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.errors import is_shipped
+from ionian.spec.language import Protocol
 
 _NAMED = 5
 """As many as Figure 3 of the Raft paper has."""

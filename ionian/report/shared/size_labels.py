@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
+from ionian.language.types import SeqType, SortType, sorts_of
 from ionian.model_check.shared.running.trace import Origin, scope_option
 from ionian.model_check.shared.words.wording import counted
 from ionian.spec.language import Protocol
-from ionian.spec.language.types import SeqType, SortType, sorts_of
 
 
 def size_label(protocol: Protocol | type[Protocol], name: str) -> str:

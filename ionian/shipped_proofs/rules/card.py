@@ -5,6 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Any
 
+from ionian.language import ir
+from ionian.language.errors import shown_place
+from ionian.language.values import rule_id
 from ionian.model_check.explain_proofs.broken_lemmas import BrokenLemmas, find_broken_lemmas
 from ionian.model_check.prove.hints.proof_hints import read_hints
 from ionian.model_check.prove.lemma_dependencies.needs import Needs
@@ -14,9 +17,7 @@ from ionian.proofs import SHIPPED, module_of, shipped_proof
 from ionian.shipped_proofs.properties import records_of
 from ionian.shipped_proofs.rules.excerpts import Excerpt, guards, marks
 from ionian.shipped_proofs.rules.runs import counterexample, of_scenarios
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.errors import shown_place
-from ionian.spec.language.values import rule_id
+from ionian.spec.language import Protocol
 from ionian.spec.rules import Rule, is_shipped, rules_of
 
 ASSUMED = "The spec has no guard for this rule. It assumes it of its quorum system."

@@ -11,8 +11,9 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ionian.folders import folder_of
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.source import comment_above, module_tree, statement_at, statements_around
+from ionian.language import ir
+from ionian.language.source import comment_above, module_tree, statement_at, statements_around
+from ionian.spec.language import Protocol
 
 ROOT = folder_of("proofs").parent
 _MARK = re.compile(r"\s*# Rule: (.+)\.")

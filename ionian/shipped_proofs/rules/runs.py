@@ -12,6 +12,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import asdict, dataclass, replace
 from functools import cache
 
+from ionian.language.errors import ScopeError
 from ionian.model_check.explain_proofs.broken_lemmas import find_broken_lemmas, first_false
 from ionian.model_check.explain_proofs.stored_runs import take
 from ionian.model_check.prove.record_files import RECORDS
@@ -22,7 +23,6 @@ from ionian.model_check.shared.verdicts.verdict import violation
 from ionian.proofs import shipped_proof
 from ionian.shipped_proofs.properties import recorded_base, records_of
 from ionian.spec.language import Protocol, Scope
-from ionian.spec.language.errors import ScopeError
 from ionian.spec.rules import is_shipped, rules_of
 
 FILE = RECORDS / "runs.json"

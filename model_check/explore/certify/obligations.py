@@ -10,12 +10,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
+from ionian.language import ir
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
 from ionian.model_check.explore.common.stages import Claims, Entry, Request
 from ionian.model_check.explore.prepare.normal_form.steps import normalized
 from ionian.model_check.shared.running.evaluation import DEADLOCK
 from ionian.model_check.shared.running.history import projected, unread_history, without_history
-from ionian.spec.language import Protocol, ir
+from ionian.spec.language import Protocol
 
 
 class Obligations:

@@ -29,10 +29,10 @@ from ionian.model_check.explore.common.stages import (
     StepsAgree,
     Unsuited,
 )
-from ionian.model_check.shared.process.garbage import rare_collections
-from ionian.model_check.shared.process.progress import doing
-from ionian.model_check.shared.process.time_limit import searching
 from ionian.model_check.shared.verdicts.verdict import EngineError
+from ionian.platforms.garbage import rare_collections
+from ionian.platforms.progress import doing
+from ionian.platforms.time_limit import searching
 from ionian.spec.language import Protocol
 
 

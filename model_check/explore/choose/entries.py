@@ -11,7 +11,7 @@ from ionian.model_check.explore.common.stages import Entry, Search
 from ionian.model_check.explore.common.temporal import wanted
 from ionian.model_check.explore.prepare.normal_form.steps import searched
 from ionian.model_check.explore.prepare.stage import Prepared
-from ionian.model_check.shared.process.time_limit import TimeLimit
+from ionian.platforms.time_limit import TimeLimit
 
 ONE_PROCESS = "--save, --resume and --on ray cannot use decision diagrams"
 _SHORT_SAVED_SEARCH = 60.0

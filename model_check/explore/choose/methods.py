@@ -6,6 +6,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
+from ionian.language.unedited import is_unedited
 from ionian.model_check.explore.choose.entries import ONE_PROCESS, why_no_diagrams
 from ionian.model_check.explore.choose.rounds import why_no_rounds
 from ionian.model_check.explore.common.contract import NotCompilable, Options
@@ -16,7 +17,6 @@ from ionian.model_check.explore.prepare.stage import Prepared, advice_at
 from ionian.model_check.explore.search import compiled_searches as searches
 from ionian.model_check.explore.search import program_source as programs
 from ionian.spec.language import Protocol
-from ionian.spec.language.unedited import is_unedited
 
 
 @dataclass(frozen=True)

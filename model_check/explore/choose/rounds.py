@@ -19,8 +19,8 @@ from ionian.model_check.explore.common.scope_lists import (
 )
 from ionian.model_check.explore.common.stages import Entry, Skipped
 from ionian.model_check.explore.prepare.stage import Prepared, evaluated
-from ionian.model_check.shared.process.time_limit import in_time
 from ionian.model_check.shared.running.history import unread_history
+from ionian.platforms.time_limit import in_time
 from ionian.spec.language import Protocol
 
 _FEW_BOXES = 50_000

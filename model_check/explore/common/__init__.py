@@ -12,12 +12,6 @@
 - `witness_scopes.py`: the scopes in which the shipped specs reach their witnesses.
 - `shared_trials.py`: lets the scopes of one check share their trials at a small scope.
 - `temporal.py`: the temporal properties that some options ask for.
-- `cache.py`: machine code and tables on disk (`shared/process/cache_folder.py` says where).
-- `spec_digest.py`, `saved_options.py`: identify a spec, and the search that a folder holds.
-- `saved_digest.py`: lets that search recognize its spec, whichever release has saved it.
-- `saved_properties.py`: lets that search resume after the spec has gained properties.
-- `hashed_properties.py`: the properties in the digests of 0.10.0.
-- `former_specs.py`, `former_witnesses.py`: let it resume with the IR that an earlier release had.
-- `saved_lists.py`: recomputes a saved search whose release has ignored the order of a list.
+- `chunks.py`: the rows of a level, and the links between states.
 - `ir_copies.py`: copies parts of the IR, with values in place of names.
 """

@@ -20,7 +20,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from ionian.spec.language.types import KeyType, SortType
+from ionian.language.types import KeyType, SortType
 
 if TYPE_CHECKING:
     import numpy as np

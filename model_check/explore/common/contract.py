@@ -30,14 +30,15 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
+from ionian.language import ir
+from ionian.language.errors import short_path
 from ionian.model_check.explore.common.method import Method
-from ionian.model_check.shared.process.interrupts import report
-from ionian.model_check.shared.process.threads import shortage
-from ionian.model_check.shared.process.time_limit import searching, seconds_with_preparation
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.verdicts.verdict import EngineError, EngineResult
-from ionian.spec.language import ScopeError, State, ir
-from ionian.spec.language.errors import short_path
+from ionian.platforms.interrupts import report
+from ionian.platforms.threads import shortage
+from ionian.platforms.time_limit import searching, seconds_with_preparation
+from ionian.spec.language import ScopeError, State
 
 ENGINES = ("native", "interpreter")
 BACKENDS = ("ray",)

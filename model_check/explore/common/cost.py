@@ -10,9 +10,10 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable
 
+from ionian.language import ir
+from ionian.language.types import EnumType, SortType, Type
 from ionian.model_check.explore.common.contract import Options
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.types import EnumType, SortType, Type
+from ionian.spec.language import Protocol
 
 COSTLY = 200_000
 """CPython needs about 20 ms for this. Below it, the size of the state determines the cost."""

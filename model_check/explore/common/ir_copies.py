@@ -7,9 +7,10 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any, TypeVar
 
+from ionian.language import ir
+from ionian.language.scope_bounds.inlining import with_parts
 from ionian.model_check.shared.running.derived import instance_like
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.scope_bounds.inlining import with_parts
+from ionian.spec.language import Protocol
 
 T = TypeVar("T")
 _BINDING = (ir.Binder, ir.Let, ir.LetIn)

@@ -13,9 +13,9 @@ from typing import TypeVar
 import psutil
 
 from ionian.model_check.explore.common.contract import Stopped
-from ionian.model_check.shared.process.reasons import MemoryLimit
-from ionian.model_check.shared.process.resources import usable_memory
 from ionian.model_check.shared.words.wording import in_bytes
+from ionian.platforms.reasons import MemoryLimit
+from ionian.platforms.resources import usable_memory
 
 T = TypeVar("T")
 

@@ -9,7 +9,7 @@ from dataclasses import dataclass, field
 from enum import IntEnum
 from typing import TYPE_CHECKING, NamedTuple, TypeAlias
 
-from ionian.spec.language.types import SortType
+from ionian.language.types import SortType
 
 if TYPE_CHECKING:
     import numpy as np

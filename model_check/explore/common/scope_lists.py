@@ -17,14 +17,14 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 
+from ionian.language.declarations.optional_parts import not_taken_over
+from ionian.language.declarations.scope_lists import declares_scopes
+from ionian.language.declarations.scope_sizes import kind_names, sort_option
+from ionian.language.scope_bounds.running import UNDEFINED
+from ionian.language.unedited import is_unedited
 from ionian.model_check.shared.running.trace import scope_option
 from ionian.model_check.shared.words.caveats import Caveat
 from ionian.spec.language import IonianError, Protocol, Scope, ScopeError, SpecError, ThoroughScope
-from ionian.spec.language.declarations.optional_parts import not_taken_over
-from ionian.spec.language.declarations.scope_lists import declares_scopes
-from ionian.spec.language.declarations.scope_sizes import kind_names, sort_option
-from ionian.spec.language.scope_bounds.running import UNDEFINED
-from ionian.spec.language.unedited import is_unedited
 
 EXAMPLE = 'thorough_scopes = (ThoroughScope(Scope(node=3), shows=("a rule",)),)'
 NOT_SHOWN = "no evidence that the check exercises"

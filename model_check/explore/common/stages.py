@@ -7,15 +7,16 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from typing import TypeAlias
 
+from ionian.language import ir
 from ionian.model_check.explore.common.certificate import Certificate
 from ionian.model_check.explore.common.contract import AuditError, Options, Outcome
 from ionian.model_check.explore.common.effort import SideTask
 from ionian.model_check.explore.common.method import Method
 from ionian.model_check.explore.common.round_certificate import RoundCertificate
-from ionian.model_check.shared.process.time_limit import TimeLimit
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.verdicts.verdict import EngineError
-from ionian.spec.language import IonianError, Protocol, State, ir
+from ionian.platforms.time_limit import TimeLimit
+from ionian.spec.language import IonianError, Protocol, State
 
 Claims: TypeAlias = Sequence[ir.Property]
 Prover: TypeAlias = Callable[[Protocol, Claims, Claims], tuple[str, ...]]

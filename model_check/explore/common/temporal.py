@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from ionian.language import ir
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.shared.running.fairness import Fairness
-from ionian.spec.language import IonianError, Protocol, ir
+from ionian.spec.language import IonianError, Protocol
 
 
 def temporal(protocol: Protocol) -> tuple[ir.Property, ...]:

@@ -6,11 +6,13 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
+from ionian.language.declarations.scope_sizes import sort_option
+from ionian.language.errors import shown_place
 from ionian.model_check.explore.common.contract import Outcome
-from ionian.model_check.explore.common.saved_properties import unsaved_caveats
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.common.stages import Cause
 from ionian.model_check.explore.common.witness_scopes import known_parent
+from ionian.model_check.explore.saved.properties import unsaved_caveats
 from ionian.model_check.shared.loading.conditions import nothing_found
 from ionian.model_check.shared.running.evaluation import DEADLOCK
 from ionian.model_check.shared.running.fairness import Fairness, fair_actions
@@ -25,8 +27,6 @@ from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, naming
 from ionian.model_check.shared.words.shown import Shown
 from ionian.model_check.shared.words.wording import counted
 from ionian.spec.language import Protocol, Scope
-from ionian.spec.language.declarations.scope_sizes import sort_option
-from ionian.spec.language.errors import shown_place
 
 UNAUDITED = Caveat("skipped", "no audit: one state would take CPython too long")
 _NO_RUN = "no run was found that reaches"

@@ -12,11 +12,11 @@ from ionian.model_check.explore.interpreted.checks import RefinementMapping
 from ionian.model_check.explore.prepare.reduction.messages import MessageReduction
 from ionian.model_check.shared.explaining.explain import Explanation, name_only
 from ionian.model_check.shared.loading.conditions import unconfirmed_finding
-from ionian.model_check.shared.process.time_limit import in_time
 from ionian.model_check.shared.running.history import with_history
 from ionian.model_check.shared.running.trace import Origin, Trace, replay_path
 from ionian.model_check.shared.verdicts import verdict
 from ionian.model_check.shared.verdicts.verdict import EngineError
+from ionian.platforms.time_limit import in_time
 from ionian.spec.language import Protocol, State
 
 

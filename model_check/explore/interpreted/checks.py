@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from functools import cached_property
 
+from ionian.language import ir
 from ionian.model_check.explore.common.contract import (
     BY_STUTTER,
 )
@@ -14,7 +15,7 @@ from ionian.model_check.shared.running.evaluation import (
     successors,
     well_typed,
 )
-from ionian.spec.language import Protocol, SpecError, State, ir
+from ionian.spec.language import Protocol, SpecError, State
 
 
 class Checks:

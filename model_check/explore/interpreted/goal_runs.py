@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
 
+from ionian.language import ir
 from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.running.width_search import WidthSearch
-from ionian.spec.language import Protocol, SpecError, State, ir
+from ionian.spec.language import Protocol, SpecError, State
 
 
 def runs_to(

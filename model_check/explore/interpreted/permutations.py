@@ -7,10 +7,10 @@ from collections.abc import Mapping
 from dataclasses import fields, is_dataclass
 from typing import Any
 
-from ionian.model_check.shared.process.time_limit import poll
+from ionian.language.values import elements
+from ionian.language.values.records import record_of
+from ionian.platforms.time_limit import poll
 from ionian.spec.language import IonianError, Map, Protocol, Seq, Sort, State, Window
-from ionian.spec.language.values import elements
-from ionian.spec.language.values.records import record_of
 from ionian.spec.quorums import symmetric
 
 Permutation = Mapping[Sort, Sort]

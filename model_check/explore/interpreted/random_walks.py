@@ -21,6 +21,7 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
+from ionian.language.errors import LeavesScope
 from ionian.model_check.explore.common.contract import (
     ActionCoverage,
     Figures,
@@ -44,7 +45,6 @@ from ionian.model_check.explore.interpreted.walk_guide import (
 )
 from ionian.model_check.shared.running.evaluation import attempts, guarded
 from ionian.spec.language import Protocol, State
-from ionian.spec.language.errors import LeavesScope
 
 _MASK = (1 << 64) - 1
 UNLIMITED = 1 << 62

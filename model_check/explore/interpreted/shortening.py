@@ -7,10 +7,11 @@ from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 
+from ionian.language import ir
 from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
-from ionian.spec.language import SpecError, State, Step, ir
+from ionian.spec.language import SpecError, State, Step
 
 
 def until_violation(checks: Checks, first: State, steps: Sequence[Step]) -> Trace | None:

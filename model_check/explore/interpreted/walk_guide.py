@@ -22,8 +22,8 @@ from collections import defaultdict
 from dataclasses import dataclass, field
 from typing import Any
 
-from ionian.spec.language import ir
-from ionian.spec.language.types import SetType
+from ionian.language import ir
+from ionian.language.types import SetType
 
 Numbers = list[int]
 

@@ -14,6 +14,7 @@ import time
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
 
+from ionian.language import ir
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.common.ir_copies import with_ir
 from ionian.model_check.explore.common.stages import Claims, Prover, Request
@@ -25,8 +26,8 @@ from ionian.model_check.explore.prepare.reduction.message_sets import (
     received_sets,
 )
 from ionian.model_check.explore.prepare.reduction.messages import message_sets
-from ionian.model_check.shared.process.time_limit import in_time
-from ionian.spec.language import Protocol, SpecError, ir
+from ionian.platforms.time_limit import in_time
+from ionian.spec.language import Protocol, SpecError
 
 _WALKS, _STEPS = 25, 60
 

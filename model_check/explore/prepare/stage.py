@@ -4,25 +4,26 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
+from ionian.language import ir
+from ionian.language.errors import short_path
+from ionian.language.unedited import is_unedited
 from ionian.model_check.explore.common.contract import BACKENDS, ENGINES, Options
 from ionian.model_check.explore.common.cost import is_affordable
 from ionian.model_check.explore.common.ir_copies import with_ir
-from ionian.model_check.explore.common.saved_options import is_as_written, lacks_counts, lacks_forms
 from ionian.model_check.explore.common.scope_lists import ScopeList
-from ionian.model_check.explore.common.spec_digest import added_by_releases, without_added
 from ionian.model_check.explore.common.stages import Request
 from ionian.model_check.explore.common.temporal import wanted
 from ionian.model_check.explore.prepare.decided_properties import Decided, decide_properties
 from ionian.model_check.explore.prepare.normal_form.steps import normalized
 from ionian.model_check.explore.prepare.reduction.message_sets import obstacles, received_sets
 from ionian.model_check.explore.prepare.reduction.messages import message_sets
-from ionian.model_check.shared.process.progress import announce
+from ionian.model_check.explore.saved.options import is_as_written, lacks_counts, lacks_forms
+from ionian.model_check.explore.saved.spec_digest import added_by_releases, without_added
 from ionian.model_check.shared.running.history import projected, unread_history, without_history
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.verdicts.verdict import check_names, properties_of
-from ionian.spec.language import IonianError, Protocol, State, ir
-from ionian.spec.language.errors import short_path
-from ionian.spec.language.unedited import is_unedited
+from ionian.platforms.progress import announce
+from ionian.spec.language import IonianError, Protocol, State
 
 
 @dataclass(frozen=True)

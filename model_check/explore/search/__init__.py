@@ -21,6 +21,5 @@ decision diagrams have orders of their own.
 - `walks/`: random walks beside a long search.
 - `program/`: the compiled program of a search. `program_source.py` shows its text.
 - `storing/`: tables of fingerprints, and saved searches.
-- `former_scope_bounds.py`: the steps that a saved search of an earlier release may lack.
 - `audit/`: CPython repeats a sample of each search before HOLDS.
 """

@@ -7,6 +7,7 @@ from __future__ import annotations
 from dataclasses import replace
 from functools import partial
 
+from ionian.language.unedited import is_unedited
 from ionian.model_check.explore.certify.checker.claim import Rejected
 from ionian.model_check.explore.common.certificate import TooLarge
 from ionian.model_check.explore.common.contract import NotCompilable, Options
@@ -15,7 +16,6 @@ from ionian.model_check.explore.prepare.reduction.locality import NotLocal
 from ionian.model_check.explore.search.endings import ending_of
 from ionian.model_check.shared.loading.conditions import claims_of
 from ionian.spec.language import Protocol
-from ionian.spec.language.unedited import is_unedited
 
 
 def breadth_first(protocol: Protocol, options: Options) -> Ending:

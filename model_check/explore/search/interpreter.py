@@ -12,6 +12,7 @@ import time
 from collections.abc import Iterator
 from dataclasses import dataclass
 
+from ionian.language.errors import LeavesScope
 from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.contract import (
     ActionCoverage,
@@ -37,7 +38,6 @@ from ionian.model_check.shared.running.evaluation import (
     may_end,
 )
 from ionian.spec.language import Protocol, State
-from ionian.spec.language.errors import LeavesScope
 
 _PROGRESS_EVERY = 0.25
 _LOOK_EVERY = 256

@@ -25,10 +25,10 @@ from ionian.model_check.explore.common.stages import (
     Unsuited,
     Violated,
 )
-from ionian.model_check.explore.search.former_scope_bounds import may_lack_steps
-from ionian.model_check.shared.process.interrupts import report
-from ionian.model_check.shared.process.progress import announce, doing
-from ionian.model_check.shared.process.threads import shortage
+from ionian.model_check.explore.saved.former_scope_bounds import may_lack_steps
+from ionian.platforms.interrupts import report
+from ionian.platforms.progress import announce, doing
+from ionian.platforms.threads import shortage
 from ionian.spec.language import Protocol
 
 

@@ -7,6 +7,7 @@ from collections import deque
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 
+from ionian.language import ir
 from ionian.model_check.infer_lemmas.candidates.houdini import Houdini
 from ionian.model_check.infer_lemmas.candidates.templates import Template, templates
 from ionian.model_check.infer_lemmas.lemmas import Draft, Lemma, draft_of_lemmas, draft_of_source
@@ -14,9 +15,9 @@ from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import obligations_of
 from ionian.model_check.prove.solving.prover import Discharge, Limits
-from ionian.model_check.shared.process.deadline import check_deadline
 from ionian.model_check.shared.running.evaluation import guarded, successors
-from ionian.spec.language import Protocol, Scope, State, ir
+from ionian.platforms.deadline import check_deadline
+from ionian.spec.language import Protocol, Scope, State
 
 _STATES = 2_000
 """The number of reachable states that are checked before the solver is used."""

@@ -13,8 +13,8 @@ import itertools
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.types import (
+from ionian.language import ir
+from ionian.language.types import (
     BoolType,
     EnumType,
     OptionType,
@@ -23,6 +23,7 @@ from ionian.spec.language.types import (
     SortType,
     Type,
 )
+from ionian.spec.language import Protocol
 
 _LITERALS = 3
 _MAX_CLAUSES = 2_000

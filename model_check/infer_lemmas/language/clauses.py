@@ -5,6 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from functools import cached_property
 
+from ionian.language import ir
+from ionian.language.types import SortType
 from ionian.model_check.infer_lemmas.language.formulas import (
     Quorums,
     for_a_quorum,
@@ -14,8 +16,6 @@ from ionian.model_check.infer_lemmas.language.formulas import (
     quantified,
 )
 from ionian.model_check.infer_lemmas.language.predicates import Kind, Predicate
-from ionian.spec.language import ir
-from ionian.spec.language.types import SortType
 
 Facts = frozenset[tuple[Predicate, bool]]
 """Predicates that read the state, with their signs."""

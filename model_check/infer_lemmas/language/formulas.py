@@ -6,10 +6,10 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from typing import TypeAlias, TypeVar, cast
 
+from ionian.language import ir
+from ionian.language.scope_bounds.inlining import with_parts
+from ionian.language.types import BOOL, INT, SetType, SortType, Type
 from ionian.model_check.prove.encoding.thresholds.recognizer import Threshold
-from ionian.spec.language import ir
-from ionian.spec.language.scope_bounds.inlining import with_parts
-from ionian.spec.language.types import BOOL, INT, SetType, SortType, Type
 
 _OPPOSITE = {"==": "!=", "!=": "==", "<": ">=", ">=": "<", ">": "<=", "<=": ">"}
 T = TypeVar("T")

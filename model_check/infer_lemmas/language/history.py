@@ -10,14 +10,15 @@ import itertools
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
+from ionian.language import ir
+from ionian.language.scope_bounds.conditions import compare
+from ionian.language.types import BOOL, SetType
 from ionian.model_check.infer_lemmas.language.formulas import joined, parameter, split
 from ionian.model_check.infer_lemmas.language.quorum_predicates import is_round, rounds_of
 from ionian.model_check.infer_lemmas.language.quorum_tests import QuorumTest
 from ionian.model_check.infer_lemmas.language.unparsing import Writer
 from ionian.model_check.infer_lemmas.language.wrapping import statement
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.scope_bounds.conditions import compare
-from ionian.spec.language.types import BOOL, SetType
+from ionian.spec.language import Protocol
 
 
 @dataclass(frozen=True)

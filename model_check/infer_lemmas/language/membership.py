@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+from ionian.language import ir
+from ionian.language.scope_bounds.conditions import compare
+from ionian.language.types import BOOL, RecordType
 from ionian.model_check.infer_lemmas.language.formulas import (
     joined,
     names_in,
@@ -10,9 +13,6 @@ from ionian.model_check.infer_lemmas.language.formulas import (
     split,
     substituted,
 )
-from ionian.spec.language import ir
-from ionian.spec.language.scope_bounds.conditions import compare
-from ionian.spec.language.types import BOOL, RecordType
 
 
 def is_in(element: ir.Expr, members: ir.Expr) -> ir.Expr:

@@ -5,11 +5,11 @@ from __future__ import annotations
 import itertools
 from collections.abc import Collection, Iterator, Sequence
 
+from ionian.language import ir
+from ionian.language.declarations.scope_sizes import sort_option
+from ionian.language.types import EnumType, SetType, SortType, Type
 from ionian.model_check.infer_lemmas.language.formulas import joined, split
 from ionian.model_check.infer_lemmas.language.quorum_tests import is_quorum_test
-from ionian.spec.language import ir
-from ionian.spec.language.declarations.scope_sizes import sort_option
-from ionian.spec.language.types import EnumType, SetType, SortType, Type
 
 _WORDS = {"==": "is", "!=": "is_not", "<": "below", "<=": "at_most", ">": "above", ">=": "at_least"}
 _BETWEEN_TWO = {"==": "same", "!=": "other"}

@@ -7,20 +7,9 @@ import itertools
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
-from ionian.model_check.infer_lemmas.language.formulas import (
-    Quorums,
-    for_a_quorum,
-    is_there,
-    joined,
-    over_sort,
-    parameter,
-    quantified,
-    substituted,
-)
-from ionian.model_check.prove.encoding.thresholds.inventory import inventory_of
-from ionian.spec.language import ir
-from ionian.spec.language.scope_bounds.conditions import compare
-from ionian.spec.language.types import (
+from ionian.language import ir
+from ionian.language.scope_bounds.conditions import compare
+from ionian.language.types import (
     BOOL,
     BoolType,
     EnumType,
@@ -33,6 +22,17 @@ from ionian.spec.language.types import (
     WindowType,
     closure,
 )
+from ionian.model_check.infer_lemmas.language.formulas import (
+    Quorums,
+    for_a_quorum,
+    is_there,
+    joined,
+    over_sort,
+    parameter,
+    quantified,
+    substituted,
+)
+from ionian.model_check.prove.encoding.thresholds.inventory import inventory_of
 
 Sorts = tuple[SortType, ...]
 MEMBER = "$member"

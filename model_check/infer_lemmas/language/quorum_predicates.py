@@ -14,6 +14,10 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import TypeGuard
 
+from ionian.language import ir
+from ionian.language.scope_bounds.conditions import compare
+from ionian.language.scope_bounds.inlining import Inliner
+from ionian.language.types import BOOL, OptionType, RecordType, SetType, SortType, Type
 from ionian.model_check.infer_lemmas.language.formulas import (
     joined,
     names_in,
@@ -44,10 +48,6 @@ from ionian.model_check.infer_lemmas.language.spec_predicates import (
     predicates_of_text,
     statements_of,
 )
-from ionian.spec.language import ir
-from ionian.spec.language.scope_bounds.conditions import compare
-from ionian.spec.language.scope_bounds.inlining import Inliner
-from ionian.spec.language.types import BOOL, OptionType, RecordType, SetType, SortType, Type
 
 
 def predicates_of_quorums(spec: ir.ProtocolIR, tests: Sequence[QuorumTest]) -> list[Predicate]:

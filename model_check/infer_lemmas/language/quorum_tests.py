@@ -12,6 +12,10 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Any, cast
 
+from ionian.language import ir
+from ionian.language.scope_bounds.conditions import compare
+from ionian.language.scope_bounds.inlining import Inliner, with_parts
+from ionian.language.types import BOOL, INT, EnumType, OptionType, SetType, SortType
 from ionian.model_check.infer_lemmas.language.formulas import (
     T,
     joined,
@@ -38,10 +42,7 @@ from ionian.model_check.infer_lemmas.language.spec_predicates import (
 )
 from ionian.model_check.prove.encoding.environment import Frame
 from ionian.model_check.prove.encoding.thresholds.recognizer import cases_of, compares_numbers, few
-from ionian.spec.language import SpecError, ir
-from ionian.spec.language.scope_bounds.conditions import compare
-from ionian.spec.language.scope_bounds.inlining import Inliner, with_parts
-from ionian.spec.language.types import BOOL, INT, EnumType, OptionType, SetType, SortType
+from ionian.spec.language import SpecError
 
 VOTER, _VOTERS = "$voter", "$voters"
 

@@ -9,6 +9,9 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 
+from ionian.language import ir
+from ionian.language.scope_bounds.conditions import compare
+from ionian.language.types import BOOL, RecordType, Type
 from ionian.model_check.infer_lemmas.language.clauses import Clause, Literal, Witness
 from ionian.model_check.infer_lemmas.language.formulas import (
     is_there,
@@ -21,9 +24,6 @@ from ionian.model_check.infer_lemmas.language.formulas import (
     substituted,
 )
 from ionian.model_check.infer_lemmas.language.predicates import MEMBER, Kind
-from ionian.spec.language import ir
-from ionian.spec.language.scope_bounds.conditions import compare
-from ionian.spec.language.types import BOOL, RecordType, Type
 
 
 def readable(clause: Clause) -> ir.Expr:

@@ -8,6 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
+from ionian.language import ir
+from ionian.language.scope_bounds.inlining import Inliner
+from ionian.language.types import BOOL, SetType, SortType, closure
 from ionian.model_check.infer_lemmas.language.formulas import (
     joined,
     names_in,
@@ -18,9 +21,6 @@ from ionian.model_check.infer_lemmas.language.formulas import (
     substituted,
 )
 from ionian.model_check.infer_lemmas.language.predicates import Kind, Predicate
-from ionian.spec.language import ir
-from ionian.spec.language.scope_bounds.inlining import Inliner
-from ionian.spec.language.types import BOOL, SetType, SortType, closure
 
 MAX_PARAMETERS = 4
 

@@ -6,8 +6,8 @@ import itertools
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.types import (
+from ionian.language import ir
+from ionian.language.types import (
     EnumType,
     MapType,
     OptionType,
@@ -17,6 +17,7 @@ from ionian.spec.language.types import (
     TupleType,
     Type,
 )
+from ionian.spec.language import Protocol
 
 _CHOICE, _OR, _AND, _NOT, _COMPARISON, _OPERATION, _SUM, _PRODUCT, _ATOM = range(9)
 """How tightly an expression binds."""

@@ -9,7 +9,7 @@ import numpy as np
 from numpy.typing import NDArray
 
 from ionian.model_check.bounded.circuit import FALSE, TRUE, Circuit, Literal
-from ionian.model_check.shared.process.deadline import check_deadline
+from ionian.platforms.deadline import check_deadline
 
 Bits = NDArray[np.bool_]
 

@@ -11,6 +11,7 @@ from typing import TypeAlias
 import numpy as np
 import z3
 
+from ionian.language import ir
 from ionian.model_check.bounded import circuit as sat
 from ionian.model_check.bounded.circuit import FALSE, TRUE, Answer, Circuit, Solver
 from ionian.model_check.infer_lemmas.language.clauses import Clause, Literal, Variable, Witness
@@ -18,8 +19,7 @@ from ionian.model_check.infer_lemmas.scopes.bit_slices import Bits
 from ionian.model_check.infer_lemmas.scopes.instance import Instance
 from ionian.model_check.prove.counterexamples.finite_models import goal_of
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
-from ionian.model_check.shared.process.deadline import check_deadline, seconds_for_query
-from ionian.spec.language import ir
+from ionian.platforms.deadline import check_deadline, seconds_for_query
 
 Goal: TypeAlias = str | Clause
 """What must be shown: a clause, or by its name a property, a mapping or `defined`."""

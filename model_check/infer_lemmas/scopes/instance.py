@@ -10,6 +10,8 @@ from dataclasses import dataclass
 import numpy as np
 from numpy.typing import NDArray
 
+from ionian.language import ir
+from ionian.language.types import INT, SortType
 from ionian.model_check.bounded.algebra import Algebra
 from ionian.model_check.bounded.circuit import FALSE, TRUE, Literal
 from ionian.model_check.bounded.counterexample import InductionSteps
@@ -32,8 +34,7 @@ from ionian.model_check.infer_lemmas.language.formulas import Quorums
 from ionian.model_check.infer_lemmas.language.predicates import Predicate
 from ionian.model_check.infer_lemmas.scopes.bit_slices import Bits, BitSlices, Gates, to_numbers
 from ionian.model_check.prove.counterexamples.cti_records import initial_states_of
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.types import INT, SortType
+from ionian.spec.language import Protocol
 
 MAX_MEMBERS = 1024
 """A set may have this many possible members. Each is one bit of a state."""

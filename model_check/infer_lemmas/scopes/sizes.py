@@ -8,16 +8,17 @@ from dataclasses import replace
 
 import z3
 
+from ionian.language import ir
+from ionian.language.declarations.scope_sizes import kind_names
+from ionian.language.types import INT, SetType, closure
+from ionian.language.values.context import QuorumSystem
 from ionian.model_check.bounded.values import Domains
 from ionian.model_check.infer_lemmas.language.quorum_predicates import is_round
 from ionian.model_check.infer_lemmas.scopes.instance import MAX_MEMBERS
 from ionian.model_check.prove.encoding.thresholds.inventory import inventory_of
 from ionian.model_check.prove.encoding.thresholds.sizes import corner_sizes
 from ionian.model_check.prove.encoding.thresholds.terms import as_z3, size_of
-from ionian.spec.language import Protocol, Scope, ir
-from ionian.spec.language.declarations.scope_sizes import kind_names
-from ionian.spec.language.types import INT, SetType, closure
-from ionian.spec.language.values.context import QuorumSystem
+from ionian.spec.language import Protocol, Scope
 from ionian.spec.quorums import explicit
 
 Sizes = dict[str, int]

@@ -14,7 +14,7 @@ from ionian.model_check.infer_lemmas.scopes.bit_slices import (
     to_states,
 )
 from ionian.model_check.infer_lemmas.scopes.instance import Instance
-from ionian.model_check.shared.process.deadline import check_deadline
+from ionian.platforms.deadline import check_deadline
 
 _STEPS = 3
 """The steps of a round."""

@@ -13,6 +13,7 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
+from ionian.language.types import SortType
 from ionian.model_check.infer_lemmas.language.clauses import Clause, Variable, Witness
 from ionian.model_check.infer_lemmas.language.formulas import Quorums
 from ionian.model_check.infer_lemmas.language.predicates import Kind, Predicate
@@ -26,7 +27,6 @@ from ionian.model_check.infer_lemmas.search.vocabulary import (
     completed,
     variables_of,
 )
-from ionian.spec.language.types import SortType
 
 _PARTS = (Kind.RELATION, Kind.COMPARISON, Kind.ORDER)
 _FIRST_ROWS, _DRAWN = 64, 4

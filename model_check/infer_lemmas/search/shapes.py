@@ -7,13 +7,13 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Literal
 
+from ionian.language import ir
 from ionian.model_check.infer_lemmas.language.clauses import Clause, Facts
 from ionian.model_check.infer_lemmas.language.predicates import Kind, Predicate, quorums_of
 from ionian.model_check.infer_lemmas.scopes.samples import Point, Samples
 from ionian.model_check.infer_lemmas.search.existential_clauses import WitnessedClauses
 from ionian.model_check.infer_lemmas.search.generalizing import generalized
 from ionian.model_check.infer_lemmas.search.universal_clauses import PlainClauses
-from ionian.spec.language import ir
 
 Finder = PlainClauses | WitnessedClauses
 

@@ -14,6 +14,7 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
+from ionian.language.types import SortType
 from ionian.model_check.infer_lemmas.language.clauses import Clause, Facts
 from ionian.model_check.infer_lemmas.language.predicates import Kind, Predicate, Role
 from ionian.model_check.infer_lemmas.scopes.bit_slices import Bits, mask_of, to_words
@@ -25,7 +26,6 @@ from ionian.model_check.infer_lemmas.search.vocabulary import (
     completed,
     variables_of,
 )
-from ionian.spec.language.types import SortType
 
 _FIRST_ROWS, _NEAR, _DRAWN, _KEPT = 64, 48, 12, 2
 """The rows to begin with; the nearest rows that are listed; the refutations drawn, and kept."""

@@ -7,11 +7,11 @@ from collections.abc import Iterator, Mapping, Sequence
 
 import numpy as np
 
+from ionian.language.types import SortType
 from ionian.model_check.infer_lemmas.language.clauses import Literal, Variable
 from ionian.model_check.infer_lemmas.language.predicates import Kind, Predicate
 from ionian.model_check.infer_lemmas.scopes.instance import Instance, Numbers
 from ionian.model_check.infer_lemmas.scopes.samples import Point
-from ionian.spec.language.types import SortType
 
 
 def variables_of(counts: Mapping[SortType, int]) -> list[Variable]:

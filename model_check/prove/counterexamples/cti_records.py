@@ -13,6 +13,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from ionian.language import ir
+from ionian.language.execution.action_arguments import initial_choices
+from ionian.language.execution.states import within_scope
 from ionian.model_check.explore.interpreted.checks import RefinementMapping
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import IMPLICATION, Obligation
@@ -28,10 +31,7 @@ from ionian.spec.language import (
     SpecError,
     State,
     Step,
-    ir,
 )
-from ionian.spec.language.execution.action_arguments import initial_choices
-from ionian.spec.language.execution.states import within_scope
 
 
 def initial_states_of(cluster: Protocol) -> Iterator[State]:

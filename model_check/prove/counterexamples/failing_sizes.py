@@ -10,6 +10,8 @@ from collections.abc import Collection, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
 
+from ionian.language.declarations.scope_sizes import kind_names
+from ionian.language.execution.action_arguments import initial_choices
 from ionian.model_check.cross_check import (
     EFFORT,
     Claim,
@@ -25,13 +27,11 @@ from ionian.model_check.prove.encoding.thresholds.sizes import (
     allows,
     small_sizes,
 )
-from ionian.model_check.shared.process.progress import aside
 from ionian.model_check.shared.running.trace import Trace, scope_option
 from ionian.model_check.shared.verdicts.quorum_notes import unmet
 from ionian.model_check.shared.words.wording import counted, listed
+from ionian.platforms.progress import aside
 from ionian.spec.language import IonianError, Protocol, Scope, ScopeError, SpecError
-from ionian.spec.language.declarations.scope_sizes import kind_names
-from ionian.spec.language.execution.action_arguments import initial_choices
 
 _MAX_INITIAL_CHOICES = 5_000
 _CROSS_CHECKED, _COMPILED = 3, 3

@@ -19,21 +19,22 @@ from collections.abc import Collection, Iterable
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
+from ionian.language import ir
+from ionian.language.execution.action_arguments import initial_choices
+from ionian.language.unedited import is_unedited
 from ionian.model_check.cross_check import Refutation, is_cheap, small_scopes, work_of
 from ionian.model_check.explore.common.memory import held
 from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.interpreted.shortening import shortened
 from ionian.model_check.explore.prepare.reduction.messages import is_eager_by_default
 from ionian.model_check.prove.proof_obligations.obligations import Obligation, obligations_of
-from ionian.model_check.shared.process.progress import aside
 from ionian.model_check.shared.running import itf
 from ionian.model_check.shared.running.trace import Trace, Visit
 from ionian.model_check.shared.running.width_search import WidthSearch
 from ionian.model_check.shared.verdicts.quorum_notes import unmet
 from ionian.model_check.shared.verdicts.verdict import confirm
-from ionian.spec.language import IonianError, Protocol, Scope, ScopeError, SpecError, State, ir
-from ionian.spec.language.execution.action_arguments import initial_choices
-from ionian.spec.language.unedited import is_unedited
+from ionian.platforms.progress import aside
+from ionian.spec.language import IonianError, Protocol, Scope, ScopeError, SpecError, State
 
 _Definition = ir.Action | ir.Property
 _EFFORT_PER_OBLIGATION = 120

@@ -15,6 +15,9 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
+from ionian.language import ir
+from ionian.language.declarations.scope_sizes import kind_names
+from ionian.language.types import SortType
 from ionian.model_check.bounded.arbitrary_state import Arbitrary
 from ionian.model_check.bounded.counterexample import DEFINED as EVERYTHING_DEFINED
 from ionian.model_check.bounded.counterexample import (
@@ -45,9 +48,7 @@ from ionian.model_check.shared.running import itf
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.verdicts.quorum_notes import unmet
 from ionian.model_check.shared.verdicts.verdict import EngineError
-from ionian.spec.language import Protocol, Scope, ScopeError, State, ir
-from ionian.spec.language.declarations.scope_sizes import kind_names
-from ionian.spec.language.types import SortType
+from ionian.spec.language import Protocol, Scope, ScopeError, State
 
 _SIZES = ((2, 2, 2), (3, 2, 2), (2, 2, 3), (3, 3, 2), (3, 3, 3), (1, 2, 2))
 """For each cluster, the number of elements: of each sort with quorums, of other unordered sorts,

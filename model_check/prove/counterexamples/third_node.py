@@ -13,6 +13,8 @@ from dataclasses import replace
 from itertools import product
 from typing import cast
 
+from ionian.language import ir
+from ionian.language.values import elements, show
 from ionian.model_check.prove.counterexamples.cti_records import (
     Clusters,
     Confirmed,
@@ -20,8 +22,7 @@ from ionian.model_check.prove.counterexamples.cti_records import (
     first_state,
 )
 from ionian.model_check.shared.running import itf
-from ionian.spec.language import Protocol, ScopeError, ir
-from ionian.spec.language.values import elements, show
+from ionian.spec.language import Protocol, ScopeError
 
 
 def voters_in(protocol: type[Protocol], question: Question) -> list[str]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import z3
 
+from ionian.language.types import BoolType, EnumType, Type
 from ionian.model_check.prove.encoding.environment import Ground, Naming
 from ionian.model_check.prove.encoding.sorts import (
     FALSE,
@@ -31,7 +32,6 @@ from ionian.model_check.prove.encoding.values import (
     related,
     shapes,
 )
-from ionian.spec.language.types import BoolType, EnumType, Type
 
 
 class Comparisons:

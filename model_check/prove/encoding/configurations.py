@@ -16,6 +16,8 @@ from typing import TYPE_CHECKING
 
 import z3
 
+from ionian.language import ir
+from ionian.language.types import SetType
 from ionian.model_check.prove.encoding.environment import Frame, Ground, Naming
 from ionian.model_check.prove.encoding.sorts import (
     Universe,
@@ -27,8 +29,6 @@ from ionian.model_check.prove.encoding.sorts import (
     signed,
 )
 from ionian.model_check.prove.encoding.values import Members, Scalar, Value
-from ionian.spec.language import ir
-from ionian.spec.language.types import SetType
 
 if TYPE_CHECKING:
     from ionian.model_check.prove.encoding.formulas import Formulas

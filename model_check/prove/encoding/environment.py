@@ -12,6 +12,8 @@ from typing import TypeAlias
 
 import z3
 
+from ionian.language import ir
+from ionian.language.types import BOOL, SeqType, SetType, WindowType
 from ionian.model_check.prove.encoding.labels import Label, Reason
 from ionian.model_check.prove.encoding.opaque_helpers import is_opaque
 from ionian.model_check.prove.encoding.sorts import (
@@ -25,8 +27,6 @@ from ionian.model_check.prove.encoding.sorts import (
     lt,
 )
 from ionian.model_check.prove.encoding.values import Related, Scalar, Value, mentions
-from ionian.spec.language import ir
-from ionian.spec.language.types import BOOL, SeqType, SetType, WindowType
 
 State: TypeAlias = Mapping[str, Callable[[tuple[z3.ExprRef, ...]], Value]]
 """For each variable, its value as a function of its keys."""

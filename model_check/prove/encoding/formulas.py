@@ -13,6 +13,18 @@ from typing import NoReturn, TypeVar
 
 import z3
 
+from ionian.language import ir
+from ionian.language.scope_bounds.conditions import BestKey, last_of
+from ionian.language.types import (
+    BOOL,
+    INT,
+    EnumType,
+    OptionType,
+    RecordType,
+    SetType,
+    SortType,
+    Type,
+)
 from ionian.model_check.prove.encoding.comparisons import Comparisons
 from ionian.model_check.prove.encoding.configurations import passes
 from ionian.model_check.prove.encoding.environment import Frame, Ground, Later, Lookup, Naming
@@ -64,18 +76,7 @@ from ionian.model_check.prove.encoding.values import (
     shapes,
 )
 from ionian.page_paths import with_paths
-from ionian.spec.language import SpecError, ir
-from ionian.spec.language.scope_bounds.conditions import BestKey, last_of
-from ionian.spec.language.types import (
-    BOOL,
-    INT,
-    EnumType,
-    OptionType,
-    RecordType,
-    SetType,
-    SortType,
-    Type,
-)
+from ionian.spec.language import SpecError
 
 V = TypeVar("V", bound=Value)
 Case = tuple[tuple[z3.ExprRef, ...], Callable[[bool, Ground | None], z3.BoolRef], Value]

@@ -11,7 +11,7 @@ from enum import Enum, auto
 
 import z3
 
-from ionian.spec.language.ir.expressions import NOWHERE, Place
+from ionian.language.ir.expressions import NOWHERE, Place
 
 
 class Reason(Enum):

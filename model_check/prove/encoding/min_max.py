@@ -11,10 +11,9 @@ from dataclasses import dataclass, replace
 
 import z3
 
-from ionian.model_check.prove.encoding.sorts import Universe, fold_not, fold_or, le, lt
-from ionian.spec.language import ir
-from ionian.spec.language.scope_bounds.conditions import choice, compare
-from ionian.spec.language.types import (
+from ionian.language import ir
+from ionian.language.scope_bounds.conditions import choice, compare
+from ionian.language.types import (
     BOOL,
     OptionType,
     RecordType,
@@ -23,6 +22,7 @@ from ionian.spec.language.types import (
     Type,
     closure,
 )
+from ionian.model_check.prove.encoding.sorts import Universe, fold_not, fold_or, le, lt
 
 FOUND = "extreme!"
 """The name of the result in `is_extreme`. No name of a spec has a `!`."""

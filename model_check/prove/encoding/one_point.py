@@ -10,10 +10,10 @@ from collections.abc import Iterator
 
 import z3
 
+from ionian.language import ir
 from ionian.model_check.prove.encoding.environment import Frame, Later
 from ionian.model_check.prove.encoding.thresholds.inventory import conjuncts
 from ionian.model_check.prove.encoding.values import Record, Scalar, Value
-from ionian.spec.language import ir
 
 
 def only_witnesses(quantifier: ir.Quantifier, frame: Frame) -> dict[str, z3.ExprRef]:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 
-from ionian.spec.language import ir
-from ionian.spec.language.declarations.configurations import is_configuration
-from ionian.spec.language.types import BOOL, SetType, SortType, Type
+from ionian.language import ir
+from ionian.language.declarations.configurations import is_configuration
+from ionian.language.types import BOOL, SetType, SortType, Type
 
 
 def is_plain_set(type_: Type) -> bool:

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ionian.spec.language import SpecError, ir
-from ionian.spec.language.source import text_at
+from ionian.language import ir
+from ionian.language.source import text_at
+from ionian.spec.language import SpecError
 
 
 def refusal(place: ir.Place, what: str, instead: str) -> SpecError:

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from ionian.language import ir
+from ionian.language.types import SeqType, WindowType
 from ionian.model_check.prove.encoding.environment import Frame, Naming
 from ionian.model_check.prove.encoding.sorts import fold_if, le, lt, same
 from ionian.model_check.prove.encoding.values import Entries, choose
-from ionian.spec.language import ir
-from ionian.spec.language.types import SeqType, WindowType
 
 if TYPE_CHECKING:
     from ionian.model_check.prove.encoding.formulas import Formulas

@@ -2,7 +2,7 @@
 
 A proof covers sorts with a greatest element, as every scope has, and sorts without one. In the
 formulas, `x + 1` of a greatest element is that element: it is capped
-(`spec/language/scope_bounds`).
+(`language/scope_bounds`).
 
 If intermediate results may exceed a sort (it needs *room*), its Z3 sort is unbounded instead. A
 predicate tells the sort's elements from those beyond it, and states and binders have only the
@@ -19,12 +19,12 @@ from collections.abc import Collection, Iterator
 from dataclasses import replace
 from typing import Any
 
-from ionian.spec.language import ir
-from ionian.spec.language.scope_bounds.capping import Sums, all_parts_fit
-from ionian.spec.language.scope_bounds.conditions import all_of, last_of
-from ionian.spec.language.scope_bounds.inlining import Inliner, with_parts
-from ionian.spec.language.scope_bounds.steps import explicit
-from ionian.spec.language.types import BOOL, SeqType, WindowType, sorts_of
+from ionian.language import ir
+from ionian.language.scope_bounds.capping import Sums, all_parts_fit
+from ionian.language.scope_bounds.conditions import all_of, last_of
+from ionian.language.scope_bounds.inlining import Inliner, with_parts
+from ionian.language.scope_bounds.steps import explicit
+from ionian.language.types import BOOL, SeqType, WindowType, sorts_of
 
 
 def body_of(protocol: ir.ProtocolIR, action: ir.Action) -> tuple[ir.Statement, ...]:

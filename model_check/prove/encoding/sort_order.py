@@ -11,9 +11,10 @@ values. If a map holds sequences, their positions must come after the map's keys
 
 from __future__ import annotations
 
+from ionian.language import ir
+from ionian.language.types import SeqType, SortType, WindowType, closure
 from ionian.model_check.prove.encoding.thresholds.inventory import inventory_of
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.types import SeqType, SortType, WindowType, closure
+from ionian.spec.language import Protocol
 
 
 def order_of(protocol: type[Protocol]) -> tuple[type, ...]:

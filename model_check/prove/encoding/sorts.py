@@ -15,12 +15,10 @@ from typing import cast
 
 import z3
 
-from ionian.model_check.prove.encoding.labels import NameListener
-from ionian.model_check.shared.process.z3_context import allow_frees_from_any_thread
-from ionian.spec.language import SpecError, ir
-from ionian.spec.language.scope_bounds.capping import Sums
-from ionian.spec.language.scope_bounds.headroom import roomy_sorts
-from ionian.spec.language.types import (
+from ionian.language import ir
+from ionian.language.scope_bounds.capping import Sums
+from ionian.language.scope_bounds.headroom import roomy_sorts
+from ionian.language.types import (
     BoolType,
     EnumType,
     RecordType,
@@ -30,6 +28,9 @@ from ionian.spec.language.types import (
     Type,
     WindowType,
 )
+from ionian.model_check.prove.encoding.labels import NameListener
+from ionian.platforms.z3_context import allow_frees_from_any_thread
+from ionian.spec.language import SpecError
 
 allow_frees_from_any_thread()
 

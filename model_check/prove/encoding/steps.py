@@ -15,6 +15,11 @@ from dataclasses import dataclass, replace
 
 import z3
 
+from ionian.language import ir
+from ionian.language.ir.expressions import NOWHERE, Place
+from ionian.language.parsing.checks import accesses
+from ionian.language.scope_bounds.steps import history_checks
+from ionian.language.types import BOOL, INT, MapType, OptionType, SetType, SortType
 from ionian.model_check.prove.encoding.configurations import new_group
 from ionian.model_check.prove.encoding.environment import (
     Frame,
@@ -54,11 +59,6 @@ from ionian.model_check.prove.encoding.values import (
     mentions,
 )
 from ionian.model_check.prove.encoding.values import replace as replace_term
-from ionian.spec.language import ir
-from ionian.spec.language.ir.expressions import NOWHERE, Place
-from ionian.spec.language.parsing.checks import accesses
-from ionian.spec.language.scope_bounds.steps import history_checks
-from ionian.spec.language.types import BOOL, INT, MapType, OptionType, SetType, SortType
 
 _Entries = Callable[[tuple[z3.ExprRef, ...]], Value]
 Demand = Callable[[ir.Within], ir.Expr | None]

@@ -13,6 +13,17 @@ from typing import TypeAlias
 
 import z3
 
+from ionian.language.types import (
+    BoolType,
+    EnumType,
+    OptionType,
+    RecordType,
+    SeqType,
+    SetType,
+    SortType,
+    Type,
+    WindowType,
+)
 from ionian.model_check.prove.encoding.sorts import (
     FALSE,
     TRUE,
@@ -28,17 +39,6 @@ from ionian.model_check.prove.encoding.sorts import (
     subterms,
 )
 from ionian.spec.language import SpecError
-from ionian.spec.language.types import (
-    BoolType,
-    EnumType,
-    OptionType,
-    RecordType,
-    SeqType,
-    SetType,
-    SortType,
-    Type,
-    WindowType,
-)
 
 
 @dataclass(frozen=True)

@@ -10,12 +10,12 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
+from ionian.language.errors import is_shipped
+from ionian.language.introspection.functions import Definition, names_of
+from ionian.language.introspection.parse_record import reading_of
 from ionian.model_check.prove.proof_obligations.obligations import Obligation, obligations_of
 from ionian.model_check.prove.solving.prover import Discharge
 from ionian.spec.language import Protocol
-from ionian.spec.language.errors import is_shipped
-from ionian.spec.language.introspection.functions import Definition, names_of
-from ionian.spec.language.introspection.parse_record import reading_of
 
 
 def for_new_callers(

@@ -9,10 +9,11 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 
+from ionian.language import ir
+from ionian.language.errors import is_shipped
 from ionian.model_check.prove.proof_obligations.obligations import Obligation, obligations_of
 from ionian.model_check.prove.solving.prover import Discharge, Support
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.errors import is_shipped
+from ionian.spec.language import Protocol
 
 
 def related_lemmas(

@@ -12,8 +12,8 @@ import networkx as nx
 from ionian.model_check.prove.lemma_dependencies.picture import draw
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import Obligation
-from ionian.model_check.shared.process.files import write_file
 from ionian.model_check.shared.words.wording import summary_of
+from ionian.platforms.files import write_file
 from ionian.spec.language import Protocol
 
 Graph: TypeAlias = "nx.DiGraph[str]"

@@ -12,6 +12,7 @@ from itertools import islice
 
 import z3
 
+from ionian.language import ir
 from ionian.model_check.prove.counterexamples.cti_records import (
     Confirmed,
     Question,
@@ -29,7 +30,7 @@ from ionian.model_check.prove.proof_obligations.obligations import (
     untouched,
 )
 from ionian.model_check.prove.solving.prover import Prover, Support
-from ionian.spec.language import ScopeError, State, ir
+from ionian.spec.language import ScopeError, State
 
 _SECONDS = 1.0
 """A smaller support must discharge its query within this time, in the solver's steps."""

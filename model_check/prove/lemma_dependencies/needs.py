@@ -13,6 +13,7 @@ from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 
+from ionian.language import ir
 from ionian.model_check.prove.counterexamples.cti_records import (
     Clusters,
     Confirmed,
@@ -25,7 +26,7 @@ from ionian.model_check.prove.hints.proof_hints import read_hints
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import IMPLICATION, Obligation
 from ionian.model_check.prove.solving.prover import Discharge
-from ionian.spec.language import Protocol, ir
+from ionian.spec.language import Protocol
 
 
 @dataclass(frozen=True)

@@ -11,12 +11,13 @@ does history that no claim reads: the proof leaves it out, as a search does.
 
 from __future__ import annotations
 
+from ionian.language import ir
+from ionian.language.parsing.parser import with_sorts
 from ionian.model_check.prove.encoding.min_max import sorts_with_an_end
 from ionian.model_check.shared.running.history import ir_without_history, unread_history
 from ionian.model_check.shared.running.scope_bounds import exceeding, growing_history
 from ionian.model_check.shared.verdicts.redefined import specs_of
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.parsing.parser import with_sorts
+from ionian.spec.language import Protocol
 
 
 def counters_of_their_own(protocol: ir.ProtocolIR) -> list[str]:

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 
+from ionian.language import ir
+from ionian.language.errors import is_shipped
 from ionian.model_check.shared.words.caveats import Caveat, naming
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.errors import is_shipped
+from ionian.spec.language import Protocol
 
 
 @dataclass(frozen=True)

@@ -6,6 +6,9 @@ from collections.abc import Callable, Iterable
 from dataclasses import replace
 from itertools import combinations
 
+from ionian.language import ir
+from ionian.language.declarations.switches import without_switches
+from ionian.language.protocol import refresh
 from ionian.model_check.prove.preparation.history import counters_of_their_own, idle_history
 from ionian.model_check.prove.preparation.small_numbers import without_numbers
 from ionian.model_check.prove.proof_obligations.counting import monotonicity
@@ -14,9 +17,7 @@ from ionian.model_check.shared.running.scope_bounds import history_as_bound
 from ionian.model_check.shared.running.switches import left_out_properties
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.words.caveats import Caveat, naming
-from ionian.spec.language import Protocol, SpecError, ir
-from ionian.spec.language.declarations.switches import without_switches
-from ionian.spec.language.protocol import refresh
+from ionian.spec.language import Protocol, SpecError
 
 _FIX = "the proof has no counting_facts"
 

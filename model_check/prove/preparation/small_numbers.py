@@ -12,18 +12,18 @@ from dataclasses import replace
 from operator import add, eq, ge, gt, le, lt, ne, sub
 from typing import Any
 
-from ionian.model_check.prove.encoding.min_max import ring_step
-from ionian.model_check.prove.encoding.opaque_helpers import is_opaque
-from ionian.spec.language import ir
-from ionian.spec.language.parsing.expressions.coercions import (
+from ionian.language import ir
+from ionian.language.parsing.expressions.coercions import (
     MAX_STEPS,
     as_element,
     moved,
     without_counting,
 )
-from ionian.spec.language.scope_bounds.capping import capped
-from ionian.spec.language.scope_bounds.inlining import Inliner, with_parts
-from ionian.spec.language.types import BOOL, INT, SeqType, SortType, Type
+from ionian.language.scope_bounds.capping import capped
+from ionian.language.scope_bounds.inlining import Inliner, with_parts
+from ionian.language.types import BOOL, INT, SeqType, SortType, Type
+from ionian.model_check.prove.encoding.min_max import ring_step
+from ionian.model_check.prove.encoding.opaque_helpers import is_opaque
 
 _OPERATORS: dict[str, Callable[[Any, Any], Any]] = {
     "+": add,

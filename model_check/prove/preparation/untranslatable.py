@@ -13,6 +13,8 @@ from typing import NoReturn
 
 import z3
 
+from ionian.language import ir
+from ionian.language.types import MapType
 from ionian.model_check.prove.encoding.environment import Frame, Ground, Later, State
 from ionian.model_check.prove.encoding.formulas import Formulas
 from ionian.model_check.prove.encoding.refusals import raise_together
@@ -24,8 +26,7 @@ from ionian.model_check.prove.encoding.values import Signature, Value
 from ionian.model_check.prove.proof_obligations.counting import monotonicity, refutation
 from ionian.model_check.prove.proof_obligations.definedness import WatchedSteps
 from ionian.model_check.prove.proof_obligations.refinement import Abstraction
-from ionian.spec.language import Protocol, SpecError, ir
-from ionian.spec.language.types import MapType
+from ionian.spec.language import Protocol, SpecError
 
 
 def refuse_untranslatable(spec: type[Protocol]) -> None:

@@ -14,11 +14,11 @@ from typing import Any, NoReturn, TypeAlias
 
 import z3
 
+from ionian.language import ir
+from ionian.language.declarations.configurations import is_configuration
+from ionian.language.declarations.switches import is_switch
+from ionian.language.types import BOOL, INT, RecordType, SetType, Type
 from ionian.model_check.prove.encoding.opaque_helpers import is_opaque, is_plain_set, translated
-from ionian.spec.language import ir
-from ionian.spec.language.declarations.configurations import is_configuration
-from ionian.spec.language.declarations.switches import is_switch
-from ionian.spec.language.types import BOOL, INT, RecordType, SetType, Type
 
 Regions: TypeAlias = frozenset[int]
 """A set, as the numbers of its regions. Bit k of a number says whether it is in the k-th set."""

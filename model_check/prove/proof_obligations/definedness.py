@@ -18,6 +18,8 @@ from collections.abc import Callable, Sequence
 
 import z3
 
+from ionian.language import ir
+from ionian.language.types import SeqType, SortType, WindowType, closure
 from ionian.model_check.prove.encoding.environment import Frame, Ground, Naming, State
 from ionian.model_check.prove.encoding.formulas import Formulas
 from ionian.model_check.prove.encoding.labels import Label, Reason
@@ -26,8 +28,6 @@ from ionian.model_check.prove.encoding.sort_bounds import as_in_a_scope, equal_l
 from ionian.model_check.prove.encoding.sorts import FALSE, fold_and, fold_not, fold_or, le, lt, same
 from ionian.model_check.prove.encoding.steps import Path, Steps
 from ionian.model_check.prove.encoding.values import Entries, Optional, Scalar
-from ionian.spec.language import ir
-from ionian.spec.language.types import SeqType, SortType, WindowType, closure
 
 DEFINED = "defined"
 """The name for definedness in the place of a lemma."""

@@ -16,6 +16,8 @@ from dataclasses import dataclass, field
 
 import z3
 
+from ionian.language import ir
+from ionian.language.scope_bounds.steps import history_checks
 from ionian.model_check.prove.encoding.configurations import as_hypothesis
 from ionian.model_check.prove.encoding.environment import Frame, Ground, State
 from ionian.model_check.prove.encoding.formulas import Formulas
@@ -35,8 +37,7 @@ from ionian.model_check.prove.proof_obligations.definedness import (
     WatchedSteps,
 )
 from ionian.model_check.prove.proof_obligations.refinement import Abstraction
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.scope_bounds.steps import history_checks
+from ionian.spec.language import Protocol
 
 INITIATION = "init"
 """The name for the initial states in the place of an action."""

@@ -19,6 +19,8 @@ from dataclasses import replace
 
 import z3
 
+from ionian.language import ir
+from ionian.language.types import MapType, SeqType
 from ionian.model_check.prove.encoding.environment import Frame, Ground, Later, Naming, State
 from ionian.model_check.prove.encoding.formulas import Formulas
 from ionian.model_check.prove.encoding.sort_bounds import body_of
@@ -42,8 +44,6 @@ from ionian.model_check.prove.encoding.values import (
 )
 from ionian.model_check.prove.encoding.values import replace as replace_term
 from ionian.model_check.prove.proof_obligations.definedness import WatchedSteps
-from ionian.spec.language import ir
-from ionian.spec.language.types import MapType, SeqType
 
 MAX_CASES = 8
 """A step's query is split into at most this many cases."""

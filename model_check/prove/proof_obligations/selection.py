@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from ionian.language.errors import nearest_or
 from ionian.model_check.prove.proof_obligations.obligations import (
     IMPLICATION,
     Obligation,
     obligations_of,
 )
 from ionian.spec.language import Protocol, SpecError
-from ionian.spec.language.errors import nearest_or
 
 
 @dataclass(frozen=True)

@@ -8,6 +8,8 @@ import linecache
 from collections.abc import Mapping
 from dataclasses import dataclass
 
+from ionian.language.errors import shown_place
+from ionian.language.ir.expressions import NOWHERE, Place
 from ionian.model_check.prove.encoding.labels import Label, Reason
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import (
@@ -17,8 +19,6 @@ from ionian.model_check.prove.proof_obligations.obligations import (
     Obligation,
 )
 from ionian.model_check.shared.words.wording import summary_of
-from ionian.spec.language.errors import shown_place
-from ionian.spec.language.ir.expressions import NOWHERE, Place
 
 _FACTS = {
     Reason.GUARD: "Guard",

@@ -8,8 +8,8 @@ from pathlib import Path
 from ionian.model_check.prove.result import Proof
 from ionian.model_check.prove.smt_lib.index import FIRST_LINE, index_of
 from ionian.model_check.prove.smt_lib.query_files import SIGNATURE, QueryFiles
-from ionian.model_check.shared.process.files import check_replaceable, write_file
 from ionian.platforms.engine_lock import exclusive
+from ionian.platforms.files import check_replaceable, write_file
 from ionian.platforms.own_files import FileKind
 from ionian.spec.language import IonianError
 

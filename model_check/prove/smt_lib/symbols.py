@@ -10,12 +10,8 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from ionian.model_check.prove.encoding.sorts import is_interned
-from ionian.model_check.prove.encoding.values import Shape, shapes
-from ionian.model_check.prove.smt_lib.names import without_marks
-from ionian.model_check.prove.smt_lib.terms import Symbol
-from ionian.spec.language import ir
-from ionian.spec.language.types import (
+from ionian.language import ir
+from ionian.language.types import (
     BoolType,
     EnumType,
     OptionType,
@@ -27,6 +23,10 @@ from ionian.spec.language.types import (
     WindowType,
     closure,
 )
+from ionian.model_check.prove.encoding.sorts import is_interned
+from ionian.model_check.prove.encoding.values import Shape, shapes
+from ionian.model_check.prove.smt_lib.names import without_marks
+from ionian.model_check.prove.smt_lib.terms import Symbol
 
 _OF_THE_ENCODING = {
     r"le_.*": "a <= b",

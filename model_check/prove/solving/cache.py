@@ -19,8 +19,8 @@ from enum import Enum, auto
 import msgspec
 import z3
 
-from ionian.model_check.explore.common import cache
 from ionian.model_check.prove.proof_obligations.obligations import Obligation, Query
+from ionian.platforms import cache
 
 _FOLDER = "obligations"
 _MAX_BYTES = 128_000_000

@@ -14,7 +14,7 @@ from ionian.model_check.prove.counterexamples.false_lemmas import LemmaSearch
 from ionian.model_check.prove.proof_obligations.obligations import Obligation
 from ionian.model_check.prove.solving.cache import Caching, ObligationCache
 from ionian.model_check.prove.solving.prover import Discharge, Limits, Postponed, Prover, Support
-from ionian.model_check.shared.process import workers
+from ionian.platforms import workers
 from ionian.spec.language import Protocol
 
 IN_THIS_PROCESS = -1

@@ -13,7 +13,7 @@ import z3
 from ionian.model_check.bounded.circuit import TRUE, Literal
 from ionian.model_check.prove.proof_obligations.obligations import Query
 from ionian.model_check.prove.solving.grounding import Grounding
-from ionian.model_check.shared.process.deadline import check_deadline
+from ionian.platforms.deadline import check_deadline
 
 _STEPS = 2_000_000
 """The SAT solver's limit for a question. Finding a model takes far less than excluding all."""

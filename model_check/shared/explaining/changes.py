@@ -16,12 +16,13 @@ from collections import Counter
 from collections.abc import Collection, Iterator
 from typing import Any
 
+from ionian.language import ir
+from ionian.language.errors import is_shipped
+from ionian.language.introspection.functions import names_of
+from ionian.language.values import show
 from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT, ill_typed
 from ionian.model_check.shared.running.trace import Trace
-from ionian.spec.language import Map, Protocol, State, ir
-from ionian.spec.language.errors import is_shipped
-from ionian.spec.language.introspection.functions import names_of
-from ionian.spec.language.values import show
+from ionian.spec.language import Map, Protocol, State
 
 
 def read_by_violated(protocol: Protocol, trace: Trace) -> set[str]:

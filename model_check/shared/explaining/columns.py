@@ -15,6 +15,14 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from typing import Any
 
+from ionian.language import ir
+from ionian.language.declarations.captions import write_caption
+from ionian.language.execution.action_arguments import initial_choices
+from ionian.language.source import find_class_text, sources_of
+from ionian.language.types import BOOL, EnumType, SortType
+from ionian.language.unedited import is_unedited
+from ionian.language.values import elements, show
+from ionian.language.values.context import activate
 from ionian.model_check.shared.explaining.changes import (
     changes_of,
     followed,
@@ -28,14 +36,7 @@ from ionian.model_check.shared.explaining.senders import senders
 from ionian.model_check.shared.running.switches import switched_off_values
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.words.wording import listed
-from ionian.spec.language import NotEnabled, Protocol, SpecError, State, Step, ir
-from ionian.spec.language.declarations.captions import write_caption
-from ionian.spec.language.execution.action_arguments import initial_choices
-from ionian.spec.language.source import find_class_text, sources_of
-from ionian.spec.language.types import BOOL, EnumType, SortType
-from ionian.spec.language.unedited import is_unedited
-from ionian.spec.language.values import elements, show
-from ionian.spec.language.values.context import activate
+from ionian.spec.language import NotEnabled, Protocol, SpecError, State, Step
 
 _MAX_INITIAL_STATES = 2_000
 """So many are compared with the first state of a trace. A spec may have millions."""

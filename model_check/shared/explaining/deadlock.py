@@ -4,14 +4,15 @@ from __future__ import annotations
 
 from contextlib import suppress
 
+from ionian.language import ir
+from ionian.language.errors import LeavesScope, shown_place
+from ionian.language.scope_bounds.running import UNDEFINED
+from ionian.language.values import SparseMap
 from ionian.model_check.shared.explaining.explain import Explanation
 from ionian.model_check.shared.explaining.refusal import nearest_of
 from ionian.model_check.shared.running.evaluation import DEADLOCK, may_end, outcome
 from ionian.model_check.shared.running.scope_bounds import guard_follows_store, sorts_passed
-from ionian.spec.language import NotEnabled, Protocol, State, Step, ir
-from ionian.spec.language.errors import LeavesScope, shown_place
-from ionian.spec.language.scope_bounds.running import UNDEFINED
-from ionian.spec.language.values import SparseMap
+from ionian.spec.language import NotEnabled, Protocol, State, Step
 
 
 def is_deadlock(protocol: Protocol, state: State) -> bool:

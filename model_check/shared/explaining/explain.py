@@ -14,6 +14,12 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from typing import Any
 
+from ionian.language.errors import shown_place
+from ionian.language.introspection.parse_record import reading_of
+from ionian.language.rewriting.templates import names_in
+from ionian.language.scope_bounds.running import UNDEFINED
+from ionian.language.values import Undefined, show
+from ionian.language.values.context import activate
 from ionian.model_check.shared.explaining.focus import (
     Focus,
     call_in,
@@ -32,12 +38,6 @@ from ionian.model_check.shared.explaining.source_parts import (
 )
 from ionian.model_check.shared.running.evaluation import DEADLOCK, TYPE_INVARIANT, ill_typed
 from ionian.spec.language import Protocol, State
-from ionian.spec.language.errors import shown_place
-from ionian.spec.language.introspection.parse_record import reading_of
-from ionian.spec.language.rewriting.templates import names_in
-from ionian.spec.language.scope_bounds.running import UNDEFINED
-from ionian.spec.language.values import Undefined, show
-from ionian.spec.language.values.context import activate
 
 
 @dataclass(frozen=True)

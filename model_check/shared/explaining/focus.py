@@ -16,6 +16,9 @@ from dataclasses import dataclass, field, replace
 from functools import cached_property
 from typing import Any
 
+from ionian.language.introspection.functions import Definition, name_after_super
+from ionian.language.introspection.parse_record import reading_of
+from ionian.language.values import show
 from ionian.model_check.shared.explaining.paths import Decision, Path
 from ionian.model_check.shared.explaining.source_parts import (
     EDITS,
@@ -26,9 +29,6 @@ from ionian.model_check.shared.explaining.source_parts import (
     text_of,
     unpacked,
 )
-from ionian.spec.language.introspection.functions import Definition, name_after_super
-from ionian.spec.language.introspection.parse_record import reading_of
-from ionian.spec.language.values import show
 
 
 @dataclass(frozen=True)

@@ -12,12 +12,12 @@ from collections.abc import Callable
 from dataclasses import replace
 from typing import Any
 
+from ionian.language.introspection.functions import Definition
+from ionian.language.introspection.parse_record import reading_of
+from ionian.language.rewriting.conversions import converted
 from ionian.model_check.shared.explaining.focus import Focus, call_in, returned, run_to_return
 from ionian.model_check.shared.explaining.paths import Path
 from ionian.model_check.shared.explaining.source_parts import EDITS, evaluate
-from ionian.spec.language.introspection.functions import Definition
-from ionian.spec.language.introspection.parse_record import reading_of
-from ionian.spec.language.rewriting.conversions import converted
 
 
 def return_of_helper(focus: Focus) -> Focus | None:

@@ -14,9 +14,10 @@ from collections.abc import Iterable
 from dataclasses import dataclass, fields, is_dataclass
 from typing import Any
 
-from ionian.spec.language import Ordered, Protocol, State, Step, ir
-from ionian.spec.language.types import BOOL, EnumType, SetType, SortType
-from ionian.spec.language.values import elements, show, sort_key
+from ionian.language import ir
+from ionian.language.types import BOOL, EnumType, SetType, SortType
+from ionian.language.values import elements, show, sort_key
+from ionian.spec.language import Ordered, Protocol, State, Step
 
 _MAX_IDLE = 9
 """In a larger sort, such as the ballots of a recorded run, only those in use get a column."""

@@ -11,6 +11,11 @@ from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
+from ionian.language.rewriting.conversions import Conversion, Site
+from ionian.language.rewriting.desugaring import free_names, stored_names
+from ionian.language.rewriting.origins import copy_tree
+from ionian.language.rewriting.templates import names_in
+from ionian.language.values import show
 from ionian.model_check.shared.explaining.source_parts import (
     EDITS,
     bound_within,
@@ -20,11 +25,6 @@ from ionian.model_check.shared.explaining.source_parts import (
     text_of,
     unpacked,
 )
-from ionian.spec.language.rewriting.conversions import Conversion, Site
-from ionian.spec.language.rewriting.desugaring import free_names, stored_names
-from ionian.spec.language.rewriting.origins import copy_tree
-from ionian.spec.language.rewriting.templates import names_in
-from ionian.spec.language.values import show
 
 
 @dataclass(frozen=True)

@@ -18,6 +18,15 @@ from itertools import islice
 from types import TracebackType
 from typing import Any
 
+from ionian.language import ir
+from ionian.language.errors import EmptyChannel, LeavesScope, shown_place
+from ionian.language.execution.action_arguments import initial_choices
+from ionian.language.introspection.parse_record import reading_of, until_read_again
+from ionian.language.source import module_tree
+from ionian.language.types import BOOL
+from ionian.language.values import require, show, sort_key
+from ionian.language.values.context import activate
+from ionian.language.values.sorts import Undefined
 from ionian.model_check.shared.explaining.focus import (
     Focus,
     body_of,
@@ -28,15 +37,7 @@ from ionian.model_check.shared.explaining.focus import (
 )
 from ionian.model_check.shared.explaining.source_parts import evaluate, parts_of, text_of
 from ionian.model_check.shared.running.evaluation import BOUNDLESS, guarded, in_scope, outcome
-from ionian.spec.language import Map, NotEnabled, Protocol, Seq, SpecError, State, Step, Window, ir
-from ionian.spec.language.errors import EmptyChannel, LeavesScope, shown_place
-from ionian.spec.language.execution.action_arguments import initial_choices
-from ionian.spec.language.introspection.parse_record import reading_of, until_read_again
-from ionian.spec.language.source import module_tree
-from ionian.spec.language.types import BOOL
-from ionian.spec.language.values import require, show, sort_key
-from ionian.spec.language.values.context import activate
-from ionian.spec.language.values.sorts import Undefined
+from ionian.spec.language import Map, NotEnabled, Protocol, Seq, SpecError, State, Step, Window
 
 _SHOWN_MEMBERS = 6
 _TRIED_CHOICES = 1000

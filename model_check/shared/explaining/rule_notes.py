@@ -10,13 +10,13 @@ import re
 from collections.abc import Iterator
 from dataclasses import is_dataclass
 
+from ionian.language.values import show, sort_key
+from ionian.language.values.sorts import Undefined
 from ionian.model_check.shared.explaining.focus import Focus, condition_of
 from ionian.model_check.shared.explaining.refusal import Refusal, false_helpers, refusal
 from ionian.model_check.shared.explaining.source_parts import evaluate, parts_of
 from ionian.model_check.shared.running.trace import Trace
 from ionian.spec.language import Map, Protocol, State, Step
-from ionian.spec.language.values import show, sort_key
-from ionian.spec.language.values.sorts import Undefined
 
 _MAX_DIFFERENCES = 2
 """The maximum number of differences in a note."""

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any
 
+from ionian.language import ir
+from ionian.language.values import ChannelSlot
 from ionian.model_check.shared.running.trace import Trace
-from ionian.spec.language import Map, Protocol, Seq, State, Step, ir
-from ionian.spec.language.values import ChannelSlot
+from ionian.spec.language import Map, Protocol, Seq, State, Step
 
 
 def senders(protocol: Protocol, trace: Trace) -> dict[int, int]:

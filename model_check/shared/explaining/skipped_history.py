@@ -16,13 +16,14 @@ from dataclasses import dataclass
 from types import FrameType
 from typing import Any, cast
 
+from ionian.language import ir, types
+from ionian.language.errors import short_path
+from ionian.language.introspection.inline_names import second_name
+from ionian.language.introspection.parse_record import reading_of
+from ionian.language.scope_bounds.running import UNDEFINED
+from ionian.language.unedited import is_unedited
 from ionian.model_check.shared.running.trace import Trace
-from ionian.spec.language import Map, NotEnabled, Protocol, State, Step, ir, types
-from ionian.spec.language.errors import short_path
-from ionian.spec.language.introspection.inline_names import second_name
-from ionian.spec.language.introspection.parse_record import reading_of
-from ionian.spec.language.scope_bounds.running import UNDEFINED
-from ionian.spec.language.unedited import is_unedited
+from ionian.spec.language import Map, NotEnabled, Protocol, State, Step
 
 
 @dataclass(frozen=True)

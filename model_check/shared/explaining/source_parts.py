@@ -9,9 +9,9 @@ from functools import lru_cache
 from types import CodeType
 from typing import Any
 
-from ionian.spec.language.rewriting.conversions import converted
-from ionian.spec.language.rewriting.origins import origin_of
-from ionian.spec.language.values import sort_key
+from ionian.language.rewriting.conversions import converted
+from ionian.language.rewriting.origins import origin_of
+from ionian.language.values import sort_key
 
 EDITS = "__edits__"
 """Among the names for a part: how its method converts plain values."""

@@ -12,9 +12,9 @@ import functools
 from collections.abc import Callable, Iterator, Mapping
 from itertools import takewhile
 
+from ionian.language.introspection.parse_record import reading_of, until_read_again
+from ionian.language.rewriting.origins import copy_tree
 from ionian.spec.language import Protocol
-from ionian.spec.language.introspection.parse_record import reading_of, until_read_again
-from ionian.spec.language.rewriting.origins import copy_tree
 
 
 class _Rewritten:

@@ -14,6 +14,11 @@ from functools import lru_cache
 from operator import is_
 from typing import Any
 
+from ionian.language import ir
+from ionian.language.scope_bounds.running import UNDEFINED
+from ionian.language.types import EnumType, SortType
+from ionian.language.values import SparseMap, elements, quorums
+from ionian.language.values.context import activate, active
 from ionian.model_check.shared.explaining.refusal import Refusal, invalid_argument, refusal
 from ionian.model_check.shared.given_steps.lookups import with_lookups
 from ionian.model_check.shared.given_steps.run_values import (
@@ -32,11 +37,7 @@ from ionian.model_check.shared.given_steps.run_values import (
 )
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.running.trace import Origin, Trace
-from ionian.spec.language import Map, NotEnabled, Protocol, State, Step, ir
-from ionian.spec.language.scope_bounds.running import UNDEFINED
-from ionian.spec.language.types import EnumType, SortType
-from ionian.spec.language.values import SparseMap, elements, quorums
-from ionian.spec.language.values.context import activate, active
+from ionian.spec.language import Map, NotEnabled, Protocol, State, Step
 
 _STEP_ENDS: Change = ("", None, None)
 _LARGE_SET = 200

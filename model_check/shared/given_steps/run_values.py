@@ -7,11 +7,12 @@ from collections.abc import Callable, Collection, Iterable
 from operator import attrgetter
 from typing import Any, TypeAlias
 
-from ionian.spec.language import Map, Protocol, Seq, Window, ir
-from ionian.spec.language.introspection.parse_record import until_read_again
-from ionian.spec.language.types import SetType
-from ionian.spec.language.values import Changeable, Queues, SparseMap, Undefined
-from ionian.spec.language.values.context import active
+from ionian.language import ir
+from ionian.language.introspection.parse_record import until_read_again
+from ionian.language.types import SetType
+from ionian.language.values import Changeable, Queues, SparseMap, Undefined
+from ionian.language.values.context import active
+from ionian.spec.language import Map, Protocol, Seq, Window
 
 Change: TypeAlias = tuple[str, Any, Any]
 """A variable and its change: a set's member with ADDED, REMOVED or FOUND, a map's key with the old

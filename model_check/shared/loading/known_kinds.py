@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 
-from ionian.spec.language import ir
+from ionian.language import ir
 
 STATEMENTS = frozenset(
     {ir.Require, ir.Let, ir.Store, ir.Insert, ir.Remove, ir.ForEach, ir.If, ir.Perform},

@@ -6,8 +6,9 @@ import traceback
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from ionian.spec.language import Protocol, SpecError, ir
-from ionian.spec.language.introspection.deep_syntax import SURELY_FITS
+from ionian.language import ir
+from ionian.language.introspection.deep_syntax import SURELY_FITS
+from ionian.spec.language import Protocol, SpecError
 
 
 @contextmanager

@@ -12,9 +12,9 @@ import importlib
 from collections.abc import Iterable
 from typing import TypeVar
 
+from ionian.language.introspection.parse_record import until_read_again
+from ionian.language.protocol import joined_class
 from ionian.spec.language import Protocol, Scope, SpecError
-from ionian.spec.language.introspection.parse_record import until_read_again
-from ionian.spec.language.protocol import joined_class
 
 T = TypeVar("T")
 
@@ -39,7 +39,7 @@ def over(cls: type[Protocol], base: type[Protocol], name: str) -> type[Protocol]
 
 
 def _is_shipped(cls: type[Protocol]) -> bool:
-    return cls is not Protocol and cls.__module__.startswith("ionian.spec.")
+    return cls.__module__.startswith("ionian.spec.")
 
 
 @until_read_again

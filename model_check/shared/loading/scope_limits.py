@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from ionian.spec.language import Protocol, Scope, ir
-from ionian.spec.language.errors import IonianError, ScopeError
-from ionian.spec.language.protocol import refresh
+from ionian.errors import IonianError
+from ionian.language import ir
+from ionian.language.errors import ScopeError
+from ionian.language.protocol import refresh
+from ionian.spec.language import Protocol, Scope
 from ionian.spec.quorums import majorities
 
 LARGEST_WITH_QUORUMS = 24

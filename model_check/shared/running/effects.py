@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
-from ionian.spec.language import Step, ir
-from ionian.spec.language.errors import shown_place
+from ionian.language import ir
+from ionian.language.errors import shown_place
+from ionian.spec.language import Step
 
 
 def writes(statements: Sequence[ir.Statement]) -> Iterator[tuple[str, str | None]]:

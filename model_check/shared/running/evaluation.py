@@ -17,28 +17,13 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-import ionian.spec.language
-from ionian.model_check.shared.process.time_limit import poll
-from ionian.model_check.shared.running.scope_bounds import history_as_bound
-from ionian.spec.language import (
-    Map,
-    NotEnabled,
-    Ordered,
-    Protocol,
-    Scope,
-    Seq,
-    Sort,
-    SpecError,
-    State,
-    Step,
-    Window,
-    ir,
-)
-from ionian.spec.language.declarations.scope_sizes import kind_names
-from ionian.spec.language.execution.states import within_scope
-from ionian.spec.language.protocol import with_variables_of
-from ionian.spec.language.scope_bounds.running import UNDEFINED
-from ionian.spec.language.types import (
+from ionian.folders import folder_of
+from ionian.language import ir
+from ionian.language.declarations.scope_sizes import kind_names
+from ionian.language.execution.states import within_scope
+from ionian.language.protocol import with_variables_of
+from ionian.language.scope_bounds.running import UNDEFINED
+from ionian.language.types import (
     BoolType,
     EnumType,
     MapType,
@@ -51,10 +36,24 @@ from ionian.spec.language.types import (
     WindowType,
     elements_of,
 )
-from ionian.spec.language.values import SparseMap, Undefined, show
+from ionian.language.values import SparseMap, Undefined, show
+from ionian.model_check.shared.running.scope_bounds import history_as_bound
+from ionian.platforms.time_limit import poll
+from ionian.spec.language import (
+    Map,
+    NotEnabled,
+    Ordered,
+    Protocol,
+    Scope,
+    Seq,
+    Sort,
+    SpecError,
+    State,
+    Step,
+    Window,
+)
 
-_LANGUAGE = Path(ionian.spec.language.__file__).parent
-_OWN = (Path(__file__).parents[1], _LANGUAGE)
+_OWN = (Path(__file__).parents[1], folder_of("language"))
 """The folders whose lines an error of a spec never names."""
 
 

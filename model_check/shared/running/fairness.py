@@ -15,12 +15,13 @@ from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any, NoReturn
 
+from ionian.language import ir
+from ionian.language.errors import LeavesScope, nearest_or
+from ionian.language.introspection.parse_record import reading_of
+from ionian.language.types import Type, elements_of
+from ionian.language.values import show, sort_key
 from ionian.model_check.shared.running.evaluation import attempts
-from ionian.spec.language import Protocol, SpecError, State, Step, ir
-from ionian.spec.language.errors import LeavesScope, nearest_or
-from ionian.spec.language.introspection.parse_record import reading_of
-from ionian.spec.language.types import Type, elements_of
-from ionian.spec.language.values import show, sort_key
+from ionian.spec.language import Protocol, SpecError, State, Step
 
 _FORMS = 'write "action", "action(parameter)" or "one_action or another"'
 

@@ -29,19 +29,20 @@ from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any, TypeAlias
 
+from ionian.language import ir
+from ionian.language.errors import HistoryOverflow
+from ionian.language.execution.states import OverflowedState
+from ionian.language.introspection.parse_record import reading_of
+from ionian.language.parsing.sharing.notes import Loop
+from ionian.language.parsing.statements.local_names import names_set_by
+from ionian.language.rewriting.origins import copy_tree
+from ionian.language.scope_bounds.conditions import has_assertion
+from ionian.language.unedited import is_unedited
 from ionian.model_check.shared.running.derived import instance_like
 from ionian.model_check.shared.running.effects import writes
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.running.trace import Origin, Trace
-from ionian.spec.language import Protocol, State, Step, ir
-from ionian.spec.language.errors import HistoryOverflow
-from ionian.spec.language.execution.states import OverflowedState
-from ionian.spec.language.introspection.parse_record import reading_of
-from ionian.spec.language.parsing.sharing.notes import Loop
-from ionian.spec.language.parsing.statements.local_names import names_set_by
-from ionian.spec.language.rewriting.origins import copy_tree
-from ionian.spec.language.scope_bounds.conditions import has_assertion
-from ionian.spec.language.unedited import is_unedited
+from ionian.spec.language import Protocol, State, Step
 
 _Change: TypeAlias = ir.Store | ir.Insert | ir.Remove
 _STRICT = ir.Read | ir.SetOperation | ir.Append | ir.Concat | ir.Neighbour | ir.Shift | ir.Extremum

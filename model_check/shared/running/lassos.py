@@ -6,12 +6,13 @@ import itertools
 from dataclasses import dataclass
 from typing import Any
 
+from ionian.language import ir
+from ionian.language.types import elements_of
+from ionian.language.values.context import activate
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.running.history import unread_history
 from ionian.model_check.shared.running.trace import Trace
-from ionian.spec.language import Protocol, State, ir
-from ionian.spec.language.types import elements_of
-from ionian.spec.language.values.context import activate
+from ionian.spec.language import Protocol, State
 
 
 @dataclass(frozen=True)

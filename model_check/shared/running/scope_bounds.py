@@ -1,16 +1,17 @@
-"""Finds where a spec may exceed the bounds of its scope (`spec/language/scope_bounds`)."""
+"""Finds where a spec may exceed the bounds of its scope (`language/scope_bounds`)."""
 
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 
+from ionian.language import ir
+from ionian.language.scope_bounds.flow import continued, sort_of_sum
+from ionian.language.scope_bounds.steps import explicit
+from ionian.language.types import SortType, Type, closure, is_ordered
 from ionian.model_check.shared.words.caveats import Caveat
 from ionian.model_check.shared.words.wording import listed
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.scope_bounds.flow import continued, sort_of_sum
-from ionian.spec.language.scope_bounds.steps import explicit
-from ionian.spec.language.types import SortType, Type, closure, is_ordered
+from ionian.spec.language import Protocol
 
 
 def guard_follows_store(protocol: ir.ProtocolIR, action: ir.Action) -> bool:

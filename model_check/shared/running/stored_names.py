@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection
 
-from ionian.spec.language.introspection.added_properties import name_in
+from ionian.language.introspection.added_properties import name_in
 
 _RENAMED = {
     "calls_are_slices": "append_entries_are_slices",

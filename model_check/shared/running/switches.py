@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
+from ionian.language import ir
+from ionian.language.declarations.switches import switches_until
+from ionian.language.introspection.parse_record import reading_of
+from ionian.language.protocol import with_variables_of
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.running.trace import switch_option
 from ionian.model_check.shared.words.caveats import Caveat, naming
-from ionian.spec.language import Protocol, ScopeError, State, ir
-from ionian.spec.language.declarations.switches import switches_until
-from ionian.spec.language.introspection.parse_record import reading_of
-from ionian.spec.language.protocol import with_variables_of
+from ionian.spec.language import Protocol, ScopeError, State
 
 
 def switches_off(protocol: Protocol) -> tuple[Caveat, ...]:

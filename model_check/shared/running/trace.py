@@ -10,12 +10,12 @@ from functools import cached_property
 from pathlib import Path
 from typing import Any
 
+from ionian.errors import InternalError
+from ionian.language.declarations.scope_sizes import kind_names
 from ionian.model_check.shared.running.evaluation import guarded, successors
 from ionian.model_check.shared.words.shown import Shown
 from ionian.platforms.shell import joined
 from ionian.spec.language import IonianError, Protocol, Scope, State, Step
-from ionian.spec.language.declarations.scope_sizes import kind_names
-from ionian.spec.language.errors import InternalError
 from ionian.spec.quorums import majorities
 
 

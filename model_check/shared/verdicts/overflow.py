@@ -12,6 +12,8 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from typing import TypeAlias, TypeVar
 
+from ionian.language import ir
+from ionian.language.errors import HistoryOverflow, short_path
 from ionian.model_check.shared.running.evaluation import ill_typed
 from ionian.model_check.shared.running.history import (
     projected,
@@ -22,8 +24,7 @@ from ionian.model_check.shared.running.history import (
 from ionian.model_check.shared.running.scope_bounds import history_as_bound
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.verdicts.verdict import EngineResult
-from ionian.spec.language import IonianError, Protocol, ir
-from ionian.spec.language.errors import HistoryOverflow, short_path
+from ionian.spec.language import IonianError, Protocol
 
 R = TypeVar("R", bound=EngineResult)
 Evaluated: TypeAlias = Sequence[ir.Property | ir.Refinement]

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
+from ionian.language import ir
+from ionian.language.declarations.quorum_kinds import always_meet
 from ionian.model_check.shared.words.caveats import Caveat
 from ionian.model_check.shared.words.wording import listed
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.declarations.quorum_kinds import always_meet
+from ionian.spec.language import Protocol
 
 
 def quorum_axioms(

@@ -4,6 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
+from ionian.language import ir
+from ionian.language.declarations.optional_parts import not_taken_over
+from ionian.language.errors import shown_place
+from ionian.language.introspection.parse_record import reading_of
 from ionian.model_check.shared.running.switches import left_out_properties, switches_off
 from ionian.model_check.shared.verdicts.no_effect import unused_declarations
 from ionian.model_check.shared.verdicts.quorum_notes import quorum_caveats
@@ -15,10 +19,7 @@ from ionian.model_check.shared.verdicts.redefined import (
     replaced_methods,
 )
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, naming
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.declarations.optional_parts import not_taken_over
-from ionian.spec.language.errors import shown_place
-from ionian.spec.language.introspection.parse_record import reading_of
+from ionian.spec.language import Protocol
 
 UNASKED = "other properties, not checked"
 

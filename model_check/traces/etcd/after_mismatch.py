@@ -9,6 +9,7 @@ from __future__ import annotations
 
 from typing import Any
 
+from ionian.language.values import rule_id
 from ionian.model_check.traces.etcd.cluster import TYPES
 from ionian.model_check.traces.etcd.explanations import ways
 from ionian.model_check.traces.etcd.lines import Event, WireMessage
@@ -17,7 +18,6 @@ from ionian.model_check.traces.reasons import rule_of
 from ionian.model_check.traces.verdict import TraceMismatch
 from ionian.spec.abstract.replicated_log import Index, Term
 from ionian.spec.language import Seq, Set, SpecError, Window
-from ionian.spec.language.values import rule_id
 from ionian.spec.raft_family.etcd_raft.records import Config, Entry, Kind, Message, Node, Role
 
 _KINDS = {name: kind for kind, name in TYPES.items()}

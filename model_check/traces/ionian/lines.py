@@ -11,9 +11,9 @@ from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any, Final, NamedTuple, TypeAlias
 
+from ionian.language.errors import did_you_mean
 from ionian.model_check.shared.inputs.input_lines import BadLine, quoted
 from ionian.model_check.traces.typed_fields import field, json_object, number, one_of
-from ionian.spec.language.errors import did_you_mean
 
 NAME, VERSION = "ionian", 1
 MAX_NODES = 15

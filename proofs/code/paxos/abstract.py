@@ -25,16 +25,16 @@ from ionian.impl.paxos import (
     ProposerState,
     Ready,
 )
-from ionian.model_check.symbolic.views.abstract import (
+from ionian.model_check.prove_code.views.abstract import (
     Abstract,
     Abstraction,
     Public,
     Stored,
     Unread,
 )
-from ionian.model_check.symbolic.views.inner_names import InnerNames
-from ionian.model_check.symbolic.views.matching import load_view
-from ionian.model_check.symbolic.views.placement import View
+from ionian.model_check.prove_code.views.inner_names import InnerNames
+from ionian.model_check.prove_code.views.matching import load_view
+from ionian.model_check.prove_code.views.placement import View
 
 VIEW = Path(__file__).with_name("view.py")
 

@@ -15,13 +15,13 @@ from functools import cache, cached_property
 from ionian.conformance.mappings.decorators import Kind
 from ionian.conformance.mappings.variants import Variant, last_read
 from ionian.conformance.paxos.variants import CORE, kinds_of
-from ionian.model_check.symbolic.spec.state import Spec
+from ionian.language import ir, types
+from ionian.model_check.prove_code.spec.state import Spec
 from ionian.proofs.code.mapped import Clauses
 from ionian.proofs.code.same_spec import check_same_spec, states
 from ionian.proofs.code.spec_assumptions import check_quorums
 from ionian.proofs.code.variant_checks import check_lemmas, check_properties
 from ionian.proofs.paxos.flexible.proof import FlexiblePaxosProof
-from ionian.spec.language import ir, types
 from ionian.spec.paxos import Paxos
 
 

@@ -14,10 +14,10 @@ from ionian.conformance.paxos.mapping import translate
 from ionian.impl.host import events
 from ionian.impl.host.paxos_host import PaxosHost
 from ionian.impl.paxos import Message, Prepare, Promise
-from ionian.model_check.symbolic.proving.replays import complaint_of
-from ionian.model_check.symbolic.spec.values import Members
-from ionian.model_check.symbolic.values.choices import mapped
-from ionian.model_check.symbolic.views.viewer import Viewer
+from ionian.model_check.prove_code.proving.replays import complaint_of
+from ionian.model_check.prove_code.spec.values import Members
+from ionian.model_check.prove_code.values.choices import mapped
+from ionian.model_check.prove_code.views.viewer import Viewer
 from ionian.proofs.code.paxos.abstract import paxos_view
 from ionian.proofs.code.paxos.fields import Fields
 from ionian.proofs.code.paxos.invariant import ACCEPTOR, LEARNER, PROPOSER

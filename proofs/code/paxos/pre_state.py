@@ -39,28 +39,28 @@ from ionian.impl.paxos import (
     Ready,
     UsageError,
 )
-from ionian.model_check.symbolic.code.loops import Frame
-from ionian.model_check.symbolic.proving.obligations import (
+from ionian.model_check.prove_code.code.loops import Frame
+from ionian.model_check.prove_code.proving.obligations import (
     RAISES_NOTHING,
     Refused,
     call,
 )
-from ionian.model_check.symbolic.shapes import BYTES, FLAG, NUMBER, Shaped, Table, build
-from ionian.model_check.symbolic.shapes.constants import (
+from ionian.model_check.prove_code.shapes import BYTES, FLAG, NUMBER, Shaped, Table, build
+from ionian.model_check.prove_code.shapes.constants import (
     constant,
     frozen,
     held_by,
     in_each_case,
     unjoined,
 )
-from ionian.model_check.symbolic.shapes.declared import claim_declared
-from ionian.model_check.symbolic.shapes.ids import (
+from ionian.model_check.prove_code.shapes.declared import claim_declared
+from ionian.model_check.prove_code.shapes.ids import (
     any_non_member,
     any_sender,
     one_and_the_others,
 )
-from ionian.model_check.symbolic.spec.state import lost_in_an_induction
-from ionian.model_check.symbolic.values.choices import (
+from ionian.model_check.prove_code.spec.state import lost_in_an_induction
+from ionian.model_check.prove_code.values.choices import (
     cases_of,
     choice,
     if_present,
@@ -71,26 +71,26 @@ from ionian.model_check.symbolic.values.choices import (
     same,
     type_of,
 )
-from ionian.model_check.symbolic.values.clusters import (
+from ionian.model_check.prove_code.values.clusters import (
     LIMIT,
     any_member,
     is_member,
     size_of_cluster,
 )
-from ionian.model_check.symbolic.values.lists import is_empty, length
-from ionian.model_check.symbolic.values.outboxes import added_to, refuse_substitutes
-from ionian.model_check.symbolic.values.per_node_containers import all_members
-from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.signals import Claim, PathEnd
-from ionian.model_check.symbolic.values.terms import (
+from ionian.model_check.prove_code.values.lists import is_empty, length
+from ionian.model_check.prove_code.values.outboxes import added_to, refuse_substitutes
+from ionian.model_check.prove_code.values.per_node_containers import all_members
+from ionian.model_check.prove_code.values.run import now
+from ionian.model_check.prove_code.values.signals import Claim, PathEnd
+from ionian.model_check.prove_code.values.terms import (
     all_of,
     flag,
     implies,
     not_,
 )
-from ionian.model_check.symbolic.views.abstract import real_of
-from ionian.model_check.symbolic.views.viewed import abstract_fields
-from ionian.model_check.symbolic.views.viewer import Viewer
+from ionian.model_check.prove_code.views.abstract import real_of
+from ionian.model_check.prove_code.views.viewed import abstract_fields
+from ionian.model_check.prove_code.views.viewer import Viewer
 from ionian.proofs.code.mapped import Carried, may_omit_messages
 from ionian.proofs.code.paxos import abstract, fields
 from ionian.proofs.code.paxos.basis import Basis, shipped_basis

@@ -12,10 +12,9 @@ from typing import Any
 from ionian.impl import paxos
 from ionian.impl.options import options_of
 from ionian.impl.paxos import Config
-from ionian.model_check.shared.words.wording import counted
-from ionian.model_check.symbolic.coverage.exclusions import Excluded
-from ionian.model_check.symbolic.proving.obligations import ANY_SIZE
-from ionian.model_check.symbolic.proving.scope import (
+from ionian.model_check.prove_code.coverage.exclusions import Excluded
+from ionian.model_check.prove_code.proving.obligations import ANY_SIZE
+from ionian.model_check.prove_code.proving.scope import (
     DEFENSIVE_CHECKS,
     OF_THE_ENGINE,
     PROPERTIES,
@@ -23,7 +22,8 @@ from ionian.model_check.symbolic.proving.scope import (
     Limit,
     Scope,
 )
-from ionian.model_check.symbolic.shapes import NUMBER, Table
+from ionian.model_check.prove_code.shapes import NUMBER, Table
+from ionian.model_check.shared.words.wording import counted
 from ionian.proofs.code.options import declared_shapes
 
 

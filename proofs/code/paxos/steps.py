@@ -18,14 +18,14 @@ from ionian.conformance.mappings.decorators import Kind
 from ionian.conformance.mappings.evaluation import Step
 from ionian.conformance.paxos.mapping import translate
 from ionian.impl.paxos import Accept, Accepted, Message, Phase, Prepare, Promise
-from ionian.model_check.symbolic.spec.values import Quorum
-from ionian.model_check.symbolic.values.choices import if_present, mapped, same
-from ionian.model_check.symbolic.values.clusters import Cluster, watched_members
-from ionian.model_check.symbolic.values.dicts import entries_of
-from ionian.model_check.symbolic.values.per_node_containers import size_of
-from ionian.model_check.symbolic.values.run import Fact, now
-from ionian.model_check.symbolic.values.signals import Claim
-from ionian.model_check.symbolic.values.terms import (
+from ionian.model_check.prove_code.spec.values import Quorum
+from ionian.model_check.prove_code.values.choices import if_present, mapped, same
+from ionian.model_check.prove_code.values.clusters import Cluster, watched_members
+from ionian.model_check.prove_code.values.dicts import entries_of
+from ionian.model_check.prove_code.values.per_node_containers import size_of
+from ionian.model_check.prove_code.values.run import Fact, now
+from ionian.model_check.prove_code.values.signals import Claim
+from ionian.model_check.prove_code.values.terms import (
     all_of,
     any_of,
     flag,

@@ -25,26 +25,26 @@ from ionian.impl.paxos import (
     Proposer,
     ProposerState,
 )
-from ionian.model_check.symbolic.code import hooks
-from ionian.model_check.symbolic.proving.obligations import (
+from ionian.model_check.prove_code.code import hooks
+from ionian.model_check.prove_code.proving.obligations import (
     Random,
     Refused,
     call,
     result,
 )
-from ionian.model_check.symbolic.shapes.constants import frozen
-from ionian.model_check.symbolic.shapes.ids import (
+from ionian.model_check.prove_code.shapes.constants import frozen
+from ionian.model_check.prove_code.shapes.ids import (
     any_ids,
 )
-from ionian.model_check.symbolic.values.choices import resolve
-from ionian.model_check.symbolic.values.clusters import (
+from ionian.model_check.prove_code.values.choices import resolve
+from ionian.model_check.prove_code.values.clusters import (
     LIMIT,
     Cluster,
     is_member,
 )
-from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.signals import PathEnd, Unanswered
-from ionian.model_check.symbolic.values.terms import (
+from ionian.model_check.prove_code.values.run import now
+from ionian.model_check.prove_code.values.signals import PathEnd, Unanswered
+from ionian.model_check.prove_code.values.terms import (
     any_of,
     flag,
     ids_are_below,

@@ -19,7 +19,7 @@ from typing import get_args
 from ionian.impl import raft as real
 from ionian.impl.raft import Config, HardState, ReadState, Role, Snapshot, SoftState
 from ionian.impl.raft.messages import Message
-from ionian.model_check.symbolic.views.abstract import (
+from ionian.model_check.prove_code.views.abstract import (
     Abstract,
     Abstraction,
     IfPresent,
@@ -27,8 +27,8 @@ from ionian.model_check.symbolic.views.abstract import (
     Stored,
     Unread,
 )
-from ionian.model_check.symbolic.views.matching import load_view
-from ionian.model_check.symbolic.views.placement import View
+from ionian.model_check.prove_code.views.matching import load_view
+from ionian.model_check.prove_code.views.placement import View
 from ionian.proofs.code.raft import inner
 from ionian.proofs.code.raft.inner import Configurations, Flow, Voters
 

@@ -17,7 +17,9 @@ from functools import cache, cached_property
 from ionian.conformance.mappings.limits import added_writes
 from ionian.conformance.mappings.variants import Variant
 from ionian.conformance.raft.refinement.variants import load_variant
-from ionian.model_check.symbolic.spec.state import Spec, lost_in_an_induction
+from ionian.language import ir, types
+from ionian.language.declarations.switches import with_switches
+from ionian.model_check.prove_code.spec.state import Spec, lost_in_an_induction
 from ionian.proofs import shipped_proof
 from ionian.proofs.code.mapped import Clauses
 from ionian.proofs.code.raft.variant_limits import (
@@ -33,8 +35,6 @@ from ionian.proofs.code.raft.world import spec_with_lemmas
 from ionian.proofs.code.same_spec import check_same_spec
 from ionian.proofs.code.spec_assumptions import check_quorums
 from ionian.proofs.code.variant_checks import check_lemmas
-from ionian.spec.language import ir, types
-from ionian.spec.language.declarations.switches import with_switches
 from ionian.spec.raft_family.durable_raft import DurableRaft
 
 

@@ -17,11 +17,11 @@ from types import BuiltinMethodType
 from typing import Any
 
 from ionian.conformance.raft.refinement.rules.removal_contexts import MARK, REMOVAL_CONTEXTS
-from ionian.model_check.symbolic.paths.inputs import SMALL
-from ionian.model_check.symbolic.values import terms
-from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.summaries import Summaries
-from ionian.model_check.symbolic.values.terms import all_of
+from ionian.model_check.prove_code.paths.inputs import SMALL
+from ionian.model_check.prove_code.values import terms
+from ionian.model_check.prove_code.values.run import now
+from ionian.model_check.prove_code.values.summaries import Summaries
+from ionian.model_check.prove_code.values.terms import all_of
 from ionian.proofs.code.raft.inner import ENCODED
 
 _AFTER_THE_MARK = MARK[:-1] + bytes([MARK[-1] + 1])

@@ -13,12 +13,12 @@ from contextlib import suppress
 from dataclasses import fields
 
 from ionian.impl.raft import Config, ConfigError
-from ionian.model_check.symbolic.proving.obligations import Refused, call
-from ionian.model_check.symbolic.shapes.constants import constant
-from ionian.model_check.symbolic.shapes.kinds import build, compare_names
-from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.signals import PathEnd
-from ionian.model_check.symbolic.values.writes import fields_of
+from ionian.model_check.prove_code.proving.obligations import Refused, call
+from ionian.model_check.prove_code.shapes.constants import constant
+from ionian.model_check.prove_code.shapes.kinds import build, compare_names
+from ionian.model_check.prove_code.values.run import now
+from ionian.model_check.prove_code.values.signals import PathEnd
+from ionian.model_check.prove_code.values.writes import fields_of
 from ionian.proofs.code.config_caches import caches_of, fill_caches
 from ionian.proofs.code.raft.scope import OPTIONS
 

@@ -8,17 +8,17 @@ methods of `Entries` return what its lists hold.
 from __future__ import annotations
 
 from ionian.impl.raft import Config, ConfigError, Entries
-from ionian.model_check.symbolic.proving.obligations import result
-from ionian.model_check.symbolic.proving.scope import any_accepted
-from ionian.model_check.symbolic.shapes import GIVEN, NUMBER, TupleOf
-from ionian.model_check.symbolic.shapes.constants import frozen
-from ionian.model_check.symbolic.shapes.declared import demand_fields
-from ionian.model_check.symbolic.shapes.kinds import check_buildable
-from ionian.model_check.symbolic.values.choices import same
-from ionian.model_check.symbolic.values.clusters import Cluster
-from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.streams import yielded_by
-from ionian.model_check.symbolic.values.terms import all_of, any_of, number
+from ionian.model_check.prove_code.proving.obligations import result
+from ionian.model_check.prove_code.proving.scope import any_accepted
+from ionian.model_check.prove_code.shapes import GIVEN, NUMBER, TupleOf
+from ionian.model_check.prove_code.shapes.constants import frozen
+from ionian.model_check.prove_code.shapes.declared import demand_fields
+from ionian.model_check.prove_code.shapes.kinds import check_buildable
+from ionian.model_check.prove_code.values.choices import same
+from ionian.model_check.prove_code.values.clusters import Cluster
+from ionian.model_check.prove_code.values.run import now
+from ionian.model_check.prove_code.values.streams import yielded_by
+from ionian.model_check.prove_code.values.terms import all_of, any_of, number
 from ionian.proofs.code.options import shares_of
 from ionian.proofs.code.raft.configs import DERIVED
 from ionian.proofs.code.raft.pre_state import any_log, columns

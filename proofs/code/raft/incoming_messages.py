@@ -15,7 +15,7 @@ from ionian.conformance.raft.refinement.rules.removal_contexts import REMOVAL_AN
 from ionian.conformance.raft.refinement.translation import spec_message
 from ionian.impl.raft import Entries, Snapshot, messages
 from ionian.impl.raft.messages import Message
-from ionian.model_check.symbolic.shapes import (
+from ionian.model_check.prove_code.shapes import (
     BYTES,
     FLAG,
     NUMBER,
@@ -24,13 +24,13 @@ from ionian.model_check.symbolic.shapes import (
     UnknownField,
     build,
 )
-from ionian.model_check.symbolic.shapes.declared import demand_types
-from ionian.model_check.symbolic.values.choices import type_of
-from ionian.model_check.symbolic.values.clusters import LIMIT, is_unseen
-from ionian.model_check.symbolic.values.lists import holds_item
-from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, implies, not_, number
-from ionian.model_check.symbolic.values.writes import fields_of
+from ionian.model_check.prove_code.shapes.declared import demand_types
+from ionian.model_check.prove_code.values.choices import type_of
+from ionian.model_check.prove_code.values.clusters import LIMIT, is_unseen
+from ionian.model_check.prove_code.values.lists import holds_item
+from ionian.model_check.prove_code.values.run import now
+from ionian.model_check.prove_code.values.terms import all_of, any_of, flag, implies, not_, number
+from ionian.model_check.prove_code.values.writes import fields_of
 from ionian.proofs.code.mapped import Carried
 from ionian.proofs.code.raft.fields import SNAPSHOT
 from ionian.proofs.code.raft.inner import INDEX

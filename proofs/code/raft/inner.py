@@ -17,7 +17,7 @@ from types import FunctionType
 from typing import Any
 
 from ionian.impl.raft import Members
-from ionian.model_check.symbolic.views.inner_names import InnerNames, Like
+from ionian.model_check.prove_code.views.inner_names import InnerNames, Like
 
 NAMES = InnerNames(Path(__file__).with_name("view.py"), "ionian.impl.raft")
 NAMES.find(

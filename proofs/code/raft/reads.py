@@ -12,9 +12,9 @@ a leader's term, and each answer must be right for that beginning.
 from __future__ import annotations
 
 from ionian.impl.raft import Role
-from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.signals import Claim
-from ionian.model_check.symbolic.values.terms import all_of, implies, ite, not_
+from ionian.model_check.prove_code.values.run import now
+from ionian.model_check.prove_code.values.signals import Claim
+from ionian.model_check.prove_code.values.terms import all_of, implies, ite, not_
 from ionian.proofs.code.raft.leases import steps as leases
 from ionian.proofs.code.raft.world import Variables, World
 

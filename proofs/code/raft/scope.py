@@ -10,8 +10,8 @@ from dataclasses import fields, replace
 from typing import get_args
 
 from ionian.impl.raft import Config, Raft, TraceLines, messages
-from ionian.model_check.symbolic.coverage.exclusions import Excluded
-from ionian.model_check.symbolic.proving.scope import (
+from ionian.model_check.prove_code.coverage.exclusions import Excluded
+from ionian.model_check.prove_code.proving.scope import (
     DEFENSIVE_CHECKS,
     OF_THE_ENGINE,
     PROPERTIES,
@@ -19,9 +19,9 @@ from ionian.model_check.symbolic.proving.scope import (
     Limit,
     Scope,
 )
-from ionian.model_check.symbolic.values.clusters import LIMIT
-from ionian.model_check.symbolic.values.lists import holds_item
-from ionian.model_check.symbolic.values.terms import all_of, any_of, not_
+from ionian.model_check.prove_code.values.clusters import LIMIT
+from ionian.model_check.prove_code.values.lists import holds_item
+from ionian.model_check.prove_code.values.terms import all_of, any_of, not_
 from ionian.proofs.code.options import declared_shapes
 
 OPTIONS = declared_shapes(Config)

@@ -25,12 +25,12 @@ from dataclasses import replace
 from enum import Enum, auto
 
 from ionian.conformance.mappings.limits import added_writes, writes_of
+from ionian.language import ir
+from ionian.language.declarations.switches import with_switches
+from ionian.language.errors import is_shipped
 from ionian.proofs.code.raft.membership.state import BUILT_IN_LEMMAS
 from ionian.proofs.code.same_spec import keeps_the_write, states
 from ionian.proofs.code.variant_checks import check_properties
-from ionian.spec.language import ir
-from ionian.spec.language.declarations.switches import with_switches
-from ionian.spec.language.errors import is_shipped
 from ionian.spec.raft_family.durable_raft import DurableRaft
 
 

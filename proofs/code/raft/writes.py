@@ -28,12 +28,12 @@ from ionian.impl.raft import (
     StorageError,
     TermsExhausted,
 )
-from ionian.model_check.symbolic.code.joins import join
-from ionian.model_check.symbolic.proving.obligations import Refused, call, result
-from ionian.model_check.symbolic.shapes import BYTES, NUMBER, Shaped, build
-from ionian.model_check.symbolic.shapes.declared import claim_declared, demand_shapes
-from ionian.model_check.symbolic.spec.values import agree
-from ionian.model_check.symbolic.values.choices import (
+from ionian.model_check.prove_code.code.joins import join
+from ionian.model_check.prove_code.proving.obligations import Refused, call, result
+from ionian.model_check.prove_code.shapes import BYTES, NUMBER, Shaped, build
+from ionian.model_check.prove_code.shapes.declared import claim_declared, demand_shapes
+from ionian.model_check.prove_code.spec.values import agree
+from ionian.model_check.prove_code.values.choices import (
     cases_of,
     if_present,
     one_of,
@@ -41,12 +41,12 @@ from ionian.model_check.symbolic.values.choices import (
     same,
     type_of,
 )
-from ionian.model_check.symbolic.values.lists import is_empty, length
-from ionian.model_check.symbolic.values.outboxes import refuse_substitutes
-from ionian.model_check.symbolic.values.run import Fact, now
-from ionian.model_check.symbolic.values.signals import Claim, Unanswered
-from ionian.model_check.symbolic.values.terms import all_of, flag, not_, number
-from ionian.model_check.symbolic.views.abstract import real_of
+from ionian.model_check.prove_code.values.lists import is_empty, length
+from ionian.model_check.prove_code.values.outboxes import refuse_substitutes
+from ionian.model_check.prove_code.values.run import Fact, now
+from ionian.model_check.prove_code.values.signals import Claim, Unanswered
+from ionian.model_check.prove_code.values.terms import all_of, flag, not_, number
+from ionian.model_check.prove_code.views.abstract import real_of
 from ionian.proofs.code.raft.fields import ENTRIES
 from ionian.proofs.code.raft.incoming_messages import RELEASED
 from ionian.proofs.code.raft.invariant import storage_has, write_has_ended

@@ -13,12 +13,12 @@ from random import Random
 
 from ionian.conformance.oracles.checker import WrongEvent
 from ionian.conformance.oracles.describe import describe_event, place_of
-from ionian.model_check.symbolic.paths.replay import Replay
-from ionian.model_check.symbolic.proving.obligations import ProofTarget
-from ionian.model_check.symbolic.proving.replays import without_logging
-from ionian.model_check.symbolic.proving.results import AtFault, Doubt, Lines, RealRuns
-from ionian.model_check.symbolic.values.run import running
-from ionian.model_check.symbolic.values.signals import Signal
+from ionian.model_check.prove_code.paths.replay import Replay
+from ionian.model_check.prove_code.proving.obligations import ProofTarget
+from ionian.model_check.prove_code.proving.replays import without_logging
+from ionian.model_check.prove_code.proving.results import AtFault, Doubt, Lines, RealRuns
+from ionian.model_check.prove_code.values.run import running
+from ionian.model_check.prove_code.values.signals import Signal
 from ionian.proofs.code.real_runs.record import EndOfRun, Record
 
 _SHOWN_EVENTS = 3

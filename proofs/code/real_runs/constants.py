@@ -22,10 +22,10 @@ from operator import is_
 from types import FunctionType, MethodType
 from typing import Any
 
-from ionian.model_check.symbolic.code.allowed_classes import is_python
-from ionian.model_check.symbolic.code.attributes import Trusted
-from ionian.model_check.symbolic.values.writes import fields_of
-from ionian.model_check.symbolic.views.confinement import shown
+from ionian.model_check.prove_code.code.allowed_classes import is_python
+from ionian.model_check.prove_code.code.attributes import Trusted
+from ionian.model_check.prove_code.values.writes import fields_of
+from ionian.model_check.prove_code.views.confinement import shown
 
 SCALARS = frozenset({int, bool, float, bytes, type(None)})
 

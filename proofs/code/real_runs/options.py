@@ -12,10 +12,10 @@ from random import Random
 from typing import Any
 
 from ionian.impl.options import Option, options_of
-from ionian.model_check.symbolic.paths.replay import Scalar
-from ionian.model_check.symbolic.shapes.kinds import SHARE, FloatOption
-from ionian.model_check.symbolic.values.ratios import RANK, rank_of
-from ionian.model_check.symbolic.values.reals import INEXACT
+from ionian.model_check.prove_code.paths.replay import Scalar
+from ionian.model_check.prove_code.shapes.kinds import SHARE, FloatOption
+from ionian.model_check.prove_code.values.ratios import RANK, rank_of
+from ionian.model_check.prove_code.values.reals import INEXACT
 from ionian.proofs.code.options import declared_shapes
 
 Settings = dict[str, Any]

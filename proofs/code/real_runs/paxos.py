@@ -38,7 +38,7 @@ from ionian.impl.paxos import (
     Ready,
     UsageError,
 )
-from ionian.model_check.symbolic.proving.obligations import ProofTarget
+from ionian.model_check.prove_code.proving.obligations import ProofTarget
 from ionian.proofs.code.config_caches import fill_caches
 from ionian.proofs.code.paxos.abstract import paxos_view
 from ionian.proofs.code.paxos.basis import Basis

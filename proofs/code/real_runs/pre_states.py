@@ -15,19 +15,19 @@ from dataclasses import dataclass, field, is_dataclass
 from enum import Enum
 from typing import Any
 
-from ionian.model_check.symbolic.paths.replay import Inputs, Replay, Scalar
-from ionian.model_check.symbolic.shapes import CONSTANT, Shape, Shaped, Table
-from ionian.model_check.symbolic.shapes.ids import size_input
-from ionian.model_check.symbolic.shapes.kinds import Special
-from ionian.model_check.symbolic.values.run import running
-from ionian.model_check.symbolic.values.signals import PathEnd
-from ionian.model_check.symbolic.values.writes import fields_of
-from ionian.model_check.symbolic.views.abstract import real_of
-from ionian.model_check.symbolic.views.confinement import run, shown
-from ionian.model_check.symbolic.views.file import Mark
-from ionian.model_check.symbolic.views.placement import current_view, value_at
-from ionian.model_check.symbolic.views.viewed import Viewed, viewed_of
-from ionian.model_check.symbolic.views.viewer import Viewer
+from ionian.model_check.prove_code.paths.replay import Inputs, Replay, Scalar
+from ionian.model_check.prove_code.shapes import CONSTANT, Shape, Shaped, Table
+from ionian.model_check.prove_code.shapes.ids import size_input
+from ionian.model_check.prove_code.shapes.kinds import Special
+from ionian.model_check.prove_code.values.run import running
+from ionian.model_check.prove_code.values.signals import PathEnd
+from ionian.model_check.prove_code.values.writes import fields_of
+from ionian.model_check.prove_code.views.abstract import real_of
+from ionian.model_check.prove_code.views.confinement import run, shown
+from ionian.model_check.prove_code.views.file import Mark
+from ionian.model_check.prove_code.views.placement import current_view, value_at
+from ionian.model_check.prove_code.views.viewed import Viewed, viewed_of
+from ionian.model_check.prove_code.views.viewer import Viewer
 from ionian.proofs.code.real_runs.constants import SCALARS, Constants, Mismatch, other_class
 
 _CONTAINERS = (list, dict, set, deque)

@@ -38,8 +38,8 @@ from ionian.impl.raft import (
     Role,
     UsageError,
 )
-from ionian.model_check.symbolic.proving.obligations import ProofTarget
-from ionian.model_check.symbolic.shapes.ids import WATCHED
+from ionian.model_check.prove_code.proving.obligations import ProofTarget
+from ionian.model_check.prove_code.shapes.ids import WATCHED
 from ionian.proofs.code.config_caches import fill_caches
 from ionian.proofs.code.raft.abstract import raft_view
 from ionian.proofs.code.raft.basis import Basis

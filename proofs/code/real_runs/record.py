@@ -10,7 +10,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 
 from ionian.impl.host.events import Event
-from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.prove_code.values.signals import Undecided
 from ionian.proofs.code.real_runs.constants import Mismatch
 
 

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
+from ionian.language.declarations.copied_actions import HistoryOfCopies
 from ionian.proofs.raft.proof import RaftProof
 from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
 from ionian.spec.language import History, Map, Option, Seq, Set, action, inline, record
-from ionian.spec.language.declarations.copied_actions import HistoryOfCopies
 from ionian.spec.raft import Node, RequestVote, Role
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
 from ionian.spec.raft_family.members import Configuration, all_nodes

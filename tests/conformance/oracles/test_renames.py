@@ -9,11 +9,11 @@ import pytest
 from ionian.conformance.campaign import IMPLEMENTATIONS, Campaign
 from ionian.conformance.oracles.liveness import draw_world
 from ionian.conformance.raft.scenarios import RUNS
+from ionian.errors import IonianError
 from ionian.impl import multi_paxos, paxos
 from ionian.impl.raft.progress import Progress
 from ionian.impl.raft.state import State
 from ionian.report.shared.caveats import uncovered
-from ionian.spec.language.errors import IonianError
 from tests.conformance.mutants.injection import Replacement, hide
 from tests.conformance.single_runs import random_events, with_situation
 

@@ -10,7 +10,7 @@ from ionian.conformance.campaign import Campaign
 from ionian.conformance.paxos import PaxosCluster
 from ionian.conformance.paxos.scenarios import RUNS, ask, unsafe_sizes
 from ionian.impl.paxos import Config, ConfigError, majority
-from ionian.model_check.symbolic.proving.obligations import ANY_SIZE
+from ionian.model_check.prove_code.proving.obligations import ANY_SIZE
 from tests.proofs.code.editing import Edit, edited, prove_calls
 
 pytestmark = pytest.mark.inside

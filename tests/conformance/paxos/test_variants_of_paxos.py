@@ -17,7 +17,7 @@ from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.paxos import PaxosCluster
 from ionian.conformance.paxos.interleaving import take_in_some_order
 from ionian.impl.paxos import weighted
-from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
+from ionian.model_check.prove_code.proving.obligations import ANY_SIZE, Settings
 from ionian.spec.language import IonianError, SpecError
 from tests.conformance.mutants.catalogue import REPOSITORY
 from tests.conformance.paxos.changes_of_paxos import (

@@ -23,12 +23,12 @@ from ionian.conformance.raft.scenarios import (
     snapshot_within_the_log,
 )
 from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
+from ionian.errors import IonianError
 from ionian.impl.raft.messages import VoteReply
 from ionian.impl.simulation.cluster import SimulatedCluster
 from ionian.impl.simulation.nemesis import draw_faults
 from ionian.impl.simulation.simulation import Simulation
 from ionian.report.implementations.conformance import text
-from ionian.spec.language.errors import IonianError
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
 from tests.conformance.raft.refinement.full_comparison import all_differences
 from tests.conformance.single_runs import focused, random_events

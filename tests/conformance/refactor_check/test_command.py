@@ -17,7 +17,7 @@ import pytest
 
 from ionian.conformance.code_proofs import subject_of
 from ionian.conformance.refactor_check.proof import Status, summary_of
-from ionian.model_check.symbolic.proving.results import CodeProof, Doubt, Outcome
+from ionian.model_check.prove_code.proving.results import CodeProof, Doubt, Outcome
 from tests.conformance.refactor_check.repositories import ROOT, Repository
 
 pytestmark = pytest.mark.inside

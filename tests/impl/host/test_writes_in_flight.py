@@ -13,9 +13,9 @@ from ionian.impl.host import MultiPaxosHost, PaxosHost, RaftHost
 from ionian.impl.paxos import Ballot
 from ionian.impl.raft import Config, Entries
 from ionian.impl.raft.messages import AppendEntries
-from ionian.impl.runtime.disk.files import Folder
-from ionian.impl.runtime.disk.log import NAME, Log
-from tests.impl.runtime.disk.test_disk import LogStorage
+from ionian.service.replica.disk.files import Folder
+from ionian.service.replica.disk.log import NAME, Log
+from tests.service.replica.disk.test_disk import LogStorage
 
 IDS = (1, 2, 3)
 

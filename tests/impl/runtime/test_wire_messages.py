@@ -7,9 +7,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ionian.impl.raft import Message, MessageError
-from ionian.impl.runtime.network import frames
 from ionian.impl.runtime.wire import decode_message, encode_message
-from tests.impl.runtime.network.test_message_frames import released_messages
+from ionian.service.replica.network import frames
+from tests.impl.runtime.test_message_frames import released_messages
 
 pytestmark = pytest.mark.inside
 FROM_1_TO_2 = b"\x93\x01\x02"

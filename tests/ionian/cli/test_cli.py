@@ -12,10 +12,10 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import COMMANDS, run
+from ionian.language.introspection.reused_names import added_properties
 from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
-from ionian.model_check.shared.process.cache_folder import cache_root
 from ionian.model_check.shared.running.trace import spec_reference
-from ionian.spec.language.introspection.reused_names import added_properties
+from ionian.platforms.cache_folder import cache_root
 from ionian.spec.paxos import Paxos
 from tests.terminal import interrupted
 

@@ -15,7 +15,7 @@ from ionian.cli.main import run
 from ionian.impl.latency.topology import parse
 from ionian.model_check.bounded.circuit import z3_limit
 from ionian.model_check.explore.search import interpreter
-from ionian.model_check.shared.process import time_limit
+from ionian.platforms import time_limit
 from ionian.spec.abstract.consensus import Consensus
 from ionian.spec.paxos import Paxos
 from tests.model_check.shared.inputs.samples import STORED

@@ -201,7 +201,7 @@ def test_an_interrupt_while_a_prover_starts_is_raised_after_the_start() -> None:
     program = """
 import signal
 from concurrent.futures import ThreadPoolExecutor
-from ionian.model_check.shared.process.children import interrupts_held
+from ionian.platforms.children import interrupts_held
 
 stops = signal.SIGINT, signal.SIGTERM
 signal.signal(signal.SIGTERM, signal.default_int_handler)
@@ -225,7 +225,7 @@ for send in signal.raise_signal, lambda number: other.submit(signal.raise_signal
 IN_A_BATCH = """
 import sys
 from ionian import __main__ as ionian
-from ionian.model_check.shared.process import progress
+from ionian.platforms import progress
 
 progress.BETWEEN = 0.5
 ionian.main()

@@ -8,7 +8,7 @@ import pytest
 
 from ionian.cli.main import run
 from ionian.folders import FOLDERS
-from ionian.model_check.explore.common import cache
+from ionian.platforms import cache
 from tests.json_commands import JSON_COMMANDS, STORED
 from tests.tiers import ROOT
 

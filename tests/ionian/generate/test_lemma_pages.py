@@ -22,12 +22,12 @@ from ionian.generate.lemma_pages import (
     page_of,
     picture,
 )
-from ionian.model_check.explore.common.spec_digest import original_ir
+from ionian.language import ir
+from ionian.model_check.explore.saved.spec_digest import original_ir
 from ionian.model_check.prove.lemma_dependencies.needs import Needs
 from ionian.model_check.shared.words.wording import summary_of
 from ionian.proofs import SHIPPED, shipped_proof
 from ionian.shipped_proofs.catalogue import anchor, formula
-from ionian.spec.language import ir
 
 GUIDES = {name: guide_of(name).read_text(encoding="utf-8") for name in ("raft", "paxos")}
 PAGES = [FOLDER / "README.md", FOLDER / "liveness.md", *sorted(FOLDER.glob("chapters/*.md"))]

@@ -25,8 +25,8 @@ def test_each_folder_exists():
 
 
 def test_a_file_counts_for_its_innermost_folder(tmp_path):
-    (tmp_path / "spec/language/ir").mkdir(parents=True)
+    (tmp_path / "language/ir").mkdir(parents=True)
     for name, lines in {"raft.py": 2, "language/ir/tree.py": 3, "notes.md": 7}.items():
         (tmp_path / "spec" / name).write_text("line\n" * lines)
     found = {part.folders: lines for part, lines in parts.sizes(tmp_path).items()}
-    assert found == {("spec",): 2, ("spec/language",): 3}
+    assert found == {("spec",): 2, ("language",): 3}

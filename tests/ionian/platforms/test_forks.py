@@ -48,7 +48,7 @@ def test_a_thread_that_threading_does_not_list_forbids_a_fork(waiting):
 
 WITHOUT_SIGCHLD = """
 import multiprocessing, signal
-from ionian.model_check.shared.process.children import Child, StartMethod
+from ionian.platforms.children import Child, StartMethod
 
 signal.signal(signal.SIGCHLD, signal.SIG_IGN)
 Child(lambda pipe: pipe.recv(), StartMethod.FORK).stop()

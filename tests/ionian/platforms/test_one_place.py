@@ -4,9 +4,10 @@ import re
 
 import pytest
 
+from ionian.folders import FOLDERS
 from tests.tiers import ROOT
 
-SHIPPED = ("ionian", "spec", "impl", "model_check", "proofs", "conformance", "examples")
+SHIPPED = (*FOLDERS, "ionian", "examples")
 PLACES = {
     r"^\s*(import|from) shlex\b|list2cmdline": "shell.py",
     r"\bos\.f(data)?sync\(|import .*\bf(data)?sync\b|fcntl\.F_FULLFSYNC": "syncing.py",

@@ -11,11 +11,11 @@ from dataclasses import dataclass, field, replace
 
 import networkx
 
+from ionian.language.errors import LeavesScope
+from ionian.language.scope_bounds.running import misfit
+from ionian.language.values import ChannelSlot, Undefined, sort_key
+from ionian.language.values.context import activate, active
 from ionian.spec.language import Map, NotEnabled, Seq, quorums, subsets
-from ionian.spec.language.errors import LeavesScope
-from ionian.spec.language.scope_bounds.running import misfit
-from ionian.spec.language.values import ChannelSlot, Undefined, sort_key
-from ionian.spec.language.values.context import activate, active
 
 UNDEFINED = (Undefined, AttributeError, TypeError, ValueError, LookupError)
 

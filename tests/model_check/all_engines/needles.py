@@ -8,8 +8,8 @@ import dataclasses
 import enum
 import itertools
 
+from ionian.language.values import sort_key
 from ionian.spec.language import Map, Ordered, Seq, Sort, Window
-from ionian.spec.language.values import sort_key
 
 
 class Needle:

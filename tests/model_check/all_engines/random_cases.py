@@ -17,11 +17,12 @@ from live_oracle import UNDEFINED, Edge, Graph, NoAnswer, Oracle
 from needles import Needle
 from spec_families import family_of, text_of
 
+from ionian.language import ir
+from ionian.language.declarations.scope_sizes import sort_option
+from ionian.language.values import ChannelSlot
+from ionian.language.values.context import Context, activate
 from ionian.model_check.shared.loading.spec_modules import import_file
-from ionian.spec.language import Protocol, SpecError, ir
-from ionian.spec.language.declarations.scope_sizes import sort_option
-from ionian.spec.language.values import ChannelSlot
-from ionian.spec.language.values.context import Context, activate
+from ionian.spec.language import Protocol, SpecError
 from ionian.spec.quorums import majorities
 
 _FUTURE = "from __future__ import annotations\n"
@@ -133,7 +134,7 @@ class Draft:
             "P.order = "
             f"({''.join(f'{sort.__name__}, ' for sort in context.sizes if sort is not ChannelSlot)}"
             ")",
-            "from ionian.spec.language.protocol import refresh",
+            "from ionian.language.protocol import refresh",
             "refresh(P)",
             "P.default_scope = "
             f"Scope(**{{name: {sizes}[name] for name in (*P.scope_names(), *dict(P.ir.switches))}}"

@@ -21,12 +21,12 @@ import differential
 from agreement import agree_folded
 from structure_agreement import Agreement
 
+from ionian.language.scope_bounds.running import UNDEFINED
 from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.preparation.provable import check_provable
 from ionian.model_check.shared.running.evaluation import ill_typed
 from ionian.model_check.tla.export import export
 from ionian.spec.language import Map, NotEnabled, Seq, Sort, SpecError, State, require
-from ionian.spec.language.scope_bounds.running import UNDEFINED
 from tests.spec_files import load
 
 HEAD = """

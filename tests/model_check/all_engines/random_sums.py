@@ -21,14 +21,14 @@ import differential
 from agreement import agree_folded
 from random_agreement import false_claims, is_proved
 
+from ionian.language.errors import HistoryOverflow, LeavesScope
+from ionian.language.execution.states import OverflowedState
+from ionian.language.scope_bounds.running import UNDEFINED
 from ionian.model_check.explore.common.contract import NotCompilable, Options
 from ionian.model_check.prove.preparation.provable import check_provable
 from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.model_check.shared.running.evaluation import ill_typed
 from ionian.spec.language import NotEnabled, SpecError, State
-from ionian.spec.language.errors import HistoryOverflow, LeavesScope
-from ionian.spec.language.execution.states import OverflowedState
-from ionian.spec.language.scope_bounds.running import UNDEFINED
 from tests.spec_files import load
 
 SPEC = """

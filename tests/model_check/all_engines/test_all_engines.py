@@ -22,12 +22,13 @@ from engine_runs import ENGINES
 from random_cases import Draft
 from spec_families import IDIOMS_FROM, SWITCHES_FROM, TURNS
 
+from ionian.language import ir
+from ionian.language.introspection.marks import KINDS
 from ionian.model_check.bounded.bmc import bmc
 from ionian.model_check.bounded.circuit import TRUE
 from ionian.model_check.prove.solving.prover import Discharge
-from ionian.spec.language import SpecError, ir
-from ionian.spec.language.introspection.marks import KINDS
-from tests.spec.language.parsing.idiom_specs import IDIOMS, spec_with
+from ionian.spec.language import SpecError
+from tests.language.parsing.idiom_specs import IDIOMS, spec_with
 
 SEEDS = (*range(2 * len(TURNS)), *range(SWITCHES_FROM + 1, SWITCHES_FROM + 8, 2))
 SEEDS += tuple(range(IDIOMS_FROM, IDIOMS_FROM + len(TURNS) + 1))
@@ -77,7 +78,7 @@ def test_the_specs_have_every_kind_of_node_and_every_style(tmp_path):
     """A new kind of node fails here until random specs have it."""
     nodes = {kind for base in (ir.Expr, ir.Statement, ir.Domain) for kind in base.__subclasses__()}
     missing = {kind for kind in nodes if kind.__module__.startswith(ir.__name__)}
-    missing -= {ir.Fits, ir.Within}  # engines get these from `spec/language/scope_bounds`
+    missing -= {ir.Fits, ir.Within}  # engines get these from `language/scope_bounds`
     assert len(missing) > 50
     # No engine reads a column, or sees an inline helper: `parsing/test_inline.py` compares the IR.
     missing |= {*STYLES, *KINDS} - {"column", "inline"}
@@ -100,7 +101,7 @@ MUTANTS = {
         lambda self, state: "",
     ),
     "native": (
-        "ionian.spec.language.parsing.expressions.operators.Operators.conditional",
+        "ionian.language.parsing.expressions.operators.Operators.conditional",
         lambda self, node, type_: self.parser.parse(node.orelse, type_),
     ),
     "bmc": (

@@ -33,7 +33,7 @@ def test_history_a_witness_a_local_and_an_idle_bound_change_no_verdict(command, 
     "fault",
     [
         ("ionian.model_check.shared.explaining.columns.switched_off_values", lambda *_: {}),
-        ("ionian.spec.language.declarations.switches._Setter.empties", lambda *_: False),
+        ("ionian.language.declarations.switches._Setter.empties", lambda *_: False),
     ],
 )
 def test_an_injected_fault_is_found(fault, tmp_path, monkeypatch):

@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from random import Random
 from textwrap import indent
 
-from ionian.spec.language.types import MapType
+from ionian.language.types import MapType
 from tests.model_check.all_methods.body_forms import (
     AS_LINE,
     FORMS,

@@ -5,15 +5,15 @@ import sys
 from random import Random
 
 from ionian import Scope, SpecError, State
+from ionian.language.introspection.parse_record import reading_of
+from ionian.language.scope_bounds.running import UNDEFINED
 from ionian.model_check.as_written.comparison import Comparison
 from ionian.model_check.as_written.program import Program
-from ionian.spec.language.introspection.parse_record import reading_of
-from ionian.spec.language.scope_bounds.running import UNDEFINED
+from tests.language.parsing.idiom_specs import as_written, plain, variables
 from tests.model_check.all_methods.bodies import FURTHER, GENERAL, random_body
 from tests.model_check.all_methods.parser_rewrites import applied_rewrites
 from tests.model_check.bounded.agreement import agree_folded
 from tests.model_check.explore.native.differential import random_state
-from tests.spec.language.parsing.idiom_specs import as_written, plain, variables
 from tests.spec_files import load
 
 BODIES = "bodies"

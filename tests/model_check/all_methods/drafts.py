@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from random import Random
 
-from ionian.spec.language.types import (
+from ionian.language.types import (
     BOOL,
     MapType,
     OptionType,

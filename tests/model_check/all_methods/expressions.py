@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 from random import Random
 
-from ionian.spec.language.types import (
+from ionian.language.types import (
     BoolType,
     EnumType,
     MapType,

@@ -9,9 +9,8 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from random import Random
 
-from ionian.spec.language import Ordered, Position, Sort
-from ionian.spec.language.declarations.configurations import configuration, is_configuration
-from ionian.spec.language.types import (
+from ionian.language.declarations.configurations import configuration, is_configuration
+from ionian.language.types import (
     BOOL,
     BoolType,
     EnumType,
@@ -27,6 +26,7 @@ from ionian.spec.language.types import (
     number_of_elements,
     number_of_keys,
 )
+from ionian.spec.language import Ordered, Position, Sort
 
 
 class Node(Sort): ...

@@ -10,7 +10,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import NamedTuple
 
-from ionian.spec import language
+from ionian import language
 
 _FOLDER = Path(language.__file__).parent
 _MAKERS = {"expression", "assignment", "union_of", "_joined", "ast.copy_location"}

@@ -6,7 +6,7 @@ the first is the usual one, and most others break a condition of boxes or rounds
 
 from dataclasses import dataclass, field
 
-from ionian.spec.language.types import BOOL, OptionType, SetType, Type
+from ionian.language.types import BOOL, OptionType, SetType, Type
 from tests.model_check.all_methods.kinds import NODE, TERM
 
 

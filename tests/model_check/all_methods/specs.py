@@ -7,9 +7,9 @@ from random import Random
 from types import ModuleType
 
 from ionian import Protocol, Scope, check
+from ionian.language.errors import HistoryOverflow
+from ionian.language.values.containers import NoEntry
 from ionian.model_check.explore.confirm.result import Result
-from ionian.spec.language.errors import HistoryOverflow
-from ionian.spec.language.values.containers import NoEntry
 from tests.model_check.all_methods.approximations import with_addition
 from tests.model_check.all_methods.drafts import Draft, class_text, method
 from tests.model_check.all_methods.kinds import Index, Level, Node, Term, Value

@@ -10,6 +10,7 @@ import pytest
 import z3
 
 from ionian import Scope
+from ionian.language.scope_bounds.conditions import TRUE
 from ionian.model_check.prove import result
 from ionian.model_check.prove.encoding.thresholds import count_formulas, facts
 from ionian.model_check.prove.encoding.thresholds.inventory import inventory_of
@@ -18,7 +19,6 @@ from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.preparation.provable import check_provable
 from ionian.model_check.prove.proof_obligations import obligations
 from ionian.model_check.prove.solving.prover import Limits, Prover
-from ionian.spec.language.scope_bounds.conditions import TRUE
 from tests.model_check.all_methods.counting_specs import counting_spec
 from tests.seeds import shifted
 

@@ -6,9 +6,10 @@ from random import Random
 import pytest
 
 from ionian import SpecError
+from ionian.language import ir, types
+from ionian.language.types import MapType, RecordType, SetType, closure
 from ionian.spec import language
-from ionian.spec.language import Ordered, Position, Sort, ir, types
-from ionian.spec.language.types import MapType, RecordType, SetType, closure
+from ionian.spec.language import Ordered, Position, Sort
 from tests.model_check.all_methods.drafts import class_text, definitions, method
 from tests.model_check.all_methods.kinds import KINDS, SHAPES, Types
 from tests.model_check.all_methods.specs import draft_of

@@ -4,7 +4,7 @@ import ast
 from dataclasses import dataclass
 from textwrap import indent
 
-_PARSER = "ionian.spec.language"
+_PARSER = "ionian.language"
 SPEC = """
 from ionian import *
 class Node(Sort): pass

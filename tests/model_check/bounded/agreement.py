@@ -18,14 +18,15 @@ from differential import random_state
 from random_counting import Counting
 from random_protocols import Generator, at_scope
 
+from ionian.language import ir
+from ionian.language.execution.states import within_scope
 from ionian.model_check.bounded import steps as finite_steps
 from ionian.model_check.bounded.arbitrary_state import Arbitrary
 from ionian.model_check.bounded.circuit import FALSE, TRUE, Answer, Solver
 from ionian.model_check.bounded.steps import Encoder
 from ionian.model_check.bounded.values import MASK_LIMIT
 from ionian.model_check.shared.running.evaluation import guarded
-from ionian.spec.language import Protocol, SpecError, State, Step, ir
-from ionian.spec.language.execution.states import within_scope
+from ionian.spec.language import Protocol, SpecError, State, Step
 from tests.spec_files import load
 
 UNDEFINED = "undefined"

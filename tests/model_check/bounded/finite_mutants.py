@@ -10,12 +10,12 @@ from dataclasses import replace
 from typing import Any
 from unittest import mock
 
+from ionian.language import ir
 from ionian.model_check.bounded.algebra import Algebra
 from ionian.model_check.bounded.circuit import FALSE, TRUE, Literal
 from ionian.model_check.bounded.expressions import Evaluator
 from ionian.model_check.bounded.steps import Encoder, Executor
 from ionian.model_check.bounded.values import Entries, Optional, Slots, Truth, Value
-from ionian.spec.language import ir
 
 
 def _stays(self: Evaluator, e: ir.Neighbour) -> Value:

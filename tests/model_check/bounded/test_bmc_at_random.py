@@ -15,12 +15,13 @@ import pytest
 sys.path.insert(0, str(Path(__file__).parent))
 from agreement import random_case
 
+from ionian.language import ir
 from ionian.model_check.bounded import bmc as engine
 from ionian.model_check.bounded.symmetry_breaking import Precedence
 from ionian.model_check.bounded.values import Element
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.search import interpreter
-from ionian.spec.language import IonianError, Protocol, Scope, Set, Sort, action, invariant, ir
+from ionian.spec.language import IonianError, Protocol, Scope, Set, Sort, action, invariant
 
 DEPTH = 3
 

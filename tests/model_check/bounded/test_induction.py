@@ -15,6 +15,7 @@ from types import ModuleType
 import pytest
 
 from ionian.cli.main import run
+from ionian.language.introspection.reused_names import added_properties
 from ionian.model_check.bounded import induction
 from ionian.model_check.bounded.arbitrary_state import Arbitrary
 from ionian.model_check.bounded.circuit import Solver
@@ -26,7 +27,6 @@ from ionian.spec.abstract.consensus import Consensus
 from ionian.spec.abstract.replicated_log import ReplicatedLog
 from ionian.spec.abstract.voting import Voting
 from ionian.spec.language import IonianError, Protocol, Scope, Set, SpecError, lemma
-from ionian.spec.language.introspection.reused_names import added_properties
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft
 

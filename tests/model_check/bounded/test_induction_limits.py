@@ -22,7 +22,7 @@ from ionian.model_check.bounded import circuit, induction
 from ionian.model_check.bounded.induction import DEFINED, induct
 from ionian.model_check.explore.common import effort, memory
 from ionian.model_check.explore.search.breadth_first import reachability
-from ionian.model_check.shared.process.deadline import TimeIsUpError, deadline
+from ionian.platforms.deadline import TimeIsUpError, deadline
 from ionian.spec.paxos import Paxos
 
 SMALL = Paxos(Scope(acceptor=2, ballot=2, value=2))

@@ -10,7 +10,7 @@ from ionian import Scope, assert_holds
 from ionian.cli.main import run
 from ionian.model_check.checking.declared_scopes import DeclaredScopes, node_sorts
 from ionian.model_check.prove.counterexamples.finite_models import SmallStep
-from ionian.model_check.shared.process import progress
+from ionian.platforms import progress
 from ionian.report.proofs.counterexample_sizes import options_for_counterexample
 from ionian.spec.paxos import Paxos
 from ionian.spec.paxos_family.flexible_paxos import FlexiblePaxos

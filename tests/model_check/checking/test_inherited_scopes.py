@@ -7,12 +7,12 @@ import pytest
 
 from ionian import Scope, assert_holds, quorums
 from ionian.cli.main import run
+from ionian.language import errors
 from ionian.model_check.checking import default_check, thorough
 from ionian.model_check.explore.common.scope_lists import ScopeList, quick_scopes, small_scope_of
 from ionian.model_check.rule_removal.experiments import experiments_for
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.shipped_proofs.inherited import shipped_base
-from ionian.spec.language import errors
 from ionian.spec.paxos import Acceptor, Ballot, Paxos, Value
 from tests.model_check.checking.test_default_check import CROWDED, SPEC
 

@@ -13,10 +13,10 @@ from ionian.cli.main import run
 from ionian.generate.scope_runs import SPECS, lacking
 from ionian.model_check.checking import rule_evidence, smaller_searches
 from ionian.model_check.checking.stored_runs import replay, texts_of, with_more_nodes
-from ionian.model_check.explore.common.spec_digest import original_ir
-from ionian.model_check.shared.process import progress
+from ionian.model_check.explore.saved.spec_digest import original_ir
 from ionian.model_check.shared.running.evaluation import successors
 from ionian.model_check.shared.verdicts.verdict import Bounds
+from ionian.platforms import progress
 from ionian.spec import raft
 from ionian.spec.language import Scope
 from ionian.spec.paxos import Paxos

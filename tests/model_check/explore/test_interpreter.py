@@ -4,6 +4,7 @@ undefined expressions.
 
 import pytest
 
+from ionian.language.types import MapType, OptionType, SeqType, SetType, SortType
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.interpreted.permutations import permutations, permute
 from ionian.model_check.explore.search.interpreter import explore
@@ -30,7 +31,6 @@ from ionian.spec.language import (
     require,
     witness,
 )
-from ionian.spec.language.types import MapType, OptionType, SeqType, SetType, SortType
 from ionian.spec.paxos import Acceptor, Paxos
 from ionian.spec.quorums import explicit, majorities
 

@@ -18,7 +18,7 @@ from ionian.model_check.infer_lemmas.inference import infer
 from ionian.model_check.infer_lemmas.lemmas import Draft, Lemma
 from ionian.model_check.infer_lemmas.scopes.sizes import first_scopes
 from ionian.model_check.shared.loading.specs import find_protocol
-from ionian.model_check.shared.process import deadline
+from ionian.platforms import deadline
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft
 

@@ -7,6 +7,7 @@ import re
 import pytest
 
 from ionian.cli.main import run
+from ionian.language.execution import action_arguments
 from ionian.model_check.infer_lemmas import inference
 from ionian.model_check.infer_lemmas.inference import infer
 from ionian.model_check.infer_lemmas.language.clauses import Clause, Literal, Variable
@@ -14,7 +15,6 @@ from ionian.model_check.infer_lemmas.language.predicates import Kind, predicates
 from ionian.model_check.infer_lemmas.lemmas import draft_of
 from ionian.model_check.infer_lemmas.refuting import refute
 from ionian.model_check.infer_lemmas.scopes.sizes import first_scopes
-from ionian.spec.language.execution import action_arguments
 
 PATIENT = 3_000  # seconds of the clock, on a busy machine
 

@@ -12,6 +12,7 @@ import pytest
 import z3
 
 from ionian import check
+from ionian.language import ir
 from ionian.model_check.bounded import induction
 from ionian.model_check.bounded.bmc import bmc
 from ionian.model_check.bounded.circuit import FALSE, TRUE
@@ -33,7 +34,7 @@ from ionian.report.model_checking.bounded import print_bmc, print_induction
 from ionian.report.proofs.inference import print_inference
 from ionian.report.proofs.proof import print_proof
 from ionian.report.shared.printing import console
-from ionian.spec.language import Scope, SpecError, ir
+from ionian.spec.language import Scope, SpecError
 
 HEAD = """
 from __future__ import annotations

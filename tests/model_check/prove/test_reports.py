@@ -13,7 +13,7 @@ from ionian.model_check.prove.counterexamples import failing_sizes
 from ionian.model_check.prove.result import assumptions
 from ionian.model_check.prove.solving.processes import IN_THIS_PROCESS
 from ionian.model_check.prove_liveness.proof import prove_liveness
-from ionian.model_check.shared.process.deadline import TimeIsUpError, deadline
+from ionian.platforms.deadline import TimeIsUpError, deadline
 from ionian.report.proofs.proof import lemmas_by_hand
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft

@@ -9,8 +9,8 @@ import pytest
 from ionian import SpecError
 from ionian.model_check.prove_liveness.parsing import theorems_of
 from ionian.model_check.prove_liveness.proof_hints import hints_file_of
+from tests.language.errors.refusals import wrong_and_right
 from tests.model_check.prove_liveness.fair_locks import first_open, proof_of
-from tests.spec.language.errors.refusals import wrong_and_right
 
 BASE = """
 from ionian import *

@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import pytest
 
+from ionian.language.ir import written
 from ionian.model_check.shared.running.effects import writes
-from ionian.spec.language.ir import written
 from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
 

@@ -8,13 +8,13 @@ from random import Random
 import pytest
 from rich.console import Console
 
+from ionian.language.values import show
 from ionian.model_check.shared.explaining.columns import diagram
 from ionian.model_check.shared.explaining.explain import explain
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.report.counterexamples.columns import columns_in_html
 from ionian.report.counterexamples.counterexample import print_explanation, print_trace
 from ionian.spec.language import Map
-from ionian.spec.language.values import show
 
 DRAFT = """
 from enum import Enum

@@ -8,6 +8,7 @@ import random
 import itf_py
 import pytest
 
+from ionian.language.types import MapType, OptionType, SeqType, SetType, SortType, WindowType
 from ionian.model_check.shared.running import itf
 from ionian.model_check.shared.running.evaluation import successors
 from ionian.model_check.shared.running.trace import Origin, Trace, first_invalid_step
@@ -15,7 +16,6 @@ from ionian.spec.abstract.consensus import Consensus
 from ionian.spec.abstract.replicated_log import ReplicatedLog
 from ionian.spec.abstract.voting import Voting
 from ionian.spec.language import IonianError, Map, Scope, Seq, Set, Window
-from ionian.spec.language.types import MapType, OptionType, SeqType, SetType, SortType, WindowType
 from ionian.spec.paxos import Paxos
 from ionian.spec.quorums import explicit
 from ionian.spec.raft import Index, Node, Raft, Term

@@ -13,11 +13,11 @@ import pytest
 
 from ionian import SpecError, check, refine
 from ionian.cli.shared.watch import _sources
+from ionian.language.source import tree_of_text
 from ionian.model_check.checking.refine import mapping_to
 from ionian.model_check.infer_lemmas.candidates.filtering import with_templates
 from ionian.model_check.shared.loading import spec_modules
 from ionian.model_check.shared.loading.specs import file_of, find_protocol
-from ionian.spec.language.source import tree_of_text
 
 COUNTER = """
 from ionian import *

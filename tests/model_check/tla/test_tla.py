@@ -15,6 +15,7 @@ from click.testing import CliRunner
 from ionian import Result, check
 from ionian.cli.main import run
 from ionian.cli.model_checking.export import export as export_command
+from ionian.language import ir
 from ionian.model_check.checking.refine import mapping_to, refine
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.search import interpreter
@@ -23,7 +24,7 @@ from ionian.model_check.shared.running.evaluation import abstraction
 from ionian.model_check.shared.running.history import without_history
 from ionian.model_check.tla import export
 from ionian.platforms.shell import in_folder
-from ionian.spec.language import Protocol, Scope, SpecError, ir
+from ionian.spec.language import Protocol, Scope, SpecError
 from ionian.spec.paxos import Paxos
 from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 from ionian.spec.quorums import explicit

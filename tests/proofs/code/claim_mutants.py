@@ -6,7 +6,7 @@ new text, `$` is the old one.
 
 from typing import NamedTuple
 
-from ionian.model_check.symbolic.proving.obligations import ANY_SIZE as ANY
+from ionian.model_check.prove_code.proving.obligations import ANY_SIZE as ANY
 
 
 class Mutant(NamedTuple):

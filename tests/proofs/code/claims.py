@@ -10,7 +10,7 @@ import pytest
 
 from ionian.conformance.mappings.decorators import Kind
 from ionian.conformance.raft.refinement.variants import load_variant
-from ionian.model_check.symbolic.values.run import Run
+from ionian.model_check.prove_code.values.run import Run
 
 FOLDER = Path(__file__).parents[3] / "proofs/code"
 

@@ -12,10 +12,10 @@ def own_cache(tmp_path, monkeypatch):
 @pytest.fixture
 def unshortened_counterexamples(request, monkeypatch):
     """For a test that reads no report. To drop needless inputs takes a third of a refutation."""
-    from ionian.model_check.symbolic.proving.results import Counterexample
+    from ionian.model_check.prove_code.proving.results import Counterexample
 
     def as_found(_, found, __):
         return Counterexample(found.broken, found.run.used, found.run.lines)
 
     if not request.node.get_closest_marker("long"):
-        monkeypatch.setattr("ionian.model_check.symbolic.proving.prover.explained", as_found)
+        monkeypatch.setattr("ionian.model_check.prove_code.proving.prover.explained", as_found)

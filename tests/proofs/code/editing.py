@@ -16,11 +16,11 @@ from types import FunctionType
 import pytest
 
 from ionian.conformance.code_proofs import subject_of
-from ionian.model_check.symbolic.code.loaded_code import Program
-from ionian.model_check.symbolic.code.sources import codes_in, digest_of
-from ionian.model_check.symbolic.proving import prover
-from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
-from ionian.model_check.symbolic.proving.runner import prove_all
+from ionian.model_check.prove_code.code.loaded_code import Program
+from ionian.model_check.prove_code.code.sources import codes_in, digest_of
+from ionian.model_check.prove_code.proving import prover
+from ionian.model_check.prove_code.proving.obligations import ANY_SIZE, Settings
+from ionian.model_check.prove_code.proving.runner import prove_all
 from tests.conformance.mutants.quoting import requoted
 
 

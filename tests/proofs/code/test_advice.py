@@ -8,11 +8,11 @@ from pathlib import Path
 
 import pytest
 
-from ionian.model_check.symbolic.code.alternatives import ALTERNATIVES
-from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
-from ionian.model_check.symbolic.proving.runner import prove_all
+from ionian.model_check.prove_code.code.alternatives import ALTERNATIVES
+from ionian.model_check.prove_code.proving.obligations import ANY_SIZE, Settings
+from ionian.model_check.prove_code.proving.runner import prove_all
 from ionian.report.assertions.code_proof_result import CodeProofResult
-from tests.model_check.symbolic.test_verdicts import tally, target
+from tests.model_check.prove_code.test_verdicts import tally, target
 from tests.proofs.code.editing import Edit, edited, prove_calls
 from tests.proofs.code.test_refactors import report_after
 
@@ -443,7 +443,7 @@ def _spelled(value, named):
 @pytest.mark.slow
 def test_each_advice_has_an_example_or_is_no_rewrite():
     files = [
-        f for top in ("model_check/symbolic", "proofs/code") for f in (ROOT / top).rglob("*.py")
+        f for top in ("model_check/prove_code", "proofs/code") for f in (ROOT / top).rglob("*.py")
     ]
     printed = {advice for file in files for advice in _advice_in(file)}
     printed |= {*ALTERNATIVES.values()}

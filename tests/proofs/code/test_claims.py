@@ -6,9 +6,9 @@ Each mutant runs only in the obligation that its row names.
 import pytest
 
 from ionian.conformance.code_proofs import PROVABLE, subject_of
-from ionian.model_check.symbolic.code.loaded_code import Program
-from ionian.model_check.symbolic.proving import prover
-from ionian.model_check.symbolic.proving.obligations import Settings
+from ionian.model_check.prove_code.code.loaded_code import Program
+from ionian.model_check.prove_code.proving import prover
+from ionian.model_check.prove_code.proving.obligations import Settings
 from ionian.proofs.code.raft.membership.obligations import SUFFIX
 from tests.proofs.code.claim_mutants import MUTANTS, WITHOUT_A_MUTANT
 from tests.proofs.code.claims import sentences_of, without

@@ -14,8 +14,8 @@ import pytest
 
 from ionian.impl.paxos import Proposer
 from ionian.impl.raft import Raft
-from ionian.model_check.symbolic.shapes import NUMBER
-from ionian.model_check.symbolic.values.terms import all_of
+from ionian.model_check.prove_code.shapes import NUMBER
+from ionian.model_check.prove_code.values.terms import all_of
 from ionian.proofs.code.paxos.fields import RECEIVER
 from ionian.proofs.code.paxos.invariant import PROPOSER
 from ionian.report.assertions.code_proof_result import CodeProofResult

@@ -18,9 +18,9 @@ from ionian.conformance import code_proofs
 from ionian.conformance.code_proofs import compare_with_runs, prove_code, subject_of
 from ionian.conformance.refactor_check.proof import Status, summary_of
 from ionian.impl.paxos.quorums import at_least, majority
-from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
-from ionian.model_check.symbolic.proving.results import AtFault, CodeProof, Outcome
-from ionian.model_check.symbolic.shapes import AtLeast
+from ionian.model_check.prove_code.proving.obligations import ANY_SIZE, Settings
+from ionian.model_check.prove_code.proving.results import AtFault, CodeProof, Outcome
+from ionian.model_check.prove_code.shapes import AtLeast
 from ionian.proofs.code.paxos.scope import OPTIONS, equal_roles
 from ionian.proofs.code.real_runs import paxos, pre_states, raft
 from ionian.proofs.code.real_runs.constants import Constants, Mismatch

@@ -8,8 +8,8 @@ import pytest
 from ionian import prove_impl
 from ionian.conformance.code_proofs import prove_code, subject_of
 from ionian.conformance.refactor_check.proof import summary_of
+from ionian.model_check.prove_code.proving.obligations import ANY_SIZE, Settings
 from ionian.model_check.shared.loading.specs import find_protocol
-from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
 from ionian.proofs import SHIPPED, shipped_proof
 from ionian.proofs.code.same_spec import difference
 from ionian.proofs.code.variant_checks import check_properties

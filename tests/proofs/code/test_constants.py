@@ -4,10 +4,10 @@ from collections import deque, namedtuple
 
 import pytest
 
-from ionian.model_check.symbolic.code.loaded_code import Program
-from ionian.model_check.symbolic.shapes.constants import alike
-from ionian.model_check.symbolic.views.comparison import Comparison
-from tests.model_check.symbolic.programs import imported
+from ionian.model_check.prove_code.code.loaded_code import Program
+from ionian.model_check.prove_code.shapes.constants import alike
+from ionian.model_check.prove_code.views.comparison import Comparison
+from tests.model_check.prove_code.programs import imported
 from tests.proofs.code.editing import Edit, edited, prove_calls
 
 pytestmark = pytest.mark.inside

@@ -8,10 +8,10 @@ import pytest
 
 from ionian.conformance.code_proofs import PROVABLE
 from ionian.conformance.proof_sources import sources_of
-from ionian.model_check.symbolic.proving import edits
-from ionian.model_check.symbolic.proving.edits import Edits, _code_in, digests_of, edits_of
+from ionian.model_check.prove_code.proving import edits
+from ionian.model_check.prove_code.proving.edits import Edits, _code_in, digests_of, edits_of
 from tests.conformance.refactor_check.repositories import Repository
-from tests.model_check.symbolic.programs import imported
+from tests.model_check.prove_code.programs import imported
 
 pytestmark = pytest.mark.inside
 CORE = """

@@ -6,20 +6,20 @@ from types import SimpleNamespace
 
 import pytest
 
-from ionian.model_check.symbolic.paths.search import Search
-from ionian.model_check.symbolic.shapes import NUMBER, ListOf
-from ionian.model_check.symbolic.shapes.constants import Sharing, alike
-from ionian.model_check.symbolic.shapes.objects import containers_in, renew
-from ionian.model_check.symbolic.values.choices import one_of, resolve
-from ionian.model_check.symbolic.values.dicts import Dict
-from ionian.model_check.symbolic.values.lists import List
-from ionian.model_check.symbolic.values.run import running
-from ionian.model_check.symbolic.values.signals import Undecided
-from ionian.model_check.symbolic.views.abstract import Abstract, Abstraction
-from ionian.model_check.symbolic.views.comparison import Comparison, Pair
-from ionian.model_check.symbolic.views.placement import Placement, View
-from ionian.model_check.symbolic.views.rebuild import Builders
-from ionian.model_check.symbolic.views.viewed import Viewed
+from ionian.model_check.prove_code.paths.search import Search
+from ionian.model_check.prove_code.shapes import NUMBER, ListOf
+from ionian.model_check.prove_code.shapes.constants import Sharing, alike
+from ionian.model_check.prove_code.shapes.objects import containers_in, renew
+from ionian.model_check.prove_code.values.choices import one_of, resolve
+from ionian.model_check.prove_code.values.dicts import Dict
+from ionian.model_check.prove_code.values.lists import List
+from ionian.model_check.prove_code.values.run import running
+from ionian.model_check.prove_code.values.signals import Undecided
+from ionian.model_check.prove_code.views.abstract import Abstract, Abstraction
+from ionian.model_check.prove_code.views.comparison import Comparison, Pair
+from ionian.model_check.prove_code.views.placement import Placement, View
+from ionian.model_check.prove_code.views.rebuild import Builders
+from ionian.model_check.prove_code.views.viewed import Viewed
 from tests.proofs.code.editing import Edit, doubts_for_any_size, edited
 
 pytestmark = pytest.mark.inside

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 import pytest
 
 from ionian.conformance.code_proofs import repeat, reproduction
-from ionian.model_check.symbolic.proving.obligations import ProofTarget
-from ionian.model_check.symbolic.proving.results import CodeProof, Counterexample, Outcome
+from ionian.model_check.prove_code.proving.obligations import ProofTarget
+from ionian.model_check.prove_code.proving.results import CodeProof, Counterexample, Outcome
 from ionian.report.assertions.code_proof_result import CodeProofResult
 from tests.proofs.code.editing import Edit, edited, prove_calls, refute_calls
 

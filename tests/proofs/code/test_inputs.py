@@ -10,8 +10,8 @@ import pytest
 
 from ionian.conformance.code_proofs import prove_code
 from ionian.conformance.proof_sources import sources_of
-from ionian.model_check.symbolic.proving.obligations import Settings
-from ionian.model_check.symbolic.proving.trusted_files import trusted_files
+from ionian.model_check.prove_code.proving.obligations import Settings
+from ionian.model_check.prove_code.proving.trusted_files import trusted_files
 from tests.conformance.refactor_check.repositories import ROOT, Repository
 from tests.tiers import long_except
 
@@ -57,7 +57,7 @@ def test_of_impl_a_proof_reads_only_its_core_and_the_options(name):
     found = trusted_files(sources_of(name), f"ionian.impl.{name}")
     assert [each for each in found if each.startswith("ionian.impl")] == ["ionian.impl.options"]
     # The key covers the code that makes it, so no entry of another release is ever found.
-    assert "ionian.model_check.symbolic.proving.cache" in found
+    assert "ionian.model_check.prove_code.proving.cache" in found
 
 
 @pytest.mark.long
@@ -105,7 +105,7 @@ class _Box:
 def test_the_cache_knows_the_meaning_and_the_owner_of_an_alias(copy, code, old, new):
     def digests():
         script = (
-            "from ionian.model_check.symbolic.code import loaded_code\n"
+            "from ionian.model_check.prove_code.code import loaded_code\n"
             "loaded_code.digest_of_top_level = str\n"
             "found = loaded_code.Program('ionian.impl.paxos')\n"
             "print(found.outline, found.digest('.pick'))"

@@ -3,7 +3,7 @@
 import pytest
 
 from ionian.conformance.code_proofs import DEFAULT_NODES, reproduction
-from ionian.model_check.symbolic.values.reals import TICKS, always
+from ionian.model_check.prove_code.values.reals import TICKS, always
 from ionian.proofs.code.raft.leases.rounding import margin_covers_rounding
 from ionian.report.assertions.code_proof_result import CodeProofResult
 from tests.proofs.code.editing import Edit, doubts_for_any_size, edited, prove_calls, refute_calls

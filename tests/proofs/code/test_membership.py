@@ -8,7 +8,7 @@ from ionian.cli.main import run
 from ionian.conformance.code_proofs import DEFAULT_NODES, reproduction, subject_of
 from ionian.impl.raft import Raft
 from ionian.impl.raft.configurations import Configurations
-from ionian.model_check.symbolic.proving import retries
+from ionian.model_check.prove_code.proving import retries
 from ionian.proofs.code.raft.membership.obligations import SUFFIX
 from ionian.report.assertions.code_proof_result import CodeProofResult
 from tests.conformance.mutants.recovery_mutants import LAX

@@ -4,10 +4,10 @@ import pytest
 
 from ionian.conformance.code_proofs import prove_code
 from ionian.impl.raft import MemoryStorage
-from ionian.model_check.symbolic.proving import prover
-from ionian.model_check.symbolic.proving.obligations import Settings
-from ionian.model_check.symbolic.proving.scope import Scope
-from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.prove_code.proving import prover
+from ionian.model_check.prove_code.proving.obligations import Settings
+from ionian.model_check.prove_code.proving.scope import Scope
+from ionian.model_check.prove_code.values.signals import Undecided
 from ionian.proofs.code.raft import abstract
 from ionian.report.assertions.code_proof_result import CodeProofResult
 from tests.conformance.refactor_check.repositories import Repository

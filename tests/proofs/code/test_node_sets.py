@@ -10,19 +10,19 @@ from ionian.conformance.mappings.evaluation import Logic, Subject, evaluate
 from ionian.conformance.raft.refinement.variants import CORE
 from ionian.impl.raft import Members
 from ionian.impl.raft.quorum import Voters
+from ionian.model_check.prove_code.paths.search import Search
+from ionian.model_check.prove_code.shapes import FLAG, NUMBER, DictOf, SetOf
+from ionian.model_check.prove_code.shapes.ids import any_ids
+from ionian.model_check.prove_code.spec.values import Universe
+from ionian.model_check.prove_code.values.choices import one_of, same
+from ionian.model_check.prove_code.values.clusters import Cluster, Subset
+from ionian.model_check.prove_code.values.dicts import entries_of
+from ionian.model_check.prove_code.values.per_node_containers import ids_in
+from ionian.model_check.prove_code.values.run import now, running
+from ionian.model_check.prove_code.values.signals import Undecided
+from ionian.model_check.prove_code.values.tables import elements_of
+from ionian.model_check.prove_code.values.terms import all_of, not_
 from ionian.model_check.shared.loading.spec_modules import import_file
-from ionian.model_check.symbolic.paths.search import Search
-from ionian.model_check.symbolic.shapes import FLAG, NUMBER, DictOf, SetOf
-from ionian.model_check.symbolic.shapes.ids import any_ids
-from ionian.model_check.symbolic.spec.values import Universe
-from ionian.model_check.symbolic.values.choices import one_of, same
-from ionian.model_check.symbolic.values.clusters import Cluster, Subset
-from ionian.model_check.symbolic.values.dicts import entries_of
-from ionian.model_check.symbolic.values.per_node_containers import ids_in
-from ionian.model_check.symbolic.values.run import now, running
-from ionian.model_check.symbolic.values.signals import Undecided
-from ionian.model_check.symbolic.values.tables import elements_of
-from ionian.model_check.symbolic.values.terms import all_of, not_
 from ionian.proofs.code.mapped import FORMULAS
 from ionian.proofs.code.node_sets import SymbolicSets
 from tests.seeds import shifted

@@ -6,7 +6,7 @@ import pytest
 
 from ionian.conformance.code_proofs import prove_code
 from ionian.conformance.cores import variant_for
-from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
+from ionian.model_check.prove_code.proving.obligations import ANY_SIZE, Settings
 from ionian.proofs.code.raft import variant_limits
 from ionian.spec.language import SpecError
 from tests.conformance.raft.refinement.variant_files import write_variant

@@ -6,9 +6,9 @@ from functools import partial
 import pytest
 
 from ionian.conformance.code_proofs import subject_of
-from ionian.model_check.symbolic.proving import prover
-from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
-from ionian.model_check.symbolic.proving.runner import prove_all
+from ionian.model_check.prove_code.proving import prover
+from ionian.model_check.prove_code.proving.obligations import ANY_SIZE, Settings
+from ionian.model_check.prove_code.proving.runner import prove_all
 from ionian.report.implementations.code_proof import bars, count_of
 from tests.conformance.refactor_check.repositories import Repository
 from tests.proofs.code.editing import Edit, edited

@@ -2,11 +2,11 @@
 
 import pytest
 
-from ionian.model_check.symbolic.code.annotations import type_hints
-from ionian.model_check.symbolic.code.loaded_code import Program
+from ionian.model_check.prove_code.code.annotations import type_hints
+from ionian.model_check.prove_code.code.loaded_code import Program
 from ionian.proofs.code.config_caches import caches_of
 from tests.conformance.refactor_check.repositories import Repository
-from tests.model_check.symbolic.programs import imported
+from tests.model_check.prove_code.programs import imported
 from tests.tiers import long_except
 
 pytestmark = pytest.mark.inside

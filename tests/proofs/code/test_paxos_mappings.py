@@ -3,7 +3,7 @@
 import pytest
 
 from ionian.conformance.code_proofs import prove_code
-from ionian.model_check.symbolic.proving.obligations import Settings
+from ionian.model_check.prove_code.proving.obligations import Settings
 from tests.proofs.code.editing import Edit, edited
 
 pytestmark = [pytest.mark.inside, pytest.mark.long]

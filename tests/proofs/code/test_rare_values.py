@@ -2,11 +2,11 @@
 
 import pytest
 
-from ionian.model_check.symbolic.code import hooks
-from ionian.model_check.symbolic.paths.search import Search
-from ionian.model_check.symbolic.shapes.kinds import FLOAT, NUMBER
-from ionian.model_check.symbolic.values.run import running
-from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.prove_code.code import hooks
+from ionian.model_check.prove_code.paths.search import Search
+from ionian.model_check.prove_code.shapes.kinds import FLOAT, NUMBER
+from ionian.model_check.prove_code.values.run import running
+from ionian.model_check.prove_code.values.signals import Undecided
 from tests.proofs.code.editing import Edit, doubts_for_any_size, edited, prove_calls
 
 pytestmark = [pytest.mark.inside, pytest.mark.slow]

@@ -9,7 +9,7 @@ import pytest
 from ionian.cli.main import run
 from ionian.conformance.campaign import IMPLEMENTATIONS
 from ionian.conformance.oracles.invariant_sampling import FAILED, HELD, Sampler
-from ionian.model_check.symbolic.values.signals import Claim
+from ionian.model_check.prove_code.values.signals import Claim
 from ionian.proofs.code.raft.invariant import INVARIANT
 from tests.conformance.single_runs import random_events
 from tests.proofs.code.editing import Edit, edited

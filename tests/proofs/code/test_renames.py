@@ -9,7 +9,7 @@ from types import FunctionType
 import pytest
 
 from ionian.impl.raft import progress
-from ionian.model_check.symbolic.views.inner_names import InnerNames, Like
+from ionian.model_check.prove_code.views.inner_names import InnerNames, Like
 from ionian.proofs.code.raft import inner
 from ionian.proofs.code.raft.abstract import raft_view
 from tests.conformance.test_imports import inner_names

@@ -20,7 +20,7 @@ from ionian.generate.proof_scopes import PAGE, PAXOS, RAFT, TRUSTED_BASE, renewe
 from ionian.impl.paxos import Acceptor, AcceptorState, Nack
 from ionian.impl.raft import Config, Raft, Ready
 from ionian.impl.raft.messages import TimeoutNow
-from ionian.model_check.symbolic.proving.scope import interface_of
+from ionian.model_check.prove_code.proving.scope import interface_of
 from ionian.proofs.code.paxos.obligations import proof_target
 from ionian.proofs.code.raft.scope import FIXED_MEMBERS, is_covered, is_excluded
 from tests.proofs.code.editing import Edit, edited, prove_calls

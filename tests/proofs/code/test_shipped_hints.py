@@ -7,12 +7,12 @@ import pytest
 
 from ionian.conformance.code_proofs import PROVABLE, subject_of
 from ionian.generate import code_hints
-from ionian.model_check.symbolic.paths.hints import Example, Fork
-from ionian.model_check.symbolic.proving import hint_files
-from ionian.model_check.symbolic.proving.hint_files import read_hints, shipped_file, text_of
-from ionian.model_check.symbolic.proving.obligations import ANY_SIZE
-from ionian.model_check.symbolic.proving.trusted_files import trusted_files
-from tests.model_check.symbolic.kinds_of_hints import hints_of, only_hints, verdict_with_any_hints
+from ionian.model_check.prove_code.paths.hints import Example, Fork
+from ionian.model_check.prove_code.proving import hint_files
+from ionian.model_check.prove_code.proving.hint_files import read_hints, shipped_file, text_of
+from ionian.model_check.prove_code.proving.obligations import ANY_SIZE
+from ionian.model_check.prove_code.proving.trusted_files import trusted_files
+from tests.model_check.prove_code.kinds_of_hints import hints_of, only_hints, verdict_with_any_hints
 from tests.proofs.code.editing import prove_calls
 from tests.proofs.code.test_mutants import CASES, INJECTED, LEFT_OPEN, WITH_FOUR_NODES
 

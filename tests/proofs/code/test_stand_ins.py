@@ -13,7 +13,7 @@ import pytest
 from ionian.conformance.code_proofs import prove_code
 from ionian.impl.raft import Members, MemoryStorage
 from ionian.impl.raft.quorum import Voters
-from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
+from ionian.model_check.prove_code.proving.obligations import ANY_SIZE, Settings
 from tests.conformance.raft.refinement.variant_files import write_variant
 from tests.conformance.refactor_check.repositories import Repository
 from tests.proofs.code.editing import Edit, doubts_for_any_size, edited, prove_calls

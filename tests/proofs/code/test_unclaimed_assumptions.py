@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from ionian.model_check.symbolic.shapes import Outbox
+from ionian.model_check.prove_code.shapes import Outbox
 from ionian.proofs.code.paxos import fields
 from tests.conformance.refactor_check.repositories import Repository
 from tests.proofs.code.editing import Edit, edited, prove_calls

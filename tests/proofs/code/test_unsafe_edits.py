@@ -107,7 +107,7 @@ def test_the_proof_objects(name, tmp_path):
     assert case.expected in f"{found.text} {found.errors}"
 
 
-ARE_VOTERS = '''from ionian.model_check.symbolic.code.hooks import in_
+ARE_VOTERS = '''from ionian.model_check.prove_code.code.hooks import in_
 @clause()
 def followers_are_voters(w):
     """Until the members change, each follower is a first voter."""

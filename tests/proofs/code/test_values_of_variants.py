@@ -11,13 +11,14 @@ import pytest
 from ionian.conformance.code_proofs import prove_code
 from ionian.conformance.cores import variant_for
 from ionian.conformance.refactor_check import old_proof
+from ionian.language import ir
 from ionian.model_check.prove.preparation.history import refuse_added_bounds
-from ionian.model_check.symbolic.proving import prover
-from ionian.model_check.symbolic.proving.obligations import Settings
-from ionian.model_check.symbolic.proving.results import Doubt, Outcome
+from ionian.model_check.prove_code.proving import prover
+from ionian.model_check.prove_code.proving.obligations import Settings
+from ionian.model_check.prove_code.proving.results import Doubt, Outcome
 from ionian.proofs.code.raft import basis, variant_limits
 from ionian.proofs.code.same_spec import check_same_spec
-from ionian.spec.language import SpecError, ir
+from ionian.spec.language import SpecError
 from tests.conformance.raft.refinement.variant_files import write_variant
 from tests.proofs.code.editing import Edit, edited
 

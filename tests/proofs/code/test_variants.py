@@ -13,12 +13,12 @@ from ionian.conformance import code_proofs
 from ionian.conformance.code_proofs import prove_code, reproduction, subject_of
 from ionian.conformance.cores import variant_for
 from ionian.conformance.mappings.evaluation import Logic, Subject, evaluate
-from ionian.model_check.symbolic.paths.search import Search
-from ionian.model_check.symbolic.proving.obligations import Settings
-from ionian.model_check.symbolic.proving.results import CodeProof
-from ionian.model_check.symbolic.values.choices import one_of, same
-from ionian.model_check.symbolic.values.run import now, running
-from ionian.model_check.symbolic.values.terms import flag, not_, number
+from ionian.model_check.prove_code.paths.search import Search
+from ionian.model_check.prove_code.proving.obligations import Settings
+from ionian.model_check.prove_code.proving.results import CodeProof
+from ionian.model_check.prove_code.values.choices import one_of, same
+from ionian.model_check.prove_code.values.run import now, running
+from ionian.model_check.prove_code.values.terms import flag, not_, number
 from ionian.proofs.code.mapped import FORMULAS
 from ionian.proofs.code.raft import variant_limits
 from ionian.shipped_proofs import code_variants

@@ -15,10 +15,10 @@ import pytest
 from ionian.conformance.code_proofs import prove_code, subject_of
 from ionian.conformance.oracles import former_fields
 from ionian.impl import paxos, raft
-from ionian.model_check.symbolic.code.loaded_code import Program
-from ionian.model_check.symbolic.proving import prover
-from ionian.model_check.symbolic.proving.obligations import ANY_SIZE, Settings
-from ionian.model_check.symbolic.values.signals import Claim
+from ionian.model_check.prove_code.code.loaded_code import Program
+from ionian.model_check.prove_code.proving import prover
+from ionian.model_check.prove_code.proving.obligations import ANY_SIZE, Settings
+from ionian.model_check.prove_code.values.signals import Claim
 from ionian.proofs.code.paxos import abstract as of_paxos
 from ionian.proofs.code.paxos.invariant import PROPOSER
 from ionian.proofs.code.raft import abstract as of_raft
@@ -149,7 +149,7 @@ CHEATS = {
         "Proposer._acks may differ", call="proposer, restart",
     ),
     "the view imports the engine": Cheat(
-        "\nfrom ionian.model_check.symbolic.values.run import now" + _HIDES, "imports only from"
+        "\nfrom ionian.model_check.prove_code.values.run import now" + _HIDES, "imports only from"
     ),
     "the view patches the code": Cheat(
         f"{_HIDES}\nProposer.tick = lambda self: None", "has only `from ... import`"

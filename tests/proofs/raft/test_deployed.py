@@ -7,6 +7,8 @@ from types import FunctionType
 import pytest
 import z3
 
+from ionian.language.introspection.inline_names import second_name
+from ionian.language.introspection.parse_record import reading_of
 from ionian.model_check.cross_check import Claim, cross_check
 from ionian.model_check.prove.hints.proof_hints import read_hints
 from ionian.model_check.prove.preparation.optional_parts import left_off, provable_part
@@ -23,8 +25,6 @@ from ionian.proofs.raft.deployed.proof import DeployedRaftProof
 from ionian.proofs.raft.proof import RaftProof
 from ionian.spec.abstract.replicated_log import Index
 from ionian.spec.language import Scope
-from ionian.spec.language.introspection.inline_names import second_name
-from ionian.spec.language.introspection.parse_record import reading_of
 from ionian.spec.raft_family.any_raft import AnyRaft
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
 from tests.spec.raft_family.deployed_play import A, B, C, D, Play, X

@@ -6,6 +6,11 @@ from types import FunctionType
 import pytest
 import z3
 
+from ionian.language import ir
+from ionian.language.errors import ForbiddenByRule
+from ionian.language.introspection.inline_names import second_name
+from ionian.language.introspection.parse_record import reading_of
+from ionian.language.introspection.reused_names import added_properties
 from ionian.model_check.prove.hints.proof_hints import read_hints, redundant
 from ionian.model_check.prove.proof import prove
 from ionian.model_check.prove.proof_obligations.obligations import (
@@ -18,11 +23,6 @@ from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.proofs import find_proof
 from ionian.proofs.raft.deployed.drift import timers_keep_their_bounds
 from ionian.proofs.raft.durable.proof import DurableRaftProof
-from ionian.spec.language import ir
-from ionian.spec.language.errors import ForbiddenByRule
-from ionian.spec.language.introspection.inline_names import second_name
-from ionian.spec.language.introspection.parse_record import reading_of
-from ionian.spec.language.introspection.reused_names import added_properties
 from ionian.spec.raft import Node
 from ionian.spec.raft_family.durable_raft import DurableRaft
 from tests.spec.raft_family.durable_play import PREVENTED, Play

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import pytest
 
+from ionian.language import ir
 from ionian.model_check.checking.check import check
-from ionian.spec.language import Scope, ir
+from ionian.spec.language import Scope
 from ionian.spec.raft import Raft
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
 from tests.figure_8 import TWO_LEADERS_AND_THE_FIRST_AGAIN, follow

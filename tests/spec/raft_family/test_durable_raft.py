@@ -2,13 +2,13 @@
 
 import pytest
 
+from ionian.language.errors import ForbiddenByRule, NotEnabled
 from ionian.model_check.checking.check import check
 from ionian.model_check.rule_removal.experiments import EXPERIMENTS, run_experiment
 from ionian.model_check.shared.explaining.columns import diagram
 from ionian.model_check.shared.running.trace import Origin, Trace, first_invalid_step
 from ionian.spec.abstract.replicated_log import Value
 from ionian.spec.language import Scope, Set
-from ionian.spec.language.errors import ForbiddenByRule, NotEnabled
 from ionian.spec.raft_family.deployed_raft import DeployedRaft
 from ionian.spec.raft_family.durable_raft import DurableRaft, Moment, Round
 from tests.spec.raft_family.durable_play import (

@@ -64,7 +64,7 @@ A mistake of the search shows as one `Failure` of the loops in `kernel/`:
 **What remains trusted:**
 
 - this package;
-- the parser (`spec/language`), and two rewritings of its result: the removal of history variables
+- the parser (`language`), and two rewritings of its result: the removal of history variables
   that nothing reads, and the normal form of set expressions;
 - the code generator for steps, properties and renamings, and the compiler;
 - that the words of a certificate encode values, since the generated steps have produced them;

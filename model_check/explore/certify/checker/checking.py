@@ -21,7 +21,7 @@ from ionian.model_check.explore.certify.checker.worker import Worker
 from ionian.model_check.explore.common.certificate import Certificate, TooLarge
 from ionian.model_check.explore.common.memory import as_many_as_fit
 from ionian.model_check.explore.native.compiling import compiler
-from ionian.model_check.shared.process.threads import ThreadPool
+from ionian.platforms.threads import ThreadPool
 
 _REASONS = {
     Failure.MALFORMED: "it is malformed",

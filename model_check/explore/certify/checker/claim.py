@@ -4,7 +4,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from ionian.spec.language import Protocol, State, ir
+from ionian.language import ir
+from ionian.spec.language import Protocol, State
 
 
 class Rejected(Exception):

@@ -10,9 +10,9 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
+from ionian.language import ir
+from ionian.language.types import KeyType
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
-from ionian.spec.language import ir
-from ionian.spec.language.types import KeyType
 
 Terms = Mapping[str, ir.Expr | None]
 """The term that each name equals. Any other name may mean any node."""

@@ -14,9 +14,9 @@ from __future__ import annotations
 from collections.abc import Iterable
 from enum import Flag
 
+from ionian.language import ir
+from ionian.language.types import SetType, SortType, Type
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
-from ionian.spec.language import ir
-from ionian.spec.language.types import SetType, SortType, Type
 
 
 class Trend(Flag):

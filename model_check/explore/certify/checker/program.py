@@ -7,6 +7,8 @@ from __future__ import annotations
 
 from dataclasses import dataclass, replace
 
+from ionian.language import ir
+from ionian.language.types import BOOL
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
 from ionian.model_check.explore.certify.checker.kernel import records
 from ionian.model_check.explore.certify.checker.locality import Footprint, Locality, conjuncts
@@ -23,8 +25,6 @@ from ionian.model_check.explore.native.generating.refinement import write_refine
 from ionian.model_check.explore.native.generating.symmetry import Orbit
 from ionian.model_check.explore.native.records import array_of
 from ionian.model_check.shared.running.evaluation import abstraction
-from ionian.spec.language import ir
-from ionian.spec.language.types import BOOL
 
 _MOVER = "moving node"
 _OF_ACTION = "(S, o, n, h, p, C, CO, TH, CM, notes, EV)"

@@ -8,10 +8,11 @@ from __future__ import annotations
 import itertools
 from collections.abc import Iterator, Sequence
 
+from ionian.language import ir
+from ionian.language.types import SortType, sorts_of
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
 from ionian.model_check.shared.running.evaluation import abstraction
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.types import SortType, sorts_of
+from ionian.spec.language import Protocol
 
 
 def renamings(sizes: Sequence[int]) -> Iterator[tuple[tuple[int, ...], ...]]:

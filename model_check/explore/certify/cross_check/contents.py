@@ -16,12 +16,12 @@ from typing import Any, TypeVar
 
 import numpy as np
 
+from ionian.language.types import elements_of, sorts_of
 from ionian.model_check.explore.certify.cross_check.effort import Effort
 from ionian.model_check.explore.common.round_certificate import LABEL_BITS, RoundCertificate
 from ionian.model_check.explore.interpreted.permutations import Permutation, permute
 from ionian.model_check.explore.native.generating.layout import Layout
 from ionian.spec.language import Map, Sort, State
-from ionian.spec.language.types import elements_of, sorts_of
 
 T = TypeVar("T", bound=Hashable)
 _WORK_PER_ENTRY = 5

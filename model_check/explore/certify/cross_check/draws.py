@@ -6,6 +6,9 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any
 
+from ionian.language import ir
+from ionian.language.types import OptionType, RecordType, Type, elements_of
+from ionian.language.values.records import record_of
 from ionian.model_check.explore.certify.cross_check.answers import (
     Answers,
     Evaluation,
@@ -18,9 +21,7 @@ from ionian.model_check.explore.common.contract import AuditError
 from ionian.model_check.explore.common.round_certificate import Box, Delivery, MessageSet
 from ionian.model_check.explore.interpreted.permutations import Permutation, permute
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
-from ionian.spec.language import Sort, State, ir
-from ionian.spec.language.types import OptionType, RecordType, Type, elements_of
-from ionian.spec.language.values.records import record_of
+from ionian.spec.language import Sort, State
 
 _MESSAGES = 3
 """A drawn state has up to this many messages of each set that is listed, and of each outbox."""

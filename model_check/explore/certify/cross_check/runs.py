@@ -9,11 +9,12 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 
+from ionian.language import ir
 from ionian.model_check.explore.certify.cross_check.containment import Containment
 from ionian.model_check.explore.certify.cross_check.contents import part_of, replaced
 from ionian.model_check.explore.certify.cross_check.steps import Move, Round, Steps
 from ionian.model_check.explore.common.contract import AuditError
-from ionian.spec.language import State, Step, ir
+from ionian.spec.language import State, Step
 
 _ATTEMPTS = 24
 """An action is tried with this many tuples of arguments, before the next one gets its turn."""

@@ -7,13 +7,14 @@ import random
 from collections.abc import Iterator
 from dataclasses import dataclass
 
+from ionian.language import ir
+from ionian.language.errors import HistoryOverflow
+from ionian.language.types import elements_of
 from ionian.model_check.explore.certify.cross_check.contents import Contents, owner_of
 from ionian.model_check.explore.common.contract import AuditError
 from ionian.model_check.explore.common.cost import Costs
 from ionian.model_check.shared.running.evaluation import guarded, outcome
-from ionian.spec.language import Ordered, Protocol, Sort, SpecError, State, Step, ir
-from ionian.spec.language.errors import HistoryOverflow
-from ionian.spec.language.types import elements_of
+from ionian.spec.language import Ordered, Protocol, Sort, SpecError, State, Step
 
 _WORK_PER_CHOICE = 2
 _WORK_PER_VARIABLE = 2

@@ -15,9 +15,9 @@ from concurrent.futures import Future
 from dataclasses import dataclass, field
 
 from ionian.model_check.explore.common.memory import committed
-from ionian.model_check.shared.process import threads
-from ionian.model_check.shared.process.time_limit import wait_for
+from ionian.platforms import threads
 from ionian.platforms.forks import allow_forks_beside
+from ionian.platforms.time_limit import wait_for
 
 COMPILER_BYTES = 32 << 20
 """LLVM ends the process if it gets no memory. So a job fails early if less than this is left."""

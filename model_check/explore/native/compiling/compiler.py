@@ -35,11 +35,11 @@ import llvmlite
 import numpy as np
 from llvmlite import binding as llvm
 
-from ionian.model_check.explore.common import cache
 from ionian.model_check.explore.native.compiling import background
 from ionian.model_check.explore.native.compiling.identity import identity
 from ionian.model_check.explore.native.compiling.lowering import ENTRY, lower
 from ionian.model_check.explore.native.compiling.signatures import Signature
+from ionian.platforms import cache
 
 Types = tuple[tuple[Any, bool], ...]
 """For each argument: its NumPy type, and whether it is an array."""

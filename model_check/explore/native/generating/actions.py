@@ -5,6 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 
+from ionian.language import ir
+from ionian.language.errors import short_path
+from ionian.language.scope_bounds.flow import sort_of_sum
+from ionian.language.scope_bounds.steps import explicit, history_checks
+from ionian.language.types import BOOL, INT, MapType, SetType, Type
 from ionian.model_check.explore.common.contract import NotCompilable
 from ionian.model_check.explore.native.compiling.kernel import FULL, POSITION, ROWS, WORDS
 from ionian.model_check.explore.native.generating.emitter import Row, Writer
@@ -12,11 +17,6 @@ from ionian.model_check.explore.native.generating.expressions import Translator
 from ionian.model_check.explore.native.generating.layout import WORD_BITS, Slot
 from ionian.model_check.explore.native.generating.ranges import check_ranges
 from ionian.model_check.shared.running.fairness import Declaration, Fairness
-from ionian.spec.language import ir
-from ionian.spec.language.errors import short_path
-from ionian.spec.language.scope_bounds.flow import sort_of_sum
-from ionian.spec.language.scope_bounds.steps import explicit, history_checks
-from ionian.spec.language.types import BOOL, INT, MapType, SetType, Type
 
 BEFORE = Row("S", "o", "n")
 NEXT = Row("C", "c", "m")

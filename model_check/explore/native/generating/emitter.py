@@ -10,11 +10,11 @@ from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
 
+from ionian.language import ir
+from ionian.language.types import Type
 from ionian.model_check.explore.common.cost import is_costly
 from ionian.model_check.explore.native.generating.layout import Layout, Slot
-from ionian.model_check.shared.process.time_limit import poll
-from ionian.spec.language import ir
-from ionian.spec.language.types import Type
+from ionian.platforms.time_limit import poll
 
 SWITCHES = 62
 """The number of rules, properties or constraints that a mask chooses at run time. The next bit asks

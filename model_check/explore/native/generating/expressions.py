@@ -9,6 +9,8 @@ import copy
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager
 
+from ionian.language import ir
+from ionian.language.types import BOOL, BoolType, RecordType, SetType, Type
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
 from ionian.model_check.explore.native.generating.emitter import bits, identifier
 from ionian.model_check.explore.native.generating.layout import WORD_BITS
@@ -20,8 +22,6 @@ from ionian.model_check.explore.native.generating.rewrites import (
     negation,
 )
 from ionian.model_check.explore.native.generating.values import Values
-from ionian.spec.language import ir
-from ionian.spec.language.types import BOOL, BoolType, RecordType, SetType, Type
 
 _MAX_VOTERS = 8
 """With more voters, a table of all their subsets takes too long to build."""

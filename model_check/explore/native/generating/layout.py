@@ -28,15 +28,13 @@ from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field, replace
 from typing import Any, cast
 
-from ionian.model_check.explore.common.contract import NotCompilable
-from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
-from ionian.spec.language import Protocol, ScopeError, Seq, State, Window, ir
-from ionian.spec.language.errors import short_path
-from ionian.spec.language.ir import Variable
-from ionian.spec.language.scope_bounds.flow import sort_of_sum
-from ionian.spec.language.scope_bounds.headroom import sizes_with_room, too_much_room
-from ionian.spec.language.scope_bounds.steps import explicit
-from ionian.spec.language.types import (
+from ionian.language import ir
+from ionian.language.errors import short_path
+from ionian.language.ir import Variable
+from ionian.language.scope_bounds.flow import sort_of_sum
+from ionian.language.scope_bounds.headroom import sizes_with_room, too_much_room
+from ionian.language.scope_bounds.steps import explicit
+from ionian.language.types import (
     BoolType,
     EnumType,
     MapType,
@@ -51,8 +49,11 @@ from ionian.spec.language.types import (
     number_of_elements,
     number_of_keys,
 )
-from ionian.spec.language.values import Map, sort_key
-from ionian.spec.language.values.records import record_of
+from ionian.language.values import Map, sort_key
+from ionian.language.values.records import record_of
+from ionian.model_check.explore.common.contract import NotCompilable
+from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
+from ionian.spec.language import Protocol, ScopeError, Seq, State, Window
 
 SMALLER = "use fewer fields or several variables; or lower the scope"
 WORD_BITS = 63
@@ -101,7 +102,7 @@ class Layout:
     slots: dict[str, Slot] = field(default_factory=dict)
     fixed_words: int = 0
     coded: dict[type, int] = field(default_factory=dict)
-    """The sizes of the sorts, including their headroom (`spec/language/scope_bounds`)."""
+    """The sizes of the sorts, including their headroom (`language/scope_bounds`)."""
     most_bits: int = 0
     """A set with this many possible members is a mask, even beyond `BITSET_LIMIT`."""
 

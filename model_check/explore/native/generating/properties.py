@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
+from ionian.language import ir
+from ionian.language.types import SetType
 from ionian.model_check.explore.native.generating.actions import BEFORE, NEXT, define
 from ionian.model_check.explore.native.generating.emitter import Writer
 from ionian.model_check.explore.native.generating.expressions import Translator
 from ionian.model_check.explore.native.generating.ranges import check_ranges
-from ionian.spec.language import ir
-from ionian.spec.language.types import SetType
 
 
 def write_property(writer: Writer, p: ir.Property) -> str:

@@ -15,11 +15,11 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import TypeAlias
 
+from ionian.language import ir
+from ionian.language.errors import short_path
+from ionian.language.types import INT, SeqType, SetType, SortType, Type, WindowType
 from ionian.model_check.explore.common.contract import NotCompilable
 from ionian.model_check.explore.native.generating.layout import Layout
-from ionian.spec.language import ir
-from ionian.spec.language.errors import short_path
-from ionian.spec.language.types import INT, SeqType, SetType, SortType, Type, WindowType
 
 _WORD = 2**63
 _MAX_MEMBERS = 2**32

@@ -8,14 +8,14 @@ nothing is cached.
 
 from __future__ import annotations
 
+from ionian.language import ir
+from ionian.language.errors import short_path
 from ionian.model_check.explore.common.contract import NotCompilable
 from ionian.model_check.explore.native.generating.actions import BEFORE, define, write_actions
 from ionian.model_check.explore.native.generating.emitter import Writer
 from ionian.model_check.explore.native.generating.expressions import Translator
 from ionian.model_check.explore.native.generating.layout import WORD_BITS, Layout, Slot
 from ionian.model_check.explore.native.generating.ranges import check_ranges
-from ionian.spec.language import ir
-from ionian.spec.language.errors import short_path
 
 MAX_WORDS = 512
 

@@ -8,9 +8,9 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ionian.spec.language import ir
-from ionian.spec.language.scope_bounds.inlining import with_parts
-from ionian.spec.language.types import BOOL, RecordType, SetType
+from ionian.language import ir
+from ionian.language.scope_bounds.inlining import with_parts
+from ionian.language.types import BOOL, RecordType, SetType
 
 
 @dataclass(frozen=True)

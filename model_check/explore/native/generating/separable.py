@@ -7,9 +7,9 @@ each other exactly if their elements have the same multiset of parts. A sum of h
 
 from __future__ import annotations
 
+from ionian.language.types import RecordType, SetType, SortType, sorts_of
 from ionian.model_check.explore.native.generating.layout import Layout, Slot
 from ionian.model_check.explore.native.generating.signatures import held_type
-from ionian.spec.language.types import RecordType, SetType, SortType, sorts_of
 
 
 def separable(layout: Layout, sort: SortType) -> bool:

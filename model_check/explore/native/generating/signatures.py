@@ -10,12 +10,12 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Callable, Sequence
 
+from ionian.language import ir
+from ionian.language.types import OptionType, RecordType, SetType, SortType, Type, sorts_of
 from ionian.model_check.explore.native.generating.actions import NEXT, define
 from ionian.model_check.explore.native.generating.emitter import Writer, bits
 from ionian.model_check.explore.native.generating.expressions import Translator
 from ionian.model_check.explore.native.generating.layout import WORD_BITS, Slot
-from ionian.spec.language import ir
-from ionian.spec.language.types import OptionType, RecordType, SetType, SortType, Type, sorts_of
 
 
 def members_of(slot: Slot) -> tuple[ir.Binder]:

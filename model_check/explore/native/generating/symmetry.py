@@ -14,6 +14,17 @@ import math
 from collections.abc import Sequence
 from contextlib import ExitStack
 
+from ionian.language.types import (
+    MapType,
+    OptionType,
+    RecordType,
+    SeqType,
+    SetType,
+    SortType,
+    Type,
+    WindowType,
+    sorts_of,
+)
 from ionian.model_check.explore.common.contract import MAX_PERMUTATIONS
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
 from ionian.model_check.explore.native.generating.actions import NEXT, define
@@ -27,17 +38,6 @@ from ionian.model_check.explore.native.generating.signatures import (
     members_of,
 )
 from ionian.spec.language import ScopeError
-from ionian.spec.language.types import (
-    MapType,
-    OptionType,
-    RecordType,
-    SeqType,
-    SetType,
-    SortType,
-    Type,
-    WindowType,
-    sorts_of,
-)
 from ionian.spec.quorums import symmetric
 
 

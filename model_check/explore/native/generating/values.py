@@ -11,6 +11,21 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable
 
+from ionian.language import ir
+from ionian.language.errors import short_path
+from ionian.language.scope_bounds.conditions import in_numbers
+from ionian.language.types import (
+    BOOL,
+    IntType,
+    KeyType,
+    MapType,
+    OptionType,
+    RecordType,
+    SeqType,
+    SetType,
+    Type,
+    WindowType,
+)
 from ionian.model_check.explore.common.contract import NotCompilable
 from ionian.model_check.explore.common.ir_copies import ReadBefore
 from ionian.model_check.explore.native.compiling.kernel import REMOVED_RULES, UNDEFINED
@@ -24,21 +39,6 @@ from ionian.model_check.explore.native.generating.emitter import (
 )
 from ionian.model_check.explore.native.generating.layout import SMALLER, WORD_BITS, Slot
 from ionian.model_check.explore.native.generating.rewrites import has_member
-from ionian.spec.language import ir
-from ionian.spec.language.errors import short_path
-from ionian.spec.language.scope_bounds.conditions import in_numbers
-from ionian.spec.language.types import (
-    BOOL,
-    IntType,
-    KeyType,
-    MapType,
-    OptionType,
-    RecordType,
-    SeqType,
-    SetType,
-    Type,
-    WindowType,
-)
 
 _FOR_A_SET = "iterate over the set's members with `any`, `all` or `sum`"
 

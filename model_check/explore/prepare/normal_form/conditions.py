@@ -17,11 +17,11 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import Any
 
+from ionian.language import ir
+from ionian.language.scope_bounds.conditions import in_numbers, negated
+from ionian.language.scope_bounds.inlining import with_parts
+from ionian.language.types import BOOL, INT, RecordType, SetType, is_ordered
 from ionian.model_check.explore.common.ir_copies import Copier, is_total
-from ionian.spec.language import ir
-from ionian.spec.language.scope_bounds.conditions import in_numbers, negated
-from ionian.spec.language.scope_bounds.inlining import with_parts
-from ionian.spec.language.types import BOOL, INT, RecordType, SetType, is_ordered
 
 _WITHOUT_ONE = {">=": ">", "<": "<="}
 """`a >= b + 1` is `a > b`, and `a < b + 1` is `a <= b`."""

@@ -7,11 +7,11 @@ from dataclasses import dataclass, replace
 from functools import reduce
 from typing import Any
 
+from ionian.language import ir
+from ionian.language.scope_bounds.conditions import negated
+from ionian.language.scope_bounds.inlining import with_parts
+from ionian.language.types import BOOL, INT, RecordType, SetType, SortType, Type
 from ionian.model_check.explore.common.ir_copies import Copier, is_total
-from ionian.spec.language import ir
-from ionian.spec.language.scope_bounds.conditions import negated
-from ionian.spec.language.scope_bounds.inlining import with_parts
-from ionian.spec.language.types import BOOL, INT, RecordType, SetType, SortType, Type
 
 _MAX_IN_A_WORD = 60
 TRUE = ir.Const(type=BOOL, value=True)

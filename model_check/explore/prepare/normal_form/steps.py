@@ -6,16 +6,17 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
+from ionian.language import ir
+from ionian.language.scope_bounds.inlining import with_parts
+from ionian.language.types import BOOL, INT, SetType
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.common.ir_copies import ReadBefore, is_total, uses, with_ir
-from ionian.model_check.explore.common.saved_options import asked_of
-from ionian.model_check.explore.common.spec_digest import as_saved, spec_digest
 from ionian.model_check.explore.prepare.normal_form.conditions import Conditions
 from ionian.model_check.explore.prepare.normal_form.sets import Sets, Source, joined
+from ionian.model_check.explore.saved.options import asked_of
+from ionian.model_check.explore.saved.spec_digest import as_saved, spec_digest
 from ionian.model_check.shared.running.history import without_history
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.scope_bounds.inlining import with_parts
-from ionian.spec.language.types import BOOL, INT, SetType
+from ionian.spec.language import Protocol
 
 Body = tuple[ir.Statement, ...]
 

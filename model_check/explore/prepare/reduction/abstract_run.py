@@ -16,6 +16,14 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from typing import Any, TypeAlias
 
+from ionian.language import ir
+from ionian.language.scope_bounds.flow import given, kept
+from ionian.language.scope_bounds.steps import explicit
+from ionian.language.types import (
+    RecordType,
+    Type,
+    number_of_elements,
+)
 from ionian.model_check.explore.prepare.reduction.abstract_values import (
     UNKNOWN,
     Branch,
@@ -25,15 +33,8 @@ from ionian.model_check.explore.prepare.reduction.abstract_values import (
     elements,
     values,
 )
-from ionian.model_check.shared.process.time_limit import poll
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.scope_bounds.flow import given, kept
-from ionian.spec.language.scope_bounds.steps import explicit
-from ionian.spec.language.types import (
-    RecordType,
-    Type,
-    number_of_elements,
-)
+from ionian.platforms.time_limit import poll
+from ionian.spec.language import Protocol
 
 
 class _Beyond(int):

@@ -11,8 +11,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, TypeAlias
 
-from ionian.spec.language import Protocol
-from ionian.spec.language.types import (
+from ionian.language.types import (
     BOOL,
     BoolType,
     EnumType,
@@ -23,6 +22,7 @@ from ionian.spec.language.types import (
     Type,
     number_of_elements,
 )
+from ionian.spec.language import Protocol
 
 
 class _Unknown:

@@ -15,12 +15,13 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import TypeVar, cast
 
-from ionian.model_check.explore.common import cache
-from ionian.model_check.explore.common.spec_digest import spec_digest
+from ionian.folders import folder_of
+from ionian.language import ir
 from ionian.model_check.explore.prepare.reduction.dead_messages import Runs, receipts
 from ionian.model_check.explore.prepare.reduction.receipts import Receipt
-from ionian.spec import language
-from ionian.spec.language import Protocol, ir
+from ionian.model_check.explore.saved.spec_digest import spec_digest
+from ionian.platforms import cache
+from ionian.spec.language import Protocol
 
 T = TypeVar("T")
 WORTH_KEEPING = 0.003
@@ -64,7 +65,7 @@ class CachedRuns(Runs):
 @functools.cache
 def _code() -> list[int]:
     """Checksums of the analysis, and of the parts of the language that it calls."""
-    root = Path(language.__file__).parent
+    root = folder_of("language")
     folders = (Path(__file__).parent, root, root / "ir", root / "scope_bounds")
     files = (file for folder in folders for file in sorted(folder.glob("*.py")))
     return [zlib.crc32(file.read_bytes()) for file in files]

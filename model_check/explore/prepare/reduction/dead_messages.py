@@ -25,13 +25,14 @@ from typing import Any, NamedTuple, TypeAlias, TypeVar
 import numpy as np
 import numpy.typing as npt
 
+from ionian.language import ir
+from ionian.language.introspection.parse_record import until_read_again
+from ionian.language.types import OptionType, RecordType, SetType, SortType, Type
 from ionian.model_check.explore.prepare.reduction.abstract_run import Possibilities
 from ionian.model_check.explore.prepare.reduction.abstract_values import Cell, Free, values
 from ionian.model_check.explore.prepare.reduction.monotone import as_receipt
 from ionian.model_check.explore.prepare.reduction.receipts import ANSWERED, DEAD, LIVE, Receipt
-from ionian.spec.language import Protocol, Scope, ir
-from ionian.spec.language.introspection.parse_record import until_read_again
-from ionian.spec.language.types import OptionType, RecordType, SetType, SortType, Type
+from ionian.spec.language import Protocol, Scope
 
 MAX_CONTENTS, MAX_MESSAGES = 1024, 4096
 """The maximum numbers of cell valuations and of messages. Cells and fields beyond these

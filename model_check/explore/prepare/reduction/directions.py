@@ -10,8 +10,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from enum import Enum, auto
 
-from ionian.spec.language import ir
-from ionian.spec.language.types import SetType, SortType
+from ionian.language import ir
+from ionian.language.types import SetType, SortType
 
 Loop = ir.Quantifier | ir.SetComprehension | ir.Total
 

@@ -5,8 +5,8 @@ These guards decide which sets are sets of messages, and so what the saved boxes
 
 from __future__ import annotations
 
-from ionian.spec.language import ir
-from ionian.spec.language.ir import reads
+from ionian.language import ir
+from ionian.language.ir import reads
 
 
 def unless_rising(*parts: ir.Expr) -> set[str]:

@@ -13,13 +13,13 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from typing import Any
 
+from ionian.language import ir
+from ionian.language.scope_bounds.conditions import negated
+from ionian.language.scope_bounds.inlining import with_parts
+from ionian.language.types import BOOL, RecordType, SetType
 from ionian.model_check.explore.common.ir_copies import Copier, is_total
 from ionian.model_check.explore.prepare.normal_form.sets import TRUE
 from ionian.model_check.explore.prepare.reduction.directions import Loop, Rules, against, parts_of
-from ionian.spec.language import ir
-from ionian.spec.language.scope_bounds.conditions import negated
-from ionian.spec.language.scope_bounds.inlining import with_parts
-from ionian.spec.language.types import BOOL, RecordType, SetType
 
 _MAX_CASES = 64
 

@@ -10,10 +10,11 @@ from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 
+from ionian.language import ir
+from ionian.language.types import KeyType
+from ionian.language.unedited import is_unedited
 from ionian.model_check.explore.prepare.reduction.monotone import ranges_over
-from ionian.spec.language import IonianError, ir
-from ionian.spec.language.types import KeyType
-from ionian.spec.language.unedited import is_unedited
+from ionian.spec.language import IonianError
 
 Term = tuple[str, ...]
 """An expression that names one node throughout: a parameter or a bound name, then some fields."""

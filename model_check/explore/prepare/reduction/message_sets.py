@@ -5,13 +5,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import dataclass
 
+from ionian.language import ir
+from ionian.language.types import RecordType, SetType
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.prepare.reduction.directions import Cause, Rules, causes
 from ionian.model_check.explore.prepare.reduction.findings import finding_of
 from ionian.model_check.explore.prepare.reduction.monotone import other_reads
 from ionian.model_check.explore.prepare.reduction.reasons import quoted, reason_in_action
-from ionian.spec.language import ir
-from ionian.spec.language.types import RecordType, SetType
 
 _PROVABLE = "add the invariants from which Z3 can show that each step keeps it"
 _APART = "check it alone in a small scope, and name the other properties with --property"

@@ -27,6 +27,10 @@ import itertools
 from collections.abc import Iterator
 from typing import Any
 
+from ionian.language import ir
+from ionian.language.types import EnumType, OptionType, RecordType, SetType, SortType, Type
+from ionian.language.values import sort_key
+from ionian.language.values.records import record_of
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.prepare.reduction.abstract_values import values
 from ionian.model_check.explore.prepare.reduction.message_sets import (
@@ -36,10 +40,7 @@ from ionian.model_check.explore.prepare.reduction.message_sets import (
 )
 from ionian.model_check.explore.prepare.reduction.monotone import growing_sets
 from ionian.model_check.explore.prepare.reduction.receipts import ANSWERED, DEAD, LIVE, Receipt
-from ionian.spec.language import Protocol, State, ir
-from ionian.spec.language.types import EnumType, OptionType, RecordType, SetType, SortType, Type
-from ionian.spec.language.values import sort_key
-from ionian.spec.language.values.records import record_of
+from ionian.spec.language import Protocol, State
 
 
 class MessageReduction:

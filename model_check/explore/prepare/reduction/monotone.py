@@ -9,12 +9,12 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from ionian.language import ir
+from ionian.language.ir import reads
+from ionian.language.types import SetType
 from ionian.model_check.explore.prepare.reduction.directions import Cause, Rules, against, causes
 from ionian.model_check.explore.prepare.reduction.earlier_guards import unless_rising
 from ionian.model_check.explore.prepare.reduction.findings import inlined
-from ionian.spec.language import ir
-from ionian.spec.language.ir import reads
-from ionian.spec.language.types import SetType
 
 
 def growing_sets(spec: ir.ProtocolIR) -> frozenset[str]:

@@ -23,6 +23,9 @@ from dataclasses import dataclass, replace
 from functools import lru_cache
 from typing import Any
 
+from ionian.language import ir
+from ionian.language.introspection.parse_record import until_read_again
+from ionian.language.types import RecordType, SetType, is_ordered
 from ionian.model_check.explore.prepare.reduction.abstract_run import Possibilities
 from ionian.model_check.explore.prepare.reduction.abstract_values import (
     UNKNOWN,
@@ -42,9 +45,7 @@ from ionian.model_check.explore.prepare.reduction.directions import Rules
 from ionian.model_check.explore.prepare.reduction.findings import Case, Cases, finding_of, set_of
 from ionian.model_check.explore.prepare.reduction.monotone import growing_sets
 from ionian.model_check.explore.prepare.reduction.receipts import LIVE, Receipt
-from ionian.spec.language import Protocol, Scope, ir
-from ionian.spec.language.introspection.parse_record import until_read_again
-from ionian.spec.language.types import RecordType, SetType, is_ordered
+from ionian.spec.language import Protocol, Scope
 
 NODE = ("node",)
 """The parameter of a `Watch`."""

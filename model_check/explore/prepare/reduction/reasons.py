@@ -5,10 +5,10 @@ from __future__ import annotations
 import ast
 from typing import NamedTuple
 
+from ionian.language import ir
+from ionian.language.scope_bounds.conditions import has_assertion
+from ionian.language.source import text_at
 from ionian.model_check.explore.prepare.reduction.monotone import cause_in_guard
-from ionian.spec.language import ir
-from ionian.spec.language.scope_bounds.conditions import has_assertion
-from ionian.spec.language.source import text_at
 
 _WRITTEN_AS: dict[type, tuple[type[ast.expr], ...]] = {
     ir.Neighbour: (ast.BinOp,),

@@ -6,13 +6,13 @@ import random
 from collections import Counter
 from collections.abc import Iterable
 
+from ionian.language.values import elements
 from ionian.model_check.explore.common.contract import AuditError
 from ionian.model_check.explore.interpreted.permutations import Permutation, permute
 from ionian.model_check.explore.prepare.reduction.messages import only_sends
 from ionian.model_check.explore.search.audit.reference import Reference, weight
 from ionian.model_check.explore.search.audit.sample import SEED
 from ionian.spec.language import Protocol, Sort, State
-from ionian.spec.language.values import elements
 
 _WALK = 12
 """The maximum number of steps of a walk that keeps all messages."""

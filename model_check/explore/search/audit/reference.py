@@ -5,6 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from functools import cached_property
 
+from ionian.language.errors import LeavesScope
 from ionian.model_check.explore.common.contract import AuditError, Options
 from ionian.model_check.explore.common.cost import COSTLY, Costs
 from ionian.model_check.explore.interpreted.checks import Checks
@@ -12,7 +13,6 @@ from ionian.model_check.explore.prepare.reduction.messages import MessageReducti
 from ionian.model_check.explore.search.audit.sample import Budget
 from ionian.model_check.shared.running.evaluation import attempts
 from ionian.spec.language import Map, Protocol, State, Step
-from ionian.spec.language.errors import LeavesScope
 
 _NODES_PER_WORK = 8
 

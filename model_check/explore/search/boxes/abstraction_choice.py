@@ -7,6 +7,7 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
+from ionian.language.declarations.scope_sizes import kind_names
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.common.scope_lists import ScopeList, small_scope_of
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
@@ -16,7 +17,6 @@ from ionian.model_check.explore.search.boxes.sweep import Sweep
 from ionian.model_check.explore.search.boxes.worker import Relaxation
 from ionian.model_check.explore.search.boxes.worker_pool import WorkerPool
 from ionian.spec.language import IonianError, Protocol, Scope
-from ionian.spec.language.declarations.scope_sizes import kind_names
 
 _ENOUGH_BOXES, _MAX_BOXES = 15_000, 200_000
 """A trial starts no new round after the first number. All trials end at the second."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 
+from ionian.language import ir
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.common.cost import is_costly
 from ionian.model_check.explore.native.generating.layout import Layout
@@ -11,7 +12,7 @@ from ionian.model_check.explore.native.generating.symmetry import symmetric_sort
 from ionian.model_check.explore.prepare.reduction.locality import Locality, NotLocal, Unsuited
 from ionian.model_check.explore.prepare.reduction.messages import message_sets
 from ionian.model_check.explore.search.boxes.kernel.records import MAX_NODES, MAX_WORDS
-from ionian.spec.language import Protocol, ir
+from ionian.spec.language import Protocol
 
 MAX_FLAGS = 60
 MAX_ORDERS = 720

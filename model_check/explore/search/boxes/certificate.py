@@ -10,6 +10,7 @@ import numpy as np
 import numpy.typing as npt
 
 from ionian.model_check.explore.common.certificate import BoxEntry, Certificate
+from ionian.model_check.explore.common.chunks import Words
 from ionian.model_check.explore.common.contract import Stopped
 from ionian.model_check.explore.search.boxes.kernel.commands import Command
 from ionian.model_check.explore.search.boxes.kernel.records import BoxRow, Link
@@ -18,7 +19,6 @@ from ionian.model_check.explore.search.boxes.program import BoxProgram
 from ionian.model_check.explore.search.boxes.search import BoxSearch
 from ionian.model_check.explore.search.boxes.store import Heap, Rows
 from ionian.model_check.explore.search.boxes.sweep import Sweep
-from ionian.model_check.explore.search.storing.table import Words
 
 _ROWS_PER_CALL = 50_000
 _Flags: TypeAlias = npt.NDArray[np.bool_]

@@ -10,10 +10,10 @@ from collections.abc import Iterator
 
 import numpy as np
 
+from ionian.model_check.explore.common.chunks import Words
 from ionian.model_check.explore.search.boxes.kernel.records import BoxRow
 from ionian.model_check.explore.search.boxes.store import Rows
 from ionian.model_check.explore.search.boxes.worker import BoxWorker
-from ionian.model_check.explore.search.storing.table import Words
 
 OFFERS_PER_BATCH = 512
 LEAST_BATCHES = 16

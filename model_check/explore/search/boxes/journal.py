@@ -2,7 +2,7 @@
 
 Each round's tasks follow from the earlier results. So a resumed search starts from the beginning,
 and reads each saved result instead of running its task. Seals, locks and checksums are those of
-`../storing/saved.py`. A checkpoint has three files:
+`explore/saved/folder.py`. A checkpoint has three files:
 
     *.pages    for each page of a catalog: the catalog's id, the page's length and its words
     *.tasks    for each task: eight numbers, then the counts and first boxes of the flags
@@ -17,17 +17,17 @@ from dataclasses import astuple, replace
 
 import numpy as np
 
+from ionian.model_check.explore.common.chunks import Words
 from ionian.model_check.explore.common.contract import Save
-from ionian.model_check.explore.common.saved_digest import saved_digest
-from ionian.model_check.explore.common.saved_options import asked_of
-from ionian.model_check.explore.common.spec_digest import spec_digest
+from ionian.model_check.explore.saved.digest import saved_digest
+from ionian.model_check.explore.saved.folder import Checkpoints, Draft, opening
+from ionian.model_check.explore.saved.options import asked_of
+from ionian.model_check.explore.saved.spec_digest import spec_digest
 from ionian.model_check.explore.search.boxes.kernel.records import BoxRow, Tally
 from ionian.model_check.explore.search.boxes.store import BoxEngine, Rows
 from ionian.model_check.explore.search.boxes.worker import Done, Page, Relaxation, Task
 from ionian.model_check.explore.search.breadth_first.delayed_duplicates import digest
 from ionian.model_check.explore.search.breadth_first.on_disk import asked_for
-from ionian.model_check.explore.search.storing.saved import Checkpoints, Draft, opening
-from ionian.model_check.explore.search.storing.table import Words
 
 FORMAT = "boxes 1"
 """Changes whenever these files, rows, flags, hashes or the numbers of tasks change."""

@@ -5,6 +5,8 @@ from __future__ import annotations
 import itertools
 from contextlib import ExitStack
 
+from ionian.language import ir
+from ionian.language.types import BOOL, RecordType
 from ionian.model_check.explore.native.compiling.kernel import NOTES
 from ionian.model_check.explore.native.generating.actions import BEFORE, define
 from ionian.model_check.explore.native.generating.emitter import Writer, bits
@@ -20,8 +22,6 @@ from ionian.model_check.explore.search.program.dead_messages import (
     answer_code,
     word_of,
 )
-from ionian.spec.language import ir
-from ionian.spec.language.types import BOOL, RecordType
 
 _MAX_KINDS = 62
 

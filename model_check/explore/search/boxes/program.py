@@ -6,6 +6,8 @@ import itertools
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 
+from ionian.language import ir
+from ionian.language.types import RecordType, SortType
 from ionian.model_check.explore.native.generating.actions import (
     _STEP_SIGNATURE,
     ActionTranslator,
@@ -27,8 +29,6 @@ from ionian.model_check.explore.search.boxes.message_classes import (
 )
 from ionian.model_check.explore.search.program.codegen import Program
 from ionian.model_check.shared.running.fairness import Fairness
-from ionian.spec.language import ir
-from ionian.spec.language.types import RecordType, SortType
 
 
 @dataclass(frozen=True)

@@ -10,6 +10,7 @@ from typing import Any
 import numpy as np
 import numpy.typing as npt
 
+from ionian.model_check.explore.common.chunks import Words
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.native.compiling.compiler import (
     NUMBER,
@@ -44,7 +45,6 @@ from ionian.model_check.explore.search.boxes.program import BoxProgram, TestGrou
 from ionian.model_check.explore.search.breadth_first.delayed_duplicates import digest
 from ionian.model_check.explore.search.program.engine import Engine, generating
 from ionian.model_check.explore.search.storing.heap import MAX_HEAP, Failure, Vector, as_array
-from ionian.model_check.explore.search.storing.table import Words
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.spec.language import Protocol, State
 

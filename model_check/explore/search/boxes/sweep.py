@@ -14,6 +14,7 @@ from typing import Any
 import numpy as np
 import numpy.typing as npt
 
+from ionian.model_check.explore.common.chunks import Words
 from ionian.model_check.explore.common.effort import BOX, spend, until_turn
 from ionian.model_check.explore.prepare.reduction.locality import NotLocal
 from ionian.model_check.explore.search.audit.sample import SEED
@@ -28,7 +29,6 @@ from ionian.model_check.explore.search.boxes.kernel.records import (
 from ionian.model_check.explore.search.boxes.store import Rows
 from ionian.model_check.explore.search.boxes.worker import EXACT, BoxWorker, Done, Relaxation, Task
 from ionian.model_check.explore.search.boxes.worker_pool import WorkerPool
-from ionian.model_check.explore.search.storing.table import Words
 from ionian.spec.language import State
 
 MANY_TASKS, FEWEST_STATES = 2000, 50

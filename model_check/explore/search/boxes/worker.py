@@ -11,6 +11,7 @@ from typing import TypeVar
 import numpy as np
 
 from ionian.model_check.explore.common import memory
+from ionian.model_check.explore.common.chunks import Words
 from ionian.model_check.explore.search.boxes.kernel.commands import Command
 from ionian.model_check.explore.search.boxes.kernel.records import BoxRow, Link, Tally
 from ionian.model_check.explore.search.boxes.store import (
@@ -21,7 +22,6 @@ from ionian.model_check.explore.search.boxes.store import (
     Rows,
 )
 from ionian.model_check.explore.search.storing.heap import MAX_HEAP, as_array
-from ionian.model_check.explore.search.storing.table import Words
 
 T = TypeVar("T")
 SLICE_SECONDS = 0.2

@@ -23,7 +23,7 @@ from ionian.model_check.explore.search.boxes.worker import (
     Report,
     Task,
 )
-from ionian.model_check.shared.process.threads import ThreadPool
+from ionian.platforms.threads import ThreadPool
 
 Work = Callable[[Sequence[Page], Sequence[Task]], Report]
 """`BoxWorker.work`, wherever that worker is. It may raise WorkerLost."""

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import numpy as np
 
+from ionian.model_check.explore.common.chunks import Chunk, Positions
 from ionian.model_check.explore.native.records import Packed
 from ionian.model_check.explore.search.program.arena import Arena
 from ionian.model_check.explore.search.program.engine import Engine
 from ionian.model_check.explore.search.program.possible_deadlocks import MARK_WORDS
 from ionian.model_check.explore.search.program.search_kernel import Edge, Searcher
-from ionian.model_check.explore.search.storing.chunks import Chunk, Positions
 from ionian.model_check.explore.search.storing.table import Hashes, Table
 
 RECENT = 65_536

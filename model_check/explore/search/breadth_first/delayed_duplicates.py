@@ -14,10 +14,7 @@ import numpy as np
 import numpy.typing as npt
 
 from ionian.model_check.explore.common import memory
-from ionian.model_check.explore.common.contract import Options
-from ionian.model_check.explore.search.breadth_first.buffers import Buffers
-from ionian.model_check.explore.search.breadth_first.explorer import Explorer
-from ionian.model_check.explore.search.storing.chunks import (
+from ionian.model_check.explore.common.chunks import (
     FINGERPRINT,
     Chunk,
     Fingerprints,
@@ -26,7 +23,10 @@ from ionian.model_check.explore.search.storing.chunks import (
     Positions,
     Spilled,
 )
-from ionian.model_check.explore.search.storing.saved import Draft, writing
+from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.explore.saved.folder import Draft, writing
+from ionian.model_check.explore.search.breadth_first.buffers import Buffers
+from ionian.model_check.explore.search.breadth_first.explorer import Explorer
 from ionian.model_check.explore.search.storing.visited import Visited
 from ionian.spec.language import Protocol
 

@@ -15,6 +15,15 @@ import time
 import numpy as np
 
 from ionian.model_check.explore.common import memory
+from ionian.model_check.explore.common.chunks import (
+    SLICE,
+    Chunk,
+    Links,
+    Positions,
+    Spilled,
+    Words,
+    coalesced,
+)
 from ionian.model_check.explore.common.contract import (
     Options,
     Outcome,
@@ -32,19 +41,11 @@ from ionian.model_check.explore.search.breadth_first.probe import Probe
 from ionian.model_check.explore.search.program.engine import PROGRESS_SECONDS, BatchLimit
 from ionian.model_check.explore.search.program.parallel import ParallelSearch
 from ionian.model_check.explore.search.program.possible_deadlocks import possible_deadlocks
-from ionian.model_check.explore.search.storing.chunks import (
-    SLICE,
-    Chunk,
-    Links,
-    Positions,
-    Spilled,
-    coalesced,
-)
-from ionian.model_check.explore.search.storing.table import Table, Words
+from ionian.model_check.explore.search.storing.table import Table
 from ionian.model_check.shared.explaining.deadlock import is_deadlock
-from ionian.model_check.shared.process.threads import ThreadPool
 from ionian.model_check.shared.running.evaluation import DEADLOCK
 from ionian.model_check.shared.running.fairness import Fairness
+from ionian.platforms.threads import ThreadPool
 from ionian.spec.language import Protocol, State
 
 

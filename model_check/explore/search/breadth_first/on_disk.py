@@ -18,18 +18,18 @@ from typing import Any
 import numpy as np
 
 from ionian.model_check.explore.common import memory
+from ionian.model_check.explore.common.chunks import Chunk, Spilled
 from ionian.model_check.explore.common.contract import Options, Outcome, Save, ending_in_order
-from ionian.model_check.explore.common.saved_digest import saved_digest
-from ionian.model_check.explore.common.saved_options import PROPERTY_NAMES
-from ionian.model_check.explore.common.saved_properties import property_names
-from ionian.model_check.explore.common.spec_digest import as_saved, spec_digest
+from ionian.model_check.explore.saved.digest import saved_digest
+from ionian.model_check.explore.saved.folder import Checkpoints, Draft, File, opening
+from ionian.model_check.explore.saved.options import PROPERTY_NAMES
+from ionian.model_check.explore.saved.properties import property_names
+from ionian.model_check.explore.saved.spec_digest import as_saved, spec_digest
+from ionian.model_check.explore.saved.upgrade import OtherSpec, Upgrade, asked_formerly
 from ionian.model_check.explore.search.breadth_first.delayed_duplicates import (
     DelayedExplorer,
     digest,
 )
-from ionian.model_check.explore.search.storing.chunks import Chunk, Spilled
-from ionian.model_check.explore.search.storing.saved import Checkpoints, Draft, File, opening
-from ionian.model_check.explore.search.storing.upgrade import OtherSpec, Upgrade, asked_formerly
 from ionian.model_check.explore.search.storing.visited import BLOOM_BYTES, Visited
 from ionian.model_check.shared.running.trace import Origin
 from ionian.spec.language import IonianError, Protocol

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 
 import numpy as np
 
+from ionian.model_check.explore.common.chunks import Chunk, Spilled, Words
 from ionian.model_check.explore.common.contract import AuditError
 from ionian.model_check.explore.search.audit.compiled import CompiledAudit, Expansion, Successor
 from ionian.model_check.explore.search.audit.reference import Reference, weight
@@ -17,8 +18,7 @@ from ionian.model_check.explore.search.audit.sample import Budget, Sample
 from ionian.model_check.explore.search.breadth_first.buffers import Buffers
 from ionian.model_check.explore.search.program.engine import Engine
 from ionian.model_check.explore.search.program.workspace import action_of, label_of
-from ionian.model_check.explore.search.storing.chunks import Chunk, Spilled
-from ionian.model_check.explore.search.storing.table import Table, Words
+from ionian.model_check.explore.search.storing.table import Table
 from ionian.spec.language import State
 
 

@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
+from ionian.language.types import SortType, elements_of
 from ionian.model_check.explore.common.certificate import Certificate, TooLarge
 from ionian.model_check.explore.common.contract import Options, Stopped
 from ionian.model_check.explore.interpreted.permutations import Permutation, permute
@@ -18,10 +19,9 @@ from ionian.model_check.explore.search.covering.export import MAX_MESSAGES, SENT
 from ionian.model_check.explore.search.covering.loops import HALF
 from ionian.model_check.explore.search.covering.search import CoveringSearch
 from ionian.model_check.explore.search.program.dead_messages import answer_code, word_of
-from ionian.model_check.shared.process.threads import ThreadPool
 from ionian.model_check.shared.running.evaluation import in_scope
+from ionian.platforms.threads import ThreadPool
 from ionian.spec.language import Protocol
-from ionian.spec.language.types import SortType, elements_of
 
 _STATES_PER_CALL = 50_000
 

@@ -11,7 +11,7 @@ from collections import deque
 
 import numpy as np
 
-from ionian.model_check.explore.search.storing.table import Words
+from ionian.model_check.explore.common.chunks import Words
 
 
 class Frontier:

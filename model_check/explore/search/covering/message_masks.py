@@ -20,6 +20,7 @@ from dataclasses import dataclass
 import numpy as np
 import numpy.typing as npt
 
+from ionian.language.types import RecordType
 from ionian.model_check.explore.native.generating.actions import BEFORE, define
 from ionian.model_check.explore.native.generating.emitter import Writer
 from ionian.model_check.explore.native.generating.expressions import Translator
@@ -28,7 +29,6 @@ from ionian.model_check.explore.prepare.reduction.abstract_values import Free, v
 from ionian.model_check.explore.prepare.reduction.messages import MessageReduction
 from ionian.model_check.explore.prepare.reduction.receipts import ANSWERED, LIVE, Receipt
 from ionian.model_check.explore.search.program.dead_messages import answer_code
-from ionian.spec.language.types import RecordType
 
 Numbers = npt.NDArray[np.int64]
 

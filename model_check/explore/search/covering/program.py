@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
+from ionian.language import ir
 from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.native.generating.actions import BEFORE, define, write_actions
 from ionian.model_check.explore.native.generating.expressions import Translator
@@ -19,7 +20,6 @@ from ionian.model_check.explore.search.program.dead_messages import (
     write_forgetting,
 )
 from ionian.model_check.shared.running.fairness import Fairness
-from ionian.spec.language import ir
 
 
 class CoveringProgram(Program):

@@ -9,6 +9,7 @@ from dataclasses import replace
 import numpy as np
 
 from ionian.model_check.explore.common import memory
+from ionian.model_check.explore.common.chunks import Words
 from ionian.model_check.explore.common.contract import (
     NotCompilable,
     Options,
@@ -29,8 +30,7 @@ from ionian.model_check.explore.search.covering.store import Kept, Successors, W
 from ionian.model_check.explore.search.program.arena import Arena
 from ionian.model_check.explore.search.program.engine import PROGRESS_SECONDS
 from ionian.model_check.explore.search.program.parallel import ParallelSearch
-from ionian.model_check.explore.search.storing.table import Words
-from ionian.model_check.shared.process.threads import ThreadPool
+from ionian.platforms.threads import ThreadPool
 from ionian.spec.language import Protocol, State
 
 FEWEST_STEPS, MAX_STEPS = 1 << 15, 1 << 18

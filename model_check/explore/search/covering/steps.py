@@ -6,6 +6,7 @@ step uses the same copy of the state. A message that the cover mask has is not s
 
 from __future__ import annotations
 
+from ionian.language import ir
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
 from ionian.model_check.explore.native.generating.actions import (
     NEXT,
@@ -17,7 +18,6 @@ from ionian.model_check.explore.native.generating.emitter import Writer
 from ionian.model_check.explore.native.generating.layout import WORD_BITS
 from ionian.model_check.explore.search.covering.message_masks import CoverMasks
 from ionian.model_check.shared.running.fairness import Declaration
-from ionian.spec.language import ir
 
 _SAME_CORE = "same_core(C, c, m, S, o, n)"
 _CHANGED = f"used | m ^ n != 0 or not {_SAME_CORE}"

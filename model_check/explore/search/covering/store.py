@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import numpy as np
 
+from ionian.model_check.explore.common.chunks import Words
 from ionian.model_check.explore.common.contract import Stopped
 from ionian.model_check.explore.native.compiling import kernel
 from ionian.model_check.explore.native.records import List
@@ -11,7 +12,7 @@ from ionian.model_check.explore.search.covering import loops
 from ionian.model_check.explore.search.program.arena import Arena
 from ionian.model_check.explore.search.program.engine import Engine
 from ionian.model_check.explore.search.program.workspace import Rows
-from ionian.model_check.explore.search.storing.table import PIECE, Hashes, Places, Words
+from ionian.model_check.explore.search.storing.table import PIECE, Hashes, Places
 
 _ROW_WORDS = 32
 """The words that the buffer of a round has for each successor."""

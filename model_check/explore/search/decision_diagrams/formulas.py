@@ -15,15 +15,15 @@ from contextlib import AbstractContextManager, ExitStack, contextmanager
 from dataclasses import replace
 from functools import reduce
 
+from ionian.language import ir
+from ionian.language.errors import short_path
+from ionian.language.types import BOOL, MapType, SetType, Type
 from ionian.model_check.explore.native.generating.actions import NEXT, ActionTranslator
 from ionian.model_check.explore.native.generating.emitter import Row, Writer
 from ionian.model_check.explore.native.generating.expressions import Translator
 from ionian.model_check.explore.native.generating.layout import WORD_BITS
 from ionian.model_check.explore.search.decision_diagrams.kernel.records import Memory
 from ionian.model_check.explore.search.decision_diagrams.split import Split, Unsuited
-from ionian.spec.language import ir
-from ionian.spec.language.errors import short_path
-from ionian.spec.language.types import BOOL, MapType, SetType, Type
 
 _FAILURE = Memory.LAYOUT["failure"].offset
 UNDECIDED = 0

@@ -7,6 +7,8 @@ from dataclasses import dataclass, replace
 
 import numpy as np
 
+from ionian.language import ir
+from ionian.language.scope_bounds.steps import explicit
 from ionian.model_check.explore.native.compiling import runtime
 from ionian.model_check.explore.native.compiling.kernel import NOTES, Notes
 from ionian.model_check.explore.native.generating.actions import NEXT, define
@@ -19,8 +21,7 @@ from ionian.model_check.explore.search.decision_diagrams.kernel import cases, re
 from ionian.model_check.explore.search.decision_diagrams.split import Split
 from ionian.model_check.shared.running.evaluation import DEADLOCK
 from ionian.model_check.shared.running.scope_bounds import guard_follows_store
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.scope_bounds.steps import explicit
+from ionian.spec.language import Protocol
 
 NODE_STEPS, THE_REST = range(2)
 """The parts of `evaluate`. Only the first can lead to new local states."""

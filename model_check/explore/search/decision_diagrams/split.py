@@ -5,13 +5,14 @@ from __future__ import annotations
 import itertools
 from collections.abc import Iterator
 
+from ionian.language import ir
+from ionian.language.types import OptionType, RecordType, SetType, SortType, Type
 from ionian.model_check.explore.native.generating.layout import WORD_BITS, Layout, Slot
 from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
     MAX_LEVELS,
     MAX_WORDS,
 )
-from ionian.spec.language import IonianError, Protocol, Sort, ir
-from ionian.spec.language.types import OptionType, RecordType, SetType, SortType, Type
+from ionian.spec.language import IonianError, Protocol, Sort
 
 
 class Unsuited(IonianError):

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 
 import numpy as np
 
+from ionian.model_check.explore.common.chunks import Words
 from ionian.model_check.explore.native.records import Heap
 from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
     EMPTY,
@@ -20,7 +21,6 @@ from ionian.model_check.explore.search.decision_diagrams.kernel.records import (
 from ionian.model_check.explore.search.decision_diagrams.kernel.serialization import heights_in
 from ionian.model_check.explore.search.decision_diagrams.split import Split
 from ionian.model_check.explore.search.storing.heap import as_array
-from ionian.model_check.explore.search.storing.table import Words
 
 
 def shared_key(split: Split, row: Sequence[int]) -> bytes:

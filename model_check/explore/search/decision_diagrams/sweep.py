@@ -24,7 +24,7 @@ from ionian.model_check.explore.search.decision_diagrams.task import (
     Orders,
     Report,
 )
-from ionian.model_check.shared.process.threads import ThreadPool
+from ionian.platforms.threads import ThreadPool
 
 T = TypeVar("T")
 

@@ -20,6 +20,6 @@ They only move, between neighbours, when the parts are uneven (`give`, `take`).
 any `WorkerGroup`; `on_ray.py` is the one for Ray.
 
 If the search is saved, each worker writes its own files of a checkpoint
-(`../storing/saved.py`), and may forget old fingerprints as one machine does. Otherwise the loop
+(`explore/saved/folder.py`), and may forget old fingerprints as one machine does. Otherwise the loop
 keeps the links of all states, 4 bytes each.
 """

@@ -10,6 +10,7 @@ from functools import partial
 from typing import Any
 
 from ionian.model_check.explore.common import memory
+from ionian.model_check.explore.common.chunks import Words
 from ionian.model_check.explore.common.contract import Options, Outcome, auditing
 from ionian.model_check.explore.search.audit.search import audit_sample
 from ionian.model_check.explore.search.boxes.search import BoxSearch
@@ -19,7 +20,6 @@ from ionian.model_check.explore.search.boxes.worker import BoxWorker, Page, Repo
 from ionian.model_check.explore.search.boxes.worker_pool import Work
 from ionian.model_check.explore.search.distributed import search
 from ionian.model_check.explore.search.distributed.part import demand_versions, versions
-from ionian.model_check.explore.search.storing.table import Words
 from ionian.spec.language import Protocol
 
 _SLICES = 4

@@ -13,16 +13,16 @@ from typing import Any
 
 from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.contract import Options, Outcome, Stopped, WorkerLost
-from ionian.model_check.explore.common.saved_properties import with_saved_properties
 from ionian.model_check.explore.prepare.normal_form.steps import searched
+from ionian.model_check.explore.saved.properties import with_saved_properties
 from ionian.model_check.explore.search.distributed.boxes import BoxPart, explore_boxes
 from ionian.model_check.explore.search.distributed.part import Part
 from ionian.model_check.explore.search.distributed.search import LEAST_TIMEOUT, PartsSearch
 from ionian.model_check.shared.loading.conditions import Claim, claims_of, with_claims
 from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
-from ionian.model_check.shared.process.extras import install_command
-from ionian.model_check.shared.process.progress import doing
 from ionian.model_check.shared.running.trace import Origin
+from ionian.platforms.extras import install_command
+from ionian.platforms.progress import doing
 from ionian.spec.language import IonianError, Protocol
 
 os.environ.setdefault("RAY_USAGE_STATS_ENABLED", "0")

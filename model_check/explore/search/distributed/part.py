@@ -13,21 +13,21 @@ import numpy as np
 import numpy.typing as npt
 
 from ionian.model_check.explore.common import memory
-from ionian.model_check.explore.common.contract import Options, Outcome
-from ionian.model_check.explore.search.boxes.store import BoxEngine
-from ionian.model_check.explore.search.breadth_first.delayed_duplicates import (
-    DelayedExplorer,
-    digest,
-)
-from ionian.model_check.explore.search.storing.chunks import (
+from ionian.model_check.explore.common.chunks import (
     FINGERPRINT,
     Chunk,
     Fingerprints,
     Links,
     Spilled,
+    Words,
 )
-from ionian.model_check.explore.search.storing.saved import Draft, File
-from ionian.model_check.explore.search.storing.table import Words
+from ionian.model_check.explore.common.contract import Options, Outcome
+from ionian.model_check.explore.saved.folder import Draft, File
+from ionian.model_check.explore.search.boxes.store import BoxEngine
+from ionian.model_check.explore.search.breadth_first.delayed_duplicates import (
+    DelayedExplorer,
+    digest,
+)
 from ionian.model_check.explore.search.storing.visited import BLOOM_BYTES, Visited, owners_of
 from ionian.spec.language import IonianError, Protocol
 

@@ -7,9 +7,9 @@ from typing import Any, TypeVar
 
 import numpy as np
 
+from ionian.model_check.explore.common.chunks import Words
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import Heap, Items, List, Record
-from ionian.model_check.explore.search.storing.table import Words
 
 from .workspace import Rows
 

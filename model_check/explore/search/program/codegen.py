@@ -5,6 +5,7 @@ from __future__ import annotations
 import inspect
 from types import ModuleType
 
+from ionian.language import ir
 from ionian.model_check.explore.common.contract import BY_STUTTER, NotCompilable, Options
 from ionian.model_check.explore.common.temporal import temporal
 from ionian.model_check.explore.native.compiling import kernel, orders, runtime
@@ -27,7 +28,6 @@ from ionian.model_check.explore.search.program.possible_deadlocks import MARK_PO
 from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT, abstraction
 from ionian.model_check.shared.running.fairness import Fairness
 from ionian.model_check.shared.running.scope_bounds import guard_follows_store
-from ionian.spec.language import ir
 
 
 class Program:

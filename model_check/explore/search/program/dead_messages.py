@@ -12,6 +12,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+from ionian.language import ir
+from ionian.language.types import RecordType, Type
 from ionian.model_check.explore.native.compiling.kernel import NOTES
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
 from ionian.model_check.explore.native.generating.actions import BEFORE, NEXT, define
@@ -20,8 +22,6 @@ from ionian.model_check.explore.native.generating.expressions import Translator
 from ionian.model_check.explore.native.generating.layout import WORD_BITS, Layout, Slot
 from ionian.model_check.explore.prepare.reduction.abstract_values import Free, values
 from ionian.model_check.explore.prepare.reduction.receipts import ANSWERED, DEAD, LIVE, Receipt
-from ionian.spec.language import ir
-from ionian.spec.language.types import RecordType, Type
 
 Receipts = Mapping[str, tuple[Receipt, ...]]
 

@@ -12,7 +12,9 @@ from weakref import WeakValueDictionary
 
 import numpy as np
 
+from ionian.language.errors import short_path
 from ionian.model_check.explore.common import effort, memory
+from ionian.model_check.explore.common.chunks import Words
 from ionian.model_check.explore.common.contract import ActionCoverage, NotCompilable, Options
 from ionian.model_check.explore.common.method import Method
 from ionian.model_check.explore.native.compiling import kernel
@@ -23,13 +25,11 @@ from ionian.model_check.explore.search import interpreter
 from ionian.model_check.explore.search.program.arena import Arena
 from ionian.model_check.explore.search.program.codegen import Program
 from ionian.model_check.explore.search.program.workspace import Workspace
-from ionian.model_check.explore.search.storing.table import Words
-from ionian.model_check.shared.process.progress import doing
-from ionian.model_check.shared.process.time_limit import stop_with
 from ionian.model_check.shared.running.evaluation import guarded, well_typed
 from ionian.model_check.shared.running.fairness import Fairness
+from ionian.platforms.progress import doing
+from ionian.platforms.time_limit import stop_with
 from ionian.spec.language import IonianError, Protocol, State
-from ionian.spec.language.errors import short_path
 
 PROGRESS_SECONDS = 0.5
 FIRST_SLICE = 16

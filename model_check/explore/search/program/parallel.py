@@ -9,12 +9,12 @@ from concurrent.futures import wait
 import numpy as np
 
 from ionian.model_check.explore.common import memory
+from ionian.model_check.explore.common.chunks import Words
 from ionian.model_check.explore.common.contract import Options, Outcome, Progress
 from ionian.model_check.explore.common.cost import price_of_state
 from ionian.model_check.explore.common.estimate import estimate
-from ionian.model_check.explore.search.storing.table import Words
-from ionian.model_check.shared.process.threads import ThreadPool
 from ionian.model_check.shared.running.fairness import Fairness
+from ionian.platforms.threads import ThreadPool
 from ionian.spec.language import Protocol
 
 from .engine import Engine

@@ -6,6 +6,8 @@ from collections import Counter
 from collections.abc import Collection
 from contextlib import suppress
 
+from ionian.language import ir
+from ionian.language.types import RecordType, SetType, SortType, Type, is_ordered
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
 from ionian.model_check.explore.certify.checker.rounds.fixes import Fix
 from ionian.model_check.explore.certify.checker.rounds.structure import Structure, Unmet
@@ -14,8 +16,7 @@ from ionian.model_check.explore.common.cost import is_costly
 from ionian.model_check.explore.prepare.reduction.message_sets import received_sets
 from ionian.model_check.explore.search.rounds.data_flow import is_counter
 from ionian.model_check.explore.search.rounds.hiding import irregular_sets
-from ionian.spec.language import Protocol, ir
-from ionian.spec.language.types import RecordType, SetType, SortType, Type, is_ordered
+from ionian.spec.language import Protocol
 
 
 def structure_of(protocol: Protocol, options: Options, left_out: Collection[str] = ()) -> Structure:

@@ -7,10 +7,10 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
+from ionian.language import ir
+from ionian.language.types import SetType
 from ionian.model_check.explore.certify.checker.rounds.structure import NodeAction, Structure
 from ionian.model_check.explore.common.round_certificate import Decision, Plan
-from ionian.spec.language import ir
-from ionian.spec.language.types import SetType
 
 
 def filled_by(action: ir.Action, spec: ir.ProtocolIR) -> set[str]:

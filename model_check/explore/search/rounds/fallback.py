@@ -4,16 +4,16 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from ionian.language.unedited import is_unedited
 from ionian.model_check.explore.certify.checker.rounds.fixes import Fix
 from ionian.model_check.explore.certify.checker.rounds.structure import Unmet
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.common.scope_lists import ScopeList, quick_scopes
 from ionian.model_check.shared.loading.conditions import claims_of
-from ionian.model_check.shared.process.progress import announce
 from ionian.model_check.shared.running.trace import Origin
+from ionian.platforms.progress import announce
 from ionian.platforms.shell import joined
 from ionian.spec.language import Protocol
-from ionian.spec.language.unedited import is_unedited
 
 SMALLER_SCOPE = "check a smaller scope"
 """The advice if no edit is known to help."""

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
+from ionian.language import ir
+from ionian.language.scope_bounds.flow import Change
 from ionian.model_check.explore.certify.checker.rounds.guards import with_receipt
 from ionian.model_check.explore.certify.checker.rounds.structure import Structure
 from ionian.model_check.explore.search.rounds.data_flow import filled_by, is_tally
-from ionian.spec.language import ir
-from ionian.spec.language.scope_bounds.flow import Change
 
 
 def irregular_sets(spec: ir.ProtocolIR, messages: frozenset[str], rank: str) -> frozenset[str]:

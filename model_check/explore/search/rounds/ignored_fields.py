@@ -12,12 +12,12 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from ionian.language.types import sorts_of
 from ionian.model_check.bounded.circuit import FALSE, Literal
 from ionian.model_check.bounded.values import Record, Truth, Value
 from ionian.model_check.explore.certify.checker.rounds.circuits import Choice, Option, of_kind
 from ionian.model_check.explore.certify.checker.rounds.conditions import Conditions
 from ionian.model_check.explore.common.round_certificate import Delivery, MessageSet
-from ionian.spec.language.types import sorts_of
 
 
 def ignored_fields(conditions: Conditions, messages: MessageSet) -> frozenset[str]:

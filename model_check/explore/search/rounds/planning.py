@@ -12,6 +12,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from typing import TypeVar
 
+from ionian.language import ir
+from ionian.language.types import BOOL, RecordType, SeqType, SetType, Type, sorts_of
 from ionian.model_check.explore.certify.checker.claim import Rejected
 from ionian.model_check.explore.certify.checker.rounds.conditions import Conditions, has_order
 from ionian.model_check.explore.certify.checker.rounds.fixes import Fix
@@ -26,8 +28,6 @@ from ionian.model_check.explore.search.rounds.data_flow import (
 )
 from ionian.model_check.explore.search.rounds.hiding import variables_to_hide
 from ionian.model_check.explore.search.rounds.ignored_fields import ignored_fields
-from ionian.spec.language import ir
-from ionian.spec.language.types import BOOL, RecordType, SeqType, SetType, Type, sorts_of
 
 T = TypeVar("T")
 R = TypeVar("R")

@@ -11,14 +11,15 @@ import random
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 
+from ionian.language import ir
+from ionian.language.types import elements_of
 from ionian.model_check.explore.certify.checker.rounds.node_steps import NodeSteps
 from ionian.model_check.explore.certify.checker.rounds.program import CODE_MASK
 from ionian.model_check.explore.search.rounds.hidden_steps import HiddenSteps, Taken
 from ionian.model_check.explore.search.rounds.route import Routes, Stage
 from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
-from ionian.spec.language import State, ir
-from ionian.spec.language.types import elements_of
+from ionian.spec.language import State
 
 _STEPS_PER_NODE = 25
 """A stage is given up after this many steps for each node."""

@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
+from ionian.language import ir
 from ionian.model_check.explore.certify.checker.claim import Rejected
 from ionian.model_check.explore.certify.checker.rounds.boxes import Boxes
 from ionian.model_check.explore.certify.checker.rounds.fixes import Fix
@@ -47,9 +48,9 @@ from ionian.model_check.explore.search.rounds.suspicions import (
 )
 from ionian.model_check.explore.search.rounds.sweep import PossibleViolation, Sweep
 from ionian.model_check.explore.search.rounds.witnesses import WitnessSearch
-from ionian.model_check.shared.process.garbage import rare_collections
-from ionian.model_check.shared.process.progress import doing
-from ionian.spec.language import Protocol, SpecError, State, ir
+from ionian.platforms.garbage import rare_collections
+from ionian.platforms.progress import doing
+from ionian.spec.language import Protocol, SpecError, State
 
 _MAX_SWEEPS = 16
 _LOOK_SECONDS = 0.02

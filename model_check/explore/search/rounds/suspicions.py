@@ -15,8 +15,8 @@ from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.interpreted.shortening import shortened, until_violation
 from ionian.model_check.explore.search.rounds.runs import Runner
 from ionian.model_check.explore.search.rounds.sweep import PossibleViolation
-from ionian.model_check.shared.process.progress import doing
 from ionian.model_check.shared.running.trace import Trace
+from ionian.platforms.progress import doing
 
 _ATTEMPTS_PER_VIOLATION = 3
 PRICE_OF_ATTEMPT = 20_000

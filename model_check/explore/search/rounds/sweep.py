@@ -9,6 +9,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from ionian.language import ir
 from ionian.model_check.explore.certify.checker.kernel.memory import ADDRESS_BITS
 from ionian.model_check.explore.certify.checker.rounds.boxes import Boxes, Exit
 from ionian.model_check.explore.certify.checker.rounds.graph import Names
@@ -16,7 +17,6 @@ from ionian.model_check.explore.certify.checker.rounds.invariants import Invaria
 from ionian.model_check.explore.certify.checker.rounds.kernel.commands import Command
 from ionian.model_check.explore.common.round_certificate import Box, Link, NodeSet, Round
 from ionian.model_check.explore.search.rounds.boundary import Boundary
-from ionian.spec.language import ir
 
 _VISITED_SHARE = 7 / 8
 """About this share of the boxes that workers expand gets a visit. Larger boxes contain the rest."""

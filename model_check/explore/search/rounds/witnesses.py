@@ -11,6 +11,7 @@ import itertools
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 
+from ionian.language import ir
 from ionian.model_check.explore.certify.checker.claim import Rejected
 from ionian.model_check.explore.certify.checker.kernel.memory import ADDRESS_BITS
 from ionian.model_check.explore.certify.checker.rounds.invariants import PartialState
@@ -19,7 +20,7 @@ from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.search.rounds.runs import Runner
 from ionian.model_check.explore.search.rounds.sweep import Visit
 from ionian.model_check.shared.running.trace import Trace
-from ionian.spec.language import SpecError, State, ir
+from ionian.spec.language import SpecError, State
 
 ATTEMPTS = 8
 _SAMPLES = 150

@@ -2,6 +2,4 @@
 
 - `table.py`, `visited.py`: the fingerprints of visited states.
 - `heap.py`: the allocator and the hash tables of boxes and decision diagrams.
-- `chunks.py`: the rows of a level, and the links between states.
-- `saved.py`, `upgrade.py`: the folder of a saved search, and folders of earlier formats.
 """

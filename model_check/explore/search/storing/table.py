@@ -13,7 +13,6 @@ import numpy.typing as npt
 
 from ionian.model_check.explore.common.memory import committed
 
-Words = npt.NDArray[np.int64]
 Hashes = npt.NDArray[np.unsignedinteger[Any]]
 
 FIRST_SHARD = 1 << 14

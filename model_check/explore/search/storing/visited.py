@@ -12,8 +12,8 @@ import numpy as np
 import numpy.typing as npt
 
 from ionian.model_check.explore.common import memory
-from ionian.model_check.explore.search.storing.chunks import FINGERPRINT, Fingerprints, Marks
-from ionian.model_check.explore.search.storing.saved import File
+from ionian.model_check.explore.common.chunks import FINGERPRINT, Fingerprints, Marks
+from ionian.model_check.explore.saved.folder import File
 from ionian.model_check.explore.search.storing.table import Table
 
 BLOOM_BYTES = 2

@@ -19,8 +19,8 @@ from ionian.model_check.explore.prepare.normal_form.steps import searched
 from ionian.model_check.explore.search.program.engine import generating
 from ionian.model_check.explore.search.walks.corpus import WALKER_BYTES, CorpusEngine, CorpusWalker
 from ionian.model_check.explore.search.walks.time_share import seconds_for_walks
-from ionian.model_check.shared.process.progress import doing
-from ionian.model_check.shared.process.threads import ThreadPool
+from ionian.platforms.progress import doing
+from ionian.platforms.threads import ThreadPool
 from ionian.spec.language import Protocol
 
 _BETWEEN_TURNS, _TURN, _COMPILING = 0.5, 0.05, 0.5

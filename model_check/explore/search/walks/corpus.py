@@ -8,6 +8,8 @@ from functools import partial
 
 import numpy as np
 
+from ionian.language import ir
+from ionian.language.types import OptionType, SetType, SortType
 from ionian.model_check.explore.common.contract import AuditError, Options
 from ionian.model_check.explore.interpreted.checks import Checks
 from ionian.model_check.explore.interpreted.shortening import shortened, until_violation
@@ -20,12 +22,11 @@ from ionian.model_check.explore.search.program.arena import Arena
 from ionian.model_check.explore.search.program.codegen import Program
 from ionian.model_check.explore.search.program.engine import Engine
 from ionian.model_check.explore.search.walks import corpus_kernel
-from ionian.model_check.shared.process.time_limit import in_time
 from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.model_check.shared.running.fairness import Fairness
 from ionian.model_check.shared.running.trace import Trace
-from ionian.spec.language import Protocol, State, Step, ir
-from ionian.spec.language.types import OptionType, SetType, SortType
+from ionian.platforms.time_limit import in_time
+from ionian.spec.language import Protocol, State, Step
 
 _SUCCESSOR_WORDS = 1 << 18
 WALKER_BYTES = 8 * (corpus_kernel.MAX_WORDS + _SUCCESSOR_WORDS + corpus_kernel.Corpus.SIZE)

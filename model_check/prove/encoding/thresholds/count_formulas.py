@@ -13,6 +13,9 @@ from typing import TYPE_CHECKING
 
 import z3
 
+from ionian.language import ir
+from ionian.language.scope_bounds import conditions
+from ionian.language.types import BOOL, SetType, SortType
 from ionian.model_check.prove.encoding.environment import Frame, Ground, Naming
 from ionian.model_check.prove.encoding.sorts import (
     Universe,
@@ -37,9 +40,6 @@ from ionian.model_check.prove.encoding.thresholds.recognizer import (
 )
 from ionian.model_check.prove.encoding.thresholds.terms import as_z3
 from ionian.model_check.prove.encoding.values import Scalar
-from ionian.spec.language import ir
-from ionian.spec.language.scope_bounds import conditions
-from ionian.spec.language.types import BOOL, SetType, SortType
 
 if TYPE_CHECKING:
     from ionian.model_check.prove.encoding.formulas import Formulas

@@ -17,15 +17,15 @@ import string
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 
+from ionian.language import ir
+from ionian.language.scope_bounds.conditions import all_of, negated
+from ionian.language.types import SortType
 from ionian.model_check.prove.encoding.thresholds import fact_forms
 from ionian.model_check.prove.encoding.thresholds.fact_forms import Form, intersection_of
 from ionian.model_check.prove.encoding.thresholds.facts import Contains, Fact, Has
 from ionian.model_check.prove.encoding.thresholds.inventory import Inventory, inventory_of
 from ionian.model_check.prove.encoding.thresholds.recognizer import Threshold, few
 from ionian.model_check.prove.encoding.thresholds.terms import follows, is_impossible
-from ionian.spec.language import ir
-from ionian.spec.language.scope_bounds.conditions import all_of, negated
-from ionian.spec.language.types import SortType
 
 _Group = tuple[Threshold, ...]
 """The thresholds that the sets of a fact pass."""

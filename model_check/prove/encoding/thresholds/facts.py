@@ -16,6 +16,9 @@ from typing import TypeAlias
 
 import z3
 
+from ionian.language import ir
+from ionian.language.scope_bounds.conditions import TRUE, negated
+from ionian.language.types import SortType
 from ionian.model_check.prove.encoding.sorts import (
     Universe,
     exists,
@@ -34,9 +37,6 @@ from ionian.model_check.prove.encoding.thresholds.terms import (
     in_range,
     size_of,
 )
-from ionian.spec.language import ir
-from ionian.spec.language.scope_bounds.conditions import TRUE, negated
-from ionian.spec.language.types import SortType
 
 Region: TypeAlias = tuple[tuple[int, ...], ...]
 """A union of intersections of a fact's sets, by their numbers. A pair has two numbers."""

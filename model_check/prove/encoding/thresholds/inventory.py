@@ -10,6 +10,9 @@ from collections.abc import Collection, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field
 
+from ionian.language import ir
+from ionian.language.scope_bounds.conditions import compare, negated
+from ionian.language.types import INT, SortType
 from ionian.model_check.prove.encoding.environment import Frame, Later
 from ionian.model_check.prove.encoding.opaque_helpers import is_opaque, translated
 from ionian.model_check.prove.encoding.thresholds.recognizer import (
@@ -31,9 +34,7 @@ from ionian.model_check.prove.encoding.thresholds.terms import (
     size_of,
     sorts_in,
 )
-from ionian.spec.language import SpecError, ir
-from ionian.spec.language.scope_bounds.conditions import compare, negated
-from ionian.spec.language.types import INT, SortType
+from ionian.spec.language import SpecError
 
 _SMALL_SORT = 100
 

@@ -9,6 +9,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 
+from ionian.language import ir
+from ionian.language.source import text_at
 from ionian.model_check.prove.encoding.environment import Frame, Later
 from ionian.model_check.prove.encoding.thresholds.inventory import (
     conjuncts,
@@ -17,8 +19,6 @@ from ionian.model_check.prove.encoding.thresholds.inventory import (
     parts_about_sizes,
 )
 from ionian.model_check.prove.encoding.thresholds.recognizer import NO_NAMES
-from ionian.spec.language import ir
-from ionian.spec.language.source import text_at
 
 
 @dataclass(frozen=True)

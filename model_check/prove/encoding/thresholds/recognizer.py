@@ -10,6 +10,16 @@ import itertools
 from dataclasses import dataclass, replace
 from typing import TypeGuard
 
+from ionian.language import ir
+from ionian.language.scope_bounds.conditions import (
+    TRUE,
+    all_of,
+    choice,
+    compare,
+    negated,
+    where,
+)
+from ionian.language.types import BOOL, INT, RecordType, SetType, SortType
 from ionian.model_check.prove.encoding.environment import Frame, Later
 from ionian.model_check.prove.encoding.refusals import refusal
 from ionian.model_check.prove.encoding.thresholds.terms import (
@@ -22,16 +32,6 @@ from ionian.model_check.prove.encoding.thresholds.terms import (
     sorts_in,
     substituted,
 )
-from ionian.spec.language import ir
-from ionian.spec.language.scope_bounds.conditions import (
-    TRUE,
-    all_of,
-    choice,
-    compare,
-    negated,
-    where,
-)
-from ionian.spec.language.types import BOOL, INT, RecordType, SetType, SortType
 
 MAX_FEW = 4
 """Up to this number, "at least so many" is a formula with one variable for each element."""

@@ -11,6 +11,9 @@ from dataclasses import dataclass, replace
 
 import z3
 
+from ionian.language import ir
+from ionian.language.declarations.scope_sizes import sort_option
+from ionian.language.types import INT
 from ionian.model_check.prove.encoding.thresholds.fact_search import facts_of
 from ionian.model_check.prove.encoding.thresholds.inventory import inventory_of
 from ionian.model_check.prove.encoding.thresholds.terms import (
@@ -20,9 +23,6 @@ from ionian.model_check.prove.encoding.thresholds.terms import (
     number,
     size_of,
 )
-from ionian.spec.language import ir
-from ionian.spec.language.declarations.scope_sizes import sort_option
-from ionian.spec.language.types import INT
 
 EACH_UP_TO = 7
 """Every size up to this one is tried. Beyond it, only those at which an intersection fails."""

@@ -13,9 +13,9 @@ from typing import Any, TypeVar
 
 import z3
 
-from ionian.spec.language import ir
-from ionian.spec.language.scope_bounds.inlining import with_parts
-from ionian.spec.language.types import BOOL, INT, SortType
+from ionian.language import ir
+from ionian.language.scope_bounds.inlining import with_parts
+from ionian.language.types import BOOL, INT, SortType
 
 E = TypeVar("E", bound=ir.Expr)
 

@@ -10,13 +10,13 @@ from dataclasses import dataclass
 from typing import Any, cast
 
 from ionian.impl.raft import Config
-from ionian.model_check.symbolic.code import hooks
-from ionian.model_check.symbolic.shapes import TIME
-from ionian.model_check.symbolic.spec.state import State
-from ionian.model_check.symbolic.values import reals
-from ionian.model_check.symbolic.values.ratios import Ratio, rank_of
-from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.terms import all_of, any_of, ite, number
+from ionian.model_check.prove_code.code import hooks
+from ionian.model_check.prove_code.shapes import TIME
+from ionian.model_check.prove_code.spec.state import State
+from ionian.model_check.prove_code.values import reals
+from ionian.model_check.prove_code.values.ratios import Ratio, rank_of
+from ionian.model_check.prove_code.values.run import now
+from ionian.model_check.prove_code.values.terms import all_of, any_of, ite, number
 
 
 def needed_wait(ticks: Any, drift: Any) -> Any:

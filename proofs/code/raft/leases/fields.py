@@ -16,13 +16,13 @@ from math import inf
 from typing import Any
 
 from ionian.impl.raft import Config
-from ionian.model_check.symbolic.code.loaded_code import EVERYTHING
-from ionian.model_check.symbolic.shapes import FLAG, NUMBER, TIME, Deadline, ListOf, Table
-from ionian.model_check.symbolic.shapes.records import Part, Parts
-from ionian.model_check.symbolic.values.choices import type_of
-from ionian.model_check.symbolic.values.records import parts_of
-from ionian.model_check.symbolic.values.run import now, running
-from ionian.model_check.symbolic.views.placement import current_view, home_of, value_at
+from ionian.model_check.prove_code.code.loaded_code import EVERYTHING
+from ionian.model_check.prove_code.shapes import FLAG, NUMBER, TIME, Deadline, ListOf, Table
+from ionian.model_check.prove_code.shapes.records import Part, Parts
+from ionian.model_check.prove_code.values.choices import type_of
+from ionian.model_check.prove_code.values.records import parts_of
+from ionian.model_check.prove_code.values.run import now, running
+from ionian.model_check.prove_code.views.placement import current_view, home_of, value_at
 from ionian.proofs.code.raft.inner import Lease
 
 BATCH = Parts(

@@ -12,11 +12,11 @@ from math import inf
 from typing import Any
 
 from ionian.impl.raft import Role
-from ionian.model_check.symbolic.proving.obligations import Invariant
-from ionian.model_check.symbolic.values.choices import cases_of, is_none, same
-from ionian.model_check.symbolic.values.lists import is_empty, items_of
-from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.terms import all_of, any_of, implies, not_
+from ionian.model_check.prove_code.proving.obligations import Invariant
+from ionian.model_check.prove_code.values.choices import cases_of, is_none, same
+from ionian.model_check.prove_code.values.lists import is_empty, items_of
+from ionian.model_check.prove_code.values.run import now
+from ionian.model_check.prove_code.values.terms import all_of, any_of, implies, not_
 from ionian.proofs.code.raft.invariant import Facts
 from ionian.proofs.code.raft.leases.fields import BATCH, NOTICED, batches_hold_their_ends
 from ionian.proofs.code.raft.world import World, term_at

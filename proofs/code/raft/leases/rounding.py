@@ -15,11 +15,11 @@ import z3
 
 from ionian.impl.raft import Config, Entries, HardState, MemoryStorage, Raft, Ready
 from ionian.impl.raft.messages import AppendReply, VoteReply
-from ionian.model_check.symbolic.code.loaded_code import EVERYTHING
-from ionian.model_check.symbolic.proving.obligations import run_test
-from ionian.model_check.symbolic.values.reals import DRIFT, TICKS, always
-from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.signals import Undecided
+from ionian.model_check.prove_code.code.loaded_code import EVERYTHING
+from ionian.model_check.prove_code.proving.obligations import run_test
+from ionian.model_check.prove_code.values.reals import DRIFT, TICKS, always
+from ionian.model_check.prove_code.values.run import now
+from ionian.model_check.prove_code.values.signals import Undecided
 from ionian.proofs.code.raft.leases.clock import needed_wait
 
 ERROR = Fraction(1, 100)

@@ -12,14 +12,14 @@ from collections.abc import Callable
 from typing import Any, cast
 
 from ionian.impl.raft import Role
-from ionian.model_check.symbolic.code.loops import Frame
-from ionian.model_check.symbolic.shapes import Shaped
-from ionian.model_check.symbolic.values.choices import same
-from ionian.model_check.symbolic.values.lists import items_of
-from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.signals import Undecided
-from ionian.model_check.symbolic.values.terms import INDEX, all_of, implies, ite, not_, number
-from ionian.model_check.symbolic.views.viewed import slot_of
+from ionian.model_check.prove_code.code.loops import Frame
+from ionian.model_check.prove_code.shapes import Shaped
+from ionian.model_check.prove_code.values.choices import same
+from ionian.model_check.prove_code.values.lists import items_of
+from ionian.model_check.prove_code.values.run import now
+from ionian.model_check.prove_code.values.signals import Undecided
+from ionian.model_check.prove_code.values.terms import INDEX, all_of, implies, ite, not_, number
+from ionian.model_check.prove_code.views.viewed import slot_of
 from ionian.proofs.code.raft.abstract import Lease
 from ionian.proofs.code.raft.leases.clock import Time
 from ionian.proofs.code.raft.leases.fields import NOTICED

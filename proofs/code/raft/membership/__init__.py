@@ -2,7 +2,7 @@
 
 The cluster consists of all ids that it ever uses. Any of them may be the initial voters. Each may
 join, learn, vote in a joint configuration, leave and return, any number of times. Fixed membership
-is the case in which no entry is a configuration. Read `model_check/symbolic/__init__.py` first,
+is the case in which no entry is a configuration. Read `model_check/prove_code/__init__.py` first,
 which explains paths, claims and obligations.
 
 With fixed members, a quorum is a majority of one known set. Here the members are data: a

@@ -15,18 +15,18 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from ionian.impl.raft import Entries, Members, StorageError
-from ionian.model_check.symbolic.code.loops import Frame
-from ionian.model_check.symbolic.paths.pairs import for_all_pairs
-from ionian.model_check.symbolic.proving.obligations import Refused, call, result
-from ionian.model_check.symbolic.shapes import BYTES, NUMBER, Objects, Shaped, Table, build
-from ionian.model_check.symbolic.shapes.constants import frozen, unjoined
-from ionian.model_check.symbolic.shapes.kinds import Scalar
-from ionian.model_check.symbolic.shapes.objects import checking_shapes, renew
-from ionian.model_check.symbolic.values.choices import one_of, resolve, type_of
-from ionian.model_check.symbolic.values.lists import Items
-from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.signals import Undecided
-from ionian.model_check.symbolic.values.terms import all_of, implies, not_, number
+from ionian.model_check.prove_code.code.loops import Frame
+from ionian.model_check.prove_code.paths.pairs import for_all_pairs
+from ionian.model_check.prove_code.proving.obligations import Refused, call, result
+from ionian.model_check.prove_code.shapes import BYTES, NUMBER, Objects, Shaped, Table, build
+from ionian.model_check.prove_code.shapes.constants import frozen, unjoined
+from ionian.model_check.prove_code.shapes.kinds import Scalar
+from ionian.model_check.prove_code.shapes.objects import checking_shapes, renew
+from ionian.model_check.prove_code.values.choices import one_of, resolve, type_of
+from ionian.model_check.prove_code.values.lists import Items
+from ionian.model_check.prove_code.values.run import now
+from ionian.model_check.prove_code.values.signals import Undecided
+from ionian.model_check.prove_code.values.terms import all_of, implies, not_, number
 from ionian.proofs.code.raft.fields import SNAPSHOT
 from ionian.proofs.code.raft.inner import (
     INDEX,

@@ -18,17 +18,25 @@ from types import FunctionType, MemberDescriptorType
 from typing import Any, NoReturn, cast
 
 from ionian.impl.raft import Entries, Members, Snapshot, StorageError, members_in
-from ionian.model_check.symbolic.code import hooks
-from ionian.model_check.symbolic.paths.last_index import last_where
-from ionian.model_check.symbolic.shapes import build
-from ionian.model_check.symbolic.shapes.constants import alike
-from ionian.model_check.symbolic.values import terms, z3_c_api
-from ionian.model_check.symbolic.values.choices import resolve, type_of
-from ionian.model_check.symbolic.values.lists import items_of, length
-from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.signals import Undecided
-from ionian.model_check.symbolic.values.terms import Bytes, Opaque, Text, all_of, ite, not_, number
-from ionian.model_check.symbolic.values.writes import fields_of
+from ionian.model_check.prove_code.code import hooks
+from ionian.model_check.prove_code.paths.last_index import last_where
+from ionian.model_check.prove_code.shapes import build
+from ionian.model_check.prove_code.shapes.constants import alike
+from ionian.model_check.prove_code.values import terms, z3_c_api
+from ionian.model_check.prove_code.values.choices import resolve, type_of
+from ionian.model_check.prove_code.values.lists import items_of, length
+from ionian.model_check.prove_code.values.run import now
+from ionian.model_check.prove_code.values.signals import Undecided
+from ionian.model_check.prove_code.values.terms import (
+    Bytes,
+    Opaque,
+    Text,
+    all_of,
+    ite,
+    not_,
+    number,
+)
+from ionian.model_check.prove_code.values.writes import fields_of
 from ionian.proofs.code.raft.inner import (
     INDEX,
     LATEST,

@@ -16,21 +16,21 @@ from typing import Any, cast
 
 from ionian.conformance.raft.refinement.rules.removal_contexts import MARK, REMOVAL_CONTEXTS
 from ionian.impl.raft import Config, Members, MemoryStorage, Raft, Snapshot, members_in
-from ionian.model_check.symbolic.code.loaded_code import EVERYTHING
-from ionian.model_check.symbolic.proving.obligations import result, run_test
-from ionian.model_check.symbolic.shapes import BYTES, NUMBER, DictOf, ListOf, SetOf
-from ionian.model_check.symbolic.shapes.constants import alike, frozen
-from ionian.model_check.symbolic.shapes.ids import any_cluster
-from ionian.model_check.symbolic.spec.quorums import Support
-from ionian.model_check.symbolic.values.choices import one_of, resolve, type_of
-from ionian.model_check.symbolic.values.clusters import LIMIT, Cluster, Subset, same_flags
-from ionian.model_check.symbolic.values.iterables import Listed
-from ionian.model_check.symbolic.values.lists import items_of
-from ionian.model_check.symbolic.values.per_node_containers import ids_in
-from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.signals import Claim
-from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, implies, not_
-from ionian.model_check.symbolic.values.writes import fields_of
+from ionian.model_check.prove_code.code.loaded_code import EVERYTHING
+from ionian.model_check.prove_code.proving.obligations import result, run_test
+from ionian.model_check.prove_code.shapes import BYTES, NUMBER, DictOf, ListOf, SetOf
+from ionian.model_check.prove_code.shapes.constants import alike, frozen
+from ionian.model_check.prove_code.shapes.ids import any_cluster
+from ionian.model_check.prove_code.spec.quorums import Support
+from ionian.model_check.prove_code.values.choices import one_of, resolve, type_of
+from ionian.model_check.prove_code.values.clusters import LIMIT, Cluster, Subset, same_flags
+from ionian.model_check.prove_code.values.iterables import Listed
+from ionian.model_check.prove_code.values.lists import items_of
+from ionian.model_check.prove_code.values.per_node_containers import ids_in
+from ionian.model_check.prove_code.values.run import now
+from ionian.model_check.prove_code.values.signals import Claim
+from ionian.model_check.prove_code.values.terms import all_of, any_of, flag, implies, not_
+from ionian.model_check.prove_code.values.writes import fields_of
 from ionian.proofs.code.raft.inner import ENCODED, OF_VOTERS, Voters, has_members, without_members
 from ionian.proofs.code.raft.membership import quorums as formulas
 from ionian.proofs.code.raft.membership import summaries

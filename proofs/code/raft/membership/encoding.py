@@ -36,11 +36,11 @@ from typing import Any, NamedTuple, cast
 import z3
 
 from ionian.impl.raft import Members, members_in
-from ionian.model_check.symbolic.paths.inputs import SMALL
-from ionian.model_check.symbolic.values import terms
-from ionian.model_check.symbolic.values.clusters import LIMIT, Subset, is_zero, unseen_in
-from ionian.model_check.symbolic.values.run import now, running
-from ionian.model_check.symbolic.values.terms import (
+from ionian.model_check.prove_code.paths.inputs import SMALL
+from ionian.model_check.prove_code.values import terms
+from ionian.model_check.prove_code.values.clusters import LIMIT, Subset, is_zero, unseen_in
+from ionian.model_check.prove_code.values.run import now, running
+from ionian.model_check.prove_code.values.terms import (
     Bool,
     Bytes,
     Int,

@@ -12,14 +12,14 @@ from dataclasses import dataclass
 from typing import Any
 
 from ionian.impl.raft import Members
-from ionian.model_check.symbolic.shapes import NUMBER, ListOf, Shape, UnknownField
-from ionian.model_check.symbolic.shapes.kinds import Scalar
-from ionian.model_check.symbolic.shapes.records import Part, Parts
-from ionian.model_check.symbolic.values.lists import Items, items_of, list_of
-from ionian.model_check.symbolic.values.records import is_record
-from ionian.model_check.symbolic.values.run import now, running
-from ionian.model_check.symbolic.values.signals import Guess
-from ionian.model_check.symbolic.values.writes import fields_of
+from ionian.model_check.prove_code.shapes import NUMBER, ListOf, Shape, UnknownField
+from ionian.model_check.prove_code.shapes.kinds import Scalar
+from ionian.model_check.prove_code.shapes.records import Part, Parts
+from ionian.model_check.prove_code.values.lists import Items, items_of, list_of
+from ionian.model_check.prove_code.values.records import is_record
+from ionian.model_check.prove_code.values.run import now, running
+from ionian.model_check.prove_code.values.signals import Guess
+from ionian.model_check.prove_code.values.writes import fields_of
 from ionian.proofs.code.raft.inner import Configurations
 
 _TO_EDIT = "`Layout` in proofs/code/raft/membership/layout.py"

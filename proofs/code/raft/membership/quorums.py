@@ -14,14 +14,14 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import reduce
 
-from ionian.model_check.symbolic.values.choices import resolve
-from ionian.model_check.symbolic.values.clusters import Subset, Tally, at_most, is_zero
-from ionian.model_check.symbolic.values.dicts import entries_of
-from ionian.model_check.symbolic.values.per_node_containers import PerNodeContainer
-from ionian.model_check.symbolic.values.rows import go_through_all_nodes
-from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.tables import elements_of
-from ionian.model_check.symbolic.values.terms import all_of, any_of, flag, implies, ite, least
+from ionian.model_check.prove_code.values.choices import resolve
+from ionian.model_check.prove_code.values.clusters import Subset, Tally, at_most, is_zero
+from ionian.model_check.prove_code.values.dicts import entries_of
+from ionian.model_check.prove_code.values.per_node_containers import PerNodeContainer
+from ionian.model_check.prove_code.values.rows import go_through_all_nodes
+from ionian.model_check.prove_code.values.run import now
+from ionian.model_check.prove_code.values.tables import elements_of
+from ionian.model_check.prove_code.values.terms import all_of, any_of, flag, implies, ite, least
 from ionian.proofs.code.raft.membership.encoding import ROLE, Flags, Groups
 
 

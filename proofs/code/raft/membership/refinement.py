@@ -13,11 +13,11 @@ from typing import TypeVar
 
 from ionian.conformance.raft.refinement.rules.removal_contexts import REMOVAL_ANSWER
 from ionian.impl.raft import Ready, Role, messages
-from ionian.model_check.symbolic.values.choices import mapped, resolve, scalar
-from ionian.model_check.symbolic.values.clusters import same_flags
-from ionian.model_check.symbolic.values.lists import holds_item, length
-from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.terms import all_of, any_of, not_
+from ionian.model_check.prove_code.values.choices import mapped, resolve, scalar
+from ionian.model_check.prove_code.values.clusters import same_flags
+from ionian.model_check.prove_code.values.lists import holds_item, length
+from ionian.model_check.prove_code.values.run import now
+from ionian.model_check.prove_code.values.terms import all_of, any_of, not_
 from ionian.proofs.code.raft import reads
 from ionian.proofs.code.raft.inner import INDEX
 from ionian.proofs.code.raft.leases import steps as leases

@@ -16,13 +16,13 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any, cast
 
-from ionian.model_check.symbolic.paths.last_index import last_where
-from ionian.model_check.symbolic.spec.state import Spec
-from ionian.model_check.symbolic.spec.values import Group, Members, Universe, equal
-from ionian.model_check.symbolic.values.clusters import Cluster, Subset, is_zero, unseen_in
-from ionian.model_check.symbolic.values.run import now
-from ionian.model_check.symbolic.values.signals import Claim
-from ionian.model_check.symbolic.values.terms import (
+from ionian.model_check.prove_code.paths.last_index import last_where
+from ionian.model_check.prove_code.spec.state import Spec
+from ionian.model_check.prove_code.spec.values import Group, Members, Universe, equal
+from ionian.model_check.prove_code.values.clusters import Cluster, Subset, is_zero, unseen_in
+from ionian.model_check.prove_code.values.run import now
+from ionian.model_check.prove_code.values.signals import Claim
+from ionian.model_check.prove_code.values.terms import (
     Bytes,
     all_of,
     any_of,

@@ -17,18 +17,18 @@ from types import FunctionType
 from typing import Any, cast
 
 from ionian.impl.raft import Members, members_in
-from ionian.model_check.symbolic.code import hooks
-from ionian.model_check.symbolic.shapes.ids import any_cluster
-from ionian.model_check.symbolic.values import terms
-from ionian.model_check.symbolic.values.choices import resolve, type_of
-from ionian.model_check.symbolic.values.clusters import Subset
-from ionian.model_check.symbolic.values.lists import holds_item, is_open, items_of
-from ionian.model_check.symbolic.values.per_node_containers import PerNodeContainer, ids_in
-from ionian.model_check.symbolic.values.rows import as_set
-from ionian.model_check.symbolic.values.run import now, running
-from ionian.model_check.symbolic.values.signals import Undecided
-from ionian.model_check.symbolic.values.tables import elements_of
-from ionian.model_check.symbolic.values.terms import Term, all_of, any_of, implies
+from ionian.model_check.prove_code.code import hooks
+from ionian.model_check.prove_code.shapes.ids import any_cluster
+from ionian.model_check.prove_code.values import terms
+from ionian.model_check.prove_code.values.choices import resolve, type_of
+from ionian.model_check.prove_code.values.clusters import Subset
+from ionian.model_check.prove_code.values.lists import holds_item, is_open, items_of
+from ionian.model_check.prove_code.values.per_node_containers import PerNodeContainer, ids_in
+from ionian.model_check.prove_code.values.rows import as_set
+from ionian.model_check.prove_code.values.run import now, running
+from ionian.model_check.prove_code.values.signals import Undecided
+from ionian.model_check.prove_code.values.tables import elements_of
+from ionian.model_check.prove_code.values.terms import Term, all_of, any_of, implies
 from ionian.proofs.code.raft.byte_strings import ByteStrings, is_the_pattern
 from ionian.proofs.code.raft.inner import OF_VOTERS, Voters, has_members, without_members
 from ionian.proofs.code.raft.membership.encoding import (

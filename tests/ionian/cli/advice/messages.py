@@ -9,9 +9,10 @@ from functools import cache
 from pathlib import Path
 
 from ionian.cli.main import COMMANDS
+from ionian.folders import FOLDERS
 
 ROOT = Path(__file__).parents[4]
-PACKAGES = ("ionian", "spec", "model_check", "proofs", "impl", "conformance")
+PACKAGES = (*FOLDERS, "ionian")
 
 _NAMES = "|".join(name for group in COMMANDS.values() for name in group)
 OPTION = re.compile(r"(?<![\w-])--[a-z][a-z-]*")

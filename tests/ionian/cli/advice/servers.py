@@ -14,10 +14,10 @@ import trustme
 
 from benchmarks.serve.clusters import IONIAN, PATIENCE, Cluster, environment, until
 from ionian import BlockingReplica
-from ionian.impl.runtime.network.endpoints import TLS
-from ionian.impl.runtime.testing.ports import reserve_address
+from ionian.service.replica.network.endpoints import TLS
+from ionian.service.replica.testing.ports import reserve_address
 from tests.ionian.cli.advice.messages import ROOT
-from tests.ionian.serve.clients import Client, grpc
+from tests.service.etcd.clients import Client, grpc
 
 _ISOLATED = ["unshare", "-rn", "sh", "-c", 'ip link set lo up && exec "$@"', "-"]
 
@@ -138,7 +138,7 @@ def replicas(user, security=""):
 
 def far_away(user):
     """The nodes' address counts as one beyond loopback."""
-    user.patch.setattr("ionian.impl.runtime.network.endpoints._is_loopback", lambda _: False)
+    user.patch.setattr("ionian.service.replica.network.endpoints._is_loopback", lambda _: False)
 
 
 def a_difference(user):
@@ -153,7 +153,7 @@ def repair(user, guide):
 
 def large_and_busy(user):
     """Commands keep arriving, and a state takes too long to copy between them."""
-    hasher = "ionian.impl.runtime.replica.divergence.state_hasher"
+    hasher = "ionian.service.replica.replica.divergence.state_hasher"
     user.patch.setattr(f"{hasher}._timer", lambda _: lambda: "--may-pause" not in user.last_command)
     done = threading.Event()
 

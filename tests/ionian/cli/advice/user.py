@@ -184,13 +184,13 @@ class User:
 
     def large_obligations(self):
         """The long search of a really large one takes minutes."""
-        prover = import_module("ionian.model_check.symbolic.proving.prover")
+        prover = import_module("ionian.model_check.prove_code.proving.prover")
         self.patch.setattr(prover, "paths_without_joins", lambda _: 1_000)
 
     def proving_only(self, call):
         """The whole proof of a core takes minutes, so `prove impl` keeps the calls of one name."""
         code_proofs = import_module("ionian.conformance.code_proofs")
-        runner = import_module("ionian.model_check.symbolic.proving.runner")
+        runner = import_module("ionian.model_check.prove_code.proving.runner")
 
         def part(load):
             subject = load()
@@ -235,7 +235,7 @@ class User:
 
     def lost_file(self, how):
         """Something removes or cuts a file of a saved search, after the search has checked it."""
-        checkpoints = resolve_name("ionian.model_check.explore.search.storing.saved.Checkpoints")
+        checkpoints = resolve_name("ionian.model_check.explore.saved.folder.Checkpoints")
         frontier = checkpoints.frontier
 
         def too_late(saved):

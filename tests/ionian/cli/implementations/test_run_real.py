@@ -8,7 +8,7 @@ import psutil
 import pytest
 
 from ionian.cli.main import run
-from ionian.impl.runtime.testing import processes
+from ionian.service.replica.testing import processes
 
 pytestmark = pytest.mark.needs("replicas")
 
@@ -56,7 +56,7 @@ BUGS = {
         "right = Store.evaluate; Store.evaluate = lambda *a: "
         "(right(*a)[0], -1 if a[1] == 'read' else right(*a)[1])"
     ),
-    "INVALID": "from ionian.impl.runtime.disk import log; right = log._change; "
+    "INVALID": "from ionian.service.replica.disk import log; right = log._change; "
     "log._change = lambda w: right(log.HardState(w.current_term) if type(w) is "
     "log.HardState else w)",
     "ended by itself": "Store.apply = lambda *_: bytes(1 << 60)",
@@ -66,7 +66,7 @@ BUGS = {
 @pytest.mark.slow
 @pytest.mark.parametrize("finding", BUGS)
 def test_a_bug_is_found(real, monkeypatch, capsys, finding):
-    module = "ionian.impl.runtime.testing.node_process"
+    module = "ionian.service.replica.testing.node_process"
     program = f"from {module} import *; {BUGS[finding]}; asyncio.run(main())"
     monkeypatch.setattr(processes, "PROGRAM", (sys.executable, "-c", program))
     status, _ = real("--nodes", "1", "--faults", "crash")

@@ -9,7 +9,7 @@ import pytest
 
 from ionian.cli.main import run
 from ionian.impl.raft.state import State
-from ionian.model_check.shared.process import progress
+from ionian.platforms import progress
 
 pytestmark = pytest.mark.inside
 

@@ -6,9 +6,9 @@ import sys
 import pytest
 
 from ionian.cli.model_checking.list_specs import DEFAULT_SIZES
+from ionian.language.types import closure
 from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
 from ionian.model_check.shared.running.trace import scope_option
-from ionian.spec.language.types import closure
 
 
 @pytest.mark.parametrize("name", SHIPPED)

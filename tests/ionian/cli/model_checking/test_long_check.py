@@ -11,7 +11,7 @@ from ionian.cli.model_checking import check as command
 from ionian.cli.model_checking.long_check import quicker_commands
 from ionian.model_check.explore.common.contract import Progress
 from ionian.model_check.shared.loading.specs import find_protocol
-from ionian.model_check.shared.process import progress
+from ionian.platforms import progress
 from ionian.report.model_checking.search_progress import SearchLine
 
 

@@ -8,7 +8,7 @@ import pytest
 from ionian.cli.main import run
 from ionian.cli.model_checking import check as command
 from ionian.model_check.explore.common.contract import Progress
-from ionian.model_check.shared.process import progress
+from ionian.platforms import progress
 from ionian.report.model_checking import search_progress
 from ionian.report.shared.printing import console, put
 from tests.model_check.checking.test_default_check import CROWDED, SPEC

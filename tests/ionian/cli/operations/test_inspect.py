@@ -8,8 +8,8 @@ import pytest
 import trustme
 
 from ionian.cli.main import run
-from tests.impl.runtime.clusters import PATIENCE, files_in, until, with_cluster
-from tests.impl.runtime.network.test_network import certified
+from tests.service.replica.clusters import PATIENCE, files_in, until, with_cluster
+from tests.service.replica.network.test_network import certified
 
 
 async def inspect(capsys, *words):

@@ -18,13 +18,13 @@ import ionian
 import ionian.impl.paxos
 from ionian.cli.main import run
 from ionian.conformance.code_proofs import prove_code, repeat, subject_of
-from ionian.model_check.symbolic.code.loaded_code import Program
-from ionian.model_check.symbolic.proving.obligations import Settings
-from ionian.model_check.symbolic.proving.results import CodeProof
-from ionian.model_check.symbolic.proving.selection import selected
+from ionian.language.introspection.bytecode import refuse_stale_bytecode
+from ionian.model_check.prove_code.code.loaded_code import Program
+from ionian.model_check.prove_code.proving.obligations import Settings
+from ionian.model_check.prove_code.proving.results import CodeProof
+from ionian.model_check.prove_code.proving.selection import selected
 from ionian.report.assertions.code_proof_result import CodeProofResult
 from ionian.report.implementations.code_proof import bars, count_of, line_ranges
-from ionian.spec.language.introspection.bytecode import refuse_stale_bytecode
 
 pytestmark = pytest.mark.inside
 

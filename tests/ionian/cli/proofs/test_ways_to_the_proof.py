@@ -8,7 +8,7 @@ import pytest
 
 from ionian.cli.main import run
 from ionian.model_check.shared.loading.specs import file_of
-from ionian.model_check.shared.process import progress
+from ionian.platforms import progress
 from ionian.shipped_proofs.missing_lemmas import excluding_lemma
 from ionian.spec.language import Map, State
 from ionian.spec.raft import Node, Raft, Role

@@ -14,7 +14,7 @@ from subprocess import PIPE
 import pytest
 
 from ionian.cli.main import run
-from ionian.model_check.shared.process.files import write_file
+from ionian.platforms.files import write_file
 from tests.ionian.cli.shared.input_files import BROKEN, HISTORY, INPUTS, SIMULATED
 
 pytestmark = pytest.mark.needs("links")

@@ -7,15 +7,16 @@ from dataclasses import replace
 
 import pytest
 
+from ionian.language import ir
+from ionian.language.types import elements_of
+from ionian.language.values.sorts import Undefined
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
 from ionian.model_check.explore.certify.checker.monotonicity import demand_monotone
 from ionian.model_check.explore.common.ir_copies import with_ir
 from ionian.model_check.explore.prepare.reduction.directions import against
 from ionian.model_check.explore.prepare.reduction.findings import finding_of
 from ionian.model_check.explore.prepare.reduction.monotone import other_reads
-from ionian.spec.language import Step, ir
-from ionian.spec.language.types import elements_of
-from ionian.spec.language.values.sorts import Undefined
+from ionian.spec.language import Step
 from tests.model_check.explore.search.boxes.random_clusters import action, claim, cluster
 from tests.tiers import long_except
 

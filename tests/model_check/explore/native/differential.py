@@ -20,13 +20,7 @@ from typing import Any
 
 import numpy as np
 
-from ionian.model_check.explore.common.contract import Options, Outcome
-from ionian.model_check.explore.interpreted import random_walks as walks
-from ionian.model_check.explore.interpreted.random_walks import Task, Walked
-from ionian.model_check.explore.search import interpreter
-from ionian.model_check.simulation import compiled_walks
-from ionian.spec.language import IonianError, Map, Protocol, ScopeError, Seq, State, Window
-from ionian.spec.language.types import (
+from ionian.language.types import (
     BoolType,
     EnumType,
     MapType,
@@ -39,7 +33,13 @@ from ionian.spec.language.types import (
     WindowType,
     elements_of,
 )
-from ionian.spec.language.values import elements
+from ionian.language.values import elements
+from ionian.model_check.explore.common.contract import Options, Outcome
+from ionian.model_check.explore.interpreted import random_walks as walks
+from ionian.model_check.explore.interpreted.random_walks import Task, Walked
+from ionian.model_check.explore.search import interpreter
+from ionian.model_check.simulation import compiled_walks
+from ionian.spec.language import IonianError, Map, Protocol, ScopeError, Seq, State, Window
 from tests import search_modes
 
 

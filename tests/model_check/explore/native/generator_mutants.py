@@ -10,6 +10,8 @@ from dataclasses import replace
 from typing import Any
 from unittest import mock
 
+from ionian.language import ir
+from ionian.language.types import SortType
 from ionian.model_check.explore.native.compiling import runtime
 from ionian.model_check.explore.native.generating import actions
 from ionian.model_check.explore.native.generating.emitter import Writer
@@ -17,8 +19,6 @@ from ionian.model_check.explore.native.generating.expressions import Translator
 from ionian.model_check.explore.native.generating.layout import Layout, Slot
 from ionian.model_check.explore.native.generating.symmetry import Orbit
 from ionian.model_check.explore.search.program.codegen import Program
-from ionian.spec.language import ir
-from ionian.spec.language.types import SortType
 
 
 def _neighbour_stays(self: Translator, e: ir.Neighbour) -> str:

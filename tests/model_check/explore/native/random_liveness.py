@@ -7,7 +7,8 @@ import random
 from random_protocols import Generator
 from random_types import BOOL
 
-from ionian.spec.language import Protocol, ir
+from ionian.language import ir
+from ionian.spec.language import Protocol
 
 
 class Temporal(Generator):

@@ -22,7 +22,7 @@ from ionian.model_check.explore.native.compiling.lowering import lower
 from ionian.model_check.explore.native.kernel_types import Array, Word
 from ionian.model_check.explore.search.boxes import store, worker_pool
 from ionian.model_check.explore.search.decision_diagrams import handover, task
-from ionian.model_check.shared.process import threads
+from ionian.platforms import threads
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft
 from tests.model_check.explore.native.test_compiler import either  # noqa: F401

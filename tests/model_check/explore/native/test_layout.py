@@ -17,11 +17,11 @@ sys.path.insert(0, str(Path(__file__).parent))
 from differential import random_state, random_value
 from random_protocols import Generator
 
+from ionian.language.types import SetType
+from ionian.language.values import sort_key
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
 from ionian.model_check.explore.native.generating.layout import MASK_LIMIT, Layout
 from ionian.spec.language import Scope, ScopeError, SpecError
-from ionian.spec.language.types import SetType
-from ionian.spec.language.values import sort_key
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft
 from tests.spec_files import load

@@ -12,6 +12,7 @@ from unittest import mock
 
 import z3
 
+from ionian.language import ir
 from ionian.model_check.prove.encoding import formulas
 from ionian.model_check.prove.encoding.comparisons import Comparisons
 from ionian.model_check.prove.encoding.environment import Frame, Naming
@@ -28,7 +29,7 @@ from ionian.model_check.prove.encoding.values import (
 )
 from ionian.proofs.paxos.proof import PaxosProof
 from ionian.proofs.raft.proof import RaftProof
-from ionian.spec.language import Protocol, Scope, ir
+from ionian.spec.language import Protocol, Scope
 
 RAFT = Scope(node=2, term=1, index=1, value=1)
 PAXOS = Scope(acceptor=3, ballot=2, value=2)

@@ -19,6 +19,19 @@ from typing import Any
 
 import z3
 
+from ionian.language.types import (
+    BoolType,
+    EnumType,
+    OptionType,
+    RecordType,
+    SeqType,
+    SetType,
+    SortType,
+    Type,
+    WindowType,
+)
+from ionian.language.values import elements, quorums
+from ionian.language.values.context import activate
 from ionian.model_check.prove.encoding.sorts import is_interned
 from ionian.model_check.prove.encoding.values import (
     Entries,
@@ -33,19 +46,6 @@ from ionian.model_check.prove.encoding.values import (
 )
 from ionian.model_check.prove.proof_obligations.obligations import Encoding
 from ionian.spec.language import Map, Protocol, Seq, State, Window
-from ionian.spec.language.types import (
-    BoolType,
-    EnumType,
-    OptionType,
-    RecordType,
-    SeqType,
-    SetType,
-    SortType,
-    Type,
-    WindowType,
-)
-from ionian.spec.language.values import elements, quorums
-from ionian.spec.language.values.context import activate
 
 ABSENT = object()
 """What a state says of a value that is not there."""

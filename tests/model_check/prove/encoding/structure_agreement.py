@@ -12,17 +12,18 @@ from typing import Any
 import z3
 from finite_structures import ABSENT, Formula, Reader, Solutions, Structure
 
+from ionian.language import ir
+from ionian.language.errors import HistoryOverflow, LeavesScope, NotEnabled
+from ionian.language.scope_bounds.running import run
+from ionian.language.types import SetType
+from ionian.language.values import Undefined
+from ionian.language.values.containers import NoEntry
+from ionian.language.values.context import activate
 from ionian.model_check.prove.encoding.environment import Frame, Ground
 from ionian.model_check.prove.encoding.sorts import is_interned
 from ionian.model_check.prove.encoding.steps import Path
 from ionian.model_check.prove.proof_obligations.obligations import Encoding
-from ionian.spec.language import Protocol, State, ir
-from ionian.spec.language.errors import HistoryOverflow, LeavesScope, NotEnabled
-from ionian.spec.language.scope_bounds.running import run
-from ionian.spec.language.types import SetType
-from ionian.spec.language.values import Undefined
-from ionian.spec.language.values.containers import NoEntry
-from ionian.spec.language.values.context import activate
+from ionian.spec.language import Protocol, State
 
 Arguments = tuple[Any, ...]
 

@@ -17,8 +17,8 @@ sys.path.insert(0, str(Path(__file__).parents[2] / "bounded"))
 sys.path.insert(0, str(Path(__file__).parents[2] / "explore" / "native"))
 from random_agreement import compare, compare_steps
 
+from ionian.language import ir
 from ionian.model_check.prove.proof_obligations.definedness import Definedness
-from ionian.spec.language import ir
 from tests.seeds import shifted
 
 COUNT = 40

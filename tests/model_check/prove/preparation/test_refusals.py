@@ -18,7 +18,7 @@ from ionian.model_check.prove.proof_obligations.obligations import Obligation
 from ionian.model_check.prove.proof_obligations.selection import Selection
 from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.spec.language import SpecError
-from tests.spec.language.errors.refusals import DECLARATIONS, wrong_and_right
+from tests.language.errors.refusals import DECLARATIONS, wrong_and_right
 from tests.tiers import ROOT
 
 # Copying with `+ 1` gives each node a value of its own: if one name denoted them all, `wrong`

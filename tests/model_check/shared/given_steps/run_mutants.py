@@ -9,6 +9,7 @@ from contextlib import contextmanager
 from typing import Any
 from unittest import mock
 
+from ionian.language.types import SetType
 from ionian.model_check.shared.given_steps import run as running
 from ionian.model_check.shared.given_steps.run import Run
 from ionian.model_check.shared.given_steps.run_values import (
@@ -22,7 +23,6 @@ from ionian.model_check.shared.given_steps.run_values import (
     undo,
 )
 from ionian.spec.language import Protocol, Window
-from ionian.spec.language.types import SetType
 
 
 def _undoes_all_but(

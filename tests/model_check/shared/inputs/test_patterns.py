@@ -3,8 +3,10 @@
 import re
 from pathlib import Path
 
+from ionian.folders import FOLDERS
+
 ROOT = Path(__file__).parents[4]
-PACKAGES = ("ionian", "spec", "impl", "model_check", "proofs", "conformance")
+PACKAGES = (*FOLDERS, "ionian")
 
 
 def test_no_group_is_repeated_possessively():

@@ -1,6 +1,6 @@
 """Faults of the proof itself, as edits of its source. Each lets some unsafe code pass."""
 
-_ENGINE = "model_check/symbolic"
+_ENGINE = "model_check/prove_code"
 _IGNORES_IDENTITY = (f"{_ENGINE}/code/identity.py", "is vars(object)[name]:", "is cls:")
 _IGNORES_THE_TEXT = (f"{_ENGINE}/code/loaded_code.py", "map(digest_of_top_level,", "map(bool,")
 

@@ -9,11 +9,11 @@ from pathlib import Path
 import pytest
 
 from ionian.conformance.code_proofs import prove_code
-from ionian.model_check.symbolic.proving.hint_files import read_hints, shipped_file
-from ionian.model_check.symbolic.proving.obligations import Settings
+from ionian.model_check.prove_code.proving.hint_files import read_hints, shipped_file
+from ionian.model_check.prove_code.proving.obligations import Settings
 from ionian.spec.language import IonianError
 from tests.conformance.refactor_check.repositories import ROOT, Repository
-from tests.model_check.symbolic.kinds_of_hints import verdict_with_any_hints
+from tests.model_check.prove_code.kinds_of_hints import verdict_with_any_hints
 from tests.proofs.code.generated.design_rewrites import cache_a_value
 from tests.proofs.code.generated.edited_code import VARIANT
 from tests.proofs.code.generated.rewrites import drawn, first_case, versions_of

@@ -16,11 +16,10 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from typing import Any
 
-from ionian.model_check.explore.common.ir_copies import Copier
-from ionian.spec.language import ir
-from ionian.spec.language.scope_bounds.flow import Change, given
-from ionian.spec.language.scope_bounds.inlining import with_parts
-from ionian.spec.language.types import (
+from ionian.language import ir
+from ionian.language.scope_bounds.flow import Change, given
+from ionian.language.scope_bounds.inlining import with_parts
+from ionian.language.types import (
     BOOL,
     BoolType,
     EnumType,
@@ -29,6 +28,7 @@ from ionian.spec.language.types import (
     SetType,
     SortType,
 )
+from ionian.model_check.explore.common.ir_copies import Copier
 
 
 @dataclass(frozen=True)

@@ -7,6 +7,7 @@ from collections.abc import Hashable, Iterator
 from dataclasses import dataclass
 from typing import NamedTuple
 
+from ionian.language import ir
 from ionian.model_check.explore.certify.checker.claim import Rejected
 from ionian.model_check.explore.certify.checker.rounds.debts import Debtor
 from ionian.model_check.explore.certify.checker.rounds.fixes import Fix
@@ -16,7 +17,7 @@ from ionian.model_check.explore.certify.checker.rounds.kernel.commands import Co
 from ionian.model_check.explore.certify.checker.rounds.messages import Messages, orbit
 from ionian.model_check.explore.certify.checker.rounds.structure import Unmet
 from ionian.model_check.explore.common.round_certificate import Box, Debts, NodeSet, Payment
-from ionian.spec.language import State, ir
+from ionian.spec.language import State
 
 
 class Exit(NamedTuple):

@@ -36,7 +36,7 @@ from ionian.model_check.explore.common.round_certificate import (
     RoundCertificate,
 )
 from ionian.model_check.explore.native.compiling import compiler
-from ionian.model_check.shared.process.children import StartMethod, start_method
+from ionian.platforms.children import StartMethod, start_method
 
 BOXES_FOR_TWO_WORKERS, BOXES_TO_SPAWN = 50, 2500
 """So many boxes repay forks, and spawned processes."""

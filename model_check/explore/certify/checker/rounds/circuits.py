@@ -9,6 +9,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import TypeVar
 
+from ionian.language import ir
 from ionian.model_check.bounded.algebra import Algebra
 from ionian.model_check.bounded.arbitrary_state import Arbitrary
 from ionian.model_check.bounded.circuit import FALSE, TRUE, Literal
@@ -16,7 +17,7 @@ from ionian.model_check.bounded.steps import Encoder, Executor
 from ionian.model_check.bounded.values import Element, Record, Slots, Table, Value, Variables
 from ionian.model_check.explore.certify.checker.rounds.fixes import Fix
 from ionian.model_check.explore.certify.checker.rounds.structure import NodeAction, Structure, Unmet
-from ionian.spec.language import SpecError, ir
+from ionian.spec.language import SpecError
 
 V = TypeVar("V", bound=Value)
 _MAX_MEMBERS = 1024

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 
+from ionian.language.types import BOOL, SeqType, SortType, Type
 from ionian.model_check.bounded.circuit import TRUE, Literal, QuerySolver
 from ionian.model_check.bounded.expressions import Evaluator
 from ionian.model_check.bounded.refinement import Abstraction
@@ -24,7 +25,6 @@ from ionian.model_check.explore.certify.checker.rounds.fixes import Fix
 from ionian.model_check.explore.certify.checker.rounds.structure import Structure, Unmet
 from ionian.model_check.explore.common.round_certificate import Delivery, MessageSet, Plan
 from ionian.model_check.shared.running.evaluation import abstraction
-from ionian.spec.language.types import BOOL, SeqType, SortType, Type
 
 SECONDS_PER_QUERY = 30.0
 _STEPS_PER_SECOND = 6_000_000

@@ -12,6 +12,7 @@ from typing import Any, TypeAlias
 import numpy as np
 import numpy.typing as npt
 
+from ionian.language.types import RecordType, sorts_of
 from ionian.model_check.explore.certify.checker.claim import Rejected
 from ionian.model_check.explore.certify.checker.kernel.memory import MAX_WORDS, ROOM, Failure
 from ionian.model_check.explore.certify.checker.rounds.fixes import Fix
@@ -30,7 +31,6 @@ from ionian.model_check.explore.native.compiling import compiler
 from ionian.model_check.explore.native.compiling.pages import new_heap
 from ionian.model_check.explore.native.generating.emitter import SWITCHES
 from ionian.model_check.explore.native.records import List, array_of
-from ionian.spec.language.types import RecordType, sorts_of
 
 Names: TypeAlias = tuple[int, ...]
 """A renaming: the new name of each node."""

@@ -8,8 +8,8 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
 
+from ionian.language import ir
 from ionian.model_check.explore.common.ir_copies import is_total
-from ionian.spec.language import ir
 
 
 def with_receipt(action: ir.Action, messages: Collection[str]) -> ir.Action:

@@ -9,12 +9,12 @@ import operator
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, TypeVar
 
+from ionian.language.types import BoolType, EnumType, OptionType, SortType, Type, elements_of
+from ionian.language.values.records import record_of
 from ionian.model_check.explore.certify.checker.claim import Rejected
 from ionian.model_check.explore.certify.checker.rounds.structure import Structure
 from ionian.model_check.explore.common.round_certificate import Delivery, MessageSet, NodeSet
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
-from ionian.spec.language.types import BoolType, EnumType, OptionType, SortType, Type, elements_of
-from ionian.spec.language.values.records import record_of
 
 if TYPE_CHECKING:
     from ionian.model_check.explore.certify.checker.rounds.graph import Graph, Names

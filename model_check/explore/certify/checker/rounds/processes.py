@@ -15,6 +15,7 @@ from dataclasses import dataclass, fields
 from functools import cache, partial
 from typing import Generic, NoReturn, TypeVar
 
+from ionian.language.types import SortType
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
 from ionian.model_check.explore.certify.checker.rounds.graph import ANSWER_TYPES
 from ionian.model_check.explore.certify.checker.rounds.program import Program
@@ -23,14 +24,13 @@ from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.certificate import TooLarge
 from ionian.model_check.explore.common.contract import NotCompilable, Stopped
 from ionian.model_check.explore.common.round_certificate import Plan
-from ionian.model_check.explore.common.spec_digest import spec_digest
 from ionian.model_check.explore.native.compiling import compiler
-from ionian.model_check.shared.process.children import StartMethod, as_internal_error, start_method
-from ionian.model_check.shared.process.garbage import rare_collections
-from ionian.model_check.shared.process.resources import SEARCH_WORKER_BYTES
-from ionian.model_check.shared.process.workers import Worker, share
+from ionian.model_check.explore.saved.spec_digest import spec_digest
+from ionian.platforms.children import StartMethod, as_internal_error, start_method
+from ionian.platforms.garbage import rare_collections
+from ionian.platforms.resources import SEARCH_WORKER_BYTES
+from ionian.platforms.workers import Worker, share
 from ionian.spec.language import IonianError, Protocol
-from ionian.spec.language.types import SortType
 
 T = TypeVar("T")
 R = TypeVar("R")

@@ -6,6 +6,8 @@ from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, ExitStack, contextmanager
 from dataclasses import dataclass, replace
 
+from ionian.language import ir
+from ionian.language.types import BOOL
 from ionian.model_check.explore.certify.checker.rounds.fixes import Fix
 from ionian.model_check.explore.certify.checker.rounds.guards import only_first_guards
 from ionian.model_check.explore.certify.checker.rounds.kernel import records
@@ -22,8 +24,6 @@ from ionian.model_check.explore.native.generating.properties import (
 )
 from ionian.model_check.explore.native.generating.symmetry import Orbit
 from ionian.model_check.explore.native.records import array_of
-from ionian.spec.language import ir
-from ionian.spec.language.types import BOOL
 
 CODE_MASK = (1 << runtime.TAG_SHIFT) - 1
 """The bits of a message's word below the tag of its set."""

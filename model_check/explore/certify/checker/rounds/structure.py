@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections.abc import Collection
 from dataclasses import dataclass, replace
 
+from ionian.language import ir
+from ionian.language.errors import short_path
+from ionian.language.types import RecordType, SetType, SortType, sorts_of
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
 from ionian.model_check.explore.certify.checker.locality import Locality, conjuncts
 from ionian.model_check.explore.certify.checker.rounds.approximation import Approximation, Original
 from ionian.model_check.explore.certify.checker.rounds.fixes import Fix
 from ionian.model_check.explore.certify.checker.rounds.guards import with_receipt
 from ionian.model_check.explore.certify.checker.symmetry import demand_symmetric
-from ionian.spec.language import ir
-from ionian.spec.language.errors import short_path
-from ionian.spec.language.types import RecordType, SetType, SortType, sorts_of
 
 MAX_NODES = 9
 

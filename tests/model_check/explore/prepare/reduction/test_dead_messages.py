@@ -11,6 +11,8 @@ from typing import Any
 
 import pytest
 
+from ionian.language import ir
+from ionian.language.types import OptionType, SetType
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.prepare.reduction import dead_messages as dead
 from ionian.model_check.explore.prepare.reduction import messages as eager
@@ -19,8 +21,7 @@ from ionian.model_check.explore.prepare.reduction.abstract_values import UNKNOWN
 from ionian.model_check.explore.prepare.reduction.messages import MessageReduction
 from ionian.model_check.explore.search import interpreter
 from ionian.spec.abstract.replicated_log import Index, Term
-from ionian.spec.language import Map, Protocol, Scope, Seq, SpecError, State, ir
-from ionian.spec.language.types import OptionType, SetType
+from ionian.spec.language import Map, Protocol, Scope, Seq, SpecError, State
 from ionian.spec.raft import AppendEntries, AppendReply, Node, Raft, Role, VoteReply
 from tests.model_check import random_messengers
 from tests.model_check.random_messengers import HEAD

@@ -16,11 +16,11 @@ from ionian.cli.shared.search_options import settings_of
 from ionian.model_check.checking.refine import refine
 from ionian.model_check.explore.common.contract import Options, Outcome
 from ionian.model_check.explore.common.ir_copies import with_ir
-from ionian.model_check.explore.common.spec_digest import original_ir
 from ionian.model_check.explore.native.compiling.compiler import Entry
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT, same_but
 from ionian.model_check.explore.prepare.reduction import messages as eager
 from ionian.model_check.explore.prepare.reduction.messages import message_sets
+from ionian.model_check.explore.saved.spec_digest import original_ir
 from ionian.model_check.explore.search import interpreter
 from ionian.spec.abstract.consensus import Consensus
 from ionian.spec.abstract.replicated_log import ReplicatedLog

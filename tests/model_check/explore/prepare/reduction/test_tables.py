@@ -8,7 +8,6 @@ import re
 import pytest
 
 from ionian import Scope, SpecError, check
-from ionian.model_check.explore.common import cache
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.common.stages import Cause
 from ionian.model_check.explore.prepare import stage
@@ -17,6 +16,7 @@ from ionian.model_check.explore.prepare.reduction import dead_messages as dead
 from ionian.model_check.explore.prepare.reduction.abstract_run import Possibilities
 from ionian.model_check.explore.prepare.reduction.abstract_values import values
 from ionian.model_check.explore.prepare.reduction.messages import message_sets
+from ionian.platforms import cache
 from tests.model_check import random_messengers
 from tests.model_check.explore.search.boxes.small_clusters import CASES
 

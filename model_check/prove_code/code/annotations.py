@@ -1,0 +1,71 @@
+"""Reads annotations as a type checker does, with the names under `if TYPE_CHECKING`.
+
+Linters move an import there if only annotations use it. Python then never defines the name, and
+`typing.get_type_hints` fails. So those statements run here, in a copy of their module's names. The
+module itself stays as it is: code that uses such a name at run time still raises a NameError.
+"""
+
+from __future__ import annotations
+
+import ast
+import inspect
+import sys
+from contextlib import suppress
+from functools import cache, lru_cache
+from pathlib import Path
+from types import CodeType, ModuleType
+from typing import Any, get_type_hints
+
+from ionian.model_check.prove_code.values.run import running
+
+
+def type_hints(cls: type) -> dict[str, Any]:
+    """`typing.get_type_hints` for a class of the code. Raises NameError."""
+    found: dict[str, Any] = {}
+    for base in reversed(cls.__mro__):  # each base has the names of its own module
+        if written := inspect.get_annotations(base):
+            parameters = {each.__name__: each for each in getattr(base, "__type_params__", ())}
+            names = {**vars(base), **_names_in(base.__module__), **parameters}
+            alone = type(base.__name__, (), {"__annotations__": written})
+            found |= get_type_hints(alone, names, {})
+    return found
+
+
+def type_in(module: str, annotation: object) -> object:
+    """The type that an annotation means in a module. None if that is unknown."""
+    try:
+        while isinstance(annotation, str):
+            annotation = eval(_compiled(annotation), _names_in(module))
+    except (NameError, AttributeError, TypeError, SyntaxError):
+        return None
+    return annotation
+
+
+@lru_cache(maxsize=256)
+def _compiled(annotation: str) -> CodeType:
+    return compile(annotation, "<annotation>", "eval")
+
+
+def _names_in(name: str) -> dict[str, object]:
+    module = sys.modules.get(name)
+    return vars(module) | _names_for_checkers(module) if module else {}
+
+
+@cache
+def _names_for_checkers(module: ModuleType) -> dict[str, object]:
+    found: dict[str, object] = {}
+    for statement in _statements_for_checkers(module):
+        with running(None), suppress(Exception):  # a type that needs this name is then unknown
+            exec(ast.unparse(statement), vars(module) | found, found)
+    return found
+
+
+def _statements_for_checkers(module: ModuleType) -> list[ast.stmt]:
+    found = []
+    with suppress(OSError, SyntaxError):
+        text = Path(getattr(module, "__file__", None) or "").read_bytes()
+        for each in ast.parse(text).body if b"TYPE_CHECKING" in text else ():
+            match each:
+                case ast.If(ast.Name("TYPE_CHECKING") | ast.Attribute(_, "TYPE_CHECKING")):
+                    found += each.body
+    return found

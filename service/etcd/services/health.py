@@ -1,0 +1,50 @@
+"""gRPC's health service.
+
+As in etcd, it does not ask for a majority. Clients send nothing to a member that is not serving,
+and Kubernetes may restart it. But a member without a majority still answers serializable reads.
+"""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator, Awaitable, Callable
+
+from ionian.service.etcd.api.errors import CallError, Code, invalid
+from ionian.service.etcd.api.health import HealthCheckRequest, HealthCheckResponse, ServingStatus
+from ionian.service.etcd.services.member import Member
+from ionian.service.etcd.services.task_helpers import forever
+
+
+class Health:
+    """A member serves once it has caught up after its start, and until it stops."""
+
+    def __init__(self, member: Member) -> None:
+        self._member = member
+
+    async def check(self, request: HealthCheckRequest) -> bytes:
+        """Check."""
+        if request.service:
+            raise CallError(Code.NOT_FOUND, "unknown service")
+        serves = self._member.is_ready.is_set() and not self._member.is_stopping.is_set()
+        return _response(ServingStatus.SERVING if serves else ServingStatus.NOT_SERVING)
+
+    async def watch(
+        self, requests: AsyncIterator[HealthCheckRequest], send: Callable[[bytes], Awaitable[None]]
+    ) -> None:
+        """Watch."""
+        member = self._member
+        request = await anext(requests, None)
+        if request is None or await anext(requests, None) is not None:
+            raise invalid("a health watch takes one request")
+        if request.service:
+            await send(_response(ServingStatus.SERVICE_UNKNOWN))
+            await forever()
+        if not member.is_ready.is_set():
+            await send(_response(ServingStatus.NOT_SERVING))
+            await member.is_ready.wait()
+        await send(_response(ServingStatus.SERVING))
+        await member.is_stopping.wait()
+        await send(_response(ServingStatus.NOT_SERVING))
+
+
+def _response(status: ServingStatus) -> bytes:
+    return HealthCheckResponse(status=status).SerializeToString()

@@ -1,0 +1,62 @@
+"""The service KV."""
+
+from __future__ import annotations
+
+from collections.abc import Awaitable
+
+from ionian.service.etcd.api import checks
+from ionian.service.etcd.api import messages as pb
+from ionian.service.etcd.api.errors import Error, EtcdError
+from ionian.service.etcd.api.schema import Message
+from ionian.service.etcd.services.member import Member
+from ionian.service.etcd.store import commands
+
+
+class KV:
+    """Writes are commands. Reads are confirmed by a majority, unless they are `serializable`."""
+
+    def __init__(self, member: Member) -> None:
+        self._member = member
+
+    def range(self, request: pb.RangeRequest) -> Awaitable[bytes]:
+        """Range."""
+        checks.check_range(request)
+        read = self._member.replica.read
+        return read(lambda store: store.range(request), stale=request.serializable)
+
+    async def put(self, request: pb.PutRequest) -> bytes:
+        """Put."""
+        checks.check_put(request)
+        encoded = self._encoded(request)
+        await self._member.check_space(len(encoded))
+        return await self._member.submit(commands.Put(encoded))
+
+    async def delete_range(self, request: pb.DeleteRangeRequest) -> bytes:
+        """DeleteRange."""
+        checks.check_key(request.key)
+        return await self._member.submit(commands.DeleteRange(self._encoded(request)))
+
+    async def txn(self, request: pb.TxnRequest) -> bytes:
+        """Txn. One without a put or a deletion is a read."""
+        member = self._member
+        checks.check_txn(request, member.limits.txn_ops)
+        operations = list(checks.leaves(request))
+        if all(operation.HasField("request_range") for operation in operations):
+            # With comparisons alone, no range says that a stale answer will do.
+            flags = [operation.request_range.serializable for operation in operations]
+            stale = bool(flags) and all(flags)
+            return await member.replica.read(lambda store: store.read_txn(request), stale=stale)
+        encoded = self._encoded(request)
+        if checks.has_put(request):
+            await member.check_space(len(encoded))
+        return await member.submit(commands.Txn(encoded))
+
+    async def compact(self, request: pb.CompactionRequest) -> bytes:
+        """Compact. The memory is free before the answer, as `physical` asks."""
+        return await self._member.submit(commands.Compact(request.revision))
+
+    def _encoded(self, request: Message) -> bytes:
+        encoded = request.SerializeToString()
+        if len(encoded) > self._member.limits.request_bytes:
+            raise EtcdError(Error.TOO_LARGE)
+        return encoded

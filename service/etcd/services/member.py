@@ -1,0 +1,171 @@
+"""One member: its replica with etcd's errors, and its local state."""
+
+from __future__ import annotations
+
+import asyncio
+import hashlib
+import logging
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import TypeVar
+
+from ionian.service.etcd.api.errors import Error, EtcdError
+from ionian.service.etcd.services.response_header import HeaderFields
+from ionian.service.etcd.store import commands
+from ionian.service.etcd.store.commands import Command
+from ionian.service.etcd.store.store import Result, Store
+from ionian.service.replica.errors import (
+    CommandFailed,
+    NotApplied,
+    Overloaded,
+    ReplicaError,
+    Stopped,
+)
+from ionian.service.replica.machine.long_work import LongWork
+from ionian.service.replica.replica.replica import Replica
+
+T = TypeVar("T")
+
+logger = logging.getLogger("ionian.service.etcd")
+
+
+@dataclass(frozen=True)
+class Limits:
+    """The defaults are etcd's, where it has the limit. Times are in seconds."""
+
+    request_bytes: int = 1536 << 10
+    txn_ops: int = 128
+    quota_bytes: int = 2 << 30
+    election_timeout: float = 1.0
+    progress_interval: float = 600.0
+    """The interval between notifications for an idle watcher that has asked for them."""
+    connections: int = 10_000
+    """The limit on connections at one port."""
+    calls: int = 50_000
+    """Open calls and streams, at all ports."""
+    unfinished_bytes: int = 256 << 20
+    """The limit on the total size of partly received requests."""
+    patience: float = 60.0
+    """The timeout for a client that stalls in a request, reads no response, or has vanished."""
+    idle_seconds: float = 600.0
+    """The timeout for an idle connection."""
+
+    @property
+    def timeout(self) -> float:
+        """The timeout for a request."""
+        return 5 + 2 * self.election_timeout
+
+
+@dataclass(slots=True)
+class Summary:
+    """The store after its last command. Unlike a read, this does not wait for a snapshot."""
+
+    revision: int = 1
+    compacted: int = -1
+    size: int = 0
+    keys: int = 0
+    leases: int = 0
+    alarms: tuple[int, ...] = ()
+
+    def renew(self, store: Store) -> None:
+        """Copy a store's statistics."""
+        keyspace = store.keyspace
+        self.revision = keyspace.revision
+        self.compacted = keyspace.compacted
+        self.size = store.size
+        self.keys = len(keyspace.live)
+        self.leases = len(store.leases.by_id)
+        self.alarms = tuple(store.alarms)
+
+
+def hashed(text: str) -> int:
+    """Hash a string to a positive number below 2**60."""
+    digest = hashlib.sha256(text.encode(errors="replace")).digest()
+    return int.from_bytes(digest[:8]) >> 4 or 1
+
+
+def translated(error: ReplicaError) -> Exception:
+    """The replica's error as etcd's. After a timeout, a client must assume any outcome."""
+    if isinstance(error, CommandFailed):
+        return error
+    if isinstance(error, Overloaded):
+        return EtcdError(Error.TOO_MANY_REQUESTS)
+    return EtcdError(Error.STOPPED if isinstance(error, Stopped) else Error.TIMEOUT)
+
+
+class Member:
+    """What the services share. The replica must call `notice_leader`, and renew `summary`."""
+
+    def __init__(self, replica: Replica[Store], node: int, cluster: str, limits: Limits) -> None:
+        self.replica = replica
+        self.id = node
+        self.limits = limits
+        self.summary = Summary()
+        self.leader: int | None = None
+        self.term = 0
+        self.leader_changes = 0
+        self.is_ready = asyncio.Event()
+        """Set once the store has all that was committed before this start."""
+        self.is_cut_off = asyncio.Event()
+        """Set after three election timeouts without a leader, until there is one."""
+        self.is_stopping = asyncio.Event()
+        self._cluster_id = hashed(cluster)
+        self._cutting_off: asyncio.TimerHandle | None = None
+        self.signature = HeaderFields(self._cluster_id, self.id, self.term)
+
+    def notice_leader(self, _: int | None) -> None:
+        """The leader or its term has changed."""
+        status = self.replica.status()
+        self.leader = status.leader
+        self.term = status.term
+        self.signature = HeaderFields(self._cluster_id, self.id, self.term)
+        if self._cutting_off is not None:
+            self._cutting_off.cancel()
+        if self.leader is None:
+            delay = 3 * self.limits.election_timeout
+            self._cutting_off = asyncio.get_running_loop().call_later(delay, self.is_cut_off.set)
+        else:
+            self.leader_changes += 1
+            self.is_cut_off.clear()
+
+    async def submit(self, command: Command) -> bytes:
+        """Apply a command on all members. Returns the encoded response."""
+        result: Result = await self.replica.submit(commands.encode(command))
+        if isinstance(result, str):
+            raise EtcdError(Error[result])
+        return result
+
+    async def insist(self, command: Command) -> None:
+        """Submit a command that can be repeated, until it is applied. Raises Stopped."""
+        while True:
+            try:
+                await self.submit(command)
+            except (Stopped, CommandFailed):
+                raise
+            except ReplicaError as error:
+                logger.warning(
+                    "waiting for the cluster: %s", str(error).partition("; ")[2] or error
+                )
+                await asyncio.sleep(self.limits.election_timeout)
+            else:
+                return
+
+    async def look(self, query: Callable[[Store], T | LongWork[T]]) -> T:
+        """Query this member's store, however long a snapshot keeps it busy."""
+        while True:
+            try:
+                return await self.replica.read(query, stale=True)
+            except Stopped:
+                raise
+            except NotApplied:
+                await asyncio.sleep(self.limits.election_timeout)
+
+    async def check_space(self, size: int) -> None:
+        """Refuse a request that would exceed the quota, and raise the alarm."""
+        if self.summary.size + size > self.limits.quota_bytes:
+            if self.id not in self.summary.alarms:
+                logger.warning("the quota is used up: delete keys, compact, and disarm the alarm")
+                with suppress(ReplicaError):
+                    await self.submit(commands.SetAlarm(self.id, is_active=True))
+            raise EtcdError(Error.NO_SPACE)

@@ -1,0 +1,239 @@
+"""The state machine: it applies commands, and answers Range and Txn without changes."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+from typing import TypeAlias, TypedDict, TypeVar
+
+from msgspec import DecodeError, msgpack
+
+from ionian.service.etcd.api import messages as pb
+from ionian.service.etcd.api.checks import has_put
+from ionian.service.etcd.api.errors import Error, EtcdError
+from ionian.service.etcd.api.schema import Message
+from ionian.service.etcd.store import commands, ranges, transaction
+from ionian.service.etcd.store.commands import Command, Describe
+from ionian.service.etcd.store.incremental import encoded_in_runs, sorted_in_runs
+from ionian.service.etcd.store.keyspace import Keyspace, SavedKeyspace
+from ionian.service.etcd.store.leases import Lease, Leases
+from ionian.service.etcd.store.transaction import Transaction
+from ionian.service.replica.machine.long_work import Copy, LongWork
+
+T = TypeVar("T")
+
+Result: TypeAlias = bytes | str
+"""An encoded response, or the name of an `Error`. A name survives snapshots whole."""
+
+_SHORT_EFFORT = 2000
+"""Work on more records than this goes to a thread."""
+_LEASE_COST = 512
+"""The bytes that a lease counts for the quota."""
+_FORMAT = 1
+
+
+def paced(effort: int, work: Callable[[], T]) -> T | LongWork[T]:
+    """Do the work at once, or in a thread if it looks at many records."""
+    return LongWork(work) if effort > _SHORT_EFFORT else work()
+
+
+def _encoded(response: Message, records: int) -> bytes:
+    return encoded_in_runs(response) if records > _SHORT_EFFORT else response.SerializeToString()
+
+
+class _Saved(TypedDict):
+    format: int
+    keyspace: SavedKeyspace
+    leases: list[tuple[int, int, int, float, set[bytes]]]
+    timing: tuple[int, int, float]
+    members: bytes
+    wanted_voters: set[int]
+    alarms: set[int]
+
+
+class Store:
+    """All that the members agree on, except who votes: Raft keeps that."""
+
+    def __init__(self) -> None:
+        self.keyspace = Keyspace()
+        self.leases = Leases()
+        self.members: dict[int, Describe] = {}
+        self.wanted_voters: set[int] = set()
+        self.alarms: set[int] = set()
+        """The members that have run out of space. While there is one, nothing may grow."""
+
+    @property
+    def size(self) -> int:
+        """The bytes that count for the quota."""
+        return self.keyspace.size + _LEASE_COST * len(self.leases.by_id)
+
+    def range(self, request: pb.RangeRequest) -> bytes | LongWork[bytes]:
+        """The encoded response to a Range."""
+        if ranges.is_simple(request):
+            return ranges.answer_simply(self.keyspace, request.key)
+        effort = ranges.effort(self.keyspace, request)
+        return paced(effort, lambda: b"".join(ranges.answer(self.keyspace, request)))
+
+    def read_txn(self, request: pb.TxnRequest) -> bytes | LongWork[bytes]:
+        """The encoded response to a Txn that has only ranges."""
+        return paced(transaction.effort(self.keyspace, request), partial(self._txn, request))
+
+    # --- Commands
+
+    def apply(self, encoded: bytes) -> Result | LongWork[Result]:
+        """Apply an encoded command."""
+        try:
+            command = commands.decode(encoded)
+        except DecodeError as error:  # skipping it would make this member diverge
+            found = "the log has an unknown command, probably of a later release"
+            raise SystemExit(f"{found} ({error})") from None
+        if type(command) is commands.Put:  # most commands are, and none is long
+            return self._put(pb.PutRequest.FromString(command.request))
+        return paced(self._effort(command), partial(self._result, command))
+
+    def _effort(self, command: Command) -> int:
+        match command:
+            case commands.DeleteRange():
+                deletion = pb.DeleteRangeRequest.FromString(command.request)
+                return self.keyspace.count(deletion.key, deletion.range_end)
+            case commands.Txn():
+                return transaction.effort(self.keyspace, pb.TxnRequest.FromString(command.request))
+            case commands.Compact():
+                return len(self.keyspace.history)
+            case commands.Revoke() | commands.Expire() if command.lease in self.leases.by_id:
+                return len(self.leases.by_id[command.lease].keys)
+        return 0
+
+    def _result(self, command: Command) -> Result:
+        try:
+            return self._execute(command)
+        except EtcdError as refused:
+            return refused.error.name
+
+    def _execute(self, command: Command) -> bytes:
+        match command:
+            case commands.DeleteRange():
+                return self._delete_range(pb.DeleteRangeRequest.FromString(command.request))
+            case commands.Txn():
+                return self._txn(pb.TxnRequest.FromString(command.request))
+            case commands.Grant():
+                return self._grant(command)
+            case commands.Renew():
+                return self._renew(command)
+            case commands.SetAlarm():
+                return self._set_alarm(command)
+            case commands.Compact():
+                ranges.check_revision(self.keyspace, command.revision)
+                if command.revision == self.keyspace.compacted:
+                    raise EtcdError(Error.COMPACTED)
+                self.keyspace.compact(command.revision)
+            case commands.Revoke():
+                self._revoke(self.leases.find(command.lease))
+            case commands.Expire():
+                lease = self.leases.find(command.lease)
+                if (lease.renewal, self.leases.term) == (command.renewal, command.term):
+                    self._revoke(lease)
+            case commands.Lead():
+                if command.term > self.leases.term:
+                    self.leases.term = command.term
+                    self.leases.term_began_at = command.now
+            case commands.Describe():
+                self.members[command.member] = command
+            case commands.WantVoter():
+                self.wanted_voters.add(command.member)
+        return pb.HeaderOnly(header=self.header()).SerializeToString()
+
+    def header(self) -> pb.ResponseHeader:
+        """The part of a response's header that all members share."""
+        return pb.ResponseHeader(revision=self.keyspace.revision)
+
+    def _put(self, request: pb.PutRequest) -> Result:
+        if self.alarms:
+            return Error.NO_SPACE.name
+        response = pb.PutResponse()
+        try:
+            Transaction(self.keyspace, self.leases).put(request, response)
+        except EtcdError as refused:
+            return refused.error.name
+        return response.SerializeToString()
+
+    def _delete_range(self, request: pb.DeleteRangeRequest) -> bytes:
+        response = pb.DeleteRangeResponse()
+        Transaction(self.keyspace, self.leases).delete_range(request, response)
+        return _encoded(response, len(response.prev_kvs))
+
+    def _txn(self, request: pb.TxnRequest) -> bytes:
+        if self.alarms and has_put(request):
+            raise EtcdError(Error.NO_SPACE)
+        response = pb.TxnResponse()
+        changes = Transaction(self.keyspace, self.leases)
+        changes.txn(request, response)
+        return _encoded(response, changes.returned)
+
+    def _grant(self, grant: commands.Grant) -> bytes:
+        self._check_space()
+        if grant.lease in self.leases.by_id:
+            raise EtcdError(Error.LEASE_EXISTS)
+        self.leases.renew(Lease(grant.lease, grant.ttl), grant.now)
+        response = pb.LeaseResponse(header=self.header(), ID=grant.lease, TTL=grant.ttl)
+        return response.SerializeToString()
+
+    def _renew(self, renew: commands.Renew) -> bytes:
+        response = pb.LeaseResponse(header=self.header(), ID=renew.lease)
+        if lease := self.leases.by_id.get(renew.lease):
+            self.leases.renew(lease, renew.now)
+            response.TTL = lease.ttl
+        return response.SerializeToString()
+
+    def _revoke(self, lease: Lease) -> None:
+        changes = Transaction(self.keyspace, self.leases)
+        for key in sorted_in_runs(lease.keys):
+            changes.delete(key)
+        del self.leases.by_id[lease.id]
+
+    def _set_alarm(self, alarm: commands.SetAlarm) -> bytes:
+        response = pb.AlarmResponse(header=self.header())
+        if alarm.is_active or alarm.member in self.alarms:
+            kind = pb.AlarmType.NOSPACE
+            response.alarms.append(pb.AlarmMember(memberID=alarm.member, alarm=kind))
+        if alarm.is_active:
+            self.alarms.add(alarm.member)
+        else:
+            self.alarms.discard(alarm.member)
+        return response.SerializeToString()
+
+    def _check_space(self) -> None:
+        if self.alarms:
+            raise EtcdError(Error.NO_SPACE)
+
+    # --- Snapshots
+
+    def snapshot(self) -> Copy:
+        """The state as plain values. Commands continue while it is written."""
+        leases = self.leases
+        saved = _Saved(
+            format=_FORMAT,
+            keyspace=self.keyspace.snapshot(),
+            leases=[
+                (x.id, x.ttl, x.renewal, x.renewed_at, set(x.keys)) for x in leases.by_id.values()
+            ],
+            timing=(leases.renewals, leases.term, leases.term_began_at),
+            members=msgpack.encode(self.members),
+            wanted_voters=set(self.wanted_voters),
+            alarms=set(self.alarms),
+        )
+        return Copy(saved)
+
+    comparable_state = snapshot
+    """Its bytes and orders follow from the log, so every difference is real."""
+
+    def restore(self, saved: _Saved) -> None:
+        """Restore the state of a snapshot."""
+        if saved["format"] != _FORMAT:
+            raise ValueError("the snapshot has an unknown format, probably of a later release")
+        self.keyspace = Keyspace.restored(saved["keyspace"])
+        leases = (Lease(*fields) for fields in saved["leases"])
+        self.leases = Leases({lease.id: lease for lease in leases}, *saved["timing"])
+        self.members = msgpack.decode(saved["members"], type=dict[int, Describe])
+        self.wanted_voters = saved["wanted_voters"]
+        self.alarms = saved["alarms"]

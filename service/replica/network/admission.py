@@ -1,0 +1,93 @@
+"""Checks handshakes: which peers to accept, and whether this node has the wrong folder."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from msgspec.structs import replace
+
+from ionian.impl.raft import Raft
+from ionian.service.replica.errors import REPLACE_IT, WrongFolder
+from ionian.service.replica.network.connection import MAX_HANDSHAKE, BadPeer
+from ionian.service.replica.network.frames import Handshake
+from ionian.service.replica.roster import Roster
+
+
+class Admission:
+    """Holds the current roster. `changed` must persist it with the next Ready, and send it out.
+
+    `met` gets the roster of each accepted handshake.
+    """
+
+    def __init__(
+        self,
+        roster: Roster,
+        node: Raft,
+        place: str,
+        changed: Callable[[], None],
+        met: Callable[[Roster], None],
+    ) -> None:
+        self.roster = roster
+        self.met: dict[int, Roster] = {}
+        """The latest roster of each peer."""
+        self._node = node
+        self._place = place
+        self._changed = changed
+        self._met = met
+        self._refusing: set[int] = set()
+
+    def handshake(self, receiver: int, for_snapshot: bool = False) -> Handshake:
+        """This node's handshake."""
+        return Handshake(self._shortened(), receiver, self._node.log.last_index > 0, for_snapshot)
+
+    def _shortened(self) -> Roster:
+        """The roster with as many readers as fit: this node, then the members, then the rest."""
+        known = self.roster.readers
+        readers = {}
+        room = MAX_HANDSHAKE // 2
+        for node in dict.fromkeys([self.roster.node, *self._node.members.nodes, *known]):
+            if reader := known.get(node):
+                room -= len(reader.shapes) + len(reader.previous) + len(reader.defaults)
+                if room >= 0:
+                    readers[node] = reader
+        return replace(self.roster, readers=readers)
+
+    def update(self, roster: Roster) -> None:
+        """Adopt a roster, if it has changed."""
+        if roster != self.roster:
+            self.roster = roster
+            self._changed()
+
+    def admit(self, handshake: Handshake) -> None:
+        """Learn from a peer's handshake, or raise BadPeer."""
+        own = self.roster.node
+        if handshake.receiver != own or handshake.roster.node == own:
+            called = f"node {handshake.roster.node} has dialed node {handshake.receiver}"
+            raise BadPeer(f"{called}, but reached node {own}; check the addresses")
+        if objection := self.roster.objection(handshake.roster):
+            raise BadPeer(objection)
+        self.update(self.roster.merged(handshake.roster))
+        theirs = handshake.roster
+        if theirs.life >= self.met.get(theirs.node, theirs).life:
+            self.met[theirs.node] = theirs
+        self._met(theirs)
+
+    def admit_answer(self, peer: int, handshake: Handshake) -> None:
+        """Check the handshake of a peer that this node dialed. Only such peers can stop it.
+
+        Raises:
+            WrongFolder: This node is empty and known with another folder, or a majority refuses it.
+        """
+        if handshake.roster.node != peer:
+            raise BadPeer(f"node {handshake.roster.node} answers there; check the addresses")
+        self._refusing.discard(peer)
+        objection = self.roster.objection(handshake.roster)
+        is_empty = self._node.log.last_index == 0
+        if objection and (is_empty or handshake.has_log):
+            self._refusing.add(peer)
+            is_ours = handshake.roster.cluster == self.roster.cluster
+            disowned = is_ours and handshake.roster.disowns(self.roster)
+            if (disowned and is_empty) or self._node.voters.is_quorum(self._refusing):
+                fix = f"; bring the right folder back, or {REPLACE_IT}" if disowned else ""
+                raise WrongFolder(f"{self._place} is refused: {objection}{fix}")
+        self.admit(handshake)

@@ -1,0 +1,40 @@
+"""Refuses the peers whose handshake shows a release before 0.12.0.
+
+No handshake names its release. Up to 0.5.0, the roster has a lower level. In 0.6.0, each `Reader`
+lacks its last field. From 0.7.0 on, the handshakes have the same form, so those peers pass.
+"""
+
+from __future__ import annotations
+
+from msgspec import Raw, Struct, field, msgpack
+
+from ionian.service.replica.roster import LEVEL
+
+_READER_FIELDS = 6
+"""Release 0.12.0 sends so many, even for a reader that it has from an old folder."""
+
+
+class _Roster(Struct):
+    """Its readers are not decoded, because a `Reader` would fill in the missing field."""
+
+    node: int
+    founders: list[int]
+    level: int = 0
+    readers: dict[int, list[Raw]] = field(default_factory=dict)
+
+
+class _Handshake(Struct, array_like=True, tag=1):
+    roster: _Roster
+
+
+_decode = msgpack.Decoder(_Handshake).decode
+
+
+def refusal(handshake: bytearray) -> str:
+    """Why the sender of a valid, encoded handshake is too old; empty if nothing shows that."""
+    roster = _decode(handshake).roster
+    if not roster.founders:  # it only asks, and a joining node of 0.12.0 has no level yet
+        return ""
+    if roster.level >= LEVEL and all(len(r) >= _READER_FIELDS for r in roster.readers.values()):
+        return ""
+    return f"node {roster.node} runs a release of Ionian before 0.12.0; upgrade it to 0.12.0 first"

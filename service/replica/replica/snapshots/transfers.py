@@ -1,0 +1,130 @@
+"""Sends and receives the files of snapshots.
+
+Each attempt has its own connection and its own file, and begins with the first part. So no state
+outlives a failed attempt. However an attempt ends, the leader is told (requirement 8 of the
+caller's contract).
+"""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Callable
+from contextlib import ExitStack, closing
+from functools import partial
+from itertools import count
+
+from ionian.impl.host.events import ReportSnapshot
+from ionian.impl.raft import Snapshot
+from ionian.impl.raft.messages import InstallSnapshot
+from ionian.impl.runtime.message_frames import Offer, from_message, offered
+from ionian.service.replica.disk.log import Log
+from ionian.service.replica.disk.snapshots import (
+    SnapshotReader,
+    SnapshotWriter,
+    index_in,
+    reader_in,
+    writer_in,
+)
+from ionian.service.replica.errors import DamagedFile, NoDescriptor
+from ionian.service.replica.network.connection import BadPeer, Connection
+from ionian.service.replica.network.frames import Part, Stored
+from ionian.service.replica.tasks import Tasks, closed_in_thread, in_thread, logger
+
+
+class Transfers:
+    """The transfers of one node. One fails after `patience` seconds of silence."""
+
+    def __init__(
+        self,
+        node: int,
+        log: Log,
+        tasks: Tasks,
+        patience: float,
+        dial: Callable[[int], Awaitable[Connection]],
+        report: Callable[[ReportSnapshot], None],
+        deliver: Callable[[InstallSnapshot], None],
+    ) -> None:
+        self._id = node
+        self._log = log
+        self._tasks = tasks
+        self._patience = patience
+        self._dial = dial
+        self._report = report
+        self._deliver = deliver
+        self._sending: dict[int, asyncio.Task[None]] = {}
+        self._failing: set[int] = set()
+
+    def send(self, message: InstallSnapshot) -> None:
+        """Begin a transfer. It replaces an earlier one to the same follower."""
+        earlier = self._sending.get(message.receiver)
+        if earlier is not None:
+            earlier.cancel()
+        self._sending[message.receiver] = self._tasks.spawn(self._attempt(message))
+
+    async def _attempt(self, message: InstallSnapshot) -> None:
+        peer = message.receiver
+        try:
+            size = await self._send_file(message)
+        except (OSError, NoDescriptor) as error:
+            if peer not in self._failing:  # the leader tries again at each heartbeat
+                self._failing.add(peer)
+                reason = str(error) or "no answer in time"
+                logger.warning("node %d: no snapshot reached node %d: %s", self._id, peer, reason)
+            self._report(ReportSnapshot(self._id, peer, delivered=False))
+        else:
+            self._failing.discard(peer)
+            logger.info("node %d: sent node %d a snapshot of %d bytes", self._id, peer, size)
+            self._report(ReportSnapshot(self._id, peer, delivered=True))
+
+    async def _send_file(self, message: InstallSnapshot) -> int:
+        with closing(await self._dial(message.receiver)) as connection:
+            async with closed_in_thread() as opened:
+                reader = await in_thread(partial(self._open, message.snapshot, opened))
+                await self._stream(connection, message, reader)
+        return reader.size
+
+    def _open(self, snapshot: Snapshot, opened: ExitStack) -> SnapshotReader:
+        try:
+            reader = reader_in(self._log.folder, snapshot.state.decode())
+        except DamagedFile:
+            if self._log.snapshot_index > snapshot.last_index:
+                raise FileNotFoundError("a later snapshot has replaced it") from None
+            raise
+        return opened.enter_context(closing(reader))
+
+    async def _stream(self, to: Connection, m: InstallSnapshot, reader: SnapshotReader) -> None:
+        to.send(from_message(m))
+        parts = iter(reader)
+        for number in count():
+            data = await in_thread(lambda: next(parts, b""))
+            to.send(Part(number, data))
+            await to.receive_slowly(Stored, self._patience)
+            if not data:
+                return
+
+    async def receive(self, peer: int, connection: Connection) -> None:
+        """Store a snapshot. Raft hears of it only when its file is whole and durable."""
+        message = offered(await connection.receive(Offer, self._patience), peer, self._id)
+        snapshot = message.snapshot
+        name = snapshot.state.decode("latin-1")
+        if index_in(name) != snapshot.last_index:
+            raise BadPeer(f"a snapshot has the invalid name {name!a:.80}")
+        try:
+            async with closed_in_thread() as opened:
+                writer = await in_thread(partial(writer_in, self._log.folder, name, opened))
+                await self._store(connection, writer)
+        except NoDescriptor as error:
+            raise ConnectionError(str(error)) from error
+        self._deliver(message)
+        connection.send(Stored())
+
+    async def _store(self, connection: Connection, writer: SnapshotWriter) -> None:
+        for number in count():
+            part = await connection.receive_slowly(Part, self._patience)
+            if part.number != number:
+                raise BadPeer(f"expected part {number} of a snapshot, got {part.number}")
+            if not part.data:
+                break
+            await in_thread(partial(writer.add, [part.data]))
+            connection.send(Stored())
+        await in_thread(writer.finish)
