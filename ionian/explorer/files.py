@@ -13,7 +13,6 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any, TypeAlias
 
-from ionian.cli.shared.protocols import read_quorums
 from ionian.explorer.address import MAX_STEPS, Address, read_address
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.recorded import LISTED, RecordedBehaviours
@@ -26,6 +25,7 @@ from ionian.model_check.shared.running import itf
 from ionian.model_check.shared.running.trace import Origin, spec_reference
 from ionian.model_check.traces.validate import check_trace
 from ionian.platforms.shell import joined, quoted
+from ionian.protocols import read_quorums
 from ionian.report.counterexamples.page import write_page, write_recording
 from ionian.report.counterexamples.recording import SHOWN_STEPS, Recording
 from ionian.report.implementations.traces import recording_of

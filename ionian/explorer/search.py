@@ -13,7 +13,6 @@ from dataclasses import dataclass, replace
 from functools import partial
 from multiprocessing.connection import Connection
 
-from ionian.cli.shared.protocols import rebuild
 from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.levels import Sequel
@@ -27,6 +26,7 @@ from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.words.wording import counted
 from ionian.platforms.children import wait_for
 from ionian.platforms.resources import default_workers
+from ionian.protocols import rebuild
 from ionian.spec.language import IonianError, Protocol, Scope, State, Step
 
 _SPAWN = multiprocessing.get_context("spawn")

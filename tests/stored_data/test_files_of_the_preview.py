@@ -8,9 +8,9 @@ import pytest
 
 from ionian import IonianError, assert_holds, check
 from ionian.cli.main import run
-from ionian.cli.shared.protocols import read_trace
 from ionian.model_check.prove.hints import proof_hints
 from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.protocols import read_trace
 from tests.stored_data.stored_files import STORED
 
 FILES = STORED / "c3b9b4f"

@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from ionian.cli.shared.protocols import read_trace
 from ionian.model_check.prove.hints import proof_hints as ledger
 from ionian.proofs.paxos.voting.proof import VotingProof
+from ionian.protocols import read_trace
 
 STORED = Path(__file__).parents[1] / "data" / "stored" / "b66f991"
 

@@ -12,12 +12,12 @@ from ionian.cli.shared.broken_lemmas import broken_lemmas_option, show_broken_le
 from ionian.cli.shared.files import html_option, write_counterexample
 from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.cli.shared.output import after_counterexample, full_option
-from ionian.cli.shared.protocols import read_trace
 from ionian.cli.shared.questions import show_option
 from ionian.model_check.explore.confirm.refinement import refused_images
 from ionian.model_check.shared.running.trace import Origin, Trace, first_invalid_step
 from ionian.model_check.shared.verdicts.verdict import violation
 from ionian.model_check.shared.words.wording import counted
+from ionian.protocols import read_trace
 from ionian.report.counterexamples.counterexample import (
     print_explanation,
     print_images,

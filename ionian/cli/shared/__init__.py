@@ -1,6 +1,6 @@
 """The options, inputs and outputs that commands share.
 
-- `command_kinds.py`, `protocols.py`: read SPEC and its scope, and build the protocol.
+- `command_kinds.py`: reads SPEC and its scope.
 - `option_groups.py`: the sections of each command's help.
 - `short_help.py`: the summary that `-h` prints, with an example for each command.
 - `piped_json.py`: keeps standard output free for `--json -`.

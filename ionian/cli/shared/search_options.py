@@ -8,7 +8,6 @@ from typing import Any
 import click
 
 from ionian.cli.shared.files import together
-from ionian.cli.shared.protocols import read_trace
 from ionian.model_check.explore.common.contract import ENGINES, MAX_PERMUTATIONS
 from ionian.model_check.explore.confirm.unused_reductions import permutation_count
 from ionian.model_check.explore.prepare.reduction.messages import is_eager_by_default
@@ -19,6 +18,7 @@ from ionian.model_check.shared.running.trace import (
 )
 from ionian.model_check.shared.words.wording import number
 from ionian.platforms.resources import default_workers
+from ionian.protocols import read_trace
 from ionian.spec.language import IonianError, Protocol
 
 # Each worker has its own buffers, some 100 MB.

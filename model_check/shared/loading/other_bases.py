@@ -8,8 +8,7 @@ The command line names that class `variant.py@durable-raft`.
 from __future__ import annotations
 
 import functools
-import importlib
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from typing import TypeVar
 
 from ionian.language.introspection.parse_record import until_read_again
@@ -17,6 +16,12 @@ from ionian.language.protocol import joined_class
 from ionian.spec.language import Protocol, Scope, SpecError
 
 T = TypeVar("T")
+
+PROOF_LOADERS: dict[str, Callable[[], type[Protocol]]] = {}
+"""For each shipped spec with a proof: what loads the proof that a variant's proof then extends.
+
+`proofs/__init__.py` fills this table, and Python runs that file before a class can extend a proof.
+"""
 
 
 def extends_a_proof(cls: type) -> bool:
@@ -63,11 +68,9 @@ def _joined(cls: type[Protocol], base: type[Protocol], name: str) -> type[Protoc
 def _joined_proof(
     cls: type[Protocol], base: type[Protocol], name: str, settings: dict[str, object]
 ) -> type[Protocol]:
-    # The user's file has imported this package of a higher layer already.
-    proofs = importlib.import_module("ionian.proofs")
-    if name not in proofs.SHIPPED:
+    if name not in PROOF_LOADERS:
         raise SpecError(f"{name} has no proof that {cls.__name__} could extend; name another spec")
-    proof = proofs.proof_under_variants(name)
+    proof = PROOF_LOADERS[name]()
     written = next(each for each in cls.__mro__ if each.__module__.startswith("ionian.proofs."))
     for setting in ("theorems", "dropped_lemmas", "counting_facts", "order"):
         added = (item for item in getattr(cls, setting) if item not in getattr(written, setting))

@@ -3,10 +3,10 @@
 import pytest
 
 from ionian import check
-from ionian.cli.shared.protocols import build
 from ionian.explorer.address import read_address
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.protocols import build
 from ionian.spec.language import Scope, ScopeError, SpecError
 from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 
