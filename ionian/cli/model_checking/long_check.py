@@ -24,7 +24,7 @@ def quicker_commands(protocol: Protocol, claims: Sequence[Claim] = ()) -> list[s
         if claims:  # they may prevent the reductions with which that scope is known to finish
             label = "a scope of the spec"
         lines.append(f"{label}: ionian check {arguments}")
-    base = next(filter(None, map(shipped_name, type(protocol).__mro__)))
+    base = next(filter(None, map(shipped_name, type(protocol).__mro__)), "")
     has_proof = base in SHIPPED or any(each.topic for each in protocol.ir.properties)
     if has_proof and not origin.without:
         lines.append(f"for any size: ionian prove {asking_prove(origin.spec, (), claims)}")

@@ -27,7 +27,7 @@ REFUSALS = [
             "for one of your own, write path/to/file.py",
         ],
     ),
-    (["check", "language"], ["unknown spec `language`"]),
+    (["check", "quorums"], ["unknown spec `quorums`"]),
     (["check", "no/such/file.py"], ["there is no file no/such/file.py; check the path"]),
     (["check"], ["Missing argument 'SPEC'"]),
     (["ckeck", "paxos"], ["no such command: ckeck; did you mean `check`?"]),

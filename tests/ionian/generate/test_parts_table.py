@@ -25,8 +25,8 @@ def test_each_folder_exists():
 
 
 def test_a_file_counts_for_its_innermost_folder(tmp_path):
-    (tmp_path / "language/ir").mkdir(parents=True)
-    for name, lines in {"raft.py": 2, "language/ir/tree.py": 3, "notes.md": 7}.items():
-        (tmp_path / "spec" / name).write_text("line\n" * lines)
+    (tmp_path / "proofs/code/raft").mkdir(parents=True)
+    for name, lines in {"raft.py": 2, "code/raft/view.py": 3, "notes.md": 7}.items():
+        (tmp_path / "proofs" / name).write_text("line\n" * lines)
     found = {part.folders: lines for part, lines in parts.sizes(tmp_path).items()}
-    assert found == {("spec",): 2, ("language",): 3}
+    assert found == {("proofs",): 2, ("model_check/prove_code", "proofs/code"): 3}

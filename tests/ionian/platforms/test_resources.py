@@ -95,9 +95,10 @@ def test_a_search_starts_the_workers_that_its_limit_holds(words, workers, machin
 
 def test_no_command_counts_cores_by_itself():
     root = Path(__file__).parents[3]
+    folders = ("cli", "explorer", "platforms", "../model_check", "../conformance", "../proofs")
     counting = [
         file.name
-        for folder in ("cli", "explorer", "../model_check", "../conformance", "../proofs")
+        for folder in folders
         for file in (root / "ionian" / folder).rglob("*.py")
         if re.search(r"cpu_count|sched_getaffinity", file.read_text(encoding="utf-8"))
     ]

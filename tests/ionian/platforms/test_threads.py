@@ -106,6 +106,6 @@ def test_a_command_without_any_thread_has_one_message(refuse, capsys):
 
 
 def test_the_engines_use_no_other_pool():
-    files = (ROOT / "model_check").rglob("*.py")
+    files = [*(ROOT / "model_check").rglob("*.py"), *(ROOT / "ionian/platforms").glob("*.py")]
     found = [file.name for file in files if b"ThreadPoolExecutor" in file.read_bytes()]
     assert found == ["threads.py"]

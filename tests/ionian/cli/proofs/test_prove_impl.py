@@ -173,7 +173,7 @@ def test_the_function_refuses_a_wrong_argument(options):
 def test_a_state_outside_the_invariant_repeats_nothing():
     with pytest.raises(ionian.IonianError, match="no state that satisfies the invariant"):
         repeat("paxos", 3, 0, "acceptor, Prepare", {"has state.max_bal": 1})
-    with pytest.raises(ionian.IonianError, match="has no call 'Prepare' at node 1 of 3"):
+    with pytest.raises(ionian.IonianError, match="has no call 'Prepare' at node 0 of 3"):
         repeat("paxos", 3, 0, "Prepare", {})
 
 

@@ -13,7 +13,9 @@ from ionian.report.shared.sources import elsewhere
 ROOT = Path(__file__).parents[4]
 
 
-@pytest.mark.parametrize("package", ["language/protocol.py", "impl/simulation/nemesis.py"])
+@pytest.mark.parametrize(
+    "package", ["spec/raft_family/deployed_raft.py", "impl/simulation/nemesis.py"]
+)
 @pytest.mark.parametrize("below", [".", "docs"])
 @pytest.mark.parametrize("command", [["list"], ["refine", "impl", "raft"], ["check", "my_raft.py"]])
 def test_another_checkout_is_not_passed_over(
