@@ -44,7 +44,8 @@ def copy_packages(checkout: Path, folder: Path) -> Path:
         return _PACKAGES if Path(parent) == checkout / "ionian" else ()
 
     for name in _PACKAGES:
-        shutil.copytree(checkout / name, folder / name, ignore=links)
+        if (checkout / name).is_dir():  # the other checkout may have fewer folders
+            shutil.copytree(checkout / name, folder / name, ignore=links)
     compileall.compile_dir(folder, quiet=2)
     return folder
 

@@ -35,7 +35,7 @@ def test_a_spec_without_a_file_is_not_a_shipped_one():
 
 
 def test_an_edit_reaches_the_specs_that_import_it(tmp_path, monkeypatch):
-    specs = Path(shutil.copytree(SPECS, tmp_path / "spec", ignore=lambda *_: ["language"]))
+    specs = Path(shutil.copytree(SPECS, tmp_path / "spec"))
     monkeypatch.setattr(unedited, "folder_of", tmp_path.joinpath)
     uncached = unedited._has_unedited_imports.__wrapped__
     monkeypatch.setattr(unedited, "_has_unedited_imports", uncached)
