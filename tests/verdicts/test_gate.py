@@ -82,6 +82,11 @@ def test_a_size_keeps_its_name_and_has_one_with_a_prefix(sort, command, options,
         assert f"Pool --{sort.lower()}s 3" in text.replace("\\ ", "")
 
 
+def test_a_size_under_two_names_is_refused(ionian, changed):
+    status, text = ionian(f"simulate {with_sort('Step', changed)} --step 3 --steps 40")
+    assert (status, "--steps and --step each give the size of `step`" in text) == (2, True)
+
+
 def test_an_internal_error_has_a_status_of_its_own(monkeypatch, ionian):
     monkeypatch.setattr("ionian.cli.model_checking.check.run_check", lambda *_, **__: 1 / 0)
     status, text = ionian("check consensus")
