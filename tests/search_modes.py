@@ -14,6 +14,7 @@ from ionian.model_check.explore.common import memory
 from ionian.model_check.explore.common.contract import Options, Outcome
 from ionian.model_check.explore.common.method import Method
 from ionian.model_check.explore.prepare.normal_form.steps import normalized
+from ionian.model_check.explore.search.boxes.search import BoxSearch
 from ionian.model_check.explore.search.breadth_first.explorer import Explorer
 from ionian.model_check.explore.search.breadth_first.on_disk import SavedExplorer
 from ionian.model_check.explore.search.covering.search import CoveringSearch
@@ -26,8 +27,10 @@ compiled_once = functools.lru_cache(maxsize=8)(engine.Compiled)
 
 
 def explore(protocol: Protocol, options: Options) -> Outcome:
-    """One compiled search of single states. Nothing prepares it, or confirms its outcome."""
-    assert not any((options.boxes, options.diagrams)), "these have their own classes"
+    """One compiled search without diagrams. Nothing prepares it, or confirms its outcome."""
+    assert not options.diagrams, "diagrams need the pipeline"
+    if options.boxes:
+        return BoxSearch(protocol, options).run()
     if options.save:
         return SavedExplorer(protocol, options).run()
     return (CoveringSearch if options.cover else Explorer)(protocol, options).run()

@@ -48,7 +48,7 @@ SMALL = Scope(acceptor=2, ballot=2, value=2)
 
 NEED_NO_LOCK = {
     "each thread has its own context, and the parser has its own lock": (
-        "ionian.spec. ionian.language."
+        "ionian.spec. ionian.language. ionian.errors."
     ),
     "the cores, the hosts and the runtime keep their state in their objects": (
         "ionian.impl.raft. ionian.impl.paxos. ionian.impl.multi_paxos. ionian.impl.host. "
@@ -87,11 +87,6 @@ def is_locked(function):
     return hasattr(function, "__wrapped__") and is_locked(function.__wrapped__)
 
 
-def declared_names(module):
-    """The `__all__` in a module's text. The aliases of former names give most modules another."""
-    return module.__all__ if re.search("^__all__", inspect.getsource(module), re.MULTILINE) else ()
-
-
 @cache
 def public_entries():
     """The functions and classes of `ionian`, and of all packages that the manual lists."""
@@ -99,7 +94,7 @@ def public_entries():
     page = (ROOT / "docs/reference/python-api.md").read_text(encoding="utf-8")
     for package, names in re.findall(r"^\| `(ionian\.[\w.]+)` \| (.*?) \|", page, re.MULTILINE):
         module = importlib.import_module(package)
-        listed = {*re.findall(r"`(\w+)`", names), *declared_names(module)}
+        listed = {*re.findall(r"`(\w+)`", names), *getattr(module, "__all__", ())}
         found += [getattr(module, name) for name in listed]
     found += [PaxosCluster, MultiPaxosCluster, bmc, induct]
     entries = [entry for entry in found if inspect.isfunction(entry) or inspect.isclass(entry)]

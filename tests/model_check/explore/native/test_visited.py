@@ -16,9 +16,9 @@ from differential import random_state
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.interpreted.permutations import permutations, permute
 from ionian.model_check.explore.search import interpreter
+from ionian.model_check.explore.search.breadth_first import reachability
 from ionian.spec.abstract.voting import Voting
 from ionian.spec.language import Scope, State
-from tests import search_modes
 
 PROTOCOL = Voting(Scope(acceptor=2, ballot=2, value=2))
 
@@ -48,7 +48,7 @@ def test_a_state_is_visited_if_it_is_reachable(symmetry: bool, depth: int | None
         wanted = state in known or (
             symmetry and any(permute(state, m) in known for m in permutations(PROTOCOL))
         )
-        for engine in (search_modes, interpreter):
+        for engine in (reachability, interpreter):
             outcome, visited = engine.explore_for(
                 PROTOCOL, Options(symmetry=symmetry, max_depth=depth), state
             )

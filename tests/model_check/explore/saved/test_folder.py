@@ -376,7 +376,7 @@ from ionian.model_check.explore.search.breadth_first import on_disk
 
 def count(frame, event, argument):
     global left
-    left -= frame.f_code.co_filename.endswith(("saved.py", "on_disk.py", "late.py"))
+    left -= frame.f_code.co_filename.endswith(("folder.py", "on_disk.py", "late.py"))
     if left == 0:
         os.kill(os.getpid(), 9)
 
