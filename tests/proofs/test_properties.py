@@ -205,7 +205,6 @@ def test_a_run_counts_although_it_lacks_the_sort_of_a_switch(capsys):
         ("append_entries", ["append_entries"]),
         ("entry", ["Entry"]),
         ("voteGranted", ["VoteReply"]),
-        ("calls_are_slices", ["append_entries_are_slices"]),
     ],
 )
 def test_a_name_in_any_written_form(text, names):

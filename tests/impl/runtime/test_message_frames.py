@@ -95,4 +95,4 @@ def add_a_complex_field(copy):
 def test_what_no_frame_can_hold_fails_the_import(change, advice, tmp_path):
     copy = ChangedCopy(tmp_path)
     change(copy)
-    assert advice in copy.import_error("runtime.network.frames")
+    assert advice in copy.import_error("runtime.message_frames")

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 import pytest
 
-from ionian.conformance.code_proofs import repeat, reproduction
+from ionian.conformance.code_proofs import reproduction
 from ionian.model_check.prove_code.proving.obligations import ProofTarget
 from ionian.model_check.prove_code.proving.results import CodeProof, Counterexample, Outcome
 from ionian.report.assertions.code_proof_result import CodeProofResult
@@ -536,39 +536,3 @@ def test_code_that_could_tell_a_proof_from_a_real_run_is_not_proved(bug):
         proof = prove_calls("raft", bug.call)
     assert proof.verdict == "inconclusive"
     assert any(bug.broken in doubt.reason for doubt in proof.doubts), proof.doubts
-
-
-OF_RELEASE_0_3 = {
-    "an acceptor compares only rounds": (2, {
-        "state.max_bal.proposer": 2, "has state.max_bal": 1, "spec.max_bal[2]": 1,
-        "has spec.max_bal[2]": 1,
-    }),
-    "a proposer keeps the votes of its last ballot": (3, {
-        "state.round": 1, "phase": 3, "ballot.proposer": 3, "has ballot": 1, "1 in _accepted": True,
-    }),
-    "a new acceptor has made a promise": (2, {}),
-    "a second vote in a transfer": (3, {"current_term": 1, "voted_for": 2, "m.transfer": True}),
-    "a leader commits an entry of an earlier term": (1, {
-        "last_index": 4, "log.term()": {0: 0, 1: 1, 4: 3}, "storage.last": 3,
-        "spec.unchanged[1]": 2, "spec.written[1]": 3, "replaced.term()": {0: 0, 1: 1, 3: 2},
-        "disk.last": 3, "storage._hard_state.current_term": 3, "offset": 2,
-        "received.last_term": 1, "has received": 1, "log.last_term": 3, "log.unchanged": 2,
-        "p2.next_index": 1, "p3.match_index": 2, "p3.next_index": 3, "write.last_index": 3,
-        "write.last_term": 2, "write.current_term": 3, "write.snapshot": 1, "is writing": 1,
-        "current_term": 3, "commit_index": 1, "handed_index": 1, "leader": 1, "term_start": 4,
-        "_handed_hard_state.current_term": 3, "applied": 1, "spec.disk_term[1]": 3,
-        "spec.ready_commit[1]": 1,
-    }),
-}  # fmt: skip
-"""The node and the inputs, as that release has printed them."""
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("name", OF_RELEASE_0_3)
-def test_a_counterexample_of_an_earlier_release_repeats(name):
-    (bug,) = [each for each in BUGS if each.name == name]
-    node, inputs = OF_RELEASE_0_3[name]
-    arguments = bug.edit.module.split(".")[0], 3, node, bug.call, inputs
-    repeat(*arguments)
-    with edited(bug.edit), pytest.raises(AssertionError, match="This claim fails"):
-        repeat(*arguments)

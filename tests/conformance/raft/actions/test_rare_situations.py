@@ -67,15 +67,15 @@ def case(mutant, *more):
 
 def first_failure(*kinds):
     """Of the runs of the plain command. No scripted run is among them."""
-    counts = {"rivalries": 25, "featured": 12, "interruptions": 8}
-    sizes = {"rivalries": (5, 7), "featured": MIX, "interruptions": (2, 3, 4)}
+    counts = {"diverge_logs": 25, "propose": 12, "interrupt_changes": 8}
+    sizes = {"diverge_logs": (5, 7), "propose": MIX, "interrupt_changes": (2, 3, 4)}
     for seed in range(SEEDS):
         nodes = MIX[seed % len(MIX)]
         for kind in kinds:
-            if kind == "chaos":
+            if kind == "single events":
                 outcomes = [random_events(RUNS, seed, nodes)]
             elif nodes in sizes[kind]:
-                outcomes = (getattr(RUNS, kind)(k, seed, nodes) for k in range(counts[kind]))
+                outcomes = (focused(RUNS, kind, k, seed, nodes) for k in range(counts[kind]))
             else:
                 continue
             if failure := next(filter(None, (outcome.failure for outcome in outcomes)), None):
@@ -101,7 +101,7 @@ def test_correct_code_passes_diverging_logs_and_gets_offers():
 @pytest.mark.slow
 @pytest.mark.parametrize("mutant", [case(mutant) for mutant in REPLACED_WRITES])
 def test_a_bug_with_a_replaced_write_is_found(mutant):
-    failure = assert_is_found(mutant, "rivalries")
+    failure = assert_is_found(mutant, "diverge_logs")
     assert type(failure.error) in (RefinementViolation, StorageError)
     assert failure.play.replay()[0] is None
 
@@ -109,7 +109,7 @@ def test_a_bug_with_a_replaced_write_is_found(mutant):
 @pytest.mark.slow
 @pytest.mark.parametrize("mutant", [case(mutant) for mutant in INTERRUPTED_CHANGES])
 def test_a_bug_in_an_interrupted_change_is_found(mutant):
-    failure = assert_is_found(mutant, "interruptions")
+    failure = assert_is_found(mutant, "interrupt_changes")
     assert type(failure.error) is Stuck
     assert failure.play.replay()[0] is None
 
@@ -117,7 +117,7 @@ def test_a_bug_in_an_interrupted_change_is_found(mutant):
 @pytest.mark.slow
 @pytest.mark.parametrize("mutant", [case(mutant) for mutant in RARE_CALLS])
 def test_a_bug_in_a_rare_call_is_found(mutant):
-    kinds = ["rivalries"] if "longer" in mutant.name else ["chaos", "featured"]
+    kinds = ["diverge_logs"] if "longer" in mutant.name else ["single events", "propose"]
     failure = assert_is_found(mutant, *kinds)
     if "keeps a learner's read" in mutant.name or "goes to the first voter" in mutant.name:
         assert failure.error.reason.rule == replies.TO_THE_ASKER
@@ -136,7 +136,7 @@ def test_a_bug_in_a_rare_call_is_found(mutant):
     ],
 )
 def test_a_broken_promise_of_an_option_is_named(mutant, rule):
-    assert rule in assert_is_found(mutant, "chaos", "featured").error.reason.rule
+    assert rule in assert_is_found(mutant, "single events", "propose").error.reason.rule
 
 
 @pytest.mark.long

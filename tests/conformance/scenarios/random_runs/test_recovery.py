@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from examples.small_raft import Node
+from ionian import IonianError
 from ionian.conformance.campaign import IMPLEMENTATIONS, MIX, SEEDS, find_implementation
 from ionian.conformance.multi_paxos import MultiPaxosCluster
 from ionian.conformance.oracles.liveness import Stuck, World
@@ -141,9 +142,11 @@ def test_a_users_raft_gets_the_liveness_oracle_only_if_it_asks(monkeypatch):
     name, world = "examples.small_raft:Node", World(cuts=DEAF, lasting=True)
     assert OwnRaftCluster(3, make_node=name).recover(world)
     with pytest.raises(Stuck):
-        OwnRaftCluster(3, make_node=name, progress=True).recover(world)
+        OwnRaftCluster(3, make_node=name, liveness=True).recover(world)
+    with pytest.raises(IonianError, match="write `liveness=True`"):
+        OwnRaftCluster(3, make_node=name, progress=True)
     monkeypatch.setattr(Node, "pre_vote", False, raising=False)
-    assert OwnRaftCluster(3, make_node=name, progress=True).recover(world)
+    assert OwnRaftCluster(3, make_node=name, liveness=True).recover(world)
     assert (
         focused(find_implementation(name, liveness=True), "change_leader", 0, 0, 3).failure is None
     )
