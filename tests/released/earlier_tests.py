@@ -23,8 +23,9 @@ import tarfile
 import tempfile
 from pathlib import Path
 
-from ionian.folders import FOLDERS
+from ionian.folders import FOLDERS, source_of
 from tests.released import only_chosen
+from tests.released.moved_modules import moves_in, with_present_imports
 from tests.released.public_tests import public_tests
 
 ROOT = Path(__file__).parents[2]
@@ -53,6 +54,17 @@ def lay_out(commit, folder, repository=ROOT):
         if (repository / name).is_file() and not (folder / name).exists():
             (folder / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(repository / name, folder / name)
+
+
+def follow_moves(commit, folder):
+    """Update the imports in the commit's tests and benchmarks. Git says which files have moved."""
+    options = ("-M", "-l0", "--name-status", "--diff-filter=R")
+    listed = git("diff", *options, commit, "--", *PACKAGES).stdout.decode().splitlines()
+    moves = moves_in([line.split("\t")[1:] for line in listed], source_of)
+    for file in [*folder.glob("tests/**/*.py"), *folder.glob("benchmarks/**/*.py")]:
+        if not file.is_relative_to(folder / "tests" / "data"):
+            text = with_present_imports(file.read_text(encoding="utf-8"), moves)
+            file.write_text(text, encoding="utf-8")
 
 
 def chosen_tests(folder):
@@ -101,6 +113,7 @@ def main(words):
         if asked.list:
             sys.stdout.writelines(f"{test}\n" for test in tests)
             return 0
+        follow_moves(asked.commit, folder)
         return run_tests(folder, tests, words[split + 1 :])
 
 

@@ -1,6 +1,7 @@
 """The script for releases chooses the right tests, and runs them against the present package."""
 
 from tests.released.earlier_tests import chosen_tests, git, lay_out, run_tests
+from tests.released.moved_modules import moves_in, with_present_imports
 
 HELPERS = """
 from ionian import check
@@ -67,3 +68,15 @@ def test_a_file_that_fails_to_import_does_not_stop_the_others(tmp_path, capfd):
     write(tmp_path, {"test_b.py": "def test_chosen(): pass\ndef test_chosen_not(): assert False"})
     assert run_tests(tmp_path, ["test_a.py::test_a", "test_b.py::test_chosen"], []) == 1
     assert " 1 passed, 1 error in " in capfd.readouterr().out
+
+
+def test_an_earlier_test_follows_the_modules_that_have_moved():
+    renames = [("impl/old/a.py", "service/b.py"), ("impl/kept/__init__.py", "impl/new/__init__.py")]
+    moves = moves_in(renames, exists=lambda module: module == "ionian.impl.kept")
+    assert moves == {"ionian.impl.old.a": "ionian.service.b"}
+    text = "from ionian.impl.old import (a,\n c as d)\npatch('ionian.impl.old.a.X')"
+    assert with_present_imports(text, moves).splitlines() == [
+        "import ionian.service.b as a",
+        "from ionian.impl.old import c as d",
+        "patch('ionian.service.b.X')",
+    ]
