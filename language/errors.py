@@ -11,9 +11,11 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ionian.errors import IonianError
+from ionian.folders import folder_of
 
-_INSTALLED = Path(__file__).resolve().parents[1]
-_SHIPPED = ("spec", "proofs", "language")
+_INSTALLED = folder_of("spec").resolve().parent
+"""The folder with the specs in use. They may be a copy, while this file is the installed one."""
+_SHIPPED = (_INSTALLED / "spec", _INSTALLED / "proofs", Path(__file__).resolve().parent)
 
 
 class SpecError(IonianError):
@@ -70,7 +72,7 @@ def is_shipped(file: str) -> bool:
 @functools.lru_cache(maxsize=256)
 def _is_among_the_shipped(file: str) -> bool:
     real = Path(os.path.realpath(file))  # Python may have found Ionian through a link
-    return any(real.is_relative_to(_INSTALLED / folder) for folder in _SHIPPED)
+    return any(map(real.is_relative_to, _SHIPPED))
 
 
 def short_path(file: str) -> str:

@@ -85,6 +85,16 @@ def test_ionian_takes_no_package_of_the_user_for_its_own(tmp_path):
     assert output(tmp_path, "-c", program).split() == ["False"] * len(FOLDERS)
 
 
+def test_a_copy_of_the_specs_alone_still_counts_as_ionians(tmp_path):
+    shutil.copytree(ROOT / "spec", tmp_path / "spec")
+    program = """
+import ionian.spec.paxos as paxos
+from ionian.language.errors import is_shipped
+print(paxos.__file__, is_shipped(paxos.__file__))
+"""
+    assert output(tmp_path, "-c", program) == f"{tmp_path / 'spec' / 'paxos.py'} True\n"
+
+
 @pytest.mark.inside
 @pytest.mark.parametrize("file", ["mine.py", "spec/mine.py", "checks/mine.py"])
 def test_a_command_finds_the_users_module_or_names_ours(tmp_path, monkeypatch, capsys, file):
