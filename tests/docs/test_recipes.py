@@ -50,6 +50,7 @@ OPTION = '''    min_backoff_ticks: int = field(default=1, kw_only=True)
     """A rejected proposer waits for at least this many ticks."""
 '''
 NOT_COPIED = (".git", ".venv", ".types", ".*_cache", "build", "__pycache__")
+LIST_OF_PROPERTIES = "language/introspection/added_properties.py"
 OF_RECORDS = ("tests/ionian/generate", "tests/ionian/shipped_proofs", "tests/proofs/test_why.py")
 
 
@@ -81,7 +82,7 @@ class Clone:
         owner = re.findall(r"^class (\w+)", above, re.MULTILINE)[-1]
         key = f"ionian.{file.removesuffix('.py').replace('/', '.')}:{owner}"
         names = re.findall(r"def (\w+)", text)
-        with (self.folder / "ionian/former/names/properties.py").open("a") as listing:
+        with (self.folder / LIST_OF_PROPERTIES).open("a") as listing:
             listing.write(f"ADDED_PROPERTIES.setdefault({key!r}, set()).update({names})\n")
 
     def generate(self, *stages):
@@ -111,7 +112,7 @@ def test_add_a_property(clone, file, before, text):
     assert 0 < clone.generate() < 200
     assert clone.generate("hints", "runs", "pages") == 0
     clone.python("pytest")
-    clone.python("pytest", *OF_RECORDS, "tests/released", "-k", "not replicas")
+    clone.python("pytest", *OF_RECORDS, "tests/released", "tests/stored_data")
 
 
 def test_add_a_rule(clone):
