@@ -72,7 +72,6 @@ def test_the_finished_spec_holds_for_four_nodes_and_reaches_its_witness(tmp_path
 
 def test_the_reference_names_everything_that_a_spec_imports() -> None:
     names = set(ionian.spec.language.__all__) - {
-        *("Rung", "lane", "progress"),  # aliases
         "IonianError",
         "NotEnabled",
         "ScopeError",

@@ -60,10 +60,10 @@ def test_a_bug_gets_its_reason(server, why):
     assert re.search(why, first_error(adapted(server), seeds=12).reason.why)
 
 
-@pytest.mark.parametrize("progress", [False, True])
-def test_the_state_machine_must_keep_up(progress):
+@pytest.mark.parametrize("liveness", [False, True])
+def test_the_state_machine_must_keep_up(liveness):
     node = reference_to(adapted(rafts.AppliesAllButTheLast))
-    c = OwnRaftCluster(1, make_node=node, progress=progress)
+    c = OwnRaftCluster(1, make_node=node, liveness=liveness)
     with pytest.raises(Stuck, match=r"has committed entry \d+, but did not apply it"):
         c.recover(World())
     c.close()
