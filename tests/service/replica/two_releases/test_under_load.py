@@ -11,13 +11,13 @@ from itertools import pairwise
 import pytest
 
 from benchmarks.archives import RELEASE_ARCHIVE, STORED, unpack
-from benchmarks.page import ROOT
 from ionian.objects import Queue
 from ionian.service.replica.testing.ports import reserve_address
 from tests.service.replica.clusters import PATIENCE, with_cluster
 from tests.service.replica.two_releases import bank_program
 from tests.service.replica.two_releases.bank_program import Bank, Deposit
 from tests.service.replica.two_releases.mixed_clusters import assert_equal_states
+from tests.tiers import ROOT
 
 pytestmark = pytest.mark.slow
 
