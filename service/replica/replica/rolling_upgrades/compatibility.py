@@ -132,7 +132,8 @@ class Readers:
 
     def _sort(self, roster: Roster, members: Members) -> None:
         self._roster, self._members = roster, members
-        self._unlike, self._announced = {}, []
+        self._unlike = {}
+        self._announced = []
         self._chosen_for = None
         for node in filter(roster.folders.__contains__, members.nodes):
             reader = roster.readers.get(node)
