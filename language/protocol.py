@@ -26,6 +26,8 @@ from ionian.language.declarations.scope_sizes import (
     add_quorum_kinds,
     check_quorum_sorts,
     check_tables,
+    completed_from,
+    inherited_default,
     kind_names,
     sort_option,
 )
@@ -80,6 +82,7 @@ class Protocol:
     syntax_tree: ClassVar[ast.ClassDef]
     """The definition of the class as it was loaded. Its file may change later."""
     default_scope: ClassVar[Scope | None] = None
+    """The sizes of a check that gives none. A subclass inherits those that it leaves out."""
     optional_parts: ClassVar[tuple[Scope, ...]] = ()
     """Switches that a subclass has only if it lists them again, each with its default sizes."""
     thorough_scopes: ClassVar[tuple[ThoroughScope, ...]]
@@ -107,6 +110,8 @@ class Protocol:
     """For a proof: lemmas of a base class that this proof neither shows nor uses."""
     dropped_actions: ClassVar[tuple[str, ...]] = ()
     """For a variant: actions of a base class that it does not have."""
+    dropped_witnesses: ClassVar[tuple[str, ...]] = ()
+    """For a variant: witnesses of a base class that it is not meant to reach."""
     dropped_refinements: ClassVar[tuple[str, ...]] = ()
     """For a variant: refinement mappings of a base class that it does not claim."""
     meeting_quorums: ClassVar[tuple[tuple[type, ...], ...]]
@@ -139,6 +144,8 @@ class Protocol:
                 read_on_request(cls, _read)
             else:
                 _read(cls)
+                if isinstance(own := vars(cls).get("default_scope"), Scope):
+                    cls.default_scope = completed_from(inherited_default(cls), own, cls)
 
     def __init__(
         self,
@@ -200,7 +207,11 @@ class Protocol:
 
     @classmethod
     def _complete(cls, scope: Scope | None) -> Scope:
-        given, names = _with_optional_sorts(cls, scope or cls.default_scope or Scope())
+        default = cls.default_scope or Scope()
+        inherited = inherited_default(cls).sizes
+        if scope and inherited and inherited.keys().isdisjoint(scope.sizes):
+            scope = completed_from(default, scope, cls)  # it sizes only what this class adds
+        given, names = _with_optional_sorts(cls, scope or default)
         switches = {name: given.sizes.get(name, 0) for name, _ in cls.ir.switches}
         for name in given.sizes:
             if name in cls.dropped_switches:

@@ -768,4 +768,23 @@ class Raft(Protocol):
         ThoroughScope(Scope(node=5, term=2, index=2), seconds=10),
         ThoroughScope(Scope(term=3, index=3), seconds=10),
         ThoroughScope(Scope(term=4, index=2), seconds=20),
+        # If the proof breaks, random walks look for a run in these. Among five nodes, nearly all
+        # walks would split votes or crash, so constraints keep the elections calm.
+        *(
+            ThoroughScope(
+                scope,
+                walk=True,
+                seconds=15,
+                constraints=(
+                    "one_candidate_per_term",
+                    "elections_are_won",
+                    "no_restarts",
+                    "no_heartbeats_of_new_leaders",
+                ),
+            )
+            for scope in (Scope(node=5, term=4), Scope(node=5, term=3, index=1))
+        ),
+        ThoroughScope(Scope(term=4, index=3), walk=True),
+        ThoroughScope(Scope(node=5, term=4), walk=True),
+        ThoroughScope(Scope(node=2, term=4, index=3, value=2), walk=True, seconds=1),
     )

@@ -1,4 +1,4 @@
-"""What a variant leaves out of its base class: actions, refinements and switches.
+"""What a variant leaves out of its base class: actions, witnesses, refinements and switches.
 
 A dropped part is not in the IR, so no engine and no proof sees it, and no scope can ask for it.
 """
@@ -25,6 +25,11 @@ def dropped_actions(cls: type, methods: Mapping[str, Definition]) -> tuple[str, 
 def dropped_refinements(cls: type, methods: Mapping[str, Definition]) -> tuple[str, ...]:
     """The refinement mappings that a class leaves out. Raises SpecError for any other name."""
     return _dropped_methods(cls, methods, "dropped_refinements", "refines")
+
+
+def dropped_witnesses(cls: type, methods: Mapping[str, Definition]) -> tuple[str, ...]:
+    """The witnesses that a class need not reach. Raises SpecError for any other name."""
+    return _dropped_methods(cls, methods, "dropped_witnesses", "witness")
 
 
 def _dropped_methods(

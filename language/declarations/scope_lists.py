@@ -27,6 +27,13 @@ class ThoroughScope:
 
     A scope may need a method of search, such as decision diagrams, that a variant cannot use.
     """
+    walk: bool = False
+    """Whether this scope gets random walks instead of a search, if the spec is not proved.
+
+    `seconds` then chooses their effort, which is counted and not timed. The default is 5.
+    """
+    constraints: tuple[str, ...] = ()
+    """With `walk`: the spec's constraints that the walks obey, so that they get deeper."""
 
 
 def declares_scopes(cls: type) -> bool:

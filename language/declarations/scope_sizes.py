@@ -34,6 +34,30 @@ def kind_names(protocol: tree.ProtocolIR) -> dict[str, tree.QuorumKind]:
     return {sort_option(kind.name): kind for kind in protocol.quorum_kinds}
 
 
+def inherited_default(spec: type[Protocol]) -> Scope:
+    """The default scope of the nearest base class that has one. Empty if there is none."""
+    scopes = (vars(base).get("default_scope") for base in spec.__mro__[1:])
+    return next((scope for scope in scopes if isinstance(scope, Scope)), Scope())
+
+
+def completed_from(default: Scope, scope: Scope, spec: type[Protocol]) -> Scope:
+    """A scope that lacks a size which it must have, with the other sizes of a default scope.
+
+    Any other scope is unchanged, so a switch that it leaves out is off.
+    """
+    lacking = spec.scope_names().keys() - scope.sizes.keys()
+    if lacking.isdisjoint(default.sizes):
+        return scope
+    kinds = kind_names(spec.ir)
+    known = {*spec.sort_names(), *dict(spec.ir.constants), *dict(spec.ir.switches), *kinds}
+    sizes = {**default.sizes, **scope.sizes}
+    for name, kind in kinds.items():
+        voters = sort_option(kind.sort.name)
+        if sizes.get(voters) != default.sizes.get(voters):
+            known.remove(name)  # the size of a quorum is for one number of nodes
+    return Scope(**{name: sizes[name] for name in sizes if name in known or name in scope.sizes})
+
+
 def add_quorum_kinds(protocol: Protocol) -> None:
     """Give each kind of quorum its sets."""
     context, kinds, scope = protocol.context, kind_names(protocol.ir), protocol.scope.sizes

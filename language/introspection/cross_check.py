@@ -90,6 +90,7 @@ class _CrossCheck:
         kinds |= _kinds(self.reading.whole)
         kinds |= dict.fromkeys(getattr(self.cls, "dropped_actions", ()), "action")
         kinds |= dict.fromkeys(getattr(self.cls, "dropped_refinements", ()), "refines")
+        kinds |= dict.fromkeys(getattr(self.cls, "dropped_witnesses", ()), "witness")
         helpers, methods = (*LIVENESS_KINDS, "inline"), self.reading.methods.values()
         kinds |= {m.called_as: m.kind for m in methods if m.kind in helpers}
         for name, members in self.live.items():

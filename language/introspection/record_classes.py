@@ -11,16 +11,12 @@ The other options of a dataclass need no rule here. `repr`, `hash`, `unsafe_hash
 
 from __future__ import annotations
 
-import ast
 import dataclasses
 import inspect
-from collections.abc import Iterable, Iterator
 from types import FunctionType
 
-from ionian.language.errors import SpecError, SpecWarning
-from ionian.language.introspection.functions import find_tree, place_of
-from ionian.language.source import class_text, find_class_text, read_text
-from ionian.language.types import RecordType, Type
+from ionian.language.errors import SpecError
+from ionian.language.source import class_text, find_class_text
 from ionian.language.values.records import is_decorated_record
 
 _DISPLAY = ("repr", "str", "format", "rich", "rich_repr")
@@ -33,6 +29,10 @@ OPERATORS = (
 )
 """The parser refuses each of these operations on a record, so no spec runs such a method."""
 _HARMLESS = {f"__{name}__" for name in (*_DISPLAY, *_CLASS_CREATION, *OPERATORS)}
+_INSTEAD_OF = {
+    "__post_init__": "remove it; state its conditions in an invariant, and compute values in a "
+    "helper function"
+}
 
 
 def check_record_class(cls: type) -> None:
@@ -41,7 +41,7 @@ def check_record_class(cls: type) -> None:
         for name, member in _special_methods(owner).items():
             if not _keeps_the_meaning(cls, name, member):
                 problem = f"`{owner.__name__}` defines `{name}`, which the engines would not run"
-                fix = "remove it, and write a helper function"
+                fix = _INSTEAD_OF.get(name, "remove it, and write a helper function")
                 raise _error(owner if find_class_text(owner) else cls, name, problem, fix)
     if "__eq__" not in vars(cls):
         problem = f"`{cls.__name__}` is not compared by its fields"
@@ -51,15 +51,6 @@ def check_record_class(cls: type) -> None:
         raise _error(cls, "", problem, "decorate it with @record alone")
     for field in dataclasses.fields(cls):
         _check_field(cls, field)
-
-
-def unchecked_validations(types: Iterable[Type]) -> Iterator[SpecWarning]:
-    """A warning for each `__post_init__` that `check_record_class` accepts."""
-    for cls in dict.fromkeys(each.cls for each in types if isinstance(each, RecordType)):
-        if isinstance(method := getattr(cls, "__post_init__", None), FunctionType):
-            found = f"`{cls.__name__}.__post_init__` never runs, so its conditions are not checked"
-            place = place_of(method)
-            yield SpecWarning(found, "move them to an invariant", place.file, place.line)
 
 
 def _check_field(cls: type, field: dataclasses.Field[object]) -> None:
@@ -98,8 +89,6 @@ def _keeps_the_meaning(cls: type, name: str, member: object) -> bool:
     if name == "__hash__":
         is_used = member is inspect.getattr_static(cls, name)
         return not is_used or _reads_only_fields(cls, member)
-    if name == "__post_init__":
-        return is_decorated_record(cls) and _only_validates(member)
     return name in _HARMLESS
 
 
@@ -108,22 +97,6 @@ def _reads_only_fields(cls: type, method: object) -> bool:
     known = {"hash", "int", "len", "tuple", "frozenset", "type", "__class__", "name", "value"}
     known.update(field.name for field in dataclasses.fields(cls))
     return isinstance(method, FunctionType) and known.issuperset(method.__code__.co_names)
-
-
-def _only_validates(method: object) -> bool:
-    if not isinstance(method, FunctionType):
-        return False
-    tree = find_tree(method.__code__, read_text(method.__code__.co_filename))
-    return tree is not None and all(map(_is_validation, tree.body))
-
-
-def _is_validation(statement: ast.stmt) -> bool:
-    match statement:
-        case ast.If() | ast.For():
-            return all(map(_is_validation, statement.body + statement.orelse))
-        case ast.Assign(targets=[ast.Name()]) | ast.Expr(value=ast.Constant()):
-            return True
-    return isinstance(statement, ast.Assert | ast.Raise | ast.Pass | ast.Return)
 
 
 def _error(cls: type, member: str, problem: str, fix: str) -> SpecError:

@@ -22,6 +22,7 @@ from ionian.language.declarations.omissions import (
     drop_switches,
     dropped_actions,
     dropped_refinements,
+    dropped_witnesses,
 )
 from ionian.language.element_names import note_sorts
 from ionian.language.errors import SpecError
@@ -30,7 +31,6 @@ from ionian.language.introspection.functions import Definition
 from ionian.language.introspection.marks import HELPERS, PROPERTY_KINDS
 from ionian.language.introspection.members import Declaration, Members
 from ionian.language.introspection.parse_record import Reading
-from ionian.language.introspection.record_classes import unchecked_validations
 from ionian.language.parsing.action_parser import parse_action
 from ionian.language.parsing.body_parser import BodyParser
 from ionian.language.parsing.checks import check_protocol
@@ -129,7 +129,6 @@ def read_protocol(cls: type, base: type) -> Reading:
     reading = replace(reading, helpers=definitions.helpers(), theorems=tuple(definitions.theorems))
     reading.inline_steps = definitions.inline_steps()
     reading.warnings = check_sharing(whole, definitions.values_with_changes(whole))
-    reading.warnings += tuple(unchecked_validations([*types, *_types(*reading.theorems)]))
     reading.warnings += tuple(definitions.warnings.values())
     return reading
 
@@ -209,6 +208,7 @@ def _parse_marked(cls: type, definitions: Definitions) -> _Marked:
     marked = _Marked()
     dropped = dropped_actions(cls, definitions.methods)
     dropped += dropped_refinements(cls, definitions.methods)
+    dropped += dropped_witnesses(cls, definitions.methods)
     for name, method in definitions.methods.items():
         if name in dropped:
             continue

@@ -10,10 +10,14 @@ second. The abstract protocol's own actions decide that, and nothing else is ass
 - `deadlocks.py`: looks for the deadlocks that these reductions hide.
 - `schedule.py`: runs all the work of one check, on one clock.
 - `program_text.py`: the program that a check runs.
-- `default_check.py`: the default scope together with the spec's further small scopes.
-- `declared_scopes.py`: whether a violation beyond a variant's own scope fails the check.
-- `vacuity.py`: the checks and scopes that reach too little to mean much.
+- `several_scopes.py`: one verdict for several scopes, the proof and further walks.
+- `scope_plan.py`, `default_check.py`: the scopes of a check without sizes, and their searches.
 - `thorough.py`: the check of all scopes that a spec declares for its rules.
+- `proof_outcome.py`: what a check keeps of its proof.
+- `further_walks.py`: random walks in larger scopes, if there is no proof.
+- `vacuity.py`: the checks and scopes that reach too little to mean much.
+- `lost_witnesses.py`: the witnesses that only a spec's parent reaches.
+- `small_defaults.py`: what the default scopes of two shipped specs cannot show.
 - `witness_runs.py`: real runs to the witnesses, after a search by rounds.
 - `rule_evidence.py`: which rules a passing check tests, each shown by a run.
 - `smaller_searches.py`: the scopes and the cache of these two.

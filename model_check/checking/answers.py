@@ -84,15 +84,15 @@ class Answer(BaseResult, Shown):
         return self.checked.verdict
 
     @property
+    def is_proved(self) -> bool:
+        """Whether the spec's proof has shown all that was asked."""
+        proof = None if isinstance(self.checked, Result) else self.checked.proof
+        return proof is not None and all(each.name in proof.properties for each in self.claims)
+
+    @property
     def searches(self) -> list[Result]:
         """The result for each scope that was searched."""
-        match self.checked:
-            case DefaultCheckResult(first=first, further=further):
-                return [first, *further]
-            case ThoroughResult(results=results):
-                return results
-            case only:
-                return [only]
+        return [self.checked] if isinstance(self.checked, Result) else self.checked.results
 
     @property
     def passed(self) -> list[Result]:
@@ -141,7 +141,7 @@ def reach(protocol: Protocol | type[Protocol], witness: str, **options: Any) -> 
         raise IonianError(f"`reach` checks only its witness; remove the argument `{refused[0]}`")
     protocol = searchable(protocol)
     claims = claims_for(type(protocol), [Condition("witness", witness)])
-    options |= {"properties": (claims[0].name,), "rule_evidence": False}
+    options |= {"properties": (claims[0].name,), "rule_evidence": False, "needs_witnesses": False}
     with errors_in(claims):
         checked = check(claiming(protocol, claims), **options)
     return answer_of(type(protocol), claims, checked, options.get("max_time"))

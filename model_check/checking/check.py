@@ -14,7 +14,7 @@ from ionian.model_check.checking.deadlocks import with_deadlocks_checked
 from ionian.model_check.checking.default_reductions import reduced_if_needed
 from ionian.model_check.checking.rule_evidence import with_rule_evidence
 from ionian.model_check.checking.schedule import run_schedule
-from ionian.model_check.checking.vacuity import unless_vacuous
+from ionian.model_check.checking.vacuity import Demands, unless_vacuous
 from ionian.model_check.checking.witness_runs import with_witness_runs
 from ionian.model_check.explore.common.contract import (
     Options,
@@ -26,7 +26,7 @@ from ionian.model_check.explore.common.temporal import temporal
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.liveness.with_safety import explore_with_liveness
 from ionian.model_check.shared.loading.scope_limits import searchable
-from ionian.model_check.shared.running.evaluation import DEADLOCK
+from ionian.model_check.shared.running.evaluation import DEADLOCK, TYPE_INVARIANT
 from ionian.model_check.shared.running.python_advice import with_python_notes
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.verdicts.verdict import (
@@ -65,14 +65,14 @@ def check(
     prover: Prover | None = None,
     walks: bool = False,
     rule_evidence: bool = True,
+    needs_witnesses: bool = True,
 ) -> Result:
     """Explore a protocol at its scope, and check its properties.
 
     An example is `check(Paxos(Scope(acceptor=3, ballot=2, value=2)))`.
 
-    A class is checked at its default scope, and does not pass if that reaches none of its
-    witnesses. Raises IonianError for options that do not fit the protocol, and SpecError if an
-    expression of the spec is undefined.
+    A class is checked at its default scope. Raises IonianError for options that do not fit the
+    protocol, and SpecError if an expression of the spec is undefined.
 
     What is checked:
 
@@ -85,6 +85,8 @@ def check(
     - `constraints` names the spec's constraints that a state must satisfy to be expanded.
     - If a spec with `thorough_scopes` holds, a few seconds may go into finding the result's
       `tested_rules`, unless `rule_evidence=False`.
+    - A search that reaches none of the spec's witnesses, or loses one that its parent reaches, is
+      inconclusive. `needs_witnesses=False` leaves that to a caller who combines several scopes.
 
     Reductions:
 
@@ -153,7 +155,25 @@ def check(
             result = answer(request)
         if deadlock is not ... and deadlock:
             result = with_deadlocks_checked(request, result)
-    return result if has_sizes else unless_vacuous(result, [result], has_sizes=False, strict=False)
+    if not needs_witnesses:
+        return result
+    return unless_vacuous(result, [result], search_for_witnesses, Demands(has_sizes=has_sizes))
+
+
+def search_for_witnesses(protocol: Protocol, like: Result) -> Result:
+    """Find out what a protocol reaches, with the engine and the reductions of another search."""
+    return check(
+        protocol,
+        engine=like.engine,
+        symmetry=like.symmetry,
+        eager=like.eager,
+        cover=like.cover,
+        boxes=like.boxes,
+        certify=False,
+        properties=(TYPE_INVARIANT,),
+        rule_evidence=False,
+        needs_witnesses=False,
+    )
 
 
 def _answer(request: Request, rule_evidence: bool) -> Result:

@@ -7,7 +7,9 @@ from dataclasses import dataclass, field, replace
 from functools import partial
 from itertools import takewhile
 
-from ionian.model_check.checking.rule_coverage import UNREACHED, rule_caveats, untested_in_all
+from ionian.model_check.checking.rule_coverage import UNREACHED, rule_caveats
+from ionian.model_check.checking.scope_plan import nearest_allowed
+from ionian.model_check.checking.several_scopes import SeveralScopes
 from ionian.model_check.checking.vacuity import empty_scopes
 from ionian.model_check.explore.common import effort
 from ionian.model_check.explore.common.contract import ending_in_order
@@ -16,7 +18,7 @@ from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.shared.loading.conditions import nothing_found
 from ionian.model_check.shared.running.trace import Origin, spec_reference
 from ionian.model_check.shared.verdicts.gate import Grounds
-from ionian.model_check.shared.verdicts.verdict import EngineResult, as_json
+from ionian.model_check.shared.verdicts.verdict import as_json
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, naming
 from ionian.model_check.shared.words.wording import counted
 from ionian.platforms.engine_lock import exclusive
@@ -29,23 +31,11 @@ EXPECTS_A_VIOLATION = "`thorough_scopes` expects a violation without"
 
 
 @dataclass(kw_only=True, repr=False)
-class ThoroughResult(EngineResult):
+class ThoroughResult(SeveralScopes):
     """The result for each scope, up to the first violation. `origin` is that of the last one."""
 
-    scope_list: ScopeList
-    results: list[Result] = field(default_factory=list)
     given_up: list[Result] = field(default_factory=list)
     """The unfinished searches of the scopes that their `fallback` has replaced."""
-
-    @property
-    def passed(self) -> list[Result]:
-        """The results of the scopes in which all properties hold."""
-        return [result for result in self.results if result]
-
-    @property
-    def untested_rules(self) -> tuple[str, ...]:
-        """The rules for which none of the passed scopes has evidence."""
-        return untested_in_all(self.scope_list, self.passed)
 
     def newly_tested(self, result: Result) -> tuple[str, ...]:
         """The rules for which a scope is the first to have evidence."""
@@ -79,6 +69,8 @@ class ThoroughResult(EngineResult):
         """How many scopes have passed."""
         scopes = counted(len(self.scope_list.entries), "scope")
         nothing = nothing_found(self.origin.protocol)
+        if len(self.passed) == len(self.scope_list.entries):
+            return f"{nothing} in {scopes}, but {self.what_follows()} did not finish"
         return f"{nothing} in {len(self.passed)} of {scopes}; the rest is not decided"
 
     def _of_scope_list(self) -> Iterator[Caveat]:
@@ -138,6 +130,7 @@ class ThoroughResult(EngineResult):
             property=self.property or None,
             untested_rules=self.untested_rules,
             rungs=entries,
+            **self.beyond_the_searches(),
         )
 
 
@@ -152,8 +145,9 @@ def check_thoroughly(
     Raises IonianError if the spec has no `thorough_scopes`.
     """
     spec = type(protocol)
-    scope_list = ScopeList.of(spec).with_initial_states()
-    found = ThoroughResult(origin=Origin.of(protocol), scope_list=scope_list)
+    scope_list = _with_nearest_allowed(protocol, ScopeList.of(spec).with_initial_states())
+    origin = Origin.of(protocol)
+    found = ThoroughResult(origin=origin, scope_list=scope_list, excluded=scope_list.excluded)
     if not found.scope_list.entries:
         name = spec_reference(spec)
         raise IonianError(
@@ -162,15 +156,24 @@ def check_thoroughly(
     with ending_in_order(found):
         for position in range(len(scope_list.entries)):
             result = _search_entry(found, position, protocol, search)
-            found.results.append(result)
+            found.add(result)
             found.seconds += result.total_seconds
             found.origin = result.origin
-            found.trace, found.explanation = result.trace, result.explanation
             found.stopped = result.stopped or found.stopped
             ended(found, found.scope_list.entries[position])
             if result.trace is not None or result.stopped == "interrupted":
                 break
     return found
+
+
+def _with_nearest_allowed(protocol: Protocol, scope_list: ScopeList) -> ScopeList:
+    """The list with a substitute for each scope that `init` excludes, as in a plain check."""
+    entries = list(scope_list.entries)
+    for scope in scope_list.excluded:
+        nearest = nearest_allowed(protocol, scope, protocol.scope)
+        if not any(scope_list.includes(entry.scope, nearest) for entry in entries):
+            entries.append(ThoroughScope(nearest))
+    return replace(scope_list, entries=tuple(entries))
 
 
 def _search_entry(

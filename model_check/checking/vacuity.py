@@ -1,20 +1,23 @@
 """Finds the passing checks that show little, because the protocol does too little in them.
 
-A Raft that never elects a leader violates no invariant. Witnesses reveal that: a check that reaches
-none of them does not pass, and one that misses some says so. A single scope of a list can be empty
-in the same way, for example if a new counter of votes is too small for five nodes.
+A Raft that never elects a leader violates no invariant. Witnesses reveal that. A check does not
+pass if it reaches none of them, or loses one that the spec's parent reaches. If it misses others,
+it says so. A single scope of a list can be empty in the same way, for example if a new counter of
+votes is too small for five nodes.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import TypeVar
 
+from ionian.model_check.checking.lost_witnesses import Search, loss_among
 from ionian.model_check.checking.rule_coverage import distinguishing_options, reached_in
+from ionian.model_check.checking.small_defaults import limits_of_default_scope
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.common.witness_scopes import known_parent
-from ionian.model_check.explore.confirm.result import Result, exceeded_sizes
+from ionian.model_check.explore.confirm.result import Result, exceeded_sizes, is_restricted
 from ionian.model_check.shared.running.trace import scope_option
 from ionian.model_check.shared.verdicts.verdict import EngineResult
 from ionian.model_check.shared.words.caveats import Caveat
@@ -31,11 +34,11 @@ class Witnesses:
     missed: tuple[str, ...]
 
     @classmethod
-    def of(cls, passed: Sequence[Result]) -> Witnesses:
+    def of(cls, searches: Sequence[Result]) -> Witnesses:
         """A resumed search does not look for the witnesses that are newer than its folder."""
-        names = (name for each in passed for name in each.witnesses if name not in each.unsaved)
+        names = (name for each in searches for name in each.witnesses if name not in each.unsaved)
         sought = tuple(dict.fromkeys(names))
-        reached = {name for result in passed for name in reached_in(result)}
+        reached = {name for result in searches for name in reached_in(result)}
         return cls(sought, tuple(name for name in sought if name not in reached))
 
     @property
@@ -111,25 +114,43 @@ def _likely_exceeded(result: Result, passed: Sequence[Result]) -> tuple[str, ...
     return tuple(constant or exceeded)
 
 
-def unless_vacuous(found: R, passed: Sequence[Result], *, has_sizes: bool, strict: bool) -> R:
+@dataclass(frozen=True, kw_only=True)
+class Demands:
+    """How much the searches of a check must reach."""
+
+    has_sizes: bool
+    strict: bool = False
+    unreached: Collection[str] = ()
+    """The witnesses that the user allows to be missed."""
+
+
+def unless_vacuous(found: R, searches: Sequence[Result], search: Search, demands: Demands) -> R:
     """A result that no longer passes if its searches have reached too little.
 
-    Whoever gives sizes or bounds may want a small search, so that alone is no objection.
+    `search` finds out what a parent reaches.
     """
     if not found:
         return found
-    return replace(found, objections=tuple(_objections(passed, has_sizes, strict)))
+    objections = (*found.objections, *objections_to(searches, search, demands))
+    return replace(found, objections=objections)
 
 
-def _objections(passed: Sequence[Result], has_sizes: bool, strict: bool) -> Iterator[Caveat]:
-    witnesses = Witnesses.of(passed)
-    is_chosen = has_sizes or any(result.bounds for result in passed)
-    if witnesses.are_all_missed and not is_chosen:
+def objections_to(searches: Sequence[Result], search: Search, demands: Demands) -> Iterator[Caveat]:
+    """What rules out a passing verdict, and the limits of a default scope that is known."""
+    passed = [result for result in searches if result]
+    witnesses = Witnesses.of(searches)
+    missed = [name for name in witnesses.missed if name not in demands.unreached]
+    is_explained = any(map(is_restricted, searches))
+    if not demands.has_sizes and searches[0].origin.protocol is not None:
+        yield from limits_of_default_scope(type(searches[0].origin.protocol))
+    if missed and witnesses.are_all_missed and not is_explained:
         what = f"{witnesses.shortfall}, so the protocol may do nothing"
         yield Caveat("never_reached", what, (), "check its guards and its scope", "not_green")
-    elif strict and witnesses.missed:
+    elif missed and not is_explained and (loss := loss_among(missed, passed, search)):
+        yield loss.caveat()
+    elif demands.strict and missed:
         what = f"{witnesses.shortfall}, which --strict does not allow"
         yield Caveat("never_reached", what, effect="not_green")
-    elif strict and empty_scopes(passed):
+    elif demands.strict and empty_scopes(passed):
         what = "a scope reaches less than a smaller one, which --strict does not allow"
         yield Caveat("never_reached", what, effect="not_green")

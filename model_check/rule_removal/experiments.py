@@ -223,6 +223,7 @@ def search_all(
         progress=progress,
         max_time=max_time,
         rule_evidence=False,
+        needs_witnesses=False,
     )
     safety = experiment.properties or properties_of(protocol)
     result = search(

@@ -9,20 +9,15 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
-from functools import cached_property
 from typing import Any
 
 from ionian.language.unedited import is_unedited
-from ionian.model_check.checking.check import check
-from ionian.model_check.checking.declared_scopes import (
-    DeclaredScopes,
-    Reason,
-    ScopeWarning,
-    caveats_of_warnings,
-)
+from ionian.model_check.checking.check import check, search_for_witnesses
+from ionian.model_check.checking.scope_plan import plan_for
+from ionian.model_check.checking.several_scopes import way_out
+from ionian.model_check.checking.vacuity import Demands, objections_to
 from ionian.model_check.explore.common import effort
 from ionian.model_check.explore.common.contract import Progress
-from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.rule_removal.experiments import (
     Experiment,
@@ -49,8 +44,8 @@ class Removals(BaseResult):
     found: list[RemovalResult] = field(default_factory=list)
     intact: dict[Scope, Result] = field(default_factory=dict)
     """The searches with all rules."""
-    scope_warnings: list[ScopeWarning] = field(default_factory=list, kw_only=True)
-    """Their violations beyond a variant's declared scope that do not fail it."""
+    objections: tuple[Caveat, ...] = field(default=(), kw_only=True)
+    """What those of a plain check reach too little."""
 
     def run(
         self,
@@ -59,47 +54,10 @@ class Removals(BaseResult):
         engine: str,
         progress: Callable[[Progress], None],
     ) -> RemovalResult:
-        """Run an experiment, and record its result.
-
-        A run shows nothing about a rule where the spec is wrong anyway. So after a warning, the
-        experiment is repeated with the declared nodes, or without the violated property.
-        """
-        while True:
-            experiment = self._narrowed(experiment)
-            removal = run_experiment(self.protocol, experiment, workers, progress, engine)
-            self.add(removal, workers, engine, progress)
-            violated = self.violated
-            warning = None if violated is None else self._declared.warning_for(violated)
-            if warning is None:
-                return removal
-            self.intact.pop(experiment.scope, None)
-            if warning in self.scope_warnings:  # it is about liveness, which each search repeats
-                return removal
-            self.found.pop()
-            self.scope_warnings.append(warning)
-
-    @cached_property
-    def _declared(self) -> DeclaredScopes:
-        return DeclaredScopes.of(self.protocol)
-
-    def _narrowed(self, experiment: Experiment) -> Experiment:
-        """An experiment without what the warnings so far have ruled out."""
-        scope = experiment.scope
-        if any(each.reason is Reason.OTHER_NODES for each in self._warnings_in(scope)):
-            experiment = replace(experiment, scope=self._declared.with_declared_nodes(scope))
-        left = self._properties_left(experiment.scope)
-        return experiment if left is None else replace(experiment, properties=left)
-
-    def _warnings_in(self, scope: Scope) -> list[ScopeWarning]:
-        sized = self.protocol(scope).scope if self.scope_warnings else scope
-        return [warning for warning in self.scope_warnings if warning.origin.scope == sized]
-
-    def _properties_left(self, scope: Scope) -> tuple[str, ...] | None:
-        """The properties without a warning in a scope. None if that is all of them."""
-        violated = {warning.violated for warning in self._warnings_in(scope)}
-        if not violated:
-            return None
-        return tuple(name for name in properties_of(self.protocol(scope)) if name not in violated)
+        """Run an experiment, and record its result."""
+        removal = run_experiment(self.protocol, experiment, workers, progress, engine)
+        self.add(removal, workers, engine, progress)
+        return removal
 
     def add(
         self,
@@ -118,9 +76,7 @@ class Removals(BaseResult):
             return
         if not is_unedited(self.protocol.ir.place.file) and experiment.scope not in self.intact:
             intact = self.protocol(experiment.scope)
-            for_all_properties = replace(
-                experiment, properties=self._properties_left(experiment.scope)
-            )
+            for_all_properties = replace(experiment, properties=None)
             with effort.only((effort.limit(SECONDS_WITH_ALL_RULES),)):
                 result = search_all(intact, for_all_properties, workers, progress, engine)
             self.intact[experiment.scope] = result
@@ -135,30 +91,28 @@ class Removals(BaseResult):
         spec = self.protocol
         if is_unedited(spec.ir.place.file) or spec.default_scope is None:
             return
-        default = spec().scope
-        searched = [result.origin.scope for result in self.intact.values() if result]
-
-        def search(intact: Protocol, properties: tuple[str, ...] | None) -> Result:
-            with effort.only((effort.limit(SECONDS_WITH_ALL_RULES),)):
-                return check(
-                    intact,
-                    properties=properties or properties_of(intact),
-                    engine=engine,
-                    workers=workers,
-                    progress=progress,
-                    rule_evidence=False,
-                )
-
-        for scope in (default, *ScopeList.of(spec).further_scopes(default)):
+        done = {
+            each.origin.scope: each for each in self.intact.values() if each and not each.bounds
+        }
+        searches = list[Result]()
+        for scope in plan_for(spec()).listed:
             if self.violated is not None or self.is_interrupted:
                 return
-            if scope in searched:
-                continue
-            for outcome in self._declared.search(spec(scope), search):
-                if isinstance(outcome, ScopeWarning):
-                    self.scope_warnings.append(outcome)
-                else:
-                    self.intact[outcome.origin.scope] = outcome
+            if scope not in done:
+                with effort.only((effort.limit(SECONDS_WITH_ALL_RULES),)):
+                    self.intact[scope] = done[scope] = check(
+                        spec(scope),
+                        properties=properties_of(spec(scope)),
+                        engine=engine,
+                        workers=workers,
+                        progress=progress,
+                        rule_evidence=False,
+                        needs_witnesses=False,
+                    )
+            searches.append(done[scope])
+        if self.violated is None and any(searches):
+            demands = Demands(has_sizes=True)
+            self.objections = tuple(objections_to(searches, search_for_witnesses, demands))
 
     @property
     def violated(self) -> Result | None:
@@ -184,10 +138,10 @@ class Removals(BaseResult):
     @property
     def caveats(self) -> tuple[Caveat, ...]:
         """All that the verdict does not cover."""
-        if self.violated is not None:
-            return ()
+        if (violated := self.violated) is not None:
+            return way_out(violated.origin.protocol) if violated.origin.protocol else ()
         unused = unused_declarations(self.protocol, self.protocol.ir)
-        return (*self._undecided(), *caveats_of_warnings(self.scope_warnings), *unused)
+        return (*self._undecided(), *self.objections, *unused)
 
     def _undecided(self) -> Iterator[Caveat]:
         if untried := len(self.chosen) - len(self.found):

@@ -15,6 +15,7 @@ from ionian.spec.language import (
     Scope,
     Seq,
     Sort,
+    ThoroughScope,
     action,
     column,
     invariant,
@@ -32,6 +33,10 @@ class OnePageRaft(Protocol):
     """Each term has one log. Nodes copy it, and the best log of a quorum starts the next term."""
 
     default_scope = Scope(node=3, term=4, index=1, value=1)
+    thorough_scopes = (
+        ThoroughScope(Scope(index=1)),
+        ThoroughScope(Scope(index=2), by_default=True),
+    )
     leaves_out = "messages, crashes"
 
     current_term: Map[Node, Term]

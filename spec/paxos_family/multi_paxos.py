@@ -123,8 +123,8 @@ class MultiPaxos(Protocol):
             ),
         ),
         ThoroughScope(Scope(slot=2), seconds=2),
-        ThoroughScope(Scope(ballot=3, slot=1), seconds=1),
-        ThoroughScope(Scope(acceptor=4, slot=1)),
+        ThoroughScope(Scope(ballot=3, slot=1), by_default=True, seconds=1),
+        ThoroughScope(Scope(acceptor=4, slot=1), by_default=True),
         ThoroughScope(
             Scope(leases=1, slot=1, value=1, time=2),
             shows=(
@@ -141,6 +141,10 @@ class MultiPaxos(Protocol):
             ),
         ),
         ThoroughScope(Scope(leases=1, acceptor=2, slot=2, value=1, time=3), seconds=3),
+        # If the proof breaks, random walks look for a run in these.
+        ThoroughScope(Scope(acceptor=5, ballot=4), walk=True, seconds=3),
+        ThoroughScope(Scope(ballot=4, slot=3, value=3), walk=True, seconds=3),
+        ThoroughScope(Scope(leases=1, ballot=3, time=4), walk=True, seconds=3),
     )
 
     max_bal: Map[Acceptor, Option[Ballot]]

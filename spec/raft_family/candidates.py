@@ -64,6 +64,7 @@ class Candidates(Protocol):
     """Leaders change the membership, and every quorum keeps a node that it can elect."""
 
     default_scope = Scope(node=4, term=2, index=2)
+    default_reductions = frozenset({"symmetry"})
 
     founders: Set[Node]
     """The first voters."""

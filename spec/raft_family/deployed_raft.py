@@ -55,6 +55,7 @@ class DeployedRaft(RaftWithReads):
                 "leader counts what it has written",
             ),
         ),
+        ThoroughScope(Scope(index=2), by_default=True),
         ThoroughScope(
             Scope(term=4), shows=("commit only entries of the current term",), seconds=10
         ),
@@ -91,6 +92,18 @@ class DeployedRaft(RaftWithReads):
         ThoroughScope(Scope(term=2, index=2, value=2)),
         ThoroughScope(Scope(node=4, term=2, index=2)),
         ThoroughScope(Scope(node=5, term=2, index=1)),
+        # If the proof breaks, random walks look for a run in these, with each switch in turn.
+        ThoroughScope(Scope(term=4, index=3, value=2), walk=True),
+        *(
+            ThoroughScope(
+                scope,
+                walk=True,
+                constraints=("one_candidate_per_term", "elections_are_won", "no_restarts"),
+            )
+            for scope in (Scope(node=5, term=4, index=2), Scope(node=4, term=3, index=3, members=1))
+        ),
+        ThoroughScope(Scope(node=4, term=3, index=2), walk=True, seconds=3),
+        ThoroughScope(Scope(term=3, index=2, reads=1, leases=1), walk=True),
     )
 
     snapshot_index: Map[Node, Index]

@@ -29,6 +29,7 @@ from ionian.spec.language import (
     Scope,
     Seq,
     Set,
+    ThoroughScope,
     Volatile,
     action,
     action_property,
@@ -74,8 +75,11 @@ class DurableRaft(DeployedRaft, variant=True):
     """DeployedRaft with writes in flight, withheld messages, and crashes that tear a write."""
 
     default_scope = Scope(node=2, term=2, index=1, value=1, round=1)
-    # The scopes of DeployedRaft are far too large for a spec with disks.
-    thorough_scopes = ()  # type: ignore[assignment]  # mypy expects as many scopes as Raft has
+    # The scopes of DeployedRaft are far too large for a search with disks, so they get only walks.
+    thorough_scopes = tuple(
+        ThoroughScope(Scope(node=3, term=terms, index=entries), walk=True)
+        for terms, entries in ((2, 1), (2, 2), (4, 3))
+    )
     leaves_out = "the loss of a disk"
     optional_parts = (Scope(members=1, term=1), Scope(leases=1, term=1, moment=1))
     # These steps model the disk in DeployedRaft. The write and `restart` replace them.

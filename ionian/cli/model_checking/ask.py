@@ -9,7 +9,7 @@ import click
 from ionian.cli.shared.broken_lemmas import show_broken_lemmas
 from ionian.cli.shared.conditions import asking_prove
 from ionian.cli.shared.files import write_json
-from ionian.cli.shared.next_commands import spec_for_prove
+from ionian.cli.shared.next_commands import prover_takes, spec_for_prove
 from ionian.cli.shared.output import Output, after_counterexample
 from ionian.model_check.checking.answers import Answer
 from ionian.model_check.shared.loading.conditions import (
@@ -21,6 +21,7 @@ from ionian.model_check.shared.running import itf
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.platforms.files import write_file
 from ionian.report.model_checking.answer import print_answer, reason_for_page
+from ionian.report.model_checking.several_scopes import Shown
 from ionian.report.shared.printing import console, print_next
 from ionian.shipped_proofs.proof_names import with_names_for
 from ionian.spec.language import Protocol, SpecError
@@ -61,14 +62,14 @@ def _conditions(witnesses: Sequence[str], invariants: Sequence[str]) -> list[Con
     ]
 
 
-def finish_answer(output: Output, answer: Answer, if_stopped: str) -> int:
+def finish_answer(output: Output, answer: Answer, if_stopped: str, shown: Shown) -> int:
     """Write the files, print the report, and return the exit status.
 
     `if_stopped` is the next search to try, if this one has found no run.
     """
     _write_run(output, answer)
     write_json(output.json_file, answer.to_json())
-    print_answer(console(), answer, full=output.full, stats=output.stats)
+    print_answer(console(), answer, full=output.full, stats=output.stats, shown=shown)
     if answer.trace is None:
         print_next(console(), _next_proof(answer) if answer.checked else "")
         print_next(console(), if_stopped)
@@ -98,6 +99,8 @@ def _write_run(output: Output, answer: Answer) -> None:
 
 def _next_proof(answer: Answer) -> str:
     origin = answer.origin
+    if answer.is_proved or not (origin.protocol and prover_takes(type(origin.protocol))):
+        return ""
     goal = "that it never happens" if answer.witness else "it for any size"
     arguments = asking_prove(spec_for_prove(origin), origin.without, answer.claims)
     return f"next, to try to prove {goal}: ionian prove {arguments}"

@@ -26,7 +26,7 @@ DEFAULT_SIZES = {
     "deployed-raft": "--nodes 3 --terms 2",
     "any-raft": "--nodes 3 --terms 2",
     "durable-raft": "--nodes 2 --terms 2",
-    "etcd-raft": "--terms 2 --index 2",
+    "etcd-raft": "--nodes 1 --terms 2 --index 2",
     "flexible-paxos": "--acceptors 4 --ballots 2 --values 2",
     "multi-paxos": "--acceptors 3 --ballots 2 --slots 2 --values 2",
     "comparison": "--nodes 3 --index 2",
@@ -38,7 +38,10 @@ DEFAULT_SIZES = {
     "elections": "--nodes 3",
     "candidates": "--nodes 4 --terms 2 --index 2",
 }
-"""The default sizes above 1. Loading all specs would take seconds, so a test compares this copy."""
+"""The nodes, and the other default sizes above 1.
+
+Loading all specs would take seconds, so a test compares this copy.
+"""
 
 _PROPERTIES = {
     "invariant": "Invariants: true in every reachable state",
@@ -76,7 +79,7 @@ def _show_all(out: Console) -> None:
             for line in _scope_lines(DEFAULT_SIZES.get(name, ""), out.width - len(start)):
                 out.print(Text(start + line), soft_wrap=True)
                 start = " " * len(start)
-    _next(out, {"ionian list raft": "one spec in full. Options show the default sizes above 1"})
+    _next(out, {"ionian list raft": "one spec in full. Default sizes that are not shown are 1"})
 
 
 def _scope_lines(options: str, width: int) -> list[str]:

@@ -1,60 +1,32 @@
-"""Takes the scopes of `check`, `--thorough` and `--without` from the spec's scope list."""
+"""Decides from the options of `check` whether it searches one scope, or those of the spec."""
 
 from __future__ import annotations
 
 import math
 from collections.abc import Sequence
-from dataclasses import fields
 
 import click
 from click.core import ParameterSource
 
-from ionian.cli.shared.output import Output
 from ionian.language.unedited import is_unedited
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.shared.loading.conditions import Claim
 from ionian.model_check.shared.running.trace import Origin
 from ionian.model_check.shared.words.wording import counted
 from ionian.platforms.shell import joined, quoted
-from ionian.spec.language import Protocol, Scope
+from ionian.spec.language import Protocol
+from ionian.spec.quorums import majorities
 
-_OF_ONE_SCOPE = ("quorum_texts", "from_file", "at", "save", "resume")
-_NOT_A_WHOLE_SEARCH = ("constraints", "max_depth", "estimate", "print_code")
-_NOT_ABOUT_THE_SEARCH = (
-    "spec",
-    "watch",
-    "workers",
-    "strict",
-    "witnesses",
-    "invariants",
-    *(field.name for field in fields(Output)),
-)
+_OF_ONE_SEARCH = ("from_file", "at", "save", "resume", "on", "estimate", "print_code")
+_BOUNDS = ("constraints", "max_depth")
 
 
-def further_scopes(protocol: Protocol, *, is_question: bool = False) -> tuple[Scope, ...]:
-    """The listed scopes that follow the first. There are none if the user has shaped the search.
-
-    Removing a rule only adds runs, so `--without` must not cost a question any of its scopes.
-    """
-    if _given(*_OF_ONE_SCOPE):
-        return ()
-    spec = type(protocol)
-    default = spec().scope
-    harmless = (*_NOT_ABOUT_THE_SEARCH, "without") if is_question else _NOT_ABOUT_THE_SEARCH
-    options = click.get_current_context().command.params
-    is_shaped = _given(*(str(o.name) for o in options if o.name not in harmless))
-    listed = () if is_shaped else ScopeList.of(spec).further_scopes(default)
-    scopes = (default, *listed) if is_question else listed
-    return tuple(scope for scope in scopes if scope != protocol.scope)
-
-
-def larger_scopes(protocol: Protocol, further: Sequence[Scope]) -> tuple[Scope, ...]:
-    """What a question tries before it answers no: the default scope with each size raised."""
-    if _given(*_OF_ONE_SCOPE, *_NOT_A_WHOLE_SEARCH):
-        return ()
-    spec = type(protocol)
-    larger = ScopeList.of(spec).one_size_larger(spec().scope)
-    return tuple(scope for scope in larger if scope not in (protocol.scope, *further))
+def options_of_one_search(protocol: Protocol) -> list[str]:
+    """The given options that belong to one search or to one size, apart from the sizes."""
+    has_own_quorums = any(each is not majorities for each in protocol.quorum_systems.values())
+    sizes = _given()
+    named = _given(*_OF_ONE_SEARCH, *["quorum_texts"] * has_own_quorums)
+    return [option for option in named if option not in sizes]
 
 
 def has_explicit_sizes() -> bool:
@@ -86,9 +58,10 @@ def thorough_suggestion(origin: Origin, scope_list: ScopeList, claims: Sequence[
     return f"next: {command}\n  ({scopes}; {cost})"
 
 
-def refuse_beside_thorough() -> None:
+def refuse_beside_thorough(protocol: Protocol) -> None:
     """Raise UsageError for options that choose one scope, or that bound the search."""
-    if given := _given(*_OF_ONE_SCOPE, *_NOT_A_WHOLE_SEARCH):
+    of_one_search = [option for option in options_of_one_search(protocol) if option != "--on"]
+    if given := [*_given(*_BOUNDS), *of_one_search]:
         raise click.UsageError(
             "--thorough explores each scope in the spec's list completely; "
             f"leave out {' and '.join(given)}, or --thorough"
@@ -101,7 +74,8 @@ def showing_removed_rules(protocol: Protocol, *, is_reduced: bool) -> Protocol:
     Without the spec's default reductions, a listed scope may be too large, so the scope is then
     left unchanged.
     """
-    if not protocol.without or not is_reduced or _given(*_OF_ONE_SCOPE):
+    is_chosen = _given("quorum_texts", "from_file", "at", "save", "resume")
+    if not protocol.without or not is_reduced or is_chosen:
         return protocol
     spec = type(protocol)
     scope = ScopeList.of(spec).with_initial_states().scope_for(protocol.without, protocol.scope)

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from pathlib import Path
 
+from ionian.language.unedited import is_unedited
 from ionian.model_check.shared.loading import specs
-from ionian.model_check.shared.running.trace import Origin
+from ionian.model_check.shared.running.trace import Origin, shipped_name
 from ionian.platforms.shell import joined, quoted
 from ionian.proofs import SHIPPED
+from ionian.spec.language import Protocol
 
 
 def next_check(origin: Origin) -> str:
@@ -16,13 +18,29 @@ def next_check(origin: Origin) -> str:
 
 
 def next_proof(origin: Origin) -> str:
-    """After a check of a whole scope. Empty if the spec states nothing that `prove` would prove."""
-    if origin.spec in SHIPPED:
-        return f"next: ionian prove {origin.spec}, for clusters of any size"
+    """After a check of a whole scope. Empty if `prove` has nothing to prove, or would refuse."""
     protocol = origin.protocol
     if protocol is None or not (protocol.ir.safety_properties or protocol.ir.refinements):
         return ""
+    if not prover_takes(type(protocol)):
+        return ""
+    if origin.spec in SHIPPED:
+        return f"next: ionian prove {origin.spec}, for clusters of any size"
     return f"next: ionian prove {quoted(spec_for_prove(origin))}"
+
+
+def prover_takes(spec: type[Protocol]) -> bool:
+    """Whether `prove` can translate a spec. Unless it is a shipped one, this loads Z3."""
+    if is_proved_as_shipped(spec):
+        return True
+    from ionian.model_check.prove.preparation.provable import is_provable  # noqa: PLC0415  # see above
+
+    return is_provable(spec)
+
+
+def is_proved_as_shipped(spec: type[Protocol]) -> bool:
+    """Whether a spec is unedited, and has a shipped proof."""
+    return shipped_name(spec) in SHIPPED and is_unedited(spec.ir.place.file)
 
 
 def spec_for_prove(origin: Origin) -> str:

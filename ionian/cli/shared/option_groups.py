@@ -42,7 +42,7 @@ COMMON = {
 GROUPS = {
     "Input": "format initial-values key",
     "What to check": """
-        strict without quorums property liveness constraint no-deadlock unfair from at
+        strict no-proof without quorums property liveness constraint no-deadlock unfair from at
         action membership-changes candidates max-set-size waive variant call
         """,
     "Runs": """

@@ -19,50 +19,63 @@ from ionian.report.counterexamples.counterexample import (
     reason_lines,
 )
 from ionian.report.model_checking.check import evidence, length_of_run, print_search
-from ionian.report.model_checking.default_check import print_scopes_searched
 from ionian.report.model_checking.reservations import with_reservations
+from ionian.report.model_checking.several_scopes import (
+    Shown,
+    print_proved,
+    print_scopes_searched,
+    print_walks,
+)
 from ionian.report.shared.printing import print_verdict_and_caveats, put
 
 
-def print_answer(out: Console, answer: Answer, *, full: bool = False, stats: bool = False) -> None:
+def print_answer(
+    out: Console,
+    answer: Answer,
+    *,
+    full: bool = False,
+    stats: bool = False,
+    shown: Shown | None = None,
+) -> None:
     """Print what was searched, the run with its values, and the answer."""
-    shown: set[str] = set()
+    shown = shown or Shown()
     checked = answer.checked
     rest = answer.searches
     if isinstance(checked, DefaultCheckResult):
         print_scopes_searched(out, checked, stats=stats, shown=shown)
-        rest = [result for result in rest if result.trace is not None]
+        rest = []
     for result in rest:
-        print_search(out, result, stats=stats, shown=shown)
+        if result.trace is None:
+            print_search(out, result, stats=stats, shown=shown.notes)
+    if answer.trace is not None:
+        print_search(out, _with_the_run(answer), stats=stats, shown=shown.notes)
+    elif not isinstance(checked, Result):
+        print_walks(out, checked)
     out.print()
     if answer.trace is None:
         print_claims(out, answer.claims)
-        if checked.objections:  # the verdict then has only the objection
-            for line in _without_a_run(answer).splitlines():
-                put(out, line, 0)
-        scopes = [result.origin for result in _listed(answer)] or [answer.origin]
+        if checked.objection and checked.objections:  # the verdict then has only the objection
+            put(out, _without_a_run(answer), 0)
+        scopes = [answer.origin] if isinstance(checked, Result) else []
     else:
         _print_run(out, answer, answer.trace, full=full)
         scopes = [answer.trace.origin]
     out.print()
-    print_verdict_and_caveats(out, answer, _meaning(answer, stats), stats=stats, scopes=scopes)
+
+    def what_holds() -> None:
+        if answer.is_proved and not isinstance(checked, Result):
+            print_proved(out, checked)
+
+    meaning = _meaning(answer, stats)
+    print_verdict_and_caveats(
+        out, answer, meaning, what_holds=what_holds, stats=stats, scopes=scopes
+    )
 
 
-def _listed(answer: Answer) -> list[Result]:
-    """The scopes without a run, except the larger ones, which share one line of the verdict."""
-    checked = answer.checked
-    larger = checked.larger if isinstance(checked, DefaultCheckResult) else ()
-    return [result for result in answer.passed if result.origin.scope not in larger]
-
-
-def _with_one_size_raised(answer: Answer) -> str:
-    """The line about the larger scopes that have finished. A caveat names each other one."""
-    checked = answer.checked
-    if not isinstance(checked, DefaultCheckResult):
-        return ""
-    scopes = (result.origin.scope for result in answer.passed)
-    options = [checked.raised_in(scope) for scope in scopes if scope in checked.larger]
-    return f"\nlikewise with one size raised: {', '.join(options)}" if options else ""
+def _with_the_run(answer: Answer) -> Result:
+    found = answer.checked if isinstance(answer.checked, Result) else answer.checked.violated
+    assert found is not None
+    return found
 
 
 def print_claims(out: Console, claims: Sequence[Claim]) -> None:
@@ -111,27 +124,23 @@ def reason_for_page(answer: Answer) -> Json:
 
 def _meaning(answer: Answer, stats: bool) -> str:
     if answer.trace is not None:
-        length = length_of_run(answer.searches[-1], stats)
+        length = length_of_run(_with_the_run(answer), stats)
         if answer:
             return f"yes, this can happen after {length}"
         return f"{answer.checked.property} is false after {length}"
     if answer.witness:
         return _without_a_run(answer)
-    meaning = f"yes, {_without_a_run(answer)}"
-    checked = answer.checked
-    if isinstance(checked, DefaultCheckResult):
-        return with_reservations(meaning, checked.finished, checked.scope_warnings)
-    return with_reservations(meaning, _listed(answer))
+    return with_reservations(f"yes, {_without_a_run(answer)}", answer.checked)
 
 
 def _without_a_run(answer: Answer) -> str:
     """What the searches have shown, if none has found a run."""
-    passed = _listed(answer)
+    passed = answer.passed
     scopes = "this scope" if len(passed) == 1 else f"these {counted(len(passed), 'scope')}"
     units = " and ".join(sorted({"step" if each.on_step else "state" for each in answer.claims}))
     is_bounded = any(result.bounds for result in passed)
     where = f"{units} within the bounds above" if is_bounded else f"reachable {units}"
-    ending = evidence(answer.passed) + _with_one_size_raised(answer)
+    ending = evidence(passed)
     if answer.witness:
         if len(passed) > 1:
             scopes = f"this scope, nor in {counted(len(passed) - 1, 'further one')}"

@@ -34,6 +34,7 @@ from ionian.report.shared.property_names import print_names, print_property_name
 
 BOX = METHODS[Method.BOXES].remark
 CERTIFIED = "; certified"
+_UNFINISHED = "; not finished"
 _LIKELY = 1e-6
 """If the probability of a fingerprint collision is at least this, the verdict names it."""
 _MANY = 10**8
@@ -68,10 +69,15 @@ def naming_properties(out: Console, results: Sequence[Result], *, full: bool) ->
     return partial(print_property_names, out, first.origin.protocol, names, full=full)
 
 
-def print_search(out: Console, result: Result, *, stats: bool, shown: set[str]) -> None:
+def print_search(
+    out: Console, result: Result, *, stats: bool, shown: set[str], marks_unfinished: bool = False
+) -> None:
     """Print what was searched. `shown` collects the notes, so that none is printed twice."""
     print_origin(out, result.origin)
-    searched = _searched(result, stats)
+    if result.found_by_walk and not (result.distinct_states or result.fallbacks):
+        put(out, f"random walks, {duration(result.total_seconds)}", 0, style="dim")
+        return
+    searched = _searched(result, stats) + _UNFINISHED * bool(marks_unfinished and result.stopped)
     put(out, searched.replace(f" ({BOX})", "") if BOX in shown else searched, 0, style="dim")
     if result.no_diagrams == ONE_PROCESS:
         put(out, f"searched state by state: {ONE_PROCESS}", 0, style="dim")
@@ -94,9 +100,10 @@ def print_further_search(
 ) -> None:
     """Like `print_search`, but in one line, so that a report of many scopes fits a screen."""
     if stats:
-        print_search(out, result, stats=stats, shown=shown)
+        print_search(out, result, stats=stats, shown=shown, marks_unfinished=True)
         return
-    put(out, f"{options}: {_searched(result, stats)}", 0, style="dim")
+    searched = _searched(result, stats) + _UNFINISHED * bool(result.stopped)
+    put(out, f"{options}: {searched}", 0, style="dim")
     print_warnings(out, result, shown)
 
 
@@ -294,7 +301,7 @@ def _where(result: Result, stats: bool) -> str:
         )
     if result.trace is not None:
         return f"{result.property} after {length_of_run(result, stats)}"
-    return with_reservations(holds_in([result], "this scope"), [result])
+    return with_reservations(holds_in([result], "this scope"), result)
 
 
 def length_of_run(result: Result, stats: bool) -> str:

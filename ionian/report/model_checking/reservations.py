@@ -2,22 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-
-from ionian.model_check.checking.declared_scopes import ScopeWarning
+from ionian.model_check.checking.several_scopes import SeveralScopes
 from ionian.model_check.checking.vacuity import Witnesses, empty_scopes
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.shared.words.wording import counted
 
 
-def with_reservations(
-    meaning: str, passed: Sequence[Result], warnings: Sequence[ScopeWarning] = ()
-) -> str:
-    """The meaning of HOLDS, below a line about missed witnesses, empty scopes and warnings."""
-    reservations = [Witnesses.of(passed).shortfall]
-    if warnings:
-        reservations.append("a further scope has a warning")
-    if empty := empty_scopes(passed):
+def with_reservations(meaning: str, found: Result | SeveralScopes) -> str:
+    """The meaning of HOLDS, below a line about missed witnesses, empty scopes and the proof."""
+    searches = [found] if isinstance(found, Result) else found.results
+    reservations = [Witnesses.of(searches).shortfall]
+    if empty := empty_scopes([result for result in searches if result]):
         reservations.append(f"{counted(len(empty), 'scope reaches', 'scopes reach')} too little")
-    found = ", and ".join(filter(None, reservations))
-    return f"but {found}\n{meaning}" if found else meaning
+    if isinstance(found, SeveralScopes) and found.proof is not None and not found.is_proved:
+        reservations.append("larger scopes are unproved")
+    text = ", and ".join(filter(None, reservations))
+    return f"but {text}\n{meaning}" if text else meaning

@@ -46,6 +46,12 @@ class SearchLine:
         if position > 1:
             self._idle = "working"
 
+    def enter_task(self, text: str) -> None:
+        """Show some work that follows the searches."""
+        self._scope = ""
+        self._latest = None
+        self._idle = text
+
     def update(self, now: Progress) -> None:
         """Take the latest figures of the search. A count must not fall without a word."""
         before = self._previous or now

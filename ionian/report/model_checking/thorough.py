@@ -15,13 +15,18 @@ from ionian.model_check.shared.words.wording import counted, duration, number
 from ionian.platforms.shell import joined
 from ionian.report.model_checking.check import (
     evidence,
-    naming_properties,
     print_result,
     print_warnings,
     reductions,
 )
 from ionian.report.model_checking.reservations import with_reservations
-from ionian.report.shared.printing import print_verdict_and_caveats, put
+from ionian.report.model_checking.several_scopes import (
+    Shown,
+    print_outcome,
+    print_violation,
+    print_walks,
+)
+from ionian.report.shared.printing import put
 from ionian.spec.language import ThoroughScope
 
 _WIDEST_SCOPE = 31
@@ -63,17 +68,18 @@ def _row(is_tight: bool, sizes: Iterable[str], states: str, seconds: str, verdic
 
 
 def print_thorough_result(
-    out: Console, thorough: ThoroughResult, *, full: bool = False, stats: bool = False
+    out: Console, thorough: ThoroughResult, *, full: bool, stats: bool, shown: Shown
 ) -> None:
     """Print what follows the rows. A scope that does not pass gets its whole report."""
-    shown: set[str] = set()
     for result in thorough.results:
-        if stats or result.verdict != "holds":
+        if result.trace is None and (stats or not result):
             out.print()
             if stats and (tested := thorough.newly_tested(result)):
                 put(out, f"for the rules: {thorough.scope_list.written(tested)}", 0)
-            print_result(out, result, full=full, stats=stats, shown=shown)
+            print_result(out, result, full=full, stats=stats, shown=shown.notes)
     if thorough.trace is not None:
+        out.print()
+        print_violation(out, thorough, full=full, stats=stats, shown=shown)
         return
     passed = thorough.passed
     if any(result.boxes for result in passed):
@@ -81,12 +87,11 @@ def print_thorough_result(
     elif any(map(reductions, passed)):
         put(out, "states are counted after reductions", 0, style="dim")
     for result in passed:
-        print_warnings(out, result, shown)
+        print_warnings(out, result, shown.notes)
+    print_walks(out, thorough)
     out.print()
-    what_holds = naming_properties(out, passed, full=full) if passed else None
-    found = with_reservations(_meaning(thorough) + evidence(passed), passed)
-    # The rows above are the scopes.
-    print_verdict_and_caveats(out, thorough, found, what_holds=what_holds, stats=stats, scopes=())
+    meaning = with_reservations(_meaning(thorough) + evidence(passed), thorough)
+    print_outcome(out, thorough, meaning, full=full, stats=stats)
 
 
 def _meaning(thorough: ThoroughResult) -> str:

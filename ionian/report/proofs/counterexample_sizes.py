@@ -8,8 +8,8 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from ionian.language import ir
 from ionian.language.declarations.scope_sizes import kind_names
-from ionian.model_check.checking.declared_scopes import node_sorts
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.prove.result import Proof
 from ionian.model_check.shared.running.trace import scope_option
@@ -29,7 +29,8 @@ def options_for_counterexample(
     known = {*spec.scope_names(), *spec.sort_names(), *dict(spec.ir.switches), *kind_names(spec.ir)}
     sizes = {name: size for name, size in step.sizes.items() if name in known}
     # Two nodes cannot have the runs of three. But a bug in quorums may need an even number.
-    nodes = sizes.keys() & node_sorts(spec)
+    voters = ir.sorts_with_quorums(spec.ir)
+    nodes = sizes.keys() & {name for name, sort in spec.sort_names().items() if sort.name in voters}
     for scope in searched:
         is_alike = all((scope.sizes.get(name, 0) - sizes[name]) % 2 == 0 for name in nodes)
         if is_alike and ScopeList(spec, ()).includes(scope, Scope(**sizes)):

@@ -44,6 +44,7 @@ from ionian.language.source import text_as_owner, without_docstring
 from ionian.language.types import (
     BOOL,
     MapType,
+    OptionType,
     SeqType,
     SetType,
     TupleType,
@@ -258,8 +259,8 @@ class Statements(Part):
             owner, given = ast.unparse(call.func.value), ", ".join(map(ast.unparse, call.args))
             self.local_names.refuse_change_of_name(call, owner)
             match self.parser.value(call.func.value).type, call.func.attr:
-                case MapType(), _:
-                    instead = _instead_of_map_method(owner, call)
+                case MapType(value=held), name:
+                    instead = _instead_of_map_method(owner, held, name, call.args)
                 case SetType(), name if name in _SET_UPDATES and len(call.args) == 1:
                     instead = f"write {owner} {_SET_UPDATES[name]} {given}"
                 case SetType(), _:
@@ -297,10 +298,17 @@ class Statements(Part):
         return ir.Require(condition=condition, rule=name, place=self.source.place(call))
 
 
-def _instead_of_map_method(owner: str, call: ast.Call) -> str:
-    match call.args:
-        case [ast.Dict(keys=[ast.expr() as key], values=[value])]:
+def _instead_of_map_method(owner: str, held: Type, name: str, given: list[ast.expr]) -> str:
+    """A map has every key, and None represents a missing value."""
+    is_optional = isinstance(held, OptionType)
+    match name, given:
+        case "update", [ast.Dict(keys=[ast.expr() as key], values=[value])]:
             return f"write {owner}[{ast.unparse(key)}] = {ast.unparse(value)}"
+        case "setdefault", [key, value] if is_optional:
+            entry = f"{owner}[{ast.unparse(key)}]"
+            return f"write `if {entry} is None: {entry} = {ast.unparse(value)}`"
+        case "setdefault", _:
+            return "a map has every key, so make its values an Option, and assign only if None"
     return f"write {owner}[key] = value"
 
 

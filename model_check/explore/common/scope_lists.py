@@ -20,6 +20,7 @@ from dataclasses import dataclass, field, replace
 from ionian.language.declarations.optional_parts import not_taken_over
 from ionian.language.declarations.scope_lists import declares_scopes
 from ionian.language.declarations.scope_sizes import kind_names, sort_option
+from ionian.language.errors import nearest_or
 from ionian.language.scope_bounds.running import UNDEFINED
 from ionian.language.unedited import is_unedited
 from ionian.model_check.shared.running.trace import scope_option
@@ -39,6 +40,10 @@ class ScopeList:
     entries: tuple[ThoroughScope, ...]
     unfit: tuple[ThoroughScope, ...] = field(default=(), kw_only=True)
     """The inherited entries whose sizes the spec refuses."""
+    excluded: tuple[Scope, ...] = field(default=(), kw_only=True)
+    """The scopes that `with_initial_states` has removed."""
+    walks: tuple[ThoroughScope, ...] = field(default=(), kw_only=True)
+    """The entries with `walk`. No search explores them, so they are not among `entries`."""
 
     @classmethod
     def of(cls, spec: type[Protocol], checked: Scope | None = None) -> ScopeList:
@@ -63,9 +68,12 @@ class ScopeList:
     def _declared_by(cls, owner: type, spec: type[Protocol], default: Scope) -> ScopeList:
         entries = list[ThoroughScope]()
         unfit = list[ThoroughScope]()
+        walks = list[ThoroughScope]()
         try:
             for entry in _entries_for(spec, owner, vars(owner).get("thorough_scopes", ())):
-                if owner is spec:
+                if entry.walk:
+                    walks += _walk_entries(entry, owner, spec, default)
+                elif owner is spec:
                     completed = spec._complete(default.replace(**entry.scope.sizes))
                     entries.append(replace(entry, scope=completed))
                     spec._complete(fallback_of(entries[-1]) or completed)  # refuses a wrong name
@@ -78,32 +86,29 @@ class ScopeList:
                     unfit.append(entry)
         except IonianError as error:
             raise spec.ir.place.error(f"`thorough_scopes` of {spec.ir.name}: {error}") from None
-        return cls(spec, tuple(entries), unfit=tuple(unfit))
+        return cls(spec, tuple(entries), unfit=tuple(unfit), walks=tuple(walks))
 
     def with_initial_states(self) -> ScopeList:
-        """The list without the inherited scopes that a guard of `init` or the quorums exclude."""
-        if self.author is self.spec:
-            return self
-        excluded = [entry for entry in self.entries if not _can_begin(self.spec, entry.scope)]
+        """The list without the scopes that a guard of `init` or the quorums exclude."""
+        excluded = [entry for entry in self.entries if not can_begin(self.spec, entry.scope)]
         entries = tuple(entry for entry in self.entries if entry not in excluded)
         if not entries and self.entries and self.spec.default_scope:
             entries = (ThoroughScope(self.spec._complete(None)),)
-        return replace(self, entries=entries, unfit=(*self.unfit, *excluded))
+        return replace(self, entries=entries, excluded=tuple(entry.scope for entry in excluded))
 
     def further_scopes(self, default: Scope) -> tuple[Scope, ...]:
         """The scopes that belong to the default check, unless the default scope includes them.
 
         A variant inherits them even if it has a list of its own, so that it is tested no less.
-        Only a class with its own default scope can leave one to `--thorough`, by listing it again.
+        Only a class with its own default scope can leave one out, by listing it again.
+        A guard of `init` may exclude some of them.
         """
         is_further: dict[Scope, bool] = {}
         for owner in _owners(self.spec):
-            for entry in self._declared_by(owner, self.spec, default).entries:
-                if entry.by_default:
-                    fits = owner is self.spec or _can_begin(self.spec, entry.scope)
-                    is_further.setdefault(entry.scope, fits)
-                elif "default_scope" in vars(owner):
-                    is_further.setdefault(entry.scope, False)
+            declared = self._declared_by(owner, self.spec, default)
+            for entry in (*declared.entries, *declared.walks):
+                if entry.by_default or "default_scope" in vars(owner):
+                    is_further.setdefault(entry.scope, entry.by_default)
         marked = (scope for scope in is_further if is_further[scope])
         further = [scope for scope in marked if not self.includes(default, scope)]
         for scope in self._inherited_defaults(default):
@@ -117,21 +122,25 @@ class ScopeList:
         Two ballots test each rule of Paxos, but a leader that adopts the wrong vote needs three.
         """
         nearer = list[Scope]()
+        walked = list[Scope]()
         for owner in _owners(self.spec):
             if not vars(owner)["thorough_scopes"]:
                 return  # an empty list declares that the scopes of the bases are too large
             scope = _first_accepted(self.spec, _adapted(Scope(), owner, self.spec, default))
             is_new = scope and not any(self.includes(other, scope) for other in (default, *nearer))
-            if scope and is_new and _can_begin(self.spec, scope):
+            if scope and is_new and scope not in walked:
                 yield scope
-            nearer += [each.scope for each in self._declared_by(owner, self.spec, default).entries]
+            declared = self._declared_by(owner, self.spec, default)
+            nearer += [each.scope for each in declared.entries]
+            walked += [each.scope for each in declared.walks]
 
-    def listed_by(self, classes: Collection[type]) -> list[Scope]:
-        """The scopes in the lists that some of the spec's classes declare themselves."""
-        default = self.spec.default_scope or Scope()
-        owners = (owner for owner in _owners(self.spec) if owner in classes)
-        lists = (self._declared_by(owner, self.spec, default) for owner in owners)
-        return [entry.scope for each in lists for entry in each.entries]
+    def to_walk(self, default: Scope) -> tuple[ThoroughScope, ...]:
+        """The entries with `walk` in the nearest list that has any. An empty list inherits none."""
+        for owner in _owners(self.spec):
+            walks = self._declared_by(owner, self.spec, default).walks
+            if walks or not vars(owner)["thorough_scopes"]:
+                return walks
+        return ()
 
     def one_size_larger(self, scope: Scope) -> Iterator[Scope]:
         """A scope with each of its sorts raised by one in turn, as far as the spec allows that."""
@@ -141,7 +150,7 @@ class ScopeList:
             stale = {each for each, kind in kinds.items() if sort_option(kind.sort.name) == name}
             sizes = {each: size for each, size in scope.sizes.items() if each not in stale}
             larger = _first_accepted(self.spec, [Scope(**sizes | {name: sizes[name] + 1})])
-            if larger and _can_begin(self.spec, larger):
+            if larger and can_begin(self.spec, larger):
                 yield larger
 
     @property
@@ -379,6 +388,11 @@ def _entries_for(spec: type[Protocol], owner: type, declared: object) -> Iterato
     """The entries of a class, without the parts and the rules that a variant of it lacks."""
     if not isinstance(declared, tuple | list) or not all(map(_is_entry, declared)):
         raise IonianError(f"expected a tuple of ThoroughScope; write {EXAMPLE}")
+    for entry in declared:
+        if entry.constraints and not entry.walk:
+            raise IonianError("only walks obey `constraints`; add walk=True, or remove them")
+        if entry.walk and (entry.shows or entry.by_default):
+            raise IonianError("walk=True excludes `shows` and `by_default`; write two entries")
     lacking = () if owner is spec else (*not_taken_over(spec), *spec.dropped_switches)
     author = owner if issubclass(owner, Protocol) else spec
     rules = _rules_named(author, [name for entry in declared for name in entry.shows])
@@ -389,13 +403,33 @@ def _entries_for(spec: type[Protocol], owner: type, declared: object) -> Iterato
             yield replace(entry, shows=tuple(rule for rule in shown if rule in kept))
 
 
+def _walk_entries(
+    entry: ThoroughScope, owner: type, spec: type[Protocol], default: Scope
+) -> list[ThoroughScope]:
+    """The entry with all sizes. An inherited one may not fit, or name a deleted constraint."""
+    known = [each.name for each in spec.ir.of_kind("constraint")]
+    scope: Scope | None
+    if owner is spec:
+        scope = spec._complete(default.replace(**entry.scope.sizes))
+        for name in entry.constraints:
+            if name not in known:
+                instead = nearest_or(name, known, "name a method that is marked @constraint")
+                raise IonianError(f"`{name}` is not a constraint; {instead}")
+    else:
+        scope = _first_accepted(spec, _adapted(entry.scope, owner, spec, default))
+    constraints = tuple(name for name in entry.constraints if name in known)
+    return [replace(entry, scope=scope, constraints=constraints)] if scope else []
+
+
 def _is_entry(entry: object) -> bool:
     if not isinstance(entry, ThoroughScope) or not isinstance(entry.shows, tuple | list):
         return False
     if not isinstance(entry.seconds, int | float) or not 0 <= entry.seconds < math.inf:
         return False
+    if not isinstance(entry.constraints, tuple | list):
+        return False
     has_scopes = isinstance(entry.scope, Scope) and isinstance(entry.fallback, Scope | None)
-    return has_scopes and all(isinstance(rule, str) for rule in entry.shows)
+    return has_scopes and all(isinstance(rule, str) for rule in (*entry.shows, *entry.constraints))
 
 
 def _rules_named(author: type[Protocol], names: Iterable[str]) -> dict[str, str]:
@@ -445,9 +479,10 @@ def _first_accepted(spec: type[Protocol], scopes: Iterable[Scope]) -> Scope | No
     return None
 
 
-def _can_begin(spec: type[Protocol], scope: Scope) -> bool:
+def can_begin(spec: type[Protocol], scope: Scope, without: Collection[str] = ()) -> bool:
+    """Whether a spec has an initial state in a scope."""
     try:
-        return bool(spec(scope).initial_states(any_history=True))
+        return bool(spec(scope, without=tuple(without)).initial_states(any_history=True))
     except ScopeError:
         return False
     except UNDEFINED:

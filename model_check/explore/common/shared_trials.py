@@ -27,7 +27,7 @@ class Trial:
 
     @classmethod
     def of(cls, small: Protocol, options: Options) -> Trial:
-        """Each scope has another part of `max_time` left. A trial that it stops has no outcome."""
+        """A trial that `max_time` stops has no outcome, so that limit does not matter."""
         unlimited = replace(options, max_time=None)
         return cls(type(small), small.scope, frozenset(small.without), unlimited)
 

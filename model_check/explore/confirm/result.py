@@ -28,6 +28,7 @@ from ionian.model_check.shared.words.shown import Shown
 from ionian.model_check.shared.words.wording import counted
 from ionian.spec.language import Protocol, Scope
 
+LARGER_SCOPES = "larger scopes"
 UNAUDITED = Caveat("skipped", "no audit: one state would take CPython too long")
 _NO_RUN = "no run was found that reaches"
 _TO_DECIDE = "--no-rounds decides whether there is one, but may take far longer"
@@ -287,10 +288,15 @@ def unreached(result: Result) -> Iterator[Caveat]:
         yield from naming("never_reached", what, names, fix, "fails_assertion")
 
 
+def is_restricted(result: Result) -> bool:
+    """Whether an option explains why a search misses a witness."""
+    return bool(result.bounds or result.origin.without or result.origin.quorums)
+
+
 def lost_witnesses(result: Result) -> list[str]:
     """The witnesses that a search has missed, although the shipped spec reaches them there."""
     protocol = result.origin.protocol
-    parent = None if protocol is None or result.bounds else known_parent(protocol)
+    parent = None if protocol is None or is_restricted(result) else known_parent(protocol)
     missed = (name for name, depth in result.witnesses.items() if depth is None)
     known = () if parent is None else parent.witnesses
     return [name for name in missed if name in known and name not in result.unsaved]
@@ -353,7 +359,7 @@ def never_taken(result: Result) -> tuple[Caveat, ...]:
 def extent(result: Result) -> Iterator[Caveat]:
     """The limits of every search, and the bounds of this one."""
     bounds = result.bounds
-    left_out = ["larger scopes"]
+    left_out = [LARGER_SCOPES]
     if bounds.max_depth is not None:
         left_out.append(f"runs of more than {counted(bounds.max_depth, 'step')}")
     if bounds.constraints:

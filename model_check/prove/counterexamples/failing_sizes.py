@@ -135,5 +135,6 @@ def _compiled_search(protocol: Protocol, names: Collection[str], seconds: float)
                 max_time=seconds,
                 times_preparation=False,
                 rule_evidence=False,
+                needs_witnesses=False,
             ).trace
     return None

@@ -192,6 +192,7 @@ class LemmaSearch:
             max_memory=self._memory or held() + _MAX_MEMORY,
             times_preparation=False,
             rule_evidence=False,
+            needs_witnesses=False,
         ).trace
         return (
             None if run is None else FalseLemma(lemma, dict(protocol.scope.sizes), itf.write(run))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from dataclasses import replace
 from pathlib import Path
 
 from ionian.model_check.prove.result import Proof
@@ -16,13 +17,16 @@ from ionian.spec.language import IonianError
 _WITHOUT_COMMENTS = r"\(set-logic ALL\)\n; benchmark generated"
 """How the queries of earlier releases begin."""
 _QUERY = FileKind(beginning=rf"; Claim: .*\n(;.*\n)*; {SIGNATURE}|{_WITHOUT_COMMENTS}".encode())
+_OUTDATED = replace(_QUERY, name=r"\w+\.[\w-]+\.\d+\.smt2")
+"""A query under another name is a copy that the user has made."""
 _INDEX = FileKind(beginning=re.escape(FIRST_LINE).encode())
 
 
 @exclusive
 def write_queries(proof: Proof, folder: Path) -> Path:
-    """Write each query of each proved obligation as `ACTION.LEMMA.PATH.smt2`. Returns the index.
+    """Write each query of each obligation as `ACTION.LEMMA.PATH.smt2`. Returns the index.
 
+    Ionian's other queries in the folder are deleted, because a second solver would count them.
     Raises IonianError, before it writes anything, if that would replace a file of the user's.
     """
     queries = QueryFiles(proof.protocol, proof.without)
@@ -39,6 +43,10 @@ def write_queries(proof: Proof, folder: Path) -> Path:
         raise IonianError(f"{folder}: cannot be written: {error.strerror}") from None
     for file in files:
         write_file(folder / file.name, file.text)
-    others = {path.name for path in folder.glob("*.smt2")} - {file.name for file in files}
-    write_file(index, index_of(proof, queries.encoding, files, sorted(others)))
+    written = {file.name for file in files}
+    others = sorted(path for path in folder.glob("*.smt2") if path.name not in written)
+    for outdated in filter(_OUTDATED.includes, others):
+        outdated.unlink()
+    left = [path.name for path in others if path.exists()]
+    write_file(index, index_of(proof, queries.encoding, files, left))
     return index

@@ -84,8 +84,8 @@ def _state_of(proof: Proof, count: int) -> Iterator[str]:
     else:
         verdict = proof.verdict.replace("_", " ").upper()
         yield (
-            f"**These queries are not a proof, even if each is `unsat`:** the verdict was "
-            f"{verdict}. An open obligation has no file."
+            f"**Z3 did not prove all of these queries:** the verdict was {verdict}. Those of an "
+            "open obligation assume every lemma, so `sat` is a counterexample to induction."
         )
     if proof.without:
         yield f"Removed rules: {', '.join(map(_plain, sorted(proof.without)))}."
@@ -125,7 +125,7 @@ def _tables(proof: Proof, encoding: Encoding, files: Sequence[QueryFile]) -> Ite
             own = obligations[obligation]
             links = ", ".join(f"[{_plain(file.name)}]({quote(file.name)})" for file in own)
             if obligation in unproved:
-                links = "**open**"
+                links = f"**open**: {links}"
             assumed = dict.fromkeys(_plain(name) for file in own for name in file.lemmas)
             cells = (_plain(obligation.action), links or "no case arises", ", ".join(assumed))
             lines.append(f"| {' | '.join(cells)} |")

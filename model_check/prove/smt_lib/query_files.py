@@ -24,13 +24,14 @@ from ionian.model_check.prove.smt_lib.names import Name, SpecNames
 from ionian.model_check.prove.smt_lib.script import Assertion, ScriptWriter, Section
 from ionian.model_check.prove.smt_lib.symbols import Meanings
 from ionian.model_check.prove.smt_lib.terms import Reader
-from ionian.model_check.prove.solving.prover import Discharge, Prover, Support
+from ionian.model_check.prove.solving.prover import Discharge, Limits, Prover, Support
 from ionian.spec.language import Protocol
 
 IMPOSSIBLE = "impossible-path"
 """In the place of a lemma's name: the claim that no step takes a path."""
 SIGNATURE = "Written by Ionian"
 _HOW_TO_READ = "The assertions describe a counterexample, so `unsat` confirms the claim."
+_OPEN = "This obligation is open, so the query has every lemma that it may assume."
 
 
 @dataclass(frozen=True)
@@ -78,16 +79,16 @@ class QueryFiles:
 
     def __init__(self, protocol: type[Protocol], without: frozenset[str] = frozenset()) -> None:
         self.encoding = _NamedEncoding(protocol, without)
+        self._protocol = protocol
+        self._without = without
         self._writer = ScriptWriter(Meanings(protocol.ir))
         self._assumptions = Reader()
         self._steps = Reader()
 
     def of_all(self, outcomes: Iterable[Discharge]) -> Iterator[QueryFile]:
-        """The files of the discharged obligations, and of the paths that their actions exclude."""
+        """The files of the obligations, and of the paths that their actions exclude."""
         actions = set[str]()
         for outcome in outcomes:
-            if not outcome.discharged:
-                continue
             action = outcome.obligation.action
             is_new = action not in actions
             if is_new:
@@ -105,9 +106,13 @@ class QueryFiles:
         names = self.encoding.names
         table = ChainMap(names.table_of(obligation), names.table_of(("action", obligation.action)))
         supports = Prover.hinted(outcome, len(queries))
+        if not outcome.discharged:
+            supports = (self._assumable(obligation),) * len(queries)
         for path, (query, support) in enumerate(zip(queries, supports, strict=True)):
             heading = [f"Claim: {wording.claim}"]
             heading += [f"{obligation.lemma}: {says}"] if says else []
+            if not outcome.discharged:
+                heading.append(_OPEN)
             if queries[1:]:
                 heading.append(f"This is case {path + 1} of {len(queries)}. Each has a file.")
             negation = wording.negation
@@ -121,6 +126,10 @@ class QueryFiles:
             sections = [*self._premises(query, lemmas, obligation, table), Section("Goal", [goal])]
             text = self._script(heading, sections, table)
             yield QueryFile(obligation, path, text, lemmas, query is not UNTOUCHED)
+
+    def _assumable(self, obligation: Obligation) -> Support:
+        prover = Prover(self._protocol, self._without, Limits(), self.encoding)
+        return prover.everything(obligation)
 
     def _is_known(self, name: str) -> bool:
         """A worker may also have assumed that a value exists which this query never mentions."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Generator, Mapping, Sequence
 from contextlib import closing
 from dataclasses import dataclass, field
 from functools import partial
@@ -106,15 +106,47 @@ def discharge_all(
     call.
     """
     queue: list[_Job] = list(obligations)
-    if jobs == IN_THIS_PROCESS:
-        work_on = _discharger(task)
-        outcomes = (work_on(job) for job in queue)
-    else:
-        outcomes = workers.share(queue, partial(Worker, task), jobs)
-    with closing(outcomes):
+    with closing(_outcomes(task, queue, jobs)) as outcomes:
         for outcome in outcomes:
             if isinstance(outcome, Postponed):
                 queue.append(outcome)
                 postpone(outcome.obligation)
             else:
                 progress(outcome)
+
+
+def first_open(
+    task: Task, obligations: Sequence[Obligation], jobs: int, poll: Callable[[int], None]
+) -> Discharge | None:
+    """The first obligation that stays open. None if all are discharged.
+
+    Outcomes count in the order of the queue, so the number of processes does not matter. `poll` is
+    called often with the number of discharged obligations, and may raise.
+    """
+    queue: list[_Job] = list(obligations)
+    arrived: dict[Obligation, _Outcome] = {}
+    counted = discharged = 0
+    with closing(_outcomes(task, queue, jobs, lambda: poll(discharged))) as outcomes:
+        for latest in outcomes:
+            arrived[latest.obligation] = latest
+            while counted < len(queue) and _obligation_of(queue[counted]) in arrived:
+                outcome = arrived.pop(_obligation_of(queue[counted]))
+                counted += 1
+                if isinstance(outcome, Postponed):
+                    queue.append(outcome)
+                elif outcome.discharged:
+                    discharged += 1
+                else:
+                    return outcome
+            poll(discharged)
+    return None
+
+
+def _outcomes(
+    task: Task, queue: list[_Job], jobs: int, poll: Callable[[], None] = lambda: None
+) -> Generator[_Outcome, None, None]:
+    """The outcomes as they come. The caller may append to the queue after each."""
+    if jobs != IN_THIS_PROCESS:
+        return workers.share(queue, partial(Worker, task), jobs, poll)
+    work_on = _discharger(task)
+    return (work_on(job) for job in queue)

@@ -58,7 +58,8 @@ def _joined(cls: type[Protocol], base: type[Protocol], name: str) -> type[Protoc
     if extends_a_proof(cls):
         return _joined_proof(cls, base, name, settings)
     # Python would take only the first of two lists. Each class means its own to apply.
-    for setting in ("dropped_actions", "dropped_refinements", "dropped_switches"):
+    for kind in ("actions", "witnesses", "refinements", "switches"):
+        setting = f"dropped_{kind}"
         lists = getattr(base, setting), getattr(cls, setting)
         if all(lists):
             settings |= {setting: _merged(*lists), "is_variant": True}

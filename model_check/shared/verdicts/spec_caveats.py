@@ -77,6 +77,7 @@ def _left_out(spec: type[Protocol]) -> tuple[Caveat, ...]:
     lacking = [name for name in not_taken_over(spec) if name not in dict(spec.ir.switches)]
     return (
         *naming("switched_off", "dropped from the base class", dropped, routine=True),
+        *naming("switched_off", "dropped witnesses", spec.dropped_witnesses, routine=True),
         *naming("switched_off", "dropped refinements", spec.dropped_refinements, routine=True),
         *naming("switched_off", "optional parts, not inherited", lacking, routine=True),
         *naming("skipped", NOT_COVERED, filter(None, [spec.leaves_out]), routine=True),

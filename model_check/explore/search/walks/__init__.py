@@ -9,5 +9,6 @@ the other. The seeded walks find a stale read sooner in Raft without a rule for 
 find `benchmarks/deep_violation.py` sooner.
 
 - `beside_search.py`: alternates walks with a search. `time_share.py` sets their share.
+- `on_their_own.py`: walks with a fixed effort, in scopes that are too large for a search.
 - `corpus.py`, `corpus_kernel.py`: coverage-guided walks, and their replay under CPython.
 """

@@ -1,0 +1,118 @@
+"""The commands that the report of `check` suggests, if it has no run to show."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from ionian.cli.model_checking.long_check import quicker_commands
+from ionian.cli.model_checking.thorough import has_explicit_sizes, thorough_suggestion
+from ionian.cli.shared.long_search import resume_command
+from ionian.cli.shared.next_commands import is_proved_as_shipped, next_proof
+from ionian.model_check.checking.answers import Answer, Checked
+from ionian.model_check.checking.default_check import DefaultCheckResult
+from ionian.model_check.checking.several_scopes import SeveralScopes
+from ionian.model_check.checking.thorough import ThoroughResult
+from ionian.model_check.explore.common.contract import Save
+from ionian.model_check.explore.common.method import Method
+from ionian.model_check.explore.common.scope_lists import ScopeList
+from ionian.model_check.explore.confirm.result import Result
+from ionian.model_check.shared.loading.conditions import Claim
+from ionian.model_check.shared.loading.specs import proof_beside
+from ionian.model_check.shared.running.trace import spec_reference
+from ionian.platforms.reasons import MemoryLimit
+from ionian.platforms.shell import joined, quoted
+from ionian.proofs import SHIPPED
+from ionian.report.model_checking.search_progress import expectation
+from ionian.shipped_proofs.beside_a_check import has_proof
+
+_OVER_SETS = (Method.DIAGRAMS, Method.BOXES, Method.ROUNDS)
+_WORTH_SAVING = 100_000
+"""Fewer states take a few megabytes, so moving them to disk would free nothing."""
+
+
+def after_a_check(found: Checked, saved: Save | None) -> str:
+    """The next useful commands or options."""
+    if found.trace is not None or found.objection:
+        return ""
+    if stopped := _stopped_search(found):
+        return _after_a_limit(stopped[0], saved)
+    if isinstance(found, Result):
+        return _after_one_scope(found)
+    return _after_several_scopes(found) if found else ""
+
+
+def after_no_run(answer: Answer, saved: Save | None) -> str:
+    """The further search to try after a question. Each command repeats that question."""
+    found = answer.checked
+    protocol = answer.origin.protocol
+    if stopped := _stopped_search(found):
+        return _after_a_limit(stopped[0], saved, answer.claims)
+    if not found or answer.is_proved or isinstance(found, ThoroughResult) or has_explicit_sizes():
+        return ""
+    assert protocol is not None
+    return thorough_suggestion(answer.origin, ScopeList.of(type(protocol)), answer.claims)
+
+
+def _stopped_search(found: Checked) -> list[Result]:
+    if isinstance(found, Result):
+        return [found] if found.stopped else []
+    return found.cut_short if isinstance(found, DefaultCheckResult) else []
+
+
+def _after_a_limit(result: Result, saved: Save | None, claims: Sequence[Claim] = ()) -> str:
+    assert result.origin.protocol is not None
+    if result.stopped_in_audit and not (saved or claims):
+        return ""
+    quicker = [] if saved else quicker_commands(result.origin.protocol, claims)
+    to_finish = [_how_to_finish(result, saved)] if saved or not claims else []
+    return "\n".join([expectation(result), *quicker, *to_finish])
+
+
+def _after_one_scope(result: Result) -> str:
+    origin = result.origin
+    assert origin.protocol is not None
+    spec = type(origin.protocol)
+    scope_list = ScopeList.of(spec)
+    if result.untested_rules:
+        return thorough_suggestion(origin, scope_list)
+    if origin.without and origin.spec in SHIPPED and scope_list.showing(origin.without) is None:
+        return f"next: ionian break {origin.spec} --rule {origin.without[0]}"
+    if not has_explicit_sizes():
+        return "\n".join([thorough_suggestion(origin, scope_list), next_proof(origin)]).lstrip()
+    if spec.default_scope is None or is_proved_as_shipped(spec):
+        return next_proof(origin)
+    # Finding out whether the prover takes the spec would slow down a small check.
+    has_more = has_proof(spec) or spec().scope != origin.scope
+    return f"next, without sizes: ionian check {quoted(origin.spec)}" if has_more else ""
+
+
+def _after_several_scopes(found: SeveralScopes) -> str:
+    proof = found.proof
+    if proof is not None and proof.is_proved:
+        return ""
+    is_thorough = isinstance(found, ThoroughResult)
+    thorough = "" if is_thorough else thorough_suggestion(found.origin, found.scope_list)
+    if proof is None:
+        return "\n".join([thorough, next_proof(found.origin)]).strip()
+    if proof.refusal:
+        return thorough
+    reference = spec_reference(proof_beside(found.scope_list.spec))
+    removed = [word for rule in found.origin.without for word in ("--without", rule)]
+    command = f"next, to see why the proof breaks: ionian prove {joined([reference, *removed])}"
+    return "\n".join([command, thorough]).strip()
+
+
+def _how_to_finish(result: Result, saved: Save | None) -> str:
+    """The advice after a search has stopped at a limit."""
+    lacks_memory = isinstance(result.stopped, MemoryLimit)
+    if saved:
+        more = "the same limit probably would stop it again, so raise --max-memory\n"
+        return more * lacks_memory + resume_command(saved)
+    is_native_by_states = result.engine == "native" and result.method not in _OVER_SETS
+    if not (lacks_memory and is_native_by_states):
+        larger = f"sample long runs: ionian simulate {joined(result.origin.arguments())}"
+    elif result.distinct_states < _WORTH_SAVING:
+        return "next: raise --max-memory; it also counts Python and the compiler"
+    else:
+        larger = "keep older states on disk: --save DIR"
+    return f"next: choose a smaller scope, or {larger}"

@@ -1,0 +1,68 @@
+"""What a check keeps of the proof that runs beside it. This module does not load Z3."""
+
+from __future__ import annotations
+
+import typing
+from dataclasses import dataclass
+
+from ionian.model_check.shared.running.trace import Trace
+from ionian.model_check.shared.verdicts.quorum_notes import unmet
+
+
+@dataclass(frozen=True)
+class ProofOutcome:
+    """A proof for any size, or the reason why there is none."""
+
+    properties: tuple[str, ...] = ()
+    """The safety properties that are proved."""
+    sizes: str = ""
+    """For which sizes they are proved, in words."""
+    assumed: tuple[str, ...] = ()
+    switched_off: tuple[str, ...] = ()
+    """The switches that the proof leaves off."""
+    open: str = ""
+    """The first obligation that Z3 did not prove, as `action/lemma`."""
+    refusal: str = ""
+    """Why the prover cannot take the spec."""
+
+    @property
+    def is_proved(self) -> bool:
+        """Whether every obligation is proved."""
+        return not (self.open or self.refusal)
+
+    @property
+    def obstacle(self) -> str:
+        """Why there is no proof, in one line."""
+        if self.open:
+            return f"the obligation {self.open} is open"
+        return f"the prover cannot take the spec: {self.refusal}" if self.refusal else ""
+
+    def contradicts(self, run: Trace) -> bool:
+        """Whether a run violates a proved property, in a scope that the proof is about."""
+        protocol = run.origin.protocol
+        if protocol is None or run.violates not in self.properties:
+            return False
+        has_other_quorums = bool(run.origin.quorums or unmet(protocol))
+        return not has_other_quorums and not any(map(protocol.scope.sizes.get, self.switched_off))
+
+    def to_json(self) -> dict[str, object]:
+        """The key `proof` in the JSON of a check."""
+        return {
+            "verdict": "proved" if self.is_proved else "not_proved",
+            "properties": list(self.properties),
+            "scope": self.sizes,
+            "assumed": list(self.assumed),
+            "switched_off": list(self.switched_off),
+            "open": self.open or None,
+            "refusal": self.refusal or None,
+        }
+
+
+class ProofAttempt(typing.Protocol):
+    """A proof that may already be running."""
+
+    def finish(self) -> ProofOutcome | None:
+        """The outcome; None for a spec without a proof. Raises Stopped at the user's limit."""
+
+    def if_known(self) -> ProofOutcome | None:
+        """The outcome, if no work is left to do."""

@@ -1,0 +1,81 @@
+"""Chooses the scopes of a check without sizes.
+
+A spec that is meant for certain sizes says so in `init`, as in `require(len(Node) == 2)`. That
+excludes some listed scopes. Each may also have raised another size, such as the terms, so it is
+replaced by the nearest scope that `init` allows.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass
+from itertools import combinations
+
+from ionian.model_check.explore.common.scope_lists import ScopeList, can_begin
+from ionian.spec.language import Protocol, Scope
+
+
+@dataclass(frozen=True)
+class ScopePlan:
+    """The scopes to search, in their order."""
+
+    listed: tuple[Scope, ...]
+    """The first is searched to its end. The others have a bounded effort."""
+    larger: tuple[Scope, ...] = ()
+    """For a question: the first scope with each of its sizes raised by one."""
+    excluded: tuple[Scope, ...] = ()
+    """The listed scopes that have no initial state."""
+
+    @property
+    def scopes(self) -> tuple[Scope, ...]:
+        """All that are searched."""
+        return (*self.listed, *self.larger)
+
+
+def plan_for(
+    protocol: Protocol, *, is_question: bool = False, needs: Collection[str] = ()
+) -> ScopePlan:
+    """The protocol's own scope, its default scope, and the further scopes of its list.
+
+    `needs` are the properties and constraints that the user has named. A scope that switches one
+    of them off is left out. If `init` excludes all scopes, the first remains, and its search fails.
+    """
+    spec = type(protocol)
+    scope_list = ScopeList.of(spec)
+    default = spec().scope
+    wanted = dict.fromkeys([protocol.scope, default, *scope_list.further_scopes(default)])
+    named = _property_names(protocol).intersection(needs)
+    fitting = [scope for scope in wanted if named <= _property_names(spec(scope))]
+    listed = [scope for scope in fitting if can_begin(spec, scope, protocol.without)]
+    excluded = tuple(scope for scope in fitting if scope not in listed)
+    if not listed:
+        return ScopePlan((protocol.scope,))
+    usual = default if default in listed else listed[0]
+    for scope in excluded:
+        nearest = nearest_allowed(protocol, scope, usual)
+        if not any(scope_list.includes(each, nearest) for each in listed):
+            listed.append(nearest)
+    raised = scope_list.one_size_larger(usual) if is_question else ()
+    return ScopePlan(tuple(listed), tuple(each for each in raised if each not in listed), excluded)
+
+
+def nearest_allowed(protocol: Protocol, scope: Scope, allowed: Scope) -> Scope:
+    """A scope that `init` allows, and that takes as few sizes as possible from an allowed one."""
+    spec = type(protocol)
+    mixed = (each for each in _mixtures(scope, allowed) if can_begin(spec, each, protocol.without))
+    return spec(next(mixed, allowed)).scope
+
+
+def _mixtures(scope: Scope, other: Scope) -> Iterator[Scope]:
+    names = {**scope.sizes, **other.sizes}
+    differing = [name for name in names if scope.sizes.get(name) != other.sizes.get(name)]
+    for count in range(len(differing)):
+        for taken in combinations(differing, count):
+            kept = {name: size for name, size in scope.sizes.items() if name not in taken}
+            yield Scope(
+                **kept, **{name: other.sizes[name] for name in taken if name in other.sizes}
+            )
+
+
+def _property_names(protocol: Protocol) -> set[str]:
+    return {each.name for each in protocol.ir.properties}
