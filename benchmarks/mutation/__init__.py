@@ -19,8 +19,9 @@ Run `python -m benchmarks.mutation`, after `pip install -e ".[mutation]"`.
 
 `python -m benchmarks.mutation.places` counts the reports that name the mutated function.
 
-`python -m benchmarks.mutation.scopes raft` mutates the spec instead, to measure the scopes of a
-plain `ionian check`. `spec_mutants.py` makes its mutants.
+`python -m benchmarks.mutation.scopes raft` mutates the spec instead, to measure a plain
+`ionian check`. `spec_mutants.py` and `typed_values.py` make its mutants.
+`python -m benchmarks.mutation.walk_seeds` tries the walks after a broken proof with ten seeds.
 
 `python -m benchmarks.mutation.labs paxos` measures the grader of a lab. `lab_mutants.py` makes its
 mutants, and `lab_survivors.toml` has a model-labelled reason for each survivor.

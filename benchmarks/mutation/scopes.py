@@ -1,11 +1,9 @@
-"""`python -m benchmarks.mutation.scopes raft`: does a plain check refute every unsafe mutant?
+"""`python -m benchmarks.mutation.scopes raft`: does any unsafe mutant pass a plain check?
 
-Each mutant of the spec is searched in the scopes of a plain `ionian check`. If it survives, it is
-searched in the other scopes of `--thorough`, and in the default scope with each size raised by one.
-A violation there is a *miss* of the plain check, and the goal is to have none. These further
-searches have a bounded effort, so a mutant stays *undecided* if one of them does not finish.
+Each mutant replaces the spec in a copy of `spec/`, as a user's edit would, and gets the command
+`ionian check`. One that passes without a proof also gets `--thorough`. A violation there is a
+*miss* of the plain check, and the goal is to have none. The others are listed, to be read.
 
-The searches are those of the command, but without certificates, because only violations count.
 The mutants are shuffled, so the first N are a fair sample. Each result is saved in
 `build/mutation`, and the next run continues from there.
 """
@@ -14,8 +12,9 @@ from __future__ import annotations
 
 import argparse
 import hashlib
-import inspect
 import json
+import shutil
+import subprocess
 import sys
 import tempfile
 from collections import Counter
@@ -23,102 +22,69 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 from pathlib import Path
+from typing import Any
 
 from benchmarks.mutation.spec_mutants import SpecMutant, mutants_of
-from benchmarks.page import ROOT, table
-from ionian.model_check.checking.check import check
-from ionian.model_check.checking.declared_scopes import node_sorts
-from ionian.model_check.checking.default_check import MAX_SECONDS
-from ionian.model_check.checking.vacuity import Witnesses
-from ionian.model_check.explore.common import effort
-from ionian.model_check.explore.common.scope_lists import ScopeList
-from ionian.model_check.explore.confirm.result import Result
-from ionian.model_check.explore.prepare.reduction.messages import is_eager_by_default
-from ionian.model_check.shared.loading.specs import find_protocol
+from benchmarks.page import ROOT, BenchmarkError, table
 from ionian.platforms.files import write_file
-from ionian.spec.language import Protocol, Scope, SpecError
 
 
 class Fate(StrEnum):
-    """What the searches have shown about a mutant."""
+    """What the plain check says about a mutant."""
 
     REJECTED = "an error of the spec"
-    REFUTED = "refuted by the plain check"
-    VACUOUS = "inconclusive, because it reaches no witness"
-    MISSED = "missed: refuted only in another scope"
-    UNDECIDED = "undecided: some search did not finish"
-    SAFE = "safe in all scopes"
+    SEARCHED = "VIOLATED in a listed scope"
+    WALKED = "VIOLATED by walks, after the proof broke"
+    VACUOUS = "INCONCLUSIVE, because it has lost a witness"
+    PROVED = "PROVED"
+    NEITHER = "neither: status 0, but the proof breaks"
+    MISSED = "missed: status 0, but VIOLATED with --thorough"
 
 
 @dataclass(frozen=True)
 class Finding:
-    """The fate of a mutant, with the scope that refutes it, or those that did not finish."""
+    """The fate of a mutant, with the scope that refutes it, or the obstacle to its proof."""
 
     fate: Fate
-    scopes: Sequence[str] = ()
+    detail: str = ""
 
 
-def plain_scopes(spec: type[Protocol]) -> list[Scope]:
-    """The scopes of a plain check, in its order."""
-    default = spec().scope
-    return [default, *ScopeList.of(spec).further_scopes(default)]
-
-
-def other_scopes(spec: type[Protocol]) -> list[Scope]:
-    """The larger and the thorough scopes, except those within a plain one with the same nodes."""
-    listed = ScopeList.of(spec)
-    plain = plain_scopes(spec)
-    nodes = node_sorts(spec)
-
-    def is_new(scope: Scope) -> bool:
-        alike = (each for each in plain if all(each.sizes[n] == scope.sizes[n] for n in nodes))
-        return not any(listed.includes(each, scope) for each in alike)
-
-    others = [*listed.one_size_larger(plain[0]), *(entry.scope for entry in listed.entries)]
-    return list(filter(is_new, dict.fromkeys(others)))
-
-
-def finding_for(mutant: SpecMutant, spec: type[Protocol], seconds: float) -> Finding:
-    """Search a mutant until a scope refutes it. `seconds` bounds each of the other scopes."""
-    plain = plain_scopes(spec)
-    passed = list[Result]()
-    unfinished = list[str]()
+def finding_for(mutant: SpecMutant, spec: str, seconds: float) -> Finding:
+    """Check a mutant of a shipped spec. `seconds` limits each scope of `--thorough`."""
     with tempfile.TemporaryDirectory() as folder:
-        file = Path(folder, f"mutant_{_digest(mutant.source)}.py")
-        file.write_text(mutant.source, encoding="utf-8")
-        for scope in (*plain, *other_scopes(spec)):
-            is_plain = scope in plain
-            if not is_plain and Witnesses.of(passed).are_all_missed:
-                return Finding(Fate.VACUOUS)
-            try:
-                edited = find_protocol(f"{file}:{spec.__name__}")
-                result = _search(edited(scope), MAX_SECONDS if is_plain else seconds)
-            except SpecError:
-                return Finding(Fate.REJECTED if is_plain else Fate.MISSED, [str(scope)])
-            if result.trace is not None:
-                return Finding(Fate.REFUTED if is_plain else Fate.MISSED, [str(scope)])
-            if result.stopped:
-                unfinished.append(str(scope))
-            elif is_plain:
-                passed.append(result)
-    return Finding(Fate.UNDECIDED if unfinished else Fate.SAFE, unfinished)
+        copy = shutil.copytree(ROOT / "spec", Path(folder, "spec"))
+        (copy / f"{spec}.py").write_text(mutant.source, encoding="utf-8")
+        found = _checked(folder, spec)
+        if found is None:
+            return Finding(Fate.REJECTED)
+        if found["verdict"] == "violated":
+            return Finding(Fate.WALKED if found.get("proof") else Fate.SEARCHED, _scope_of(found))
+        if found["verdict"] == "inconclusive":
+            return Finding(Fate.VACUOUS)
+        if found["proof"]["verdict"] == "proved":
+            return Finding(Fate.PROVED)
+        more = _checked(folder, spec, "--thorough", "--no-proof", "--max-time", str(seconds))
+    if more is None or more["verdict"] == "violated":
+        return Finding(Fate.MISSED, _scope_of(more["rungs"][-1]) if more else Fate.REJECTED)
+    return Finding(Fate.NEITHER, found["proof"]["open"] or found["proof"]["refusal"])
 
 
-def _search(protocol: Protocol, seconds: float) -> Result:
-    is_eager = is_eager_by_default(protocol)
-    with effort.only((effort.limit(seconds),)):
-        result = check(
-            protocol,
-            symmetry="symmetry" in protocol.default_reductions,
-            boxes=is_eager,
-            diagrams=False if is_eager else None,
-            walks=True,
-            certify=False,
-            rule_evidence=False,
-        )
-    if result.stopped == "interrupted":
-        raise KeyboardInterrupt
-    return result
+def _checked(folder: str, *arguments: str) -> dict[str, Any] | None:
+    """The JSON of a check; None for an error of the spec. Python prefers the folder's `spec/`."""
+    command = [sys.executable, "-m", "ionian", "check", *arguments]
+    # A certificate changes no verdict, and the lemmas along a run are only for its reader.
+    command += ["--no-certify", "--no-broken-lemmas", "--json", "-"]
+    done = subprocess.run(command, cwd=folder, capture_output=True, text=True, check=False)
+    if done.returncode == 2:
+        return None
+    if done.returncode not in (0, 1, 3):
+        raise BenchmarkError(f"the check ended with status {done.returncode}: {done.stderr}")
+    found: dict[str, Any] = json.loads(done.stdout)
+    return found
+
+
+def _scope_of(result: dict[str, Any]) -> str:
+    return ", ".join(f"{name}={size}" for name, size in result["scope"].items())
 
 
 def _digest(text: str) -> str:
@@ -126,7 +92,7 @@ def _digest(text: str) -> str:
 
 
 def findings_for(
-    mutants: Sequence[SpecMutant], spec: type[Protocol], seconds: float, saved: Path
+    mutants: Sequence[SpecMutant], spec: str, seconds: float, saved: Path
 ) -> dict[str, Finding]:
     """The finding for each mutant by its name, up to Ctrl-C. Saved ones are not sought again."""
     known = json.loads(saved.read_text(encoding="utf-8")) if saved.exists() else {}
@@ -139,22 +105,23 @@ def findings_for(
                 known[key] = vars(finding_for(mutant, spec, seconds))
                 write_file(saved, json.dumps(known, indent=1))
                 print(f"{mutant.name}: {known[key]['fate']}", file=sys.stderr, flush=True)
-            found[mutant.name] = Finding(Fate(known[key]["fate"]), known[key]["scopes"])
+            found[mutant.name] = Finding(Fate(known[key]["fate"]), known[key]["detail"])
     except KeyboardInterrupt:
         print("interrupted; the next run continues here", file=sys.stderr)
     return found
 
 
 def summary(found: dict[str, Finding], total: int) -> str:
-    """The mutants by their fate, the scopes that have decided, and each miss."""
+    """The mutants by their fate, the scopes that have decided, and each that has no proof."""
     fates = Counter(finding.fate for finding in found.values())
     rows = [(fate.value, str(fates[fate])) for fate in Fate]
     lines = [table([f"{len(found)} of {total} mutants", "number"], rows)]
-    for fate, title in ((Fate.REFUTED, "first refuted in"), (Fate.UNDECIDED, "unfinished in")):
-        scopes = Counter(s for each in found.values() if each.fate is fate for s in each.scopes)
-        lines += [f"{title} {scope}: {count}" for scope, count in scopes.most_common()]
-    missed = {name: each for name, each in found.items() if each.fate is Fate.MISSED}
-    lines += [f"missed: {name}, in {each.scopes[0]}" for name, each in missed.items()]
+    refuted = (each for each in found.values() if each.fate in (Fate.SEARCHED, Fate.WALKED))
+    scopes = Counter(each.detail for each in refuted)
+    lines += [f"refuted in {scope}: {count}" for scope, count in scopes.most_common()]
+    for name, each in found.items():
+        if each.fate in (Fate.NEITHER, Fate.MISSED):
+            lines.append(f"{each.fate.name.lower()}: {name} ({each.detail})")
     return "\n".join(lines)
 
 
@@ -163,14 +130,14 @@ def main(arguments: Sequence[str] | None = None) -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("spec", choices=["raft", "paxos"])
     parser.add_argument("--mutants", type=int, metavar="N", help="only the first N")
-    parser.add_argument("--seconds", type=float, default=2.0, help="nominal, for each other scope")
+    parser.add_argument("--seconds", type=float, default=10.0, help="for each scope of --thorough")
     parser.add_argument("--folder", type=Path, default=ROOT / "build" / "mutation")
     asked = parser.parse_args(arguments)
-    spec = find_protocol(asked.spec)
-    mutants = sorted(mutants_of(Path(inspect.getfile(spec))), key=lambda each: _digest(each.name))
+    mutants = mutants_of(ROOT / "spec" / f"{asked.spec}.py")
+    mutants.sort(key=lambda each: _digest(each.name))
     asked.folder.mkdir(parents=True, exist_ok=True)
-    saved = asked.folder / f"scopes-{asked.spec}.json"
-    found = findings_for(mutants[: asked.mutants], spec, asked.seconds, saved)
+    saved = asked.folder / f"checks-{asked.spec}.json"
+    found = findings_for(mutants[: asked.mutants], asked.spec, asked.seconds, saved)
     print(summary(found, len(mutants)))
     return int(any(finding.fate is Fate.MISSED for finding in found.values()))
 

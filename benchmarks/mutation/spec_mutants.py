@@ -1,7 +1,8 @@
 """Small edits of a spec's actions, and of the helpers that they call.
 
 Each mutant deletes a statement or an operand, weakens or tightens a comparison, drops a `+ 1` or a
-`- 1`, or replaces `min` or `max` by one of its arguments.
+`- 1`, or replaces `min` or `max` by one of its arguments. Others remove a rule at one place, or
+have a wrong constant, or a wrong name, field or variable of the right type.
 """
 
 from __future__ import annotations
@@ -14,6 +15,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from benchmarks.mutation.deletions import deletions_of
+from benchmarks.mutation.typed_values import TypedValues
 
 _NEIGHBOURS: dict[type[ast.cmpop], tuple[type[ast.cmpop], ...]] = {
     ast.Lt: (ast.LtE,),
@@ -46,8 +48,9 @@ def mutants_of(file: Path) -> list[SpecMutant]:
                 found.append(SpecMutant(name, ast.unparse(module)))
     seen = Counter[str]()
     for method in methods:
+        values = TypedValues(module, method)
         for old in (node for statement in method.body for node in ast.walk(statement)):
-            for new in _replacements(old):
+            for new in (*_replacements(old), *values.instead_of(old)):
                 name = f"{method.name}: {ast.unparse(old)} -> {ast.unparse(new)}"
                 seen[name] += 1
                 number = f" #{seen[name]}" if seen[name] > 1 else ""
@@ -86,3 +89,9 @@ def _replacements(node: ast.AST) -> Iterator[ast.expr]:
         case ast.Call(func=ast.Name(id="min" | "max"), args=[first, second]):
             yield first
             yield second
+        case ast.Call(func=ast.Name(id="in_force")):
+            yield ast.Constant(False)
+        case ast.Constant(value=bool(value)):
+            yield ast.Constant(not value)
+        case ast.Constant(value=int(value)):
+            yield ast.Constant(value + 1)

@@ -35,5 +35,8 @@ def _send(work: Callable[[], T], pipe: Connection) -> None:
 
     # The caller repeats failed work, and then gets its error.
     with suppress(Exception):
-        psutil.Process().nice(psutil.IDLE_PRIORITY_CLASS if sys.platform == "win32" else 19)
+        if sys.platform == "win32":
+            psutil.Process().nice(psutil.IDLE_PRIORITY_CLASS)
+        else:
+            psutil.Process().nice(19)
         pipe.send(Context().run(work))

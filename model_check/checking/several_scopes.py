@@ -108,6 +108,9 @@ class SeveralScopes(EngineResult):
         if not proof.is_proved:
             yield Caveat("skipped", f"not proved: {proof.obstacle}")
             return
+        if self.verdict != "holds":
+            yield Caveat("assumed", "the proof holds, as it would for a protocol that does nothing")
+            return
         checked = dict.fromkeys(name for result in self.passed for name in result.properties)
         others = (name for name in checked if name not in (TYPE_INVARIANT, *proof.properties))
         yield from naming("skipped", "checked, but not proved", others, routine=True)

@@ -39,7 +39,7 @@ class DeployedRaft(RaftWithReads):
 
     default_scope = Scope(node=3, term=2, index=1, value=1)
     leaves_out = ""
-    thorough_scopes = (  # type: ignore[assignment]  # mypy expects as many scopes as Raft has
+    thorough_scopes = (
         ThoroughScope(
             Scope(term=2),
             shows=(

@@ -422,11 +422,11 @@ def _walk_entries(
 
 
 def _is_entry(entry: object) -> bool:
-    if not isinstance(entry, ThoroughScope) or not isinstance(entry.shows, tuple | list):
+    if not isinstance(entry, ThoroughScope):
+        return False
+    if not all(isinstance(names, tuple | list) for names in (entry.shows, entry.constraints)):
         return False
     if not isinstance(entry.seconds, int | float) or not 0 <= entry.seconds < math.inf:
-        return False
-    if not isinstance(entry.constraints, tuple | list):
         return False
     has_scopes = isinstance(entry.scope, Scope) and isinstance(entry.fallback, Scope | None)
     return has_scopes and all(isinstance(rule, str) for rule in (*entry.shows, *entry.constraints))
