@@ -6,15 +6,13 @@ from pathlib import Path
 import pytest
 
 from benchmarks.mutation import scopes
-from benchmarks.mutation.scopes import Fate, findings_for, other_scopes, summary
+from benchmarks.mutation.scopes import Fate, findings_for, summary
 from benchmarks.mutation.spec_mutants import mutants_of
-from ionian import Scope
+from benchmarks.mutation.walk_seeds import EDITS, edited
+from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft
-from tests.model_check.checking.test_thorough import ROOM
 
 pytestmark = pytest.mark.slow
-
-SPEC = f"{ROOM}\n    @may_end\n    def ends(self) -> bool:\n        return True\n"
 
 
 def test_each_operator_makes_mutants_of_actions_and_their_helpers():
@@ -29,22 +27,26 @@ def test_each_operator_makes_mutants_of_actions_and_their_helpers():
         "grants_vote: without and free",
         "timeout: self.current_term[n] + 1 -> self.current_term[n]",
         "store: min(m.leader_commit, covered) -> covered",
+        "store: in_force('truncate on conflict') -> False",
+        "commit_next_entry: self.commit_index[n] -> i",
+        "handle_append_reply: self.match_index -> self.next_index",
+        "up_to_date: m.last_log_term -> m.term",
+        "become_leader: Role.CANDIDATE -> Role.FOLLOWER",
+        "step_down: 0 -> 1",
     } <= sources.keys()
     assert not any(name.startswith(("log_matching", "summary")) for name in sources)
 
 
-def test_the_other_scopes_are_those_that_a_plain_check_lacks():
-    others = other_scopes(Raft)
-    assert others[0] == Raft.default_scope.replace(index=3)
-    assert Scope(node=5, term=2, index=2, value=1) in others
-    assert Scope(node=3, term=1, index=1, value=1) not in others
-
-
-def test_a_miss_is_reported_and_saved(load_spec, tmp_path, monkeypatch):
-    module = load_spec(SPEC)
-    mutants = [each for each in mutants_of(Path(module.__file__)) if "< 3 ->" in each.name]
-    found = findings_for(mutants, module.Room, 1.0, tmp_path / "saved.json")
-    assert [finding.fate for finding in found.values()] == [Fate.MISSED]
-    assert "<= 3, in Scope(node=4)" in summary(found, 1)
+def test_a_mutant_is_checked_in_place_and_saved(tmp_path, monkeypatch):
+    name = "phase_2b: without require(self.at_most(self.max_bal[a], m.ballot)"
+    mutants = [each for each in mutants_of(Path(inspect.getfile(Paxos))) if name in each.name]
+    found = findings_for(mutants, "paxos", 1.0, tmp_path / "saved.json")
+    assert [finding.fate for finding in found.values()] == [Fate.SEARCHED]
+    assert "refuted in acceptor=3, ballot=3, value=2: 1" in summary(found, 1)
     monkeypatch.delattr(scopes, "finding_for")
-    assert findings_for(mutants, module.Room, 1.0, tmp_path / "saved.json") == found
+    assert findings_for(mutants, "paxos", 1.0, tmp_path / "saved.json") == found
+
+
+@pytest.mark.parametrize("name", EDITS)
+def test_each_edit_for_the_walks_still_applies(name):
+    assert edited(name) != Path(inspect.getfile(Raft)).read_text(encoding="utf-8")

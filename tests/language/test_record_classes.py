@@ -198,10 +198,8 @@ VALIDATION = "def __post_init__(self): assert self.term < 2"
         },
     ],
 )
-def test_each_verdict_names_a_validation_that_does_not_run(parts, load_spec, brief_cross_check):
+def test_a_validation_that_would_not_run_is_refused(parts, load_spec):
     text = spec(**parts)
     line = text.splitlines().index(f"    {VALIDATION}") + 1
-    protocol = load_spec(text).Spec()
-    for result in (check(protocol, engine="interpreter"), bmc(protocol, 1), prove(type(protocol))):
-        (warning,) = (each.what for each in result.caveats if "__post_init__" in each.what)
-        assert f".py:{line}: " in warning
+    with pytest.raises(SpecError, match=rf"\.py:{line}:.*state its conditions in an invariant"):
+        load_spec(text)

@@ -176,19 +176,21 @@ def test_an_added_witness_keeps_no_history_for_other_properties():
 
 
 def known_scopes():
-    for spec in (Raft, Paxos, MultiPaxos):
-        for least in dict.fromkeys(REACHED_IN[spec.__name__].values()):
-            nodes = "node" if spec is Raft else "acceptor"
-            mark = pytest.mark.long if spec is Raft else pytest.mark.slow
-            for more in (0, 1, 2):
+    for spec in map(find_protocol, SHIPPED):
+        for least in dict.fromkeys(REACHED_IN.get(spec.__name__, {}).values()):
+            nodes = "node" if "node" in least.sizes else "acceptor"
+            mark = pytest.mark.slow if spec in (Paxos, MultiPaxos) else pytest.mark.long
+            # Searches of these may not finish with more nodes.
+            is_large = spec.__name__ in ("DurableRaft", "Comparison", "Candidates")
+            for more in (0,) if is_large or len(least.sizes) > 4 else (0, 1, 2):
                 marks = pytest.mark.long if more else mark
                 scope = least.replace(**{nodes: least.sizes[nodes] + more})
                 yield pytest.param(spec, least, scope, marks=marks, id=f"{spec.__name__}-{scope}")
 
 
 @pytest.mark.parametrize(("spec", "least", "scope"), list(known_scopes()))
-def test_each_witness_is_reached_where_the_advice_relies_on_it(spec, least, scope):
-    found = check(spec(scope), symmetry=True, boxes=spec is Raft, rule_evidence=False)
+def test_each_witness_is_reached_where_a_verdict_relies_on_it(spec, least, scope):
+    found = check(spec(scope), symmetry=True, boxes=issubclass(spec, Raft), rule_evidence=False)
     names = [name for name, known in REACHED_IN[spec.__name__].items() if known == least]
     assert [name for name in names if found.witnesses[name] is None] == []
 

@@ -1,4 +1,4 @@
-"""`ionian check SPEC` without options also explores the spec's further small scopes."""
+"""`ionian check SPEC` without sizes also explores the spec's further small scopes."""
 
 import json
 import re
@@ -9,7 +9,8 @@ import pytest
 
 from ionian import check
 from ionian.cli.main import run
-from ionian.cli.model_checking import check as command
+from ionian.cli.model_checking import searches as command
+from ionian.model_check.explore.common.effort import EFFORT_SPENT
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.spec import raft
 from ionian.spec.language import Scope
@@ -43,7 +44,8 @@ def test_one_verdict_names_the_scopes_and_the_rules(ionian_check):
     status, report, found = ionian_check(SPEC)
     assert (status, report.count("HOLDS")) == (0, 1)
     assert "of 2 scopes together, these scopes test all 2 rules" in report
-    assert "scope: 2 nodes scope: 4 nodes" in report
+    assert (report.count("--nodes 2"), report.count("--nodes 4")) == (1, 1)
+    assert "scope: " not in report
     assert "not shown" not in report
     cost = "about 20 s on two cores, if the spec's list is still right"
     assert f"--thorough (3 scopes; {cost}) next: ionian prove " in report
@@ -58,7 +60,7 @@ def test_the_time_of_an_inherited_list_is_that_of_its_author(ionian_check):
 
 def test_the_existing_keys_describe_the_default_scope(ionian_check):
     bare, sized = (ionian_check(SPEC, *options)[2] for options in ([], ["--nodes", "2"]))
-    varying = {"seconds", "compile_seconds", "memory", "audited_states"}
+    varying = {"seconds", "compile_seconds", "memory", "audited_states", "caveats"}
     assert all(bare[key] == value for key, value in sized.items() if key not in varying)
 
 
@@ -78,12 +80,27 @@ def test_a_violation_in_a_further_scope_is_the_result(text, ionian_check, tmp_pa
     ("options", "status"),
     [
         *((each, 1) for each in ("--workers 1", "--stats", "--full", "--no-broken-lemmas")),
-        *((each, 0) for each in ("--nodes 2", "--symmetry", "--property orderly", "--no-walks")),
-        *((each, 0) for each in ("--max-time 60", "--engine native", "--no-deadlock")),
+        *((each, 1) for each in ("--show True", "--symmetry", "--property orderly", "--no-walks")),
+        *((each, 1) for each in ("--max-time 60", "--engine native", "--no-deadlock")),
+        *((each, 1) for each in ("--max-memory 8GB", "--certify", "--max-depth 9", "--no-proof")),
+        ("--nodes 2", 0),
     ],
 )
-def test_only_an_option_that_changes_the_search_turns_them_off(options, status, ionian_check):
+def test_only_a_size_turns_them_off(options, status, ionian_check):
     assert ionian_check(CROWDED, *options.split())[0] == status
+
+
+def test_an_option_of_one_search_says_that_it_leaves_them_out(ionian_check, tmp_path):
+    status, report, _ = ionian_check(CROWDED, "--save", str(tmp_path / "saved"))
+    assert status == 0
+    assert "with --save, a check has one scope: no further scopes" in report
+
+
+def test_the_json_has_the_caveats_of_the_report(ionian_check):
+    witness = "\n    @witness\n    def full(self) -> bool:\n        return len(self.inside) == 3\n"
+    status, report, found = ionian_check(SPEC + witness, "--strict")
+    assert (status, found["witnesses"]["full"]) == (0, None)
+    assert all(caveat["what"] in report for caveat in found["caveats"])
 
 
 def test_the_function_checks_one_scope(load_spec):
@@ -105,7 +122,9 @@ def test_a_variant_inherits_them_unless_it_lists_them_again(member, status, ioni
     assert ionian_check(text, "--strict", name="Variant")[0] == status
 
 
-@pytest.mark.parametrize(("reason", "status"), [("memory limit of 1 GB", 0), ("interrupted", 3)])
+@pytest.mark.parametrize(
+    ("reason", "status"), [(EFFORT_SPENT, 0), ("memory limit of 1 GB", 3), ("interrupted", 3)]
+)
 def test_an_unfinished_scope_is_not_covered(reason, status, ionian_check, monkeypatch):
     limits = []
 
@@ -114,13 +133,14 @@ def test_an_unfinished_scope_is_not_covered(reason, status, ionian_check, monkey
         result = check(protocol, **options)
         return replace(result, stopped=reason) if limits[1:] else result
 
-    monkeypatch.setattr(command, "run_check", stopping)
+    monkeypatch.setattr(command, "check", stopping)
     found_status, report, found = ionian_check(SPEC)
     assert (found_status, limits) == (status, [None, None])
     assert found["verdict"] == ("inconclusive" if status else "holds")
     assert "test all" not in report
+    assert re.search(r"--nodes 4: [^:]*; not finished", report)
     if not status:
-        assert "not covered: --nodes 4 (memory limit of 1 GB)" in report
+        assert f"not covered: --nodes 4 ({EFFORT_SPENT})" in report
         assert (
             'no evidence that the check exercises the rule "three at most" (try --nodes 4)'
             in report
@@ -172,5 +192,5 @@ def test_the_bug_of_figure_8_is_found(tmp_path, capsys):
     guard = r'        require\(\n.*\n.*rule="commit only entries of the current term",\n.*\n'
     text, count = re.subn(guard, "", Path(raft.__file__).read_text(encoding="utf-8"))
     (file := tmp_path / "raft.py").write_text(text, encoding="utf-8")
-    assert (count, run(["check", f"{file}:Raft", "--no-broken-lemmas"])) == (1, 1)
+    assert (count, run(["check", f"{file}:Raft", "--no-broken-lemmas", "--no-proof"])) == (1, 1)
     assert "VIOLATED  leader_completeness" in capsys.readouterr().out

@@ -77,6 +77,7 @@ def test_a_scope_that_does_not_fit_leaves_its_rule_untested(options, ionian_chec
     status, report = ionian_check(SPEC + AT_MOST_THREE, *options)
     assert status == 0
     assert UNTESTED in report
+    assert "excluded by `init`: --counts 2 --nodes 4" in report
 
 
 @pytest.mark.parametrize(
@@ -136,7 +137,8 @@ class Variant(Raft):
 @pytest.mark.parametrize("name", ["deployed-raft", "any-raft", "durable-raft"])
 def test_the_larger_rafts_leave_four_terms_to_thorough(name):
     spec = find_protocol(name)
-    assert ScopeList.of(spec).further_scopes(spec.default_scope) == ()
+    further = ScopeList.of(spec).further_scopes(spec.default_scope)
+    assert further == (spec.default_scope.replace(index=2),) * (name != "durable-raft")
 
 
 def test_a_fallback_replaces_a_scope_that_does_not_finish(ionian_check, monkeypatch):
@@ -162,7 +164,7 @@ def test_an_assertion_without_a_scope_has_the_further_scopes(load_spec, monkeypa
     with pytest.raises(AssertionError, match=r"ballot=3.*violated, agreement"):
         assert_holds(variant)
     monkeypatch.setattr(default_check, "MAX_SECONDS", 0.0)
-    _, warning = assert_holds(variant).warnings
+    _, warning = assert_holds(variant, proof=False).warnings
     assert "ballot=3, value=2) is not covered" in warning
 
 

@@ -4,9 +4,9 @@ import re
 
 import pytest
 
-from benchmarks.mutation.scopes import plain_scopes
 from ionian import Scope, check
 from ionian.cli.main import run
+from ionian.model_check.checking.scope_plan import plan_for
 
 RAFT = "from ionian.spec.raft import *\n\nclass Design(Raft, variant=True):"
 PAXOS = "from ionian.spec.paxos import *\n\nclass Design(Paxos, variant=True):"
@@ -61,7 +61,7 @@ DESIGNS = {
 def test_a_plain_scope_refutes_the_edit(name, load_spec):
     text, scope = DESIGNS[name]
     spec = load_spec(text).Design
-    assert scope in plain_scopes(spec)
+    assert scope in plan_for(spec()).listed
     is_raft = "node" in scope.sizes
     assert check(spec(scope), symmetry=True, boxes=is_raft).verdict == "violated"
 
@@ -94,7 +94,7 @@ class Strict(Tiny, variant=True):
 
 @pytest.mark.slow
 def test_a_widening_scope_tests_the_rules_that_the_default_one_cannot(load_spec, capsys):
-    assert run(["check", f"{load_spec(ONE_BALLOT).__file__}:Tiny"]) == 0
+    assert run(["check", f"{load_spec(ONE_BALLOT).__file__}:Tiny", "--no-proof"]) == 0
     assert "test all 5 rules" in " ".join(capsys.readouterr().out.split())
 
 

@@ -6,6 +6,7 @@ import pytest
 
 from ionian import assert_holds, check
 from ionian.cli.main import run
+from ionian.spec.raft_family.etcd_raft.protocol import EtcdRaft
 
 pytestmark = pytest.mark.slow
 
@@ -74,14 +75,12 @@ def ionian_check(load_spec, capsys, monkeypatch):
         ("--engine interpreter", 3),
         ("--engine interpreter --invariant is_counted", 3),
         ("--engine interpreter --witness somebody_wins", 1),
-        ("--engine interpreter --nodes 1", 0),
+        ("--engine interpreter --nodes 1", 3),
         ("--engine interpreter --max-depth 3", 0),
         ("--engine interpreter --nodes 1 --strict", 3),
     ],
 )
-def test_no_reached_witness_is_no_pass_unless_the_user_chose_the_scope(
-    options, status, ionian_check
-):
+def test_no_reached_witness_is_no_pass_unless_an_option_explains_it(options, status, ionian_check):
     found, report = ionian_check(DEAD, *options.split())
     assert found == status
     if status != 1:
@@ -96,7 +95,7 @@ def test_json_and_python_agree_with_the_report(ionian_check, load_spec, tmp_path
     assert (found["verdict"], found["caveats"][0]["effect"]) == ("inconclusive", "not_green")
     spec = load_spec(DEAD).Vote
     assert check(spec, engine="interpreter").objection == found["objection"] != ""
-    assert check(spec(spec.default_scope), engine="interpreter")
+    assert not check(spec(spec.default_scope), engine="interpreter")
     assert assert_holds(spec, unreached=["somebody_wins"])
 
 
@@ -130,7 +129,8 @@ def test_no_larger_scope_is_advised_where_the_parent_reaches_the_witness(ionian_
 
 def test_no_larger_scope_is_advised_where_a_further_scope_is_large_enough(ionian_check):
     with_one_ballot = f"{NEVER_ADOPTS}    default_scope = Scope(acceptor=3, ballot=1, value=1)\n"
-    report = ionian_check(with_one_ballot)[1]
+    status, report = ionian_check(with_one_ballot, "--no-proof")
+    assert status == 3
     assert "a_vote_is_adopted (reachable in the original Paxos with these sizes)" in report
     assert "raise" not in report
 
@@ -138,4 +138,57 @@ def test_no_larger_scope_is_advised_where_a_further_scope_is_large_enough(ionian
 def test_an_inconclusive_question_says_that_its_invariant_has_held(ionian_check):
     status, report = ionian_check(DEAD, "--engine", "interpreter", "--invariant", "is_counted")
     assert status == 3
-    assert "\nthis is true in every reachable state of this scope\n" in report
+    assert "\nthis is true in every reachable state of these 3 scopes\n" in report
+
+
+TINY = ("--engine", "interpreter", "--acceptors", "2", "--values", "1", "--ballots", "2")
+OWN_VARIANT = f"""{VOTE.replace("class Vote(", "class Parent(")}{OTHER_WITNESS}
+class Vote(Parent, variant=True):
+    @action
+    def vote(self) -> None:
+        require(self.has_won())
+"""
+
+
+@pytest.mark.parametrize(
+    ("text", "options", "parent"),
+    [(NEVER_ADOPTS, TINY, "the original Paxos"), (OWN_VARIANT, TINY[:2], "Parent")],
+    ids=["shipped", "own"],
+)
+def test_a_lost_witness_is_no_pass_until_it_is_dropped(text, options, parent, ionian_check):
+    status, report = ionian_check(text, *options)
+    assert (status, f", but {parent} does with these sizes" in report) == (3, True)
+    line = report.partition("if that is intended, write ")[2].partition("\n")[0]
+    status, report = ionian_check(f"{text}\n    {line}\n", *options)
+    assert (status, "never reached" in report, "dropped witnesses" in report) == (0, False, True)
+
+
+@pytest.mark.parametrize("option", ["--max-depth 30", "--without keep", "--quorums weighted:2,1"])
+def test_a_loss_that_an_option_explains_is_only_reported(option, ionian_check):
+    text = NEVER_ADOPTS.replace("return not any(", "return b == 0 and not any(")
+    status, report = ionian_check(text, *TINY, *option.split())
+    assert (status, "never reached: a_vote_is_adopted" in report) == (0, True)
+
+
+def test_a_witness_that_the_parent_misses_too_is_not_lost(ionian_check):
+    assert ionian_check(NEVER_ADOPTS, *TINY[:-1], "1")[0] == 0
+    assert ionian_check(OWN_VARIANT, *TINY[:2], "--nodes", "2")[0] == 0
+
+
+def test_break_and_python_agree_on_a_lost_witness(load_spec, capsys):
+    module = load_spec(NEVER_ADOPTS + "    default_scope = Scope(acceptor=2, ballot=2, value=1)\n")
+    assert check(module.Vote, engine="interpreter").verdict == "inconclusive"
+    rule = "require(not self.has_won()"
+    text = VOTE.replace(rule, f'{rule}, rule="stop"').replace(
+        "self.votes >= 0", "sum(1 for c in Count if c < self.votes) <= len(Node)"
+    )
+    text = text.replace("count=2", "count=4").replace("return self.has_won()", "return False")
+    assert run(["break", load_spec(text).__file__, "--engine", "interpreter"]) == 3
+    assert "the protocol may do nothing" in " ".join(capsys.readouterr().out.split())
+
+
+def test_one_node_is_no_evidence_for_etcds_raft():
+    found = check(EtcdRaft, max_depth=2, engine="interpreter")
+    assert found.objection.startswith("one node says nothing about elections")
+    assert any("ionian simulate etcd-raft --nodes 3" in each.fix for each in found.caveats)
+    assert check(EtcdRaft(), max_depth=2, engine="interpreter")

@@ -19,7 +19,7 @@ def test_the_listed_sizes_are_the_default_scope(name):
     options = " ".join(
         f"{scope_option(sort, spec)} {size}"
         for sort, size in spec.default_scope.sizes.items()
-        if size != 1 and sort not in switched_off
+        if (size != 1 or sort == "node") and sort not in switched_off
     )
     assert DEFAULT_SIZES.get(name) == options, "update ionian/cli/model_checking/list_specs.py"
 

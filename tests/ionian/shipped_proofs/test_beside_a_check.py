@@ -1,0 +1,267 @@
+"""A check without sizes runs the proof, and follows a broken one to a run."""
+
+import json
+import shutil
+import subprocess
+import sys
+
+import pytest
+
+from benchmarks.mutation.walk_seeds import EDITS, edited
+from ionian import Scope, SpecError, assert_holds
+from ionian.cli.main import run
+from ionian.folders import folder_of
+from ionian.model_check.checking import further_walks
+from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.explore.search.walks import on_their_own
+from ionian.model_check.prove import for_a_check
+from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.proofs import SHIPPED
+from ionian.shipped_proofs.beside_a_check import proving
+
+pytestmark = pytest.mark.slow
+
+LOCK = """
+from ionian import *
+
+class Node(Sort): pass
+
+class Lock(Protocol):
+    default_scope = Scope(node=2)
+    holder: Option[Node]
+    inside: Set[Node]
+    waiting: Set[Node]
+
+    def init(self) -> None:
+        self.holder = None
+        self.inside = Set()
+        self.waiting = Set()
+
+    def is_free(self, n: Node) -> bool:
+        return self.holder is None
+
+    @action
+    def wait(self, n: Node) -> None:
+        self.waiting |= {n}
+
+    @action
+    def enter(self, n: Node) -> None:
+        require(self.is_free(n))
+        self.holder = n
+        self.inside |= {n}
+
+    @action
+    def leave(self, n: Node) -> None:
+        require(self.holder == n)
+        self.holder = None
+        self.inside -= {n}
+
+    @invariant
+    def exclusive(self) -> bool:
+        return all(a == b for a in self.inside for b in self.inside)
+
+    @lemma("locks")
+    def inside_holds(self) -> bool:
+        return all(self.holder == n for n in self.inside)
+"""
+FREE = "return self.holder is None"
+THIRD_WAITS = "n != self.holder and any(p != n and p != self.holder for p in self.waiting)"
+WRONG_FOR_THREE = LOCK.replace(FREE, f"{FREE} or ({THIRD_WAITS})")
+WEAK_LEMMA = LOCK.replace(
+    "all(self.holder == n for n in self.inside)", "self.inside == self.inside"
+)
+WALKS = "    thorough_scopes = (ThoroughScope(Scope(node=4), walk=True, seconds=0.01),)\n"
+
+
+@pytest.fixture(autouse=True)
+def _brief_walks(monkeypatch, brief_cross_check):
+    monkeypatch.setattr(further_walks, "_UNLISTED_EFFORT", (0.05, 0.05))
+
+
+@pytest.fixture
+def ionian_check(load_spec, tmp_path, capsys):
+    """Check a spec, and return the status, the report on one line, and the JSON."""
+
+    def checked(text, *options):
+        result = tmp_path / "result.json"
+        command = ["check", load_spec(text).__file__, "--json", str(result), *options]
+        status = run([*command, "--engine", "interpreter"])
+        return status, " ".join(capsys.readouterr().out.split()), json.loads(result.read_text())
+
+    return checked
+
+
+@pytest.mark.parametrize("workers", ["1", "2"])
+def test_a_proof_is_a_second_verdict(workers, ionian_check):
+    status, report, found = ionian_check(LOCK, "--workers", workers)
+    assert (status, found["verdict"], found["proof"]["verdict"]) == (0, "holds", "proved")
+    assert "PROVED for any number of nodes" in report
+    assert "checked, but not proved: deadlock" in report
+    assert "larger scopes" not in report
+    assert found["walked_scopes"] == []
+
+
+@pytest.mark.parametrize("options", ["--no-proof", "--nodes 2", "--no-walks"])
+def test_an_option_skips_what_would_find_the_bug(options, ionian_check):
+    status, report, _ = ionian_check(WRONG_FOR_THREE, *options.split())
+    assert (status, "PROVED" in report) == (0, False)
+
+
+@pytest.mark.parametrize("options", ["", "--property exclusive"])
+def test_a_broken_proof_leads_to_a_run(options, ionian_check, tmp_path):
+    saved = str(tmp_path / "run.json")
+    status, report, found = ionian_check(WRONG_FOR_THREE, "--itf", saved, *options.split())
+    assert (status, found["scope"], found["proof"]["verdict"]) == (1, {"node": 3}, "not_proved")
+    assert report.index("the proof breaks") < report.index("VIOLATED")
+    assert "require(len(Node) == 2)" in report
+    assert run(["replay", saved]) == 0
+
+
+def test_a_question_is_proved_only_if_the_proof_is_about_it(ionian_check):
+    assert "PROVED" in ionian_check(LOCK, "--invariant", "exclusive")[1]
+    status, report, found = ionian_check(LOCK, "--invariant", "self.inside <= self.inside")
+    assert (status, "PROVED" in report, found["proof"]) == (0, False, None)
+
+
+def test_a_broken_proof_alone_keeps_the_status(ionian_check):
+    status, report, found = ionian_check(WEAK_LEMMA)
+    assert (status, found["proof"]["open"]) == (0, "enter/exclusive")
+    assert "HOLDS but larger scopes are unproved" in report
+    assert "not proved: the obligation enter/exclusive is open" in report
+    (walked,) = found["walked_scopes"]
+    assert (walked["scope"], walked["walks"] > 0) == ({"node": 3}, True)
+    command = report.partition("why the proof breaks: ionian ")[2].replace("\\ ", "").split()
+    assert run(command) == 3
+
+
+def test_the_result_does_not_depend_on_the_workers(ionian_check, monkeypatch):
+    monkeypatch.setattr(on_their_own, "JOB_EFFORT", 0.01)
+    found = [ionian_check(WRONG_FOR_THREE, "--workers", n)[2] for n in ("1", "3")]
+    assert found[0]["trace"] == found[1]["trace"]
+    assert found[0]["proof"] == found[1]["proof"]
+
+
+def test_the_list_says_where_to_walk_even_without_a_proof(ionian_check):
+    text = WRONG_FOR_THREE.partition("    @lemma")[0]
+    assert ionian_check(text)[0] == 0
+    status, _, found = ionian_check(text + WALKS)
+    assert (status, found["scope"], found["proof"]) == (1, {"node": 4}, None)
+
+
+def test_a_spec_that_the_prover_cannot_take_gets_one_line_and_walks(ionian_check):
+    square = "require(len(self.waiting) * len(self.waiting) < 99)"
+    text = WRONG_FOR_THREE.replace("self.waiting |= {n}", f"{square}; self.waiting |= {{n}}")
+    status, _, found = ionian_check(text)
+    assert status == 1
+    assert "cannot translate" in found["proof"]["refusal"]
+    assert "\n" not in found["proof"]["refusal"]
+
+
+def test_a_run_outranks_a_proof(ionian_check, monkeypatch, tmp_path):
+    monkeypatch.setenv("IONIAN_CACHE_DIR", str(tmp_path / "cache"))
+    monkeypatch.delenv("IONIAN_OBLIGATION_CACHE")
+    monkeypatch.setattr(for_a_check, "first_open", lambda *_: None)
+    spec = tmp_path / "lock.py"
+    spec.write_text(LOCK.replace(FREE, "return True"))
+    command = ["check", str(spec), "--engine", "interpreter", "--workers", "1"]
+    assert run([*command, "--max-depth", "1"]) == 0
+    assert run([*command, "--json", str(tmp_path / "result.json")]) == 1
+    caveats = json.loads((tmp_path / "result.json").read_text())["caveats"]
+    assert "bug of Ionian" in caveats[0]["what"]
+
+
+def test_the_cache_answers_only_for_the_same_spec(monkeypatch, tmp_path, capsys):
+    monkeypatch.setenv("IONIAN_CACHE_DIR", str(tmp_path / "cache"))
+    monkeypatch.delenv("IONIAN_OBLIGATION_CACHE")
+    reports = []
+    for number, text in enumerate([LOCK, WEAK_LEMMA] * 2):
+        if number == 2:
+            monkeypatch.delattr(for_a_check, "first_open")
+            monkeypatch.delattr(on_their_own, "_job")
+        (tmp_path / "lock.py").write_text(text)
+        run(["check", str(tmp_path / "lock.py"), "--engine", "interpreter", "--workers", "1"])
+        reports.append(capsys.readouterr().out.partition("HOLDS")[2])
+    assert reports[:2] == reports[2:]
+    assert ["PROVED" in report for report in reports] == [True, False] * 2
+
+
+@pytest.mark.parametrize(
+    ("target", "unfinished"),
+    [((for_a_check, "first_open"), "the proof"), ((on_their_own, "walk"), "the random walks")],
+)
+def test_an_interrupt_keeps_the_result_so_far(target, unfinished, ionian_check, monkeypatch):
+    def interrupt(*_):
+        raise KeyboardInterrupt
+
+    monkeypatch.setattr(*target, interrupt)
+    status, report, found = ionian_check(WEAK_LEMMA, "--workers", "1")
+    assert (status, found["stopped"]) == (3, "interrupted")
+    assert f"no violation in 1 scope, but {unfinished}" in report
+
+
+def test_the_users_limit_ends_the_walks_without_a_verdict(ionian_check):
+    text = WEAK_LEMMA.partition("    @lemma")[0] + WALKS.replace("0.01", "600")
+    status, _, found = ionian_check(text, "--max-time", "2")
+    assert (status, found["stopped"]) == (3, "time limit of 2 s")
+
+
+def test_a_proof_that_changes_the_spec_proves_nothing(load_spec):
+    module = load_spec(f"""{WRONG_FOR_THREE}
+class Other(Lock, variant=True):
+    def is_free(self, n: Node) -> bool:
+        {FREE}
+
+    @lemma("locks")
+    def more(self) -> bool:
+        return self.holder is None or self.holder in self.inside
+""")
+    with pytest.raises(SpecError, match="its proof Other changes is_free"):
+        for_a_check.prove_briefly(
+            module.Lock, lambda: module.Other, (), jobs=1, memory=None, poll=lambda *_: None
+        )
+
+
+def test_an_assertion_proves_and_walks(load_spec):
+    assert assert_holds(load_spec(LOCK).Lock, engine="interpreter").warnings == []
+    (warning,) = assert_holds(load_spec(WEAK_LEMMA).Lock, engine="interpreter").warnings
+    assert warning == "not proved: the obligation enter/exclusive is open"
+    wrong = load_spec(WRONG_FOR_THREE).Lock
+    assert assert_holds(wrong, engine="interpreter", proof=False)
+    assert assert_holds(wrong, Scope(node=2), engine="interpreter")
+    with pytest.raises(AssertionError, match=r"node=3.*violated"):
+        assert_holds(wrong, engine="interpreter")
+
+
+@pytest.mark.parametrize(
+    ("entry", "error"),
+    [
+        ('walk=True, constraints=("calm",)', "`calm` is not a constraint"),
+        ('constraints=("calm",)', "only walks obey `constraints`"),
+        ("walk=True, by_default=True", "write two entries"),
+    ],
+)
+def test_a_wrong_entry_is_refused(entry, error, load_spec, capsys):
+    text = LOCK + WALKS.replace("walk=True", entry)
+    assert run(["check", load_spec(text).__file__]) == 2
+    assert error in " ".join(capsys.readouterr().err.split())
+
+
+@pytest.mark.parametrize(
+    "name", [n if n == "paxos" else pytest.param(n, marks=pytest.mark.long) for n in SHIPPED]
+)
+def test_the_brief_proof_suffices_for_a_shipped_spec(name):
+    spec = find_protocol(name)
+    with proving(spec, (), Options()) as attempt:
+        found = attempt.finish()
+    assert (found.obstacle, found.switched_off) == ("", ())
+    assert set(found.properties) == {claim.name for claim in spec.ir.safety_properties}
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("edit", list(EDITS)[:4])
+def test_an_edit_of_raft_in_place_gets_a_run(edit, tmp_path):
+    copy = shutil.copytree(folder_of("spec"), tmp_path / "spec")
+    (copy / "raft.py").write_text(edited(edit), encoding="utf-8")
+    command = [sys.executable, "-m", "ionian", "check", "raft"]
+    done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
+    assert (done.returncode, "no violation in 6 scopes" in done.stdout) == (1, True)
