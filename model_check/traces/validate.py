@@ -77,10 +77,14 @@ def _check_etcd(file: InputFile, most_steps: int, goes_on: bool) -> Result:
         first, spans, lambda short: validate(log_shortening.short_events(real, short), invalid)
     )
     result = _witnessed(own, monitor_events(real), (event.line for event in real), goes_on)
+    if result:
+        seen = ((e.node, (e.term, e.vote, e.commit, e.role, e.log), e.message) for e in real)
+        result = replace(result, has_steps=_has_steps(seen))
     if most_steps:
         if result:
             file.check_complete()
-        verdict_is_known(result.verdict, str(file.path))
+        if result.has_steps:
+            verdict_is_known(result.verdict, str(file.path))
         shown = events if result.invalid_line is own.invalid_line else events[: result.valid_events]
         behaviour, nodes = etcd.behaviour(shown, most_steps, invalid)
         result = replace(result, behaviour=behaviour, nodes=nodes)
@@ -142,7 +146,22 @@ def _check_ionian(file: InputFile, most_steps: int, goes_on: bool) -> Result:
             Shortening(spans), False, most_steps, result.valid_events if by_monitor else None
         )
         result = replace(result, behaviour=until.behaviour)
+    if result:
+        seen = ((line.node, line.state, line.message) for line in trace)
+        result = replace(result, has_steps=_has_steps(seen))
     return _with_texts(result, file, RECORDS, trace.plain_event)
+
+
+def _has_steps(seen: Iterable[tuple[int, object, object]]) -> bool:
+    """Whether an event shows a message, or a state other than the first one of its node.
+
+    Each event is given as its node, its state and its message, with None for what it lacks.
+    """
+    first: dict[int, object] = {}
+    for node, state, message in seen:
+        if message is not None or (state is not None and first.setdefault(node, state) != state):
+            return True
+    return False
 
 
 def _with_real_indexes(
@@ -237,6 +256,6 @@ def check_trace(
             grounds = Grounds(
                 judged=result.valid_events, unit="event", checked=checked, caveats=result.caveats
             )
-            if reason := objection(grounds):
-                raise InputError(f"{path}: {reason}")
+            if objection(grounds):
+                result = replace(result, verdict="undecided")
     return replace(result, seconds=time.monotonic() - began)

@@ -9,6 +9,7 @@ from typing import Any, Literal, TypeAlias
 
 from ionian.model_check.shared.inputs.file import Skipped, caveats_of_reading
 from ionian.model_check.shared.running.trace import Trace
+from ionian.model_check.shared.verdicts.gate import no_step
 from ionian.model_check.shared.verdicts.verdict import BaseResult
 from ionian.model_check.shared.words.caveats import Caveat, naming
 from ionian.model_check.shared.words.shown import Shown
@@ -25,6 +26,7 @@ NOT_ALL_TRIED = Caveat(
     "the others seem unrelated to this line",
 )
 NOT_SEEN = "not seen"
+NO_STEP = no_step(fix="a node's first start is trusted; log its steps and messages too")
 
 
 class TraceMismatch(Exception):
@@ -116,6 +118,7 @@ class Result(BaseResult, Shown):
         left_out: How many entries the logs in `behaviour` lack, because no line shows them.
         is_document: Whether the file is a JSON array, or has objects over several lines.
         is_renumbered: Whether events share a line of the file, so that line numbers count events.
+        has_steps: False if the trace is undecided because its nodes only start.
     """
 
     file: str
@@ -135,6 +138,7 @@ class Result(BaseResult, Shown):
     left_out: int = 0
     is_document: bool = False
     is_renumbered: bool = False
+    has_steps: bool = field(default=True, kw_only=True)
 
     @property
     def caveats(self) -> tuple[Caveat, ...]:
@@ -142,6 +146,8 @@ class Result(BaseResult, Shown):
         found = caveats_of_reading(self.skipped, self.cut_off_line, self.is_renumbered)
         if any(line and line.presumed for line in (self.invalid_line, *self.invalid_lines)):
             found.append(NOT_ALL_TRIED)
+        if not self.has_steps:
+            found.insert(0, NO_STEP)
         if self.verdict == "valid":
             not_seen = self.monitor.not_seen if self.monitor else ()
             found += (*naming("never_reached", NOT_SEEN, not_seen), CLIENTS_NOT_CHECKED)

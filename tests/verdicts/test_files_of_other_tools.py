@@ -6,7 +6,7 @@ import pytest
 
 STATUS = {
     "linearize nanoseconds.ndjson --model register": 1,
-    "trace validate old-cluster.ndjson": 0,
+    "trace validate old-cluster.ndjson": 3,
     "linearize history.edn --model register --format jepsen": 0,
     "linearize jepsen.log --model register --format jepsen": 0,
     "trace validate zap.ndjson": 0,

@@ -78,7 +78,7 @@ def validate(
       0  all traces are valid
       1  some trace is invalid
       2  some file is not a trace; it is reported and skipped
-      3  undecided: the search limit was reached, or the check was interrupted
+      3  undecided: a trace has no step, a limit was reached, or you interrupted
     """  # noqa: D301  # \b keeps the lines apart
     if html_file is not None and len(files) > 1:
         raise click.UsageError(f"--html shows one trace, got {len(files)} files")

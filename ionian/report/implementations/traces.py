@@ -43,6 +43,11 @@ _MAX_ENTRIES, _LINES_SHOWN, _NUMBERS_SHOWN = 5, 4, 8
 def print_trace_result(out: Console, result: Result) -> None:
     """Print the report on one trace: the reason, the verdict, then the next useful command."""
     at, took = result.invalid_line, duration(result.seconds)
+    if not result.has_steps:
+        found = f"{result.file}: {counted(result.events, 'event')}, but nothing to check"
+        print_verdict_on_file(out, result.verdict, found)
+        print_file_caveats(out, result.caveats)
+        return
     if at is None:
         _print_valid(out, result, took)
         return
@@ -193,7 +198,9 @@ def recording_of(result: Result) -> Recording:
         for line, found in result.fields.items()
     }
     headline, divergence = f"{counted(result.events, 'event')} match the spec", None
-    if result.monitor is not None:
+    if not result.has_steps:
+        headline = f"{counted(result.events, 'event')}, but nothing to check"
+    elif result.monitor is not None:
         headline += f"; {_monitor_line(result.monitor, result.caveats)}"
     if at is not None:
         logged = {

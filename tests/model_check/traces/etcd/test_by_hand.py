@@ -557,7 +557,8 @@ def test_what_a_server_begins_with_does_not_hang_on_lines_that_are_missing(tmp_p
     whole = trace.lines
     for count in range(1, 4):
         trace.lines = whole[:count]
-        assert check_trace(trace.write(path), "etcd").verdict == "valid"
+        result = check_trace(trace.write(path), "etcd")
+        assert (result.valid_events, result.invalid_line) == (count, None)
     trace.lines = [whole[0], whole[2]]
     invalid_line = check_trace(trace.write(path), "etcd").invalid_line
     assert invalid_line is not None
@@ -577,7 +578,8 @@ def test_a_trace_may_end_while_servers_are_founded(tmp_path: Path) -> None:
     )
     for count in range(1, len(lines) + 1):
         whole.lines = lines[:count]
-        assert check_trace(whole.write(path), "etcd").verdict == "valid", count
+        result = check_trace(whole.write(path), "etcd")
+        assert (result.valid_events, result.invalid_line) == (count, None)
     lines[second]["event"]["prop"]["cc"]["newconf"] = ["1", "2", "3"]
     # A log of that length is not read as a number of founding members.
     lines[second]["event"].update(

@@ -64,7 +64,7 @@ def lines(*objects: Any) -> str:
 def test_a_byte_order_mark_is_passed_over(tmp_path: Path) -> None:
     """Some write one; the format is told by the first line all the same."""
     path = tmp_path / "t.ndjson"
-    path.write_text("\ufeff" + lines(HEADER, *STARTS), encoding="utf-8")
+    path.write_text("\ufeff" + lines(HEADER, *ELECTION), encoding="utf-8")
     assert check_trace(path).verdict == "valid"
 
 
@@ -245,13 +245,13 @@ def test_half_a_line_at_the_end_is_left_out(
 ) -> None:
     """A killed process leaves one. The lines before it decide, and the verdict names it."""
     path = tmp_path / f"killed.{suffix}"
-    for trace, status in ((STARTS, 0), ([*STARTS, step("a", role="leader")], 1)):
+    for trace, status in ((ELECTION[:4], 0), ([*STARTS, step("a", role="leader")], 1)):
         text = lines(HEADER, *trace).encode() + half
         path.write_bytes(gzip.compress(text) if suffix.endswith("gz") else text)
         assert run(["trace", "validate", str(path)]) == status
         assert check_trace(path).to_json()["cut_off_line"] == len(trace) + 2
         assert (
-            "3 events match the spec; line 5 is cut off and was not checked"
+            "4 events match the spec; line 6 is cut off and was not checked"
             in capsys.readouterr().out
         ) is (status == 0)
 

@@ -68,7 +68,7 @@ def merged(paths: list[Path], folder: Path) -> Path:
 @pytest.mark.parametrize("seed", range(6))
 def test_the_order_between_nodes_is_found_again(seed: int, tmp_path: Path) -> None:
     """Also after crashes that leave part of a write. Each node's log was split in three."""
-    lines = simulated(seed, nodes=3 + seed % 3, milliseconds=300, kinds=MANY_CRASHES)
+    lines = simulated(seed, nodes=3 + seed % 3, milliseconds=500, kinds=MANY_CRASHES)
     path = merged(split(lines, tmp_path, parts=3), tmp_path)
     events = [json.loads(line) for line in path.read_text().splitlines()[1:]]
     places = [event.pop("note").rpartition(":") for event in events]
