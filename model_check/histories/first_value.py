@@ -121,23 +121,21 @@ def assumed_first_value(
 
 
 def caveats_of_first_values(found: Sequence[FirstValue], *, are_declared: bool) -> Iterator[Caveat]:
-    """What a verdict assumes.
-
-    A doubtful value prevents a passing verdict, unless data is declared.
-    """
+    """What a verdict assumes. That prevents a passing verdict, unless data is declared."""
+    effect: Effect = "note" if are_declared else "not_green"
+    declare = "if there was data, add --initial-values unknown; if not, --initial-values empty"
     doubtful = [] if are_declared else [value for value in found if value.creator is not None]
     failed = [value for value in found if value.may_be_a_timeout]
     if failed:
         fix = f"{TIMEOUT_IS_NO_FAILURE}; --initial-values empty shows the violation"
-        effect: Effect = "note" if are_declared else "not_green"
         yield Caveat("assumed", _doubt(failed[0]), fix=fix, effect=effect)
     elif doubtful:
-        fix = "if there was data, add --initial-values unknown; if not, --initial-values empty"
-        yield Caveat("assumed", _doubt(doubtful[0]), fix=fix, effect="not_green")
+        yield Caveat("assumed", _doubt(doubtful[0]), fix=declare, effect=effect)
     plain = [value for value in found if are_declared or value.creator is None]
     if plain := [value for value in plain if value not in failed[:1]]:
         others = f", and {counted(len(plain) - 1, 'other key')} had a value, too"
-        yield Caveat("assumed", f"{plain[0]}{others if len(plain) > 1 else ''}")
+        what = f"{plain[0]}{others if len(plain) > 1 else ''}"
+        yield Caveat("assumed", what, fix="" if are_declared else declare, effect=effect)
 
 
 def _doubt(value: FirstValue) -> str:

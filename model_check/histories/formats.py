@@ -9,15 +9,18 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
 from itertools import islice
 from pathlib import Path
 from typing import Any, Final, Protocol
 
 from ionian.model_check.histories.clock_checks import check_units, doubts_about_clock
-from ionian.model_check.histories.history import Fault, History, Operation, shown
+from ionian.model_check.histories.cut_lines import lost_update
+from ionian.model_check.histories.history import Fault, History, LostUpdate, Operation, shown
 from ionian.model_check.histories.jepsen import paired
 from ionian.model_check.histories.jepsen_files import json_events, logged_events, stored_events
 from ionian.model_check.histories.keys import KeyField
+from ionian.model_check.histories.lookalikes import may_be_an_operation
 from ionian.model_check.histories.models import Model
 from ionian.model_check.histories.times import exact_number, read_time
 from ionian.model_check.histories.values import KeyNames, read_value
@@ -32,7 +35,7 @@ from ionian.model_check.shared.inputs.field_names import (
 )
 from ionian.model_check.shared.inputs.file import InputFile, as_file, readable
 from ionian.model_check.shared.inputs.input_lines import BadLine, InputError, at_its_place, quoted
-from ionian.model_check.shared.inputs.log_lines import Fields, Records
+from ionian.model_check.shared.inputs.log_lines import Enclosed, Fields, Records
 from ionian.model_check.shared.words.caveats import Caveat
 from ionian.model_check.shared.words.wording import abridged, listed
 from ionian.page_paths import with_paths
@@ -44,13 +47,19 @@ Lines = Iterable[tuple[int, str]]
 
 
 def read_history(
-    path: Path | str, format_name: str | None, model: Model, *, key_field: str | None = None
+    path: Path | str,
+    format_name: str | None,
+    model: Model,
+    *,
+    key_field: str | None = None,
+    missing_key: str | None = None,
 ) -> History:
     """Read the history in a file, or on standard input if the path is `-`.
 
     Without a format name, the contents decide.
 
     `key_field` names the field with the keys, if that is not `key`; "none" says that there is none.
+    `missing_key` is the key of the operations that lack one.
     Raises InputError if the file is unreadable or malformed, or if an operation does not belong to
     the model.
     """
@@ -58,7 +67,7 @@ def read_history(
     operations, faults = [], []
     with at_its_place(path) as name, readable(path) as file:
         format_name = _format_of(file, format_name)
-        keys = KeyField(key_field)
+        keys = KeyField(key_field, missing_key)
         for operation in FORMATS[format_name](file, keys):
             if isinstance(operation, Fault):
                 faults.append(operation)
@@ -75,12 +84,31 @@ def read_history(
         file.check_complete()
         if not operations:
             raise InputError(_why_no_operations(file, format_name), name)
+        if file.lookalike is not None:
+            raise BadLine(file.lookalike, _in_another_layout(format_name))
         operations.sort(key=lambda o: (o.line, o.invoked))
         keys.check()
+        operations = keys.completed(operations, model.read)
         check_units(operations)
+        lost = _lost_update(file, model, keys) if format_name == "ionian" else None
     doubts = (*doubts_about_clock(operations), *keys.doubts(), *_doubts_about_end(file))
     reading = file.skipped, file.cut_off, file.is_renumbered, doubts, file.may_be_cut_off
-    return History(name, operations, faults, format_name, *reading)
+    history = History(name, operations, faults, format_name, *reading)
+    return replace(history, lost_update=lost, possible_keys=keys.possible_keys())
+
+
+def _in_another_layout(format_name: str) -> str:
+    layout = "in the layout of the other events"
+    if format_name == "ionian":
+        layout = "JSON with the fields client, operation, arguments, invoked, returned and outcome"
+    return f"the line looks like an operation, but is not {layout}; rewrite it, or delete it"
+
+
+def _lost_update(file: InputFile, model: Model, keys: KeyField) -> LostUpdate | None:
+    if file.cut_off is None:
+        return None
+    text = next((text for number, text in file if number == file.cut_off), "")
+    return lost_update(file.cut_off, text, model, keys.field)
 
 
 def _why_no_operations(file: InputFile, format_name: str) -> str:
@@ -159,15 +187,22 @@ _PIECES = (
 )
 _PIECES += names_pattern("operation", "invoked", "outcome")
 _RECORDS = Records(
-    _is_record, re.compile(_PIECES, re.IGNORECASE), _OF_OPERATIONS - {NOTE}, exact_number
+    _is_record,
+    re.compile(_PIECES, re.IGNORECASE),
+    _OF_OPERATIONS - {NOTE},
+    exact_number,
+    may_be_an_operation,
 )
 
 
 def _ionian(lines: Lines, keys: KeyField | None = None) -> Iterator[Operation | Fault]:
     """One JSON object for each operation or fault, in any order."""
     file, keys = as_file(lines), keys or KeyField()
-    names, mixture = KeyNames("key"), _Mixture()
+    names = KeyNames("key")
+    line = 0
+    has_prefixes = False
     for line, found in _RECORDS.of_file(file):
+        has_prefixes = has_prefixes or (isinstance(found, Enclosed) and not found.text.isspace())
         own = set(map(str.lower, found))
         if "fault" in own and own.isdisjoint(("operation", "invoked")):
             yield _ionian_fault(line, known_fields(line, found, _OF_FAULTS, file.skipped_fields))
@@ -178,15 +213,15 @@ def _ionian(lines: Lines, keys: KeyField | None = None) -> Iterator[Operation | 
             raise BadLine(line, f"missing field{'s' * (len(missing) > 1)} {', '.join(missing)}")
         is_answered = as_word(data["outcome"], _OUTCOMES) == "ok"
         answered = str(data["operation"]) if is_answered else None
-        key = keys.key(line, data.get("key"), _may_hold_key(fields, keys), answered=answered)
-        operation = _ionian_operation(line, data, names.of(line, key))
+        others = _may_hold_key(fields, keys)
+        key = keys.key(line, data.get("key"), others, answered=answered)
+        operation = _ionian_operation(line, data, names.of(line, key), keys.kept(others))
         if "result" not in data and is_answered and operation.function in _READS:
             # Go's `omitempty` leaves out 0, "" and null alike.
             raise BadLine(line, "missing field result; write what the read returned, or null")
-        if keys.name is None:
-            mixture.add(operation, fields)
         yield operation
-    mixture.check_end()
+    if has_prefixes and file.cut_off is None and file.unended not in (None, line):
+        file.cut_off = file.unended  # it may have ended within its prefix
 
 
 def _may_hold_key(fields: Sorted, keys: KeyField) -> Fields:
@@ -195,37 +230,6 @@ def _may_hold_key(fields: Sorted, keys: KeyField) -> Fields:
         return fields.others
     noted = flattened([(NOTE, fields.known[NOTE])])
     return fields.others | {name: v for name, v in noted if name in (keys.name, f"{NOTE}.key")}
-
-
-class _Mixture:
-    """Operations without the field `key`, among others with it.
-
-    They form an object of their own, as Go's `omitempty` leaves out the key 0. But they may belong
-    to another object if they have skipped fields, or if they all are reads.
-    """
-
-    def __init__(self) -> None:
-        self._with_key = self._may_hide_key = self._without = 0
-        self._has_updates = False
-
-    def add(self, operation: Operation, fields: Sorted) -> None:
-        """Note the next operation. Raises BadLine."""
-        if operation.key is not None:
-            self._with_key = self._with_key or operation.line
-        elif "key" not in fields.known:
-            self._without = self._without or operation.line
-            self._may_hide_key = self._may_hide_key or (operation.line if fields.others else 0)
-        self._has_updates |= operation.key is None and operation.function not in _READS
-        self._refuse(self._may_hide_key)
-
-    def check_end(self) -> None:
-        """Raise BadLine if only reads lack the key."""
-        self._refuse(0 if self._has_updates else self._without)
-
-    def _refuse(self, line: int) -> None:
-        if line and self._with_key:
-            fix = "write the key, or null"
-            raise BadLine(line, f"missing field key, which line {self._with_key} has; {fix}")
 
 
 def _ionian_fault(line: int, data: dict[str, Any]) -> Fault:
@@ -242,7 +246,9 @@ def _ionian_fault(line: int, data: dict[str, Any]) -> Fault:
     return Fault(data["fault"], at, until)
 
 
-def _ionian_operation(line: int, data: dict[str, Any], key: str | None) -> Operation:
+def _ionian_operation(
+    line: int, data: dict[str, Any], key: str | None, others: tuple[tuple[str, str], ...]
+) -> Operation:
     client, function = data["client"], data["operation"]
     outcome = as_word(data["outcome"], _OUTCOMES)
     client = as_integer(client) if isinstance(client, float) else client
@@ -273,6 +279,7 @@ def _ionian_operation(line: int, data: dict[str, Any], key: str | None) -> Opera
         invoked=invoked,
         returned=returned,
         line=line,
+        others=others,
     )
 
 

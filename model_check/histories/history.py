@@ -37,6 +37,8 @@ class Operation:
     returned: float | None
     line: int
     returned_line: int | None = None
+    others: tuple[tuple[str, str], ...] = field(default=(), kw_only=True, compare=False, repr=False)
+    """The names and values of skipped fields that could name its object."""
 
     def __str__(self) -> str:
         called = f"{self.function}({', '.join(shown(v) for v in self.arguments)})"
@@ -73,6 +75,14 @@ class Fault:
 
 
 @dataclass(frozen=True)
+class LostUpdate:
+    """What a cut-off line shows of the update that it may be. None means that a part is unknown."""
+
+    key: str | None = None
+    operation: Operation | None = None
+
+
+@dataclass(frozen=True)
 class History:
     """The operations of one file in the order of their invocations, failed ones included."""
 
@@ -89,6 +99,10 @@ class History:
     """What the reader has found doubtful, such as the clock."""
     open_line: int | None = None
     """The number of a last line that may have been cut within its value, as from 12 to 1."""
+    lost_update: LostUpdate | None = field(default=None, kw_only=True)
+    """The update that `cut_off_line` may be, if that could have begun before other operations."""
+    possible_keys: Sequence[str] = field(default=(), kw_only=True)
+    """The skipped fields that may tell objects apart, although the reader has not asked."""
 
 
 def shown(value: Value, longest: int = 60) -> str:

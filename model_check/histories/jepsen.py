@@ -53,9 +53,9 @@ def paired(
         else:
             invoked, operation = pending.pop(event.process)
             operation = _completed(invoked, operation, _with_key(event), time)
-            yield replace(operation, key=keys.name_of(invoked, event))
+            yield keys.keyed(operation, invoked, event)
     for invoked, operation in pending.values():
-        yield replace(operation, key=keys.name_of(invoked, None))
+        yield keys.keyed(operation, invoked, None)
     yield from faults
 
 
@@ -67,8 +67,8 @@ class _Keys:
         self._names = KeyNames(":key")
         self._first: dict[str | None, Event] = {}
 
-    def name_of(self, event: Event, completion: Event | None) -> str | None:
-        """The key of the operation that `event` invokes. Its completion may be what names it."""
+    def keyed(self, operation: Operation, event: Event, completion: Event | None) -> Operation:
+        """The operation that `event` invokes, with its key. Its completion may be what names it."""
         others, wanted = self._others(event), self._field.name
         is_answered = completion is not None and completion.type == "ok"
         if completion is not None and (is_answered or wanted):
@@ -82,11 +82,12 @@ class _Keys:
         key = self._field.key(event.line, event.key, others, answered=answered)
         name = self._names.of(event.line, key)
         self._first.setdefault(name, event)
-        if None in self._first and len(self._first) > 1:
+        is_declared = self._field.missing_key is not None or self._field.field != "key"
+        if None in self._first and len(self._first) > 1 and not is_declared:
             first, last = sorted((next(iter(self._first.values())).line, event.line))
             fix = "give all operations a key, as :key or [KEY VALUE], or none"
             raise BadLine(last, f"only one of lines {first} and {last} has a key; {fix}")
-        return name
+        return replace(operation, key=name, others=self._field.kept(others))
 
     def _others(self, event: Event) -> dict[str, object]:
         if event.function not in _OF_A_MUTEX or event.value is None:

@@ -8,6 +8,7 @@ from copy import copy
 from dataclasses import dataclass, field
 
 from ionian.model_check.histories.edn import CLOSING, Edn, EdnError, Keyword, Reader, Unfinished
+from ionian.model_check.histories.lookalikes import may_be_an_operation
 from ionian.model_check.histories.times import exact_number
 from ionian.model_check.shared.inputs.detection import field_pattern, names_pattern
 from ionian.model_check.shared.inputs.extra_fields import fields_of_text, sorted_fields
@@ -33,6 +34,8 @@ _LOGGED_REMAINS = re.compile(
     r"|\t:(?:read|write|cas|get|put|append)\t"
 )
 _BEGUN = re.compile(rf"(?:^|{_LOGGER}|\s(?=\d+\s+:))\d+(?:\s+:[\w-]*){{0,2}}$")
+_ANALYSIS = re.compile(r":valid\?|\bAnaly[sz]")
+_QUOTED_PROCESS = re.compile(r":process (\d+)")
 _MAP = re.compile(r"(?:#[\w./]{1,80}\s*)?\{\s*:")
 _COLLECTION = re.compile(r"[\[(](?>(?:\s|;.*)*)[{#\])]")
 _MAP_REMAINS = re.compile(r":(?:process|type|f|value|time|index)\b|^\{|^[^{]*\}")
@@ -66,6 +69,8 @@ def logged_events(file: InputFile) -> Iterator[Event]:
     A line may have any prefix, and an error at its end.
     """
     latest: dict[object, Edn] = {}
+    pending: set[str] = set()
+    is_analysis = False
     for line, text in file:
         text = _COLOUR.sub("", text)
         try:
@@ -76,14 +81,33 @@ def logged_events(file: InputFile) -> Iterator[Event]:
             file.cut_off = line
             continue
         if event is None:
-            file.skip(line)
+            # Jepsen's analysis follows the events, and repeats some of them.
+            is_analysis = is_analysis or _ANALYSIS.search(text) is not None
+            is_quoted = is_analysis or _only_quotes(text, pending)
+            file.skip(line, may_be_an_event=not is_quoted and may_be_an_operation(text))
         elif line == file.unended and _repeats_only_a_part(event, latest.get(event.process)):
             file.cut_off = line
         else:
             latest[event.process] = event.value
+            is_analysis = False
+            if event.type == "invoke":
+                pending.add(event.process)
+            else:
+                pending.discard(event.process)
             if line == file.unended and _ends_within_its_value(text, event.value):
                 file.may_be_cut_off = line
             yield event
+
+
+def _only_quotes(text: str, pending: set[str]) -> bool:
+    """Whether a map in a log is no new event.
+
+    A test prints its generators, which have no process, and an exception its pending invocation.
+    """
+    if ":f :" not in text:
+        return False
+    process = _QUOTED_PROCESS.search(text)
+    return process is None or (process[1] in pending and ":type :invoke" in text)
 
 
 def _repeats_only_a_part(event: Event, invoked: Edn) -> bool:
@@ -205,7 +229,7 @@ def _pass_other_output(reader: Reader, file: InputFile) -> str:
     if _MAP_REMAINS.search(other):
         raise BadLine(reader.line, _NO_EVENT[False])
     if event is None:
-        file.skip(reader.line)
+        file.skip(reader.line, may_be_an_event=may_be_an_operation(text))
     reader.at += len(other)
     return other if event else ""
 
@@ -236,7 +260,9 @@ def _is_json_event(found: Fields) -> bool:
 
 
 _PIECES = field_pattern("process|f|value") + "|" + names_pattern("process", "type", "f")
-_RECORDS = Records(_is_json_event, re.compile(_PIECES, re.IGNORECASE), _KEYS, exact_number)
+_RECORDS = Records(
+    _is_json_event, re.compile(_PIECES, re.IGNORECASE), _KEYS, exact_number, may_be_an_operation
+)
 
 
 def _with_keywords(event: Fields) -> Fields:

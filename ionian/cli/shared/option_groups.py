@@ -40,7 +40,7 @@ COMMON = {
 """The options that most users of a command need. `impl` is `prove impl` and `refine impl`."""
 
 GROUPS = {
-    "Input": "format initial-values key",
+    "Input": "format initial-values key missing-key",
     "What to check": """
         strict without quorums property liveness constraint no-deadlock unfair from at
         action membership-changes candidates max-set-size waive variant call

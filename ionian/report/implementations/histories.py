@@ -40,8 +40,10 @@ def print_verdict(out: Console, result: Result, *, with_coverage: bool = False) 
     time, caveats, remark = duration(result.seconds), result.caveats, ""
     if result.verdict == "linearizable":
         where = f"{name}: clients saw one consistent {result.model.title}"
-    elif result.objection and caveats[0].kind == "skipped" and result.history.open_line:
+    elif result.has_doubtful_violation and caveats[0].kind == "skipped":
         where = f"{name}: a violation depends on the last line alone"
+    elif result.has_doubtful_violation:
+        where = f"{name}: a violation depends on which field is the key"
     elif result.objection and caveats[0].kind == "assumed":
         where = f"{name}: a valid order exists, but on a doubtful assumption"
     elif result.objection:

@@ -61,12 +61,14 @@ class Records:
         remains: Finds a piece of one in a string that is not JSON.
         names: A line with no other fields than these is a record, too.
         parse_float: Reads a number with a fraction.
+        resembles: Whether a line without a record may be one in another layout.
     """
 
     is_record: Callable[[Fields], bool]
     remains: re.Pattern[str]
     names: frozenset[str]
     parse_float: Callable[[str], object] = float
+    resembles: Callable[[str], bool] = lambda _: False
 
     def of_file(self, file: InputFile) -> Iterator[tuple[int, Fields]]:
         """The records with their line numbers. The file notes what is left out. Raises BadLine."""
@@ -91,7 +93,7 @@ class Records:
             elif recent and number == file.unended and _ends_within_object(text):
                 file.cut_off = number
             elif (record := self.of_line(number, text, file.skipped_fields)) is None:
-                file.skip(number)
+                file.skip(number, may_be_an_event=self.resembles(text))
             else:
                 if len(recent) == _MAX_RECENT:
                     recent.clear()

@@ -29,12 +29,15 @@ def op(client, operation, arguments, invoked, returned=None, /, **more):
     } | more
 
 
-def linearize(folder: Path, lines, model="register", *, key=None, first_values=None) -> Answer:
+def linearize(
+    folder: Path, lines, model="register", *, key=None, first_values=None, missing_key=None
+) -> Answer:
     path, written = folder / "history", folder / "result.json"
     text = lines if isinstance(lines, str) else "".join(f"{json.dumps(line)}\n" for line in lines)
     path.write_text(text)
     options = [
         *(["--key", key] if key else []),
+        *(["--missing-key", missing_key] if missing_key is not None else []),
         *(["--initial-values", first_values] if first_values else []),
     ]
     with redirect_stdout(io.StringIO()) as shown, redirect_stderr(shown):
@@ -43,7 +46,7 @@ def linearize(folder: Path, lines, model="register", *, key=None, first_values=N
     if status == 2:
         return Answer(status, said, {})
     (found,) = json.loads(written.read_text())
-    history = read_history(path, None, MODELS[model], key_field=key)
+    history = read_history(path, None, MODELS[model], key_field=key, missing_key=missing_key)
     result = check_history(
         history, MODELS[model], existing_data=first_values and first_values == "unknown"
     )

@@ -40,7 +40,7 @@ def test_a_first_value_that_an_update_explains_is_undecided(case, tmp_path):
 def test_json_has_every_first_value(tmp_path):
     lines = [op(1, "read", [], 0, key="a", result=1.5), op(1, "read", [], 2, key="b", result="old")]
     lines.append(op(1, "cas", [None, "me"], 4, key="c", result=False))
-    answer = linearize(tmp_path, lines)
+    answer = linearize(tmp_path, lines, first_values="unknown")
     assert answer.status == 0
     known = [{"key": "a", "value": 1.5, "line": 1}, {"key": "b", "value": "old", "line": 2}]
     assert answer.result["first_values"] == [*known, {"key": "c", "line": 3}]

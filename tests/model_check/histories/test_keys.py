@@ -37,7 +37,6 @@ def events(*operations):
         lambda key, o: {"result": o.pop("result", None), "op": o | {"key": key}},
         lambda key, o: o | {"key": ord(key)},
         lambda key, o: o | {"key": ord(key) / 2},
-        lambda key, o: o | ({"key": 1} if key == "y" else {}),
     ],
 )
 def test_a_field_of_the_format_counts_wherever_it_is(line, seen, status, tmp_path):
@@ -322,7 +321,7 @@ def test_what_every_log_has_in_its_prefix_is_no_key(prefix, tmp_path):
 
 
 @pytest.mark.parametrize(("seen", "status"), [(1, 1), (2, 0)])
-@pytest.mark.parametrize("name", ["node", "line", "status"])
+@pytest.mark.parametrize("name", ["caller", "thread"])
 def test_the_verdict_names_a_varying_field_of_a_logger(name, seen, status, tmp_path):
     lines = [o | {name: key} for key, o in two_registers(seen)]
     answer = linearize(tmp_path, lines)

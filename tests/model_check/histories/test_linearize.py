@@ -146,7 +146,8 @@ def test_a_key_with_data_from_before_the_history(tmp_path, capsys) -> None:
     path = tmp_path / "running"
     read = line(1, "read", [], 1, "old")
     path.write_text("".join(read.replace('"client"', f'"key": "{key}", "client"') for key in "ab"))
-    assert linearize(str(path)) == 0
+    assert linearize(str(path)) == 3
+    assert linearize(str(path), options=("--initial-values", "unknown")) == 0
     shown = " ".join(capsys.readouterr().out.split())
     assert shown.endswith(
         'assumed: key "a" held "old" before the history began (client 1, line 1), '

@@ -54,7 +54,7 @@ def in_go(time):
 
 
 SAME = {
-    "other keys": lambda line: line | {"key": {"x": "z", "y": "é", "z": ""}[line["key"]]},
+    "other keys": lambda line: line | {"key": {"x": "z", "y": "é", "z": " "}[line["key"]]},
     "numbers as keys": lambda line: line | {"key": ord(line["key"]) - ord("x")},
     "key outside": lambda line: moved(line, lambda key, rest: {"key": key, "op": rest}),
     "nested": lambda line: {"level": "info", "ts": line["invoked"], "a": {"b": line}},

@@ -1,35 +1,12 @@
-"""The report names operations without a key, and shows values in their own script."""
+"""The report shows values in their own script."""
 
 import json
 
-import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
 from ionian.model_check.histories.history import shown
 from tests.model_check.histories.commands import linearize, op
-
-
-@pytest.mark.parametrize(
-    ("second", "read", "verdict", "said"),
-    [
-        ({}, 1, "linearizable", "without a key (1 of 3, first in line 2)"),
-        ({"key": None, "outcome": "unknown"}, 1, "linearizable", "without a key"),
-        ({}, 2, "not_linearizable", "without a key"),
-        ({"key": ""}, 1, "linearizable", "with an empty key"),
-        ({"outcome": "fail"}, 1, "linearizable", ""),
-        ({"key": 0}, 1, "linearizable", ""),
-    ],
-)
-def test_a_write_that_lacks_its_key_is_named(tmp_path, second, read, verdict, said):
-    lines = [
-        op(1, "write", [1], 1, key="x"),
-        op(1, "write", [2], 3, **second),
-        op(2, "read", [], 5, key="x", result=read),
-    ]
-    answer = linearize(tmp_path, lines)
-    assert (answer.result["verdict"], len(answer.result["caveats"])) == (verdict, bool(said))
-    assert said in answer.said
 
 
 def test_values_keep_their_script_and_control_characters_are_escaped(tmp_path):
