@@ -2,13 +2,15 @@
 
 A file is written under another name and then renamed, so a reader never sees half of it. A rename
 would replace a symbolic link, so links are followed first. A device, a pipe or an open descriptor,
-such as `/dev/stdout`, must not be replaced at all, and gets the text appended.
+such as `/dev/stdout`, must not be replaced at all, and gets the text appended. Any other file keeps
+its permissions.
 """
 
 from __future__ import annotations
 
 import os
 import re
+import shutil
 import sys
 import tempfile
 from collections.abc import Iterator
@@ -62,7 +64,23 @@ def write_file(path: Path, text: str) -> None:
         target = path.resolve()
         with _draft(target) as draft:
             draft.write_text(text, encoding="utf-8")
+            keep_permissions(target, draft)
             draft.replace(target)
+
+
+def keep_permissions(old: Path, new: Path) -> None:
+    """Give a file the owner, the mode and the access list of the one that it replaces, if any."""
+    try:
+        status = old.stat()
+    except FileNotFoundError:
+        return
+    if sys.platform != "win32":
+        # The mode means something else with another group. Only root can also keep another owner.
+        with suppress(OSError):
+            os.chown(new, -1, status.st_gid)
+            os.chown(new, status.st_uid, -1)
+    shutil.copystat(old, new)
+    os.utime(new)  # `copystat` has copied the times too
 
 
 @contextmanager

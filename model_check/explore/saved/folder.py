@@ -52,6 +52,7 @@ from ionian.model_check.explore.saved.options import (
     PROPERTY_NAMES,
     read_checked,
 )
+from ionian.platforms.files import keep_permissions
 from ionian.platforms.own_files import FileKind
 from ionian.platforms.progress import doing
 from ionian.platforms.shell import quoted
@@ -363,6 +364,7 @@ def _write(path: Path, value: Mapping[str, Any]) -> None:
     with new.open("w", encoding="utf-8") as file:
         file.write(json.dumps({**value, "crc": zlib.crc32(json.dumps(value).encode())}))
         file.flush()
+        keep_permissions(path, new)
         sync_file(file.fileno())
     new.rename(path)
     sync_folder(path.parent)

@@ -76,7 +76,9 @@ class Files:
         return os.listdir(folder)
 
     def rename(self, folder: int, old: str, new: str) -> None:
-        """Replace a file by another one."""
+        """Replace a file by another one, which gets its mode."""
+        with suppress(FileNotFoundError):
+            os.chmod(old, os.stat(new, dir_fd=folder).st_mode & 0o777, dir_fd=folder)
         os.replace(old, new, src_dir_fd=folder, dst_dir_fd=folder)
 
     def remove(self, folder: int, name: str) -> None:
