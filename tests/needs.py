@@ -43,6 +43,13 @@ def _makes_links():
         return Path(folder, "link").is_symlink()
 
 
+def _has_sandbox():
+    from ionian.platforms.sandbox import why_unavailable
+
+    # `.ci/run` sets the variable, so that no skip passes there.
+    return "IONIAN_NEEDS_SANDBOX" in os.environ or not why_unavailable()
+
+
 NEEDS = {
     "replicas": Need("`fcntl`, to lock and sync a folder", lambda: _has_module("fcntl")),
     "fork": Need("`os.fork`", lambda: hasattr(os, "fork")),
@@ -54,6 +61,7 @@ NEEDS = {
     "unix shell": Need("a Unix shell and its tools", lambda: os.name == "posix"),
     "links": Need("symbolic links", _makes_links),
     "linux": Need("Linux", lambda: sys.platform == "linux"),
+    "sandbox": Need("Linux with a working bubblewrap (`apt install bubblewrap`)", _has_sandbox),
 }
 
 _FOLDERS = {

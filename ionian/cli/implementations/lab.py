@@ -23,7 +23,8 @@ from ionian.platforms.progress import live_line
 from ionian.platforms.shell import quoted
 from ionian.report.labs.class_table import as_csv, as_json, print_grades
 from ionian.report.labs.grade import Request, grade
-from ionian.report.labs.submissions import grade_all, submissions_in
+from ionian.report.labs.grader_process import grade_all
+from ionian.report.labs.submissions import submissions_in
 from ionian.report.shared.printing import console, print_next
 
 _seed_option = click.option(
@@ -111,6 +112,11 @@ def _exit_with(error: IonianError) -> None:
     metavar="SECONDS",
     help="Stop after this time. Counts the processor time of each submission.",
 )
+@click.option(
+    "--no-sandbox",
+    is_flag=True,
+    help="Run without a sandbox. Submissions can then use all your files, and the network.",
+)
 @json_option
 @output_option("--csv", "csv_file", help_text="Write the table as CSV; `-` prints it.")
 def grade_class(
@@ -120,13 +126,15 @@ def grade_class(
     seed: int,
     workers: int,
     max_time: float,
+    no_sandbox: bool,
     json_file: Path | None,
     csv_file: Path | None,
 ) -> int:
     """Grade all stages for a whole class.
 
     NAME is raft or paxos. For each student, FOLDER has a Python file, or a subfolder with one.
-    Unpack archives first. The code runs without a sandbox (proofs/labs/teachers.md).
+    Unpack archives first. Each submission runs in a sandbox, which needs Linux and the program
+    bwrap (proofs/labs/teachers.md).
 
     Exit status: 0 all pass every stage, 1 some do not, 2 usage error, 3 interrupted.
     """
@@ -137,7 +145,14 @@ def grade_class(
     submissions = submissions_in(folder, name, outputs=outputs)
     try:
         with live_line(console(stderr=True), "grading") as progress:
-            grade_all(submissions, seed=seed, workers=workers, seconds=max_time, progress=progress)
+            grade_all(
+                submissions,
+                seed=seed,
+                workers=workers,
+                seconds=max_time,
+                progress=progress,
+                in_sandbox=not no_sandbox,
+            )
         status = int(any(each.first_failure for each in submissions if not each.is_document))
     except KeyboardInterrupt:
         for each in submissions:

@@ -81,11 +81,12 @@ def solution_in(upload: Path, lab: str) -> Choice:
 
 
 def _note_on_imports(file: Path) -> str:
-    """A file outside any subfolder can import its neighbours, which may be other students'."""
+    """A file outside any subfolder is graded alone, because its neighbours may be others' work."""
     modules = re.findall(r"^\s*(?:from|import)\s+(\w+)", _text_of(file), re.MULTILINE)
     neighbours = {file.with_name(f"{module}.py") for module in modules} - {file}
     used = sorted(each.name for each in neighbours if os.path.isfile(each))
-    return f"imports {listed(used)}; check that this is the same student's work" if used else ""
+    fix = "if that is the same student's work, move the files into a subfolder"
+    return f"cannot import {listed(used)}; {fix}" if used else ""
 
 
 def _files_below(folder: Path) -> Iterator[Path]:

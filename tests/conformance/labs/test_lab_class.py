@@ -13,6 +13,16 @@ from tests.docs.pages import assert_shown, transcripts
 
 pytestmark = [pytest.mark.slow, pytest.mark.inside]
 COMMAND = ["lab", "grade-all", "raft", "submissions", "--csv", "g.csv", "--json", "g.json"]
+COMMAND += ["--no-sandbox"]  # so that these tests run on every system
+FEW_RUNS = """
+from ionian.conformance.campaign import Campaign
+from ionian.conformance.labs import runs
+
+Campaign.shorten_failure = lambda _: None
+runs._EVENTS = dict.fromkeys(runs.SIZES, 0)
+runs._EFFORT = dict.fromkeys(runs._EFFORT, 3_000)
+"""
+"""The grader has a process of its own, so a submission does what the fixtures do elsewhere."""
 
 
 @pytest.fixture
@@ -23,7 +33,8 @@ def submit(tmp_path, monkeypatch):
 
     def submitted(name, edits=None, handlers="election"):
         (folder := Path("submissions", name)).mkdir(parents=True)
-        write(folder, "raft", edits, handlers)
+        with write(folder, "raft", edits, handlers).open("a") as file:
+            file.write(FEW_RUNS)
         return folder
 
     return submitted
@@ -34,7 +45,7 @@ def first_stages():
     return {each["name"]: each["stages"][0] for each in submissions}
 
 
-def test_no_submission_affects_another(submit, few_runs, unshortened, capsys):
+def test_no_submission_affects_another(submit, capsys):
     uses_a_module = {"import random": "import random, util", "len(self.nodes) / 2": "util.f(self)"}
     for name, half in (("right/src", "len(node.nodes) / 2"), ("wrong", "0")):
         (submit(name, uses_a_module) / "util.py").write_text(f"def f(node): return {half}")
@@ -78,7 +89,8 @@ def test_a_folder_without_submissions_is_refused(submit, capsys):
 
 
 @pytest.mark.long
-def test_the_page_for_teachers(submit, few_runs, capsys):
+@pytest.mark.needs("sandbox")
+def test_the_page_for_teachers(submit, capsys):
     submit("group-1", handlers="raft")
     submit("group-2", MISTAKES["does not save its vote"].edits, "raft")
     Path("submissions/group-3.py").write_text("def")

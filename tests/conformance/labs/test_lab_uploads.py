@@ -161,7 +161,9 @@ def test_a_file_that_imports_another_submission_gets_a_note(text, tmp_path):
     (tmp_path / "ann.py").write_bytes(text)
     (tmp_path / "bob.py").write_bytes(NODE)
     ann, bob = submissions_in(tmp_path, "raft")
-    assert ann.note == "imports bob.py; check that this is the same student's work"
+    assert ann.note == (
+        "cannot import bob.py; if that is the same student's work, move the files into a subfolder"
+    )
     assert not bob.note
 
 

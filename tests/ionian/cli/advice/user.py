@@ -125,6 +125,9 @@ class User:
             for kind, seen in (("invoke", asked), (outcome, json.loads(value))):
                 self.write("history", json.dumps(fields | {"type": kind, "value": seen}))
 
+    def without_programs(self):
+        self.patch.setenv("PATH", str(Path.cwd()))
+
     def own_history(self):
         """A read returns a value before the write of that value begins."""
         read = {"operation": "read", "arguments": [], "result": 7, "invoked": 0, "returned": 1}
