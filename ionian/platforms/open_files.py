@@ -7,24 +7,16 @@ macOS that one is infinite by default, yet a request beyond a limit of the kerne
 from __future__ import annotations
 
 import resource
-
-
-def available(wanted: int) -> int:
-    """How many files may be open now, up to a number."""
-    soft, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
-    return wanted if soft == resource.RLIM_INFINITY else min(soft, wanted)
+from contextlib import suppress
 
 
 def request(wanted: int) -> int:
-    """Raise the limit as near to a number as the system allows. Returns `available(wanted)`."""
-    _, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
-    granted = available(wanted)
-    most = attempt = wanted if hard == resource.RLIM_INFINITY else min(hard, wanted)
-    while granted < most:  # a binary search, since a refusal does not say what is possible
-        try:
-            resource.setrlimit(resource.RLIMIT_NOFILE, (attempt, hard))
-            granted = attempt
-        except (ValueError, OSError):
-            most = attempt - 1
-        attempt = (granted + most + 1) // 2
-    return available(wanted)
+    """Try to raise the limit to a number. Returns how many files may be open, up to that number."""
+    soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
+    if soft == resource.RLIM_INFINITY or soft >= wanted:
+        return wanted
+    granted = wanted if hard == resource.RLIM_INFINITY else min(hard, wanted)
+    with suppress(ValueError, OSError):
+        resource.setrlimit(resource.RLIMIT_NOFILE, (granted, hard))
+        return granted
+    return soft

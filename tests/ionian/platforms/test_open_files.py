@@ -13,8 +13,8 @@ INFINITE = open_files.resource.RLIM_INFINITY
     [
         (1024, 500_000, 500_000, 20_000),
         (1024, 4096, 500_000, 4096),
-        (256, INFINITE, 10_240, 10_240),
-        (256, INFINITE, 0, 256),
+        (256, INFINITE, 24_576, 20_000),
+        (256, INFINITE, 10_240, 256),
         (65_536, INFINITE, 500_000, 65_536),
         (INFINITE, INFINITE, 0, INFINITE),
     ],
