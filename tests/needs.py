@@ -52,7 +52,7 @@ def _has_sandbox():
 
 NEEDS = {
     "replicas": Need("`fcntl`, to lock and sync a folder", lambda: _has_module("fcntl")),
-    "fork": Need("`os.fork`", lambda: hasattr(os, "fork")),
+    "fork": Need("`os.fork`", lambda: hasattr(os, "fork") and not os.environ.get("IONIAN_NO_FORK")),
     "signals": Need("the signals of Unix", lambda: hasattr(signal, "SIGSTOP")),
     "limits": Need("the module `resource`", lambda: _has_module("resource")),
     "terminal": Need("a pseudoterminal", lambda: _has_module("termios")),

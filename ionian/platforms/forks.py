@@ -10,9 +10,7 @@ from __future__ import annotations
 import os
 import sys
 import threading
-import warnings
 import weakref
-from functools import cache
 
 _harmless = weakref.WeakSet[threading.Thread]()
 
@@ -28,9 +26,7 @@ def may_fork() -> bool:
     if not hasattr(os, "fork") or os.environ.get("IONIAN_NO_FORK"):
         return False
     others = [each for each in threading.enumerate() if each is not threading.current_thread()]
-    if _unlisted_threads() or not all(each in _harmless for each in others):
-        return False
-    return not others or _fork_survives_a_thread()
+    return not _unlisted_threads() and all(each in _harmless for each in others)
 
 
 def _unlisted_threads() -> set[int]:
@@ -39,22 +35,3 @@ def _unlisted_threads() -> set[int]:
     running = set(sys._current_exceptions())
     listed = {each.ident for each in threading.enumerate()}
     return running - listed - {threading.get_ident()}
-
-
-@cache
-def _fork_survives_a_thread() -> bool:
-    """Try it once. Under qemu 7.2, the fork of a process with threads aborts when it starts one."""
-    try:
-        with warnings.catch_warnings():
-            warnings.simplefilter("ignore", DeprecationWarning)  # about the harmless threads
-            child = os.fork()
-        if child:
-            return os.waitpid(child, 0)[1] == 0
-    except OSError:
-        return True  # if the system refuses a worker too, that error has the advice
-    try:
-        for stream in (1, 2):
-            os.dup2(os.open(os.devnull, os.O_WRONLY), stream)
-        threading.Thread().start()
-    finally:
-        os._exit(0)

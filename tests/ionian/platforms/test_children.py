@@ -63,7 +63,7 @@ def thread_with_the_lock():
         thread.join()
 
 
-@pytest.mark.needs("linux")
+@pytest.mark.needs("linux", "fork")
 @pytest.mark.parametrize("is_terminal", [False, True])
 def test_a_fork_waits_until_the_progress_line_is_drawn(is_terminal, monkeypatch):
     for name in ("FIRST", "BRIEF", "BETWEEN"):
