@@ -162,10 +162,10 @@ def _replay(**options):
     return subprocess.run(command, cwd=ROOT, check=False, timeout=200, **options)
 
 
-def test_columns_in_the_encoding_of_windows():
+def test_the_output_is_utf8_despite_the_encoding_of_windows():
     done = _replay(capture_output=True, env=os.environ | {"PYTHONIOENCODING": "cp1252"})
     assert done.returncode == 0
-    assert b"*C1 []   |" in done.stdout
+    assert "│" in done.stdout.decode("utf-8")
 
 
 def test_a_closed_pipe_is_no_violation():
