@@ -1,7 +1,7 @@
 """The cache on disk.
 
-Each compiled function has one file, and so have each spec's tables of dead messages. If the disk
-cannot be written, nothing is kept.
+Each compiled function has one file, and so have each spec's tables of dead messages and each proved
+obligation. If the disk cannot be written, nothing is kept.
 
 A file begins with a digest of the code and its description. A damaged or half-written file does not
 match it, and is made again.
@@ -21,6 +21,7 @@ _ENTRY = FileKind(name="[0-9a-f]{32}", beginning=rb"[0-9a-f]{64}\n")
 _BLOCK = 4096
 MAX_BYTES = {
     "code": 256_000_000,
+    "code-proofs": 64_000_000,
     "analysis": 32_000_000,
     "searched": 8_000_000,
     "rule-runs": 8_000_000,

@@ -7,7 +7,6 @@ import shutil
 from contextlib import closing, contextmanager
 from pathlib import Path
 
-import msgspec
 import pytest
 
 from ionian import IonianError, Scope, check
@@ -17,7 +16,6 @@ from ionian.model_check.explore.common.contract import Save
 from ionian.model_check.explore.saved.folder import Checkpoints, Draft
 from ionian.model_check.explore.search.breadth_first import on_disk
 from ionian.model_check.prove_code.paths.hints import Example, Fork, UnsatCore
-from ionian.model_check.prove_code.proving import cache as proof_cache
 from ionian.model_check.prove_code.proving import hint_files
 from ionian.platforms import cache
 from ionian.spec.paxos import Paxos
@@ -60,21 +58,6 @@ def test_a_large_file_displaces_no_entry(name, cache_root):
     (cache_root / "code" / name).write_bytes(bytes(100_000))
     cache.trim("code", 50_000)
     assert cache.read("a") == b"code"
-
-
-def test_dropping_old_proofs_of_the_code(tmp_path, monkeypatch):
-    monkeypatch.setattr(proof_cache, "_FOLDERS", 2)
-    entry = msgspec.json.encode([proof_cache._Kept({}, set(), set(), set(), set(), 0, 0, 0)])
-    (tmp_path / "empty").mkdir()
-    with keeping(tmp_path, "notes.txt", "mine/a.json", f"{MD5}/{MD5}.json", "0/a.json"):
-        for number in range(4):
-            folder = tmp_path / str(number)
-            proof_cache._make_room(folder)
-            (folder / f"{'a' * 32}.json").write_bytes(entry)
-            os.utime(folder, (1e9 + number,) * 2)
-    assert {file.parent.name for file in tmp_path.glob("*/aa*.json")} == {"2", "3"}
-    assert (tmp_path / "empty").exists()
-    assert not (tmp_path / "1").exists()
 
 
 @pytest.mark.parametrize(

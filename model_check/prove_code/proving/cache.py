@@ -7,13 +7,11 @@ No other function can matter: every path of the old code is then a path of the n
 
 from __future__ import annotations
 
+import functools
 import hashlib
 import sys
 from collections.abc import Sequence
-from contextlib import suppress
 from dataclasses import replace
-from functools import cache
-from pathlib import Path
 
 import msgspec
 import z3
@@ -24,16 +22,11 @@ from ionian.model_check.prove_code.coverage.names import name_in, within
 from ionian.model_check.prove_code.proving.obligations import Obligation, ProofTarget
 from ionian.model_check.prove_code.proving.results import Outcome
 from ionian.model_check.prove_code.proving.trusted_files import trusted_files
-from ionian.platforms.cache_folder import cache_root
-from ionian.platforms.files import write_file
-from ionian.platforms.own_files import FileKind
-from ionian.spec.language import IonianError
+from ionian.platforms import cache
 
-_ENTRY = FileKind(name=r"[0-9a-f]{32}\.json", beginning=rb'\[\{"digests":')
+_FOLDER = "code-proofs"
 _VERSIONS = 4
 """The code versions that are cached per obligation, so that undoing a change needs no new proof."""
-_FOLDERS = 24
-"""The cache keeps this many of the latest proofs."""
 
 
 class _Kept(msgspec.Struct, frozen=True):
@@ -53,7 +46,7 @@ class _Kept(msgspec.Struct, frozen=True):
     compared: int
 
 
-@cache  # a later edit of a file does not change what this process has imported
+@functools.cache  # a later edit of a file does not change what this process has imported
 def digest_of_sources(sources: tuple[str, ...], package: str) -> str:
     """A digest of the trusted files, and of the versions of Python and Z3."""
     digest = hashlib.sha256(f"{sys.version} {sys.flags.optimize} {z3.get_version()}".encode())
@@ -67,8 +60,8 @@ class Cache:
     """The proved obligations of one target. Damaged or unwritable files are ignored.
 
     An edit of `_stream` need not repeat the proof of `read`. But an outcome that survived a change
-    that matters would prove code that was never run. So the folder's name covers all that is not a
-    function, and each entry lists its functions.
+    that matters would prove code that was never run. So an entry's name covers all that is not a
+    function, and the entry lists its functions.
     """
 
     def __init__(
@@ -79,9 +72,7 @@ class Cache:
         self._blocks = {each.name: _name_for(_form_of(each)) for each in sources}
         trusted = digest_of_sources(target.sources, target.package)
         key = trusted, program.outline, target.name, target.nodes, seed
-        self._folder = (
-            cache_root() / "code-proofs" / _name_for((key, target.has_changes, target.digest))
-        )
+        self._name = _name_for((key, target.has_changes, target.digest))
 
     def find(self, obligation: Obligation) -> Outcome | None:
         """The outcome of an earlier proof that still holds."""
@@ -101,31 +92,18 @@ class Cache:
         blocks = outcome.reached, outcome.skipped, outcome.tested
         new = _Kept(digests, *blocks, outcome.lemmas, *counts)
         older = [kept for kept in self._read(outcome) if kept.digests != digests]
-        with suppress(OSError, IonianError):
-            if not self._folder.exists():
-                _make_room(self._folder)
-            write_file(self._file(outcome), msgspec.json.encode([new, *older][:_VERSIONS]).decode())
+        versions = msgspec.json.encode([new, *older][:_VERSIONS])
+        cache.write(self._description(outcome), versions, _FOLDER)
 
     def _digests_of(self, functions: set[str]) -> dict[str, str]:
         return {name: self._program.digest(name) + self._blocks.get(name, "") for name in functions}
 
-    def _file(self, outcome: Outcome) -> Path:
-        return self._folder / f"{_name_for((outcome.name, outcome.node))}.json"
+    def _description(self, outcome: Outcome) -> str:
+        return repr((self._name, outcome.name, outcome.node))
 
     def _read(self, outcome: Outcome) -> list[_Kept]:
-        try:
-            return msgspec.json.decode(self._file(outcome).read_bytes(), type=list[_Kept])
-        except (OSError, msgspec.DecodeError):
-            return []
-
-
-def _make_room(new: Path) -> None:
-    """Create the folder of a proof, and delete the oldest other proofs."""
-    new.mkdir(parents=True, exist_ok=True)
-    others = [folder for folder in new.parent.iterdir() if _ENTRY.is_in(folder)]
-    others.sort(key=lambda folder: folder.stat().st_mtime, reverse=True)
-    for old in others[_FOLDERS - 1 :]:
-        _ENTRY.delete_from(old)
+        versions = cache.read(self._description(outcome), _FOLDER)
+        return msgspec.json.decode(versions, type=list[_Kept]) if versions else []
 
 
 def _form_of(function: Marked) -> list[str]:
