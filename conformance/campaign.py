@@ -57,7 +57,7 @@ from ionian.model_check.traces.reasons import Reason
 from ionian.platforms.engine_lock import exclusive
 from ionian.platforms.progress import doing, verdict_is_known
 from ionian.platforms.shell import quoted
-from ionian.platforms.worker_pool import WorkerDied, in_order
+from ionian.platforms.workers import WorkerDied, in_order
 
 T = TypeVar("T")
 

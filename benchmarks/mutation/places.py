@@ -30,7 +30,7 @@ from ionian.conformance.counterexamples.shorten import shorten
 from ionian.conformance.oracles.checks import Kind
 from ionian.conformance.oracles.failed_check import NO_ERRORS
 from ionian.conformance.scenarios.runs import Planned, Runs
-from ionian.platforms.worker_pool import WorkerDied, in_order
+from ionian.platforms.workers import WorkerDied, in_order
 from ionian.spec.language import IonianError
 
 _SECONDS_TO_SHORTEN = 120

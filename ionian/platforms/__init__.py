@@ -12,8 +12,7 @@ Files:
 Processes and threads:
 
 - `children.py`: starts the process of any worker, as a fork where `forks.py` says that is safe.
-- `workers.py`: shares the jobs of a proof among processes.
-- `worker_pool.py`: runs each seed of `refine impl` in a fork, and keeps their order.
+- `workers.py`: shares the jobs of a proof, or the seeds of `refine impl`, among processes.
 - `sandbox.py`: runs a student's code without the user's files, variables and network.
 - `threads.py`: threads, and pools that continue if the system refuses one.
 - `thread_state.py`: the thread-local state that those threads inherit.

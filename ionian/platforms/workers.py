@@ -1,18 +1,22 @@
-"""Shares jobs among processes. Each takes one at a time, so a process that dies loses only that."""
+"""Shares jobs among processes. Each takes one at a time, so a process that dies loses only that.
+
+`share` keeps its processes for many jobs. `in_order` gives each job a fresh fork.
+"""
 
 from __future__ import annotations
 
+import multiprocessing
 import os
 import signal
 import time
 from collections.abc import Callable, Generator, Sequence
-from contextlib import suppress
-from contextvars import Context
+from contextlib import closing, suppress
+from contextvars import Context, copy_context
 from functools import partial
 from multiprocessing.connection import Connection, wait
 from typing import Generic, TypeVar, cast
 
-from ionian.errors import IonianError
+from ionian.errors import InternalError, IonianError
 from ionian.platforms.children import (
     Child,
     StartMethod,
@@ -20,6 +24,7 @@ from ionian.platforms.children import (
     start_method,
     wait_for,
 )
+from ionian.platforms.forks import may_fork
 from ionian.platforms.reasons import LackOfMemory
 
 Job = TypeVar("Job")
@@ -59,6 +64,8 @@ class Worker(Child, Generic[Job, Result]):
         lost: The result for a job whose process has died, given the reason and the seconds spent.
     """
 
+    _start_method = staticmethod(start_method)
+
     def __init__(
         self,
         begin: Callable[[], Callable[[Job], Result]],
@@ -67,7 +74,7 @@ class Worker(Child, Generic[Job, Result]):
         limits_memory: bool = False,
     ) -> None:
         # Z3 compares its limit with one counter for the process, which a fork would inherit.
-        method = StartMethod.SPAWN if limits_memory else start_method()
+        method = StartMethod.SPAWN if limits_memory else self._start_method()
         super().__init__(partial(_serve, begin), method, daemon=True)
         self.job: Job | None = None
         self._lost = lost
@@ -150,3 +157,59 @@ def share(
     finally:
         for worker in workers:
             worker.stop()
+
+
+class WorkerDied(Exception):
+    """The process of a job has died twice."""
+
+
+class _Fork(Worker[Job, Result]):
+    """A fork that ends after one job."""
+
+    _start_method = staticmethod(lambda: StartMethod.FORK)
+
+    def take(self) -> Result:
+        result = super().take()
+        self.stop()
+        return result
+
+
+def in_order(
+    work: Callable[[Job], Result], jobs: Sequence[Job], workers: int | None
+) -> Generator[Result, None, None]:
+    """The result of each job. Close the generator to end the processes.
+
+    Every job starts from the same memory, so no result depends on the workers or on earlier jobs.
+    With `workers=None`, or if it may not fork, this process does the jobs itself. A spawned one
+    would import the code again, and so miss whatever the caller has replaced in it.
+    A job's IonianError, or WorkerDied, is raised in the place of its result.
+    """
+    if workers is None or not may_fork():
+        yield from map(work, jobs)
+        return
+
+    def attempt(context: Context, number: int) -> tuple[int, Result | Exception]:
+        multiprocessing.current_process().daemon = False  # the job may start processes
+        try:
+            return number, context.run(work, jobs[number])
+        except IonianError as error:
+            # A subclass may take other arguments, and then cannot be unpickled.
+            return number, error if type(error) is InternalError else IonianError(str(error))
+        except Exception as error:
+            return number, as_internal_error(error)
+
+    def new_fork() -> Worker[int, tuple[int, Result | Exception]]:
+        job = partial(attempt, copy_context())
+        return _Fork(lambda: job, lambda number, *_: (number, WorkerDied(jobs[number])))
+
+    early: dict[int, Result | Exception] = {}
+    with closing(share(range(len(jobs)), new_fork, workers)) as results:
+        for number in range(len(jobs)):
+            while number not in early:
+                early.update([next(results)])
+            if isinstance(early[number], WorkerDied):
+                early.update(share([number], new_fork, 1))
+            found = early.pop(number)
+            if isinstance(found, Exception):
+                raise found
+            yield found

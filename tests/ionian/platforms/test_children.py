@@ -15,11 +15,11 @@ import z3
 from rich.console import Console
 from rich.text import Text
 
+from ionian.errors import IonianError
 from ionian.platforms import progress
 from ionian.platforms.deadline import check_deadline, deadline
 from ionian.platforms.time_limit import TimeLimit
-from ionian.platforms.worker_pool import in_order
-from ionian.platforms.workers import Worker
+from ionian.platforms.workers import Worker, WorkerDied, in_order
 
 LOCK = threading.Lock()
 IMPORTER = os.getpid()
@@ -93,6 +93,28 @@ def test_nothing_forks_beside_a_thread_of_the_user():
 def test_a_variable_forbids_forks(monkeypatch):
     monkeypatch.setenv("IONIAN_NO_FORK", "1")
     assert not in_a_worker(is_a_fork)
+
+
+@pytest.mark.needs("fork")
+def test_each_job_has_a_fresh_fork_and_two_attempts(tmp_path):
+    seen = []
+
+    def work(job):
+        seen.append(job)
+        is_first_attempt = not (tmp_path / job).exists()
+        (tmp_path / job).touch()
+        if job == "dies" or (job == "dies once" and is_first_attempt):
+            os._exit(1)
+        if job == "fails":
+            raise IonianError(job)
+        time.sleep(0.1 * (job == "slow"))
+        return seen
+
+    for last, error in (("dies", WorkerDied), ("fails", IonianError)):
+        results = in_order(work, ["slow", "dies once", "quick", last], 2)
+        assert [next(results) for _ in range(3)] == [["slow"], ["dies once"], ["quick"]]
+        with pytest.raises(error, match=last):
+            next(results)
 
 
 def answer_to_a_hard_query():
