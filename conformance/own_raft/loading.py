@@ -15,7 +15,6 @@ from ionian.conformance.own_raft.node import MakeNode
 from ionian.errors import IonianError
 from ionian.language.errors import nearest_or
 from ionian.language.source import read_text
-from ionian.platforms.standard_output import streams_may_change
 
 _given: dict[str, MakeNode] = {}
 
@@ -41,9 +40,8 @@ def load(reference: str) -> MakeNode:
         raise IonianError(f"`{reference}` names no function; write {reference}:Node")
     if not place:
         raise IonianError(f"`{reference}` names no file; write path/to/file.py:{name}")
-    with streams_may_change():
-        is_file = place.endswith(".py")
-        module = _load_file(Path(place).resolve()) if is_file else _load_module(place)
+    is_file = place.endswith(".py")
+    module = _load_file(Path(place).resolve()) if is_file else _load_module(place)
     make_node = getattr(module, name, None)
     if not callable(make_node):
         own = [

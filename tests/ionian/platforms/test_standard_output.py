@@ -11,7 +11,7 @@ import pytest
 from rich.console import Console
 
 from ionian.cli import main
-from ionian.platforms.standard_output import OutputFailed, guarded_output
+from ionian.platforms.standard_output import is_closed_pipe
 
 
 class Failing(io.RawIOBase):
@@ -41,20 +41,12 @@ def failing(monkeypatch):
         file.code = 0
 
 
-def catches_everything():
-    try:
-        click.echo("text")
-    except Exception:
-        return
-
-
 WRITERS = {
     "click": lambda: click.echo("text"),
     "bytes": lambda: click.echo(b"bytes"),
     "rich": lambda: Console().print("text"),
     "buffered until the end": lambda: sys.stdout.write("text"),
     "lines": lambda: sys.stdout.writelines(["text"] * 10_000),
-    "caught": catches_everything,
 }
 
 
@@ -70,10 +62,12 @@ WRITERS = {
 def test_each_writer_ends_in_the_same_way(
     capsys, monkeypatch, failing, writer, code, status, message
 ):
-    monkeypatch.setattr(main, "ionian", click.Command("ionian", callback=WRITERS[writer]))
+    monkeypatch.setattr(
+        main.ionian.get_command(None, "list"), "callback", lambda **_: WRITERS[writer]()
+    )
     monkeypatch.setattr(main, "elsewhere", lambda _: "")
     failing("stdout", code)
-    assert main.run([]) == status
+    assert main.run(["list"]) == status
     assert capsys.readouterr().err == message
 
 
@@ -81,13 +75,8 @@ def test_each_writer_ends_in_the_same_way(
 def test_on_windows_a_closed_pipe_is_an_invalid_argument(monkeypatch, system, is_closed):
     with monkeypatch.context() as patch:
         patch.setattr(sys, "platform", system)
-        failure = OutputFailed(OSError(errno.EINVAL, "Invalid argument"))
-    assert failure.is_closed == is_closed
-
-
-def test_an_error_of_another_file_is_not_taken_for_one_of_the_output():
-    with pytest.raises(OSError, match="elsewhere"), guarded_output():
-        raise OSError(errno.EINVAL, "elsewhere")
+        assert is_closed_pipe(OSError(errno.EINVAL, "Invalid argument")) == is_closed
+        assert not is_closed_pipe(OSError(errno.EINVAL, "Invalid argument", "another file"))
 
 
 def test_another_closed_pipe_does_not_look_like_a_violation(monkeypatch, capsys):
@@ -99,9 +88,9 @@ def test_another_closed_pipe_does_not_look_like_a_violation(monkeypatch, capsys)
     assert capsys.readouterr().err == ""
 
 
-def test_a_closed_standard_error_keeps_the_status(failing):
+def test_a_closed_standard_error_does_not_look_like_a_violation(failing):
     failing("stderr", errno.EPIPE)
-    assert main.run(["no-such-command"]) == 2
+    assert main.run(["no-such-command"]) == 3
 
 
 @pytest.mark.slow
@@ -113,3 +102,19 @@ def test_a_real_pipe_whose_reader_has_ended(words):
     done = subprocess.run(command, stdout=writing, stderr=subprocess.PIPE, check=False)
     os.close(writing)
     assert (done.returncode, done.stderr) == (3, b"")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("change", "status", "said"),
+    [
+        ('sys.stdout = io.TextIOWrapper(sys.stdout.buffer, encoding="utf-8")', 0, "HOLDS"),
+        ("sys.stdout.close()", 2, "error: the output cannot be written"),
+    ],
+)
+def test_a_spec_that_changes_the_stream(change, status, said, tmp_path):
+    spec = "from ionian.spec.abstract.consensus import Consensus\nclass Own(Consensus): ..."
+    (tmp_path / "own.py").write_text(f"import io, sys\n{change}\n{spec}")
+    command = [sys.executable, "-m", "ionian", "check", "own.py", "--engine", "interpreter"]
+    done = subprocess.run(command, cwd=tmp_path, capture_output=True, encoding="utf-8", check=False)
+    assert (done.returncode, said in done.stdout + done.stderr) == (status, True)
