@@ -567,7 +567,7 @@ def test_no_earlier_proof_covers_a_change(prove, before, after):
 @pytest.mark.inside
 def test_a_damaged_or_unwritable_cache_is_left_out(prove, tmp_path, monkeypatch):
     prove()
-    for file in (tmp_path / "cache").rglob("*.json"):
+    for file in (tmp_path / "cache").glob("code-proofs/*"):
         file.write_text(file.read_text()[:40])
     again = prove()
     assert (again.verdict, _reused(again)) == ("proved", [])
