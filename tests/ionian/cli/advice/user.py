@@ -163,11 +163,12 @@ class User:
 
         self.runner = in_the_clone
 
-    def paxos_lab(self, mistake):
+    def paxos_lab(self, mistake, folder="."):
         from tests.conformance.labs.lab_edits import MISTAKES
         from tests.conformance.labs.lab_files import write
 
-        write(Path(), "paxos", MISTAKES[mistake].edits)
+        Path(folder).mkdir(exist_ok=True)
+        write(Path(folder), "paxos", MISTAKES[mistake].edits)
 
     def wrong_paxos(self):
         from tests.docs.test_check_a_refactor import WRONG_PAXOS
