@@ -30,7 +30,7 @@ COMMON = {
     "refine": "without max-time",
     "impl": "quick against same keep-proof nodes seeds watch",
     "grade": "seed full html",
-    "grade-all": "csv max-time workers",
+    "grade-all": "csv max-time workers no-sandbox",
     "run": "nodes faults runs seed",
     "linearize": "model",
     "latency": "topology nodes",
@@ -40,7 +40,7 @@ COMMON = {
 """The options that most users of a command need. `impl` is `prove impl` and `refine impl`."""
 
 GROUPS = {
-    "Input": "format initial-values key",
+    "Input": "format initial-values key missing-key",
     "What to check": """
         strict no-proof without quorums property liveness constraint no-deadlock unfair from at
         action membership-changes candidates max-set-size waive variant call

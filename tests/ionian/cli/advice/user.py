@@ -125,6 +125,9 @@ class User:
             for kind, seen in (("invoke", asked), (outcome, json.loads(value))):
                 self.write("history", json.dumps(fields | {"type": kind, "value": seen}))
 
+    def without_programs(self):
+        self.patch.setenv("PATH", str(Path.cwd()))
+
     def own_history(self):
         """A read returns a value before the write of that value begins."""
         read = {"operation": "read", "arguments": [], "result": 7, "invoked": 0, "returned": 1}
@@ -160,11 +163,12 @@ class User:
 
         self.runner = in_the_clone
 
-    def paxos_lab(self, mistake):
+    def paxos_lab(self, mistake, folder="."):
         from tests.conformance.labs.lab_edits import MISTAKES
         from tests.conformance.labs.lab_files import write
 
-        write(Path(), "paxos", MISTAKES[mistake].edits)
+        Path(folder).mkdir(exist_ok=True)
+        write(Path(folder), "paxos", MISTAKES[mistake].edits)
 
     def wrong_paxos(self):
         from tests.docs.test_check_a_refactor import WRONG_PAXOS
