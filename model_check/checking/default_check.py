@@ -92,6 +92,10 @@ class DefaultCheckResult(SeveralScopes):
         caveats = (*self._of_further_scopes(passed), *self._still_true(passed))
         return replace(self.first.grounds(), caveats=caveats)
 
+    def _of_history(self) -> tuple[Caveat, ...]:
+        """A property that fails only beyond the history's bounds is not merely "not covered"."""
+        return tuple(caveat for result in self.results for caveat in result._of_history())
+
     def of_spec(self) -> tuple[Caveat, ...]:
         """Those of the default scope. A further scope may have other quorums."""
         further = filter(None, (result.origin.protocol for result in self.passed[1:]))

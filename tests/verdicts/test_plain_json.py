@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from ionian import check, prove, refine
-from ionian.model_check.checking.default_check import DefaultCheckResult
-from ionian.model_check.explore.common.scope_lists import ScopeList
+from ionian import Scope, check, prove, refine
+from ionian.model_check.checking.default_check import search_plan
+from ionian.model_check.checking.scope_plan import ScopePlan, plan_for
 from ionian.model_check.explore.common.stages import Cause
 from ionian.model_check.explore.confirm.result import Fallback
 from ionian.model_check.histories import MODELS, check_history, read_history
@@ -29,7 +29,7 @@ def test_a_search_that_has_reached_its_memory_limit():
     for result in (
         stopped,
         replace(stopped, fallbacks=(Fallback("boxes", Cause.METHOD, stopped.stopped),)),
-        DefaultCheckResult(origin=stopped.origin, scope_list=ScopeList.of(Paxos), first=stopped),
+        search_plan(Paxos(), plan_for(Paxos()), lambda _: stopped),
         refine(Paxos, Voting, engine="interpreter", max_memory=1),
     ):
         assert result.to_json()["stopped"].startswith("memory limit")
@@ -38,9 +38,10 @@ def test_a_search_that_has_reached_its_memory_limit():
 
 def test_a_further_scope_that_has_reached_it():
     first = check(Consensus, engine="interpreter")
-    further = [replace(first, stopped=LackOfMemory("memory limit"))]
-    scopes = ScopeList.of(Consensus)
-    found = DefaultCheckResult(origin=first.origin, scope_list=scopes, first=first, further=further)
+    results = iter([first, replace(first, stopped=LackOfMemory("memory limit"))])
+    plan = ScopePlan((Scope(value=3), Scope(value=4)))
+    found = search_plan(Consensus(), plan, lambda _: next(results))
+    assert found.verdict == "inconclusive"
     assert other_types([caveat.to_json() for caveat in found.caveats]) == set()
 
 

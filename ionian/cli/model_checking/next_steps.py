@@ -23,7 +23,8 @@ from ionian.platforms.reasons import MemoryLimit
 from ionian.platforms.shell import joined, quoted
 from ionian.proofs import SHIPPED
 from ionian.report.model_checking.search_progress import expectation
-from ionian.shipped_proofs.beside_a_check import has_proof
+from ionian.report.shared.printing import next_why
+from ionian.report.shared.property_names import in_order
 
 _OVER_SETS = (Method.DIAGRAMS, Method.BOXES, Method.ROUNDS)
 _WORTH_SAVING = 100_000
@@ -81,22 +82,23 @@ def _after_one_scope(result: Result) -> str:
         return "\n".join([thorough_suggestion(origin, scope_list), next_proof(origin)]).lstrip()
     if spec.default_scope is None or is_proved_as_shipped(spec):
         return next_proof(origin)
-    # Finding out whether the prover takes the spec would slow down a small check.
-    has_more = has_proof(spec) or spec().scope != origin.scope
-    return f"next, without sizes: ionian check {quoted(origin.spec)}" if has_more else ""
+    # That command finds out whether the prover takes the spec, which would slow down this one.
+    return f"next: ionian check {quoted(origin.spec)}"
 
 
 def _after_several_scopes(found: SeveralScopes) -> str:
     proof = found.proof
+    lemmas = proof_beside(found.scope_list.spec)
     if proof is not None and proof.is_proved:
-        return ""
+        first = in_order(lemmas, proof.properties)[:1]
+        return "".join(next_why(spec_reference(lemmas), each.name) for each in first)
     is_thorough = isinstance(found, ThoroughResult)
     thorough = "" if is_thorough else thorough_suggestion(found.origin, found.scope_list)
     if proof is None:
         return "\n".join([thorough, next_proof(found.origin)]).strip()
     if proof.refusal:
         return thorough
-    reference = spec_reference(proof_beside(found.scope_list.spec))
+    reference = spec_reference(lemmas)
     removed = [word for rule in found.origin.without for word in ("--without", rule)]
     command = f"next, to see why the proof breaks: ionian prove {joined([reference, *removed])}"
     return "\n".join([command, thorough]).strip()

@@ -223,7 +223,12 @@ def print_verdict_on_file(out: Console, verdict: str, where: str) -> None:
     out.print(verdict_line(verdict, where), soft_wrap=not out.is_terminal)
 
 
-def print_next_why(out: Console, spec: str, name: str, *flags: str) -> None:
-    """Print the command that explains a name. `why` looks in Raft's proof first."""
+def next_why(spec: str, name: str, *flags: str) -> str:
+    """The command that explains a name. `why` looks in Raft's proof first."""
     options = [] if spec == "raft" else ["--spec", spec]
-    print_next(out, f"next: {joined(['ionian', 'why', name, *options, *flags])}")
+    return f"next: {joined(['ionian', 'why', name, *options, *flags])}"
+
+
+def print_next_why(out: Console, spec: str, name: str, *flags: str) -> None:
+    """Print that command."""
+    print_next(out, next_why(spec, name, *flags))

@@ -79,9 +79,11 @@ class ScopeList:
                     spec._complete(fallback_of(entries[-1]) or completed)  # refuses a wrong name
                 elif scope := _first_accepted(spec, _adapted(entry.scope, owner, spec, default)):
                     # With the variant's sizes, two of the parent's entries may become the same.
-                    is_new = all(each.scope != scope for each in entries)
-                    if is_new or entry.shows or entry.by_default:
+                    same = [n for n, each in enumerate(entries) if each.scope == scope]
+                    if not same or entry.shows:
                         entries.append(replace(entry, scope=scope))
+                    elif entry.by_default:
+                        entries[same[0]] = replace(entries[same[0]], by_default=True)
                 else:
                     unfit.append(entry)
         except IonianError as error:

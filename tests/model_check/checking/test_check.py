@@ -421,7 +421,7 @@ def test_assert_holds_passes_or_prints_the_counterexample():
 def test_a_verdict_names_what_the_scope_made_impossible():
     """With one level, nothing can rise."""
     small = check(Rising(Scope(level=1)), engine="interpreter")
-    below = text_of(small).partition("HOLDS")[2].splitlines()
+    below = text_of(small).partition("INCONCLUSIVE")[2].splitlines()
     assert [line for line in below if line.startswith("never ")] == [
         "never possible in this scope: rise (raise --levels)",
         "never reached: at_the_top (raise --levels)",
@@ -432,7 +432,7 @@ def test_a_verdict_names_what_the_scope_made_impossible():
 def test_assert_holds_wants_witnesses_and_actions():
     with pytest.raises(
         AssertionError,
-        match=r"never reached rise, at_the_top\. Raise the scope, or allow it(.|\n)*HOLDS",
+        match=r"never reached rise, at_the_top\. Raise the scope, or allow it(.|\n)*INCONCL",
     ):
         assert_holds(Rising, Scope(level=1), engine="interpreter")
     with pytest.raises(AssertionError, match="never reached at_the_top"):

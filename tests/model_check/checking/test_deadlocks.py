@@ -78,7 +78,7 @@ def _no_plain_search(monkeypatch):
 
 
 def checked(protocol, **options):
-    return check(protocol, rule_evidence=False, **options)
+    return check(protocol, rule_evidence=False, needs_witnesses=False, **options)
 
 
 @pytest.mark.parametrize(("spec", "nodes"), [(Retires, 3), (Halts, 4)])

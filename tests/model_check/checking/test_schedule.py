@@ -9,6 +9,7 @@ from ionian import Scope, check, refine
 from ionian.cli.main import run
 from ionian.model_check.checking import check as check_module
 from ionian.model_check.checking import default_check, smaller_searches, witness_runs
+from ionian.model_check.checking.scope_plan import ScopePlan
 from ionian.model_check.explore.choose import rounds as choice
 from ionian.model_check.explore.choose.methods import METHODS
 from ionian.model_check.explore.choose.stage import choose
@@ -126,7 +127,7 @@ def test_the_limit_of_a_further_scope_is_counted(load_spec, monkeypatch):
         return check(protocol, engine="interpreter", deadlock=False, max_time=seconds)
 
     monkeypatch.setattr(default_check, "MAX_SECONDS", 0.002)
-    found = default_check.with_further_scopes(search(room), (Scope(node=5),), search)
+    found = default_check.search_plan(room(), ScopePlan((Scope(node=2), Scope(node=5))), search)
     assert (found.verdict, found.further[0].stopped) == ("holds", EFFORT_SPENT)
 
 

@@ -23,6 +23,7 @@ from ionian.model_check.explore.interpreted.shortening import shortened
 from ionian.model_check.explore.prepare.normal_form.steps import searched
 from ionian.model_check.explore.search.program.engine import generating
 from ionian.model_check.explore.search.walks.corpus import WALKER_BYTES, CorpusEngine, CorpusWalker
+from ionian.model_check.shared.running.history import unread_history, with_history
 from ionian.model_check.shared.running.trace import Trace, first_invalid_step
 from ionian.model_check.shared.verdicts.verdict import EngineError
 from ionian.platforms.progress import doing
@@ -42,7 +43,7 @@ class WalkedScope:
 
     protocol: Protocol
     options: Options
-    """Only its properties, constraints, depth and limits matter."""
+    """Only its constraints, depth and limits matter, and its properties, which it must name."""
     effort: float
     """The nominal seconds of all its walks."""
     walks: int = 0
@@ -66,7 +67,10 @@ class WalkedScope:
         if is_costly(self.protocol):
             self.obstacle = "a single state takes too long"
             return None
-        options = replace(unreduced(self.options), deadlock=False)
+        spec = self.protocol.ir
+        named = (*(self.options.properties or ()), *self.options.constraints)
+        ignored = unread_history(spec, *(each for each in spec.properties if each.name in named))
+        options = replace(unreduced(self.options), deadlock=False, ignored=ignored)
         try:
             engine = CorpusEngine(searched(self.protocol, options), options)
             engine.compile(lambda: CorpusWalker(engine, 0).walk(0))
@@ -141,7 +145,10 @@ def _run_of(ending: _Ending) -> Trace | None:
         scope.finished_jobs += 1
         return None
     with doing("shortening the run that a random walk has found"):
-        found = scope.engine.counterexample(ending.path)
+        found = with_history(scope.protocol, scope.engine.counterexample(ending.path))
+        if found is None:
+            scope.obstacle = "a property fails in a run whose history needs a key beyond the scope"
+            return None
         # The constraints have only guided the walk, and a run without them may be much shorter.
         checks = Checks(scope.protocol, (found.violates,), ())
         run = shortened(checks, found.initial, [step for step, _ in found.steps])

@@ -347,7 +347,7 @@ def test_super_is_not_suggested_for_a_property_of_the_same_class(ask):
 )
 def test_the_progress_never_says_that_a_witness_holds(ask, monkeypatch, question, status, shown):
     line = SearchLine()
-    monkeypatch.setattr("ionian.cli.model_checking.check.SearchLine", lambda: line)
+    monkeypatch.setattr("ionian.cli.model_checking.searches.SearchLine", lambda: line)
     ask(f"check door.py {PLAIN} --thorough {question}", status=status)
     assert line.text().plain.startswith(f"{shown}  ")
 

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 import pytest
 
 from ionian.cli.main import run
-from ionian.cli.model_checking import check as command
+from ionian.cli.model_checking import searches as command
 from ionian.cli.model_checking.long_check import quicker_commands
 from ionian.model_check.explore.common.contract import Progress
 from ionian.model_check.shared.loading.specs import find_protocol
@@ -37,11 +37,11 @@ def test_the_only_scope_of_a_spec_without_a_proof_has_no_alternative():
 
 @pytest.fixture
 def slow_checks(monkeypatch):
-    def slow(*arguments, check=command.run_check, **options):
+    def slow(*arguments, check=command.check, **options):
         time.sleep(0.3)
         return check(*arguments, **options)
 
-    monkeypatch.setattr(command, "run_check", slow)
+    monkeypatch.setattr(command, "check", slow)
     monkeypatch.setattr(progress, "_REFRESH", 0.01)
 
 
@@ -76,7 +76,7 @@ def test_many_short_scopes_get_no_notice(tmp_path, monkeypatch, capsys):
     )
     clock = SimpleNamespace(seconds=time.monotonic())
 
-    def timed(*arguments, check=command.run_check, **options):
+    def timed(*arguments, check=command.check, **options):
         clock.seconds += 0.6 * progress.LONG
         time.sleep(0.1)  # so that the display reads the clock
         return check(*arguments, **options)
@@ -84,7 +84,7 @@ def test_many_short_scopes_get_no_notice(tmp_path, monkeypatch, capsys):
     monkeypatch.setattr(progress, "LONG", 15)
     monkeypatch.setattr(progress, "time", SimpleNamespace(monotonic=lambda: clock.seconds))
     monkeypatch.setattr(progress, "_REFRESH", 0.01)
-    monkeypatch.setattr(command, "run_check", timed)
+    monkeypatch.setattr(command, "check", timed)
     assert run(["check", f"{tmp_path}/listed.py:Listed"]) == 0
     shown = capsys.readouterr()
     assert "of 2 scopes" in shown.out

@@ -6,7 +6,7 @@ import sys
 import pytest
 
 from ionian.cli.main import run
-from ionian.cli.model_checking import check as command
+from ionian.cli.model_checking import searches as command
 from ionian.model_check.explore.common.contract import Progress
 from ionian.platforms import progress
 from ionian.report.model_checking import search_progress
@@ -16,16 +16,17 @@ from tests.model_check.checking.test_default_check import CROWDED, SPEC
 FIGURES = Progress(3, 1_234_567, 9_999_999, 2.0, 3_000_000_000, 40_000, "", boxes=True)
 SPARE = "\n    def spare(self, n: Node) -> None:\n        self.inside -= {n}\n"
 NEVER = "\n    @witness\n    def crowded(self) -> bool:\n        return len(self.inside) > 9\n"
+NEVER += "\n    @witness\n    def used(self) -> bool:\n        return len(self.inside) > 0\n"
 
 
 @pytest.fixture(autouse=True)
 def without_compiling(monkeypatch):
-    checked = command.run_check
+    checked = command.check
 
     def interpreted(protocol, **options):
         return checked(protocol, **options | {"engine": "interpreter"})
 
-    monkeypatch.setattr(command, "run_check", interpreted)
+    monkeypatch.setattr(command, "check", interpreted)
 
 
 def test_an_option_stays_on_one_line_with_its_number():
@@ -39,7 +40,7 @@ def test_an_option_stays_on_one_line_with_its_number():
 def test_each_caveat_has_a_line(load_spec, capsys):
     assert run(["check", load_spec(SPEC + SPARE + NEVER).__file__, "--nodes", "4"]) == 0
     verdict, meaning, *others = capsys.readouterr().out.partition("HOLDS")[2].splitlines()
-    assert verdict == "  but 1 of 1 witness was not reached"
+    assert verdict == "  but 1 of 2 witnesses was not reached"
     assert meaning == "1 property is true in every reachable state of this scope"
     beginnings = [line.partition(":")[0] for line in others if not line.startswith(" ")]
     assert beginnings == [
@@ -57,7 +58,7 @@ def test_each_caveat_has_a_line(load_spec, capsys):
 def test_a_warning_appears_once_if_both_streams_share_a_file(
     text, options, load_spec, tmp_path, monkeypatch
 ):
-    checked = command.run_check
+    checked = command.check
 
     def warning(protocol, **settings):
         progress.announce("this is slow")
@@ -65,7 +66,7 @@ def test_a_warning_appears_once_if_both_streams_share_a_file(
         result.warnings += ["this is slow", "this is odd"]
         return result
 
-    monkeypatch.setattr(command, "run_check", warning)
+    monkeypatch.setattr(command, "check", warning)
     with (tmp_path / "output").open("w") as file, monkeypatch.context() as redirected:
         redirected.setattr(sys, "stdout", file)
         redirected.setattr(sys, "stderr", file)
@@ -74,9 +75,9 @@ def test_a_warning_appears_once_if_both_streams_share_a_file(
     assert (printed.count("this is slow"), printed.count("this is odd")) == (1, 1)
 
 
-def test_the_bare_check_has_one_display_that_names_each_scope(load_spec, monkeypatch):
+def test_the_bare_check_has_one_progress_line_that_names_each_scope(load_spec, monkeypatch):
     displays, lines = [], []
-    display, checked = command.display, command.run_check
+    display, checked = command.display, command.check
 
     def recorded(out, line, **_):
         displays.append(line)
@@ -87,9 +88,9 @@ def test_the_bare_check_has_one_display_that_names_each_scope(load_spec, monkeyp
         return checked(protocol, **settings)
 
     monkeypatch.setattr(command, "display", recorded)
-    monkeypatch.setattr(command, "run_check", looking)
+    monkeypatch.setattr(command, "check", looking)
     assert run(["check", load_spec(SPEC).__file__]) == 0
-    assert len(displays) == 1
+    assert len(set(displays)) == 1
     assert lines == ["scope 1 of 2  starting", "scope 2 of 2 (1 holds)  working"]
 
 

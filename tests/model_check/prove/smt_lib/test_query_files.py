@@ -159,21 +159,23 @@ def test_the_files_of_a_proof(folder, monkeypatch, tmp_path, capsys):
         assert answer_of_z3(win.replace(lemma, "")) == "sat"
 
 
-@pytest.mark.slow
-def test_the_index_of_an_open_proof_says_so_and_names_older_files(folder):
+def test_an_open_proof_exports_its_open_queries_and_leaves_no_outdated_one(folder):
     folder.mkdir()
-    stale = folder / "become_leader.election_safety.0.smt2"
-    stale.write_text("(set-logic ALL)\n; benchmark generated from python API\n(assert false)\n")
-    older = folder / "init.election_safety.0.smt2"
-    older.write_text(stale.read_text())
+    older = "(set-logic ALL)\n; benchmark generated from python API\n(assert false)\n"
+    reopened, outdated, mine = "become_leader.election_safety.0", "gone.lemma.0", "my-copy"
+    for name in (reopened, outdated, mine):
+        (folder / f"{name}.smt2").write_text(older)
     (folder / "index.md").write_text("mine")
     assert export(folder, "Stage1") == 3
-    assert older.read_text().startswith("; Claim")
+    solver = z3.Solver(ctx=z3.Context())
+    solver.from_file(str(folder / f"{reopened}.smt2"))
+    assert solver.check() == z3.sat
+    assert not (folder / f"{outdated}.smt2").exists()
     assert (folder / "index.md").read_text() == "mine"
     index = " ".join((folder / "index-of-queries.md").read_text().split())
-    assert "These queries are not a proof" in index
-    assert f"not part of this proof: {stale.name}." in index
-    assert "| become_leader | **open** |" in index
+    assert "Z3 did not prove all of these queries" in index
+    assert f"not part of this proof: {mine}.smt2." in index
+    assert f"| become_leader | **open**: [{reopened}.smt2]" in index
 
 
 def test_a_folder_that_cannot_be_made_is_refused_before_the_proof(tmp_path, capsys):
