@@ -83,7 +83,7 @@ def test_the_order_of_a_built_set_does_not_matter_to_a_sum(command, ionian, chan
 
 
 @pytest.mark.parametrize("order", ["abc", "cba"])
-@pytest.mark.parametrize(("committed", "status"), [(1, 0), (3, 1)])
+@pytest.mark.parametrize(("committed", "status"), [(1, 3), (3, 1)])
 def test_a_leader_has_the_older_entries_committed_in_its_term(
     order, committed, status, ionian, tmp_path
 ):

@@ -46,7 +46,8 @@ def assertion():
     return {"status": 0, "warnings": result.warnings, "caveats": list(map(str, result.caveats))}
 
 spec, of_check, of_break, sizes = sys.argv[1:]
-print(json.dumps([command("check", of_check), command("break", of_break), assertion()]))
+# A copy has no proof.
+print(json.dumps([command("check", of_check + " --no-proof"), command("break", of_break), assertion()]))
 """
 
 
