@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 from docutils import nodes
 from sphinx.application import Sphinx
 
-from website import diagrams, options, tables
+from website import diagrams, options, tables, text_pictures
 from website.pages import ROOT, address_of, target_of
 
 _BEFORE_SPHINX = 100
@@ -30,6 +30,8 @@ def _adapt(app: Sphinx, tree: nodes.document) -> None:
         diagrams.draw_if_run(table)
         if "run" not in table["classes"]:
             tables.label_if_wide(table)
+    for block in list(tree.findall(nodes.literal_block)):
+        text_pictures.mark_if_picture(block)
     if app.env.docname == options.PAGE:
         options.add_to_index(tree)
 

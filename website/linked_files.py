@@ -1,6 +1,7 @@
 """Adds the linked files that are not Markdown, so that no link on the site needs the repository.
 
 A source file gets a plain page of its own. With the theme's sidebar, long lines would not fit.
+Its script reads the choice that the theme's button has stored.
 """
 
 from __future__ import annotations
@@ -22,6 +23,8 @@ _PAGE = """<!doctype html>
 <title>{name}</title>
 <link rel="stylesheet" href="{up}_static/pygments.css">
 <link rel="stylesheet" href="{up}_static/source.css">
+<body>
+<script>document.body.dataset.theme = localStorage.getItem("theme") ?? "auto";</script>
 <h1><a href="{up}index.html">Ionian</a>: {name}</h1>
 {body}
 """

@@ -10,6 +10,7 @@
 - `lemma_pages.py`, `rule_pages.py`: the lemmas and rules in `proofs/`. `lemma_homes.py` finds the
   page of an inherited lemma.
 - `chapters.py`: the formulas and tables in `proofs/chapters/`.
+- `source_links.py`: the links from those pages to the source.
 - `chapter_models.py`: those of them that come from a chapter's own model.
 - `chapter_query.py`: the exported query that chapter 1 explains.
 - `proof_scopes.py`: what the proofs of the code assume and exclude, in docs/explanation/evidence.md

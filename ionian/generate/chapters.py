@@ -3,8 +3,8 @@
 The prose stays as it is. Everything between `<!-- include: KIND ... -->` and `<!-- end -->` is
 replaced, so that it cannot differ from the source:
 
-- `source SPEC NAME ...`: methods of a shipped spec or its proof, without their docstrings.
-  SPEC may also be a class in `proofs/chapters/`, as `module:Class`.
+- `source SPEC NAME ...`: methods of a shipped spec or its proof, without their docstrings, and
+  links to them. SPEC may also be a class in `proofs/chapters/`, as `module:Class`.
 - `rules PROPERTY`: where the spec and the code enforce the rules of a property.
 - `run PROPERTY NUMBER`: one of the runs that break it. `choosable-run` adds the choosable entries.
 - `tables PROPERTY`: its rules and all its runs.
@@ -25,6 +25,7 @@ from pathlib import Path
 from ionian.folders import folder_of
 from ionian.generate import chapter_models, chapter_query, rule_pages
 from ionian.generate.clone import require_clone
+from ionian.generate.source_links import link_to_line
 from ionian.language.values.context import activate
 from ionian.model_check.explain_proofs.definitions import defined
 from ionian.model_check.explain_proofs.markdown import Section, as_code, table
@@ -56,12 +57,18 @@ def filled(page: Path) -> str:
 def _source(spec: str, *names: str) -> str:
     if ":" in spec:
         # A chapter's model is shown with the guards that it adds to an inherited action.
-        methods = [defined(model_named(spec), name).texts[0].source for name in names]
+        texts = [defined(model_named(spec), name).texts[0] for name in names]
     else:
         protocol = shipped_proof(spec) if spec in SHIPPED else find_protocol(spec)
         # The last text is the spec's own action, without the history that the proof adds to it.
-        methods = [defined(protocol, name).texts[-1].source for name in names]
-    return "```python\n" + "\n\n".join(methods) + "\n```"
+        texts = [defined(protocol, name).texts[-1] for name in names]
+    links = (
+        f"[`{name}`]({link_to_line(FOLDER, text.start)})"
+        for name, text in zip(names, texts, strict=True)
+        if text.start
+    )
+    code = "\n\n".join(text.source for text in texts)
+    return f"```python\n{code}\n```\n\nSource: {', '.join(links)}"
 
 
 def _section(name: str) -> Section:

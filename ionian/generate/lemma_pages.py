@@ -16,6 +16,7 @@ from ionian.folders import folder_of
 from ionian.generate import chapters, rule_pages
 from ionian.generate.clone import require_clone
 from ionian.generate.lemma_homes import extended_by, home_of
+from ionian.generate.source_links import link_to_line
 from ionian.language import ir
 from ionian.language.introspection.functions import names_of
 from ionian.language.introspection.parse_record import reading_of
@@ -139,6 +140,8 @@ def _section(entry: Entry, spec: str, needs: Needs, up: str) -> Iterator[str]:
             lines.append(f'- Depends on the rule ["{rule}"]({address}).')
         else:
             lines.append(f'- Depends on the rule "{rule}".')
+    address = link_to_line(page_of(spec).parent, entry.place)
+    lines.append(f"- Source: [{Path(entry.place.file).name}]({address}).")
     yield f"### `{entry.name}`"
     yield f"**{entry.says}**" if entry.says else ""
     yield f"```python\n{entry.formula}\n```"

@@ -43,6 +43,7 @@ class Entry:
     formula: str
     relations: dict[str, list[Related]]
     rules: tuple[str, ...]
+    place: ir.Place
 
 
 def topics(needs: Needs) -> dict[str, list[Entry]]:
@@ -66,7 +67,10 @@ def entry(needs: Needs, name: str) -> Entry:
     }
     written = dict(needs.protocol.ir.rules)
     removed = dict.fromkeys(written[step.question.rule] for step in needs.without_rules(name))
-    return Entry(name, says, reason, formula(needs.protocol, name), relations, tuple(removed))
+    text = formula(needs.protocol, name)
+    return Entry(
+        name, says, reason, text, relations, tuple(removed), source_of(needs.protocol, name)
+    )
 
 
 def _split(
@@ -91,6 +95,12 @@ def _related(pairs: Iterable[tuple[str, str]]) -> list[Related]:
 def anchor(heading: str) -> str:
     """The anchor that GitHub gives a heading."""
     return re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-")
+
+
+def source_of(protocol: type[Protocol], name: str) -> ir.Place:
+    """The line of a method's `def`."""
+    method = reading_of(protocol).methods[name]
+    return method.source.place(method.tree)
 
 
 def formula(protocol: type[Protocol], name: str) -> str:

@@ -30,6 +30,8 @@ class Text:
     source: str
     only_records: bool = False
     """Whether this is a proof's addition to a step of the spec, which only records history."""
+    start: ir.Place | None = None
+    """For a method: `place`, with the whole path."""
 
 
 @dataclass(frozen=True)
@@ -166,7 +168,7 @@ def _text(method: Definition) -> Text:
     left_out = _lines_of(tree.body[0]) if doc is not None else ()
     lines = [linecache.getline(place.file, n) for n in _lines_of(tree) if n not in left_out]
     source = textwrap.dedent("".join(lines)).rstrip()
-    return Text(shown_place(place.file, place.line), doc or "", source)
+    return Text(shown_place(place.file, place.line), doc or "", source, start=place)
 
 
 def _lines_of(statement: ast.stmt) -> range:

@@ -76,6 +76,22 @@ def test_the_search_works_from_a_folder_without_excerpts(page):
     assert page.locator("ul.search a").first.get_attribute("href") == "docs/how-to/install.html"
 
 
+def test_a_picture_of_characters_keeps_its_lines_on_a_phone(page):
+    page.set_viewport_size({"width": 375, "height": 800})
+    page.goto("/proofs/chapters/3-leader-completeness.html")
+    picture = page.locator("pre", has_text="never again choosable")
+    assert picture.evaluate("pre => getComputedStyle(pre).whiteSpace") == "pre"
+    assert picture.evaluate("pre => pre.scrollWidth <= pre.clientWidth")
+
+
+def test_a_lemma_leads_to_its_source_in_the_chosen_theme(page):
+    page.goto("/proofs/raft/lemmas.html")
+    page.evaluate("localStorage.setItem('theme', 'dark')")
+    page.locator("#one_vote_per_term li", has_text="Source").locator("a").click()
+    assert "def one_vote_per_term(" in page.locator(":target").inner_text()
+    assert page.evaluate("getComputedStyle(document.documentElement).colorScheme") == "dark"
+
+
 @pytest.mark.parametrize("width", [1280, 390])
 def test_nothing_is_wider_than_its_place(page, width):
     page.set_viewport_size({"width": width, "height": 800})
