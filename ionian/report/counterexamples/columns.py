@@ -189,11 +189,13 @@ def columns_in_html(
     link: Callable[[int], str] | None,
     chosen: int | None = None,
     beside: Sequence[str] = (),
+    before: Sequence[tuple[int, str]] = (),
 ) -> str:
     """The columns as an HTML table, for which `style.css` has the style.
 
     `link` gives the address of the state after a step; None makes no links. `chosen` is the step
-    that the page shows. `beside` has an implementation's events, from step 1 on.
+    that the page shows. `beside` has an implementation's events, from step 1 on. `before` has
+    events that are no step of the spec, each with the number of the step that follows it.
     """
     elsewhere = bool(found.columns) and any(row.acting is None for row in found.rows[1:])
     names = [*found.columns, *(["other"] if elsewhere else [])]
@@ -206,8 +208,15 @@ def columns_in_html(
         for number, text in enumerate(beside, start=1)
         if text
     }
+    empty = '<th scope="row"></th>' + "<td></td>" * (len(names) + len(found.answers))
+    extra = [""] * (len(found.rows) + 1)
+    for number, text in before:
+        extra[number] += (
+            f'<tr>{empty}<td class="what"><span class="event">{escape(text)}</span></td></tr>'
+        )
     rows = "".join(
-        _row(
+        extra[row.number]
+        + _row(
             found,
             row,
             len(names),
@@ -222,7 +231,7 @@ def columns_in_html(
     legend = f"<caption>{remarks}</caption>" if remarks else ""
     return (
         f'<table class="columns">{legend}<thead><tr><th scope="col">step</th>{head}<th '
-        f'scope="col">what happens</th></tr></thead><tbody>{rows}</tbody></table>'
+        f'scope="col">what happens</th></tr></thead><tbody>{rows}{extra[-1]}</tbody></table>'
     )
 
 

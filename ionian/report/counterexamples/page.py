@@ -21,6 +21,7 @@ from ionian.language.values import Map, SparseMap, show, sort_key
 from ionian.model_check.explore.confirm.refinement import refused_images
 from ionian.model_check.shared.explaining.columns import Diagram, Row, diagram, for_ever
 from ionian.model_check.shared.explaining.explain import Explanation
+from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.running.itf import Json
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.verdicts.verdict import confirm
@@ -35,16 +36,36 @@ from ionian.spec.language import Protocol, State
 _TEMPLATE, _STYLE = Path(__file__).with_name("page.html"), Path(__file__).with_name("style.css")
 
 
-def write_page(protocol: Protocol, trace: Trace, *, reason: Json = None) -> str:
+def write_page(
+    protocol: Protocol, trace: Trace, *, reason: Json = None, broken_at: int | None = None
+) -> str:
     """The HTML page of a trace.
 
-    The trace must be a behaviour of the protocol whose end violates the property that it names.
+    The trace must be a behaviour of the protocol that violates the property that it names: after
+    the step `broken_at`, or else at its end. The page blames the step that has made it false.
 
     `reason` explains an error at the end that is not a violated property: `verdict`, `name`, `doc`
     (a sentence) and `values` (lines).
     """
     shown = diagram_with_answers(protocol, trace)
-    return _page(_data(protocol, trace, shown), shown, reason)
+    upto = trace if broken_at is None else trace.until(broken_at)
+    blamed = broken_since(protocol, upto, trace.violates)
+    if blamed == len(trace.steps):
+        return _page(_data(protocol, trace, shown), shown, reason)
+    data = _data(protocol, replace(trace, violates=""), shown)
+    data["reason"] = _reason(protocol, replace(trace.until(blamed), violates=trace.violates))
+    data["blamed"] = blamed
+    return _page(data, shown, reason, blamed=blamed)
+
+
+def broken_since(protocol: Protocol, trace: Trace, name: str) -> int:
+    """The step since which an invariant has been false. For any other name, the last step."""
+    step = len(trace.steps)
+    for invariant in (p for p in protocol.ir.of_kind("invariant") if p.name == name):
+        with guarded(protocol, f"property `{name}`", None):
+            while step and not protocol.holds(invariant, trace.states[step - 1]):
+                step -= 1
+    return step
 
 
 class RefusedStep(NamedTuple):
@@ -62,6 +83,8 @@ class OwnRun(NamedTuple):
     """For some rows of the page: the fields of each node. A node that is down has none."""
     last_events: Sequence[str]
     """They include those that are no step of the spec, such as a rejection."""
+    crashes: Sequence[tuple[int, str]] = ()
+    """The crashes and restarts that are no step of the spec, each with the row that follows it."""
 
 
 def write_recording(
@@ -83,11 +106,12 @@ def write_recording(
             f"{name} {spec}" + (f" (implementation: {own})" if own not in ("", spec) else "")
             for name, spec, own in end.values
         ]
+        event = [f"{end.event.place}: {end.event.summary}"] if end.event.place else []
         reason = {
             "verdict": recording.verdict,
             "name": recording.subject,
             "doc": end.reason,
-            "values": [f"{end.event.place}: {end.event.summary}", *values],
+            "values": [*event, *values],
         }
     data, shown = renamed(
         (_data(recording.protocol, recording.trace, shown), shown), recording.names
@@ -101,7 +125,7 @@ def write_recording(
         data["own"] = own._asdict()
     if notes:
         data["notes"] = {heading: "\n".join(lines) for heading, lines in notes.items()}
-    return _page(data, shown, reason, recording.beside())
+    return _page(data, shown, reason, recording.beside(), own.crashes if own else ())
 
 
 def _with_refused_step(shown: Diagram, step: RefusedStep) -> Diagram:
@@ -113,12 +137,20 @@ def _with_refused_step(shown: Diagram, step: RefusedStep) -> Diagram:
     return replace(shown, rows=(*shown.rows, row), answers=answers)
 
 
-def _page(data: dict[str, Json], shown: Diagram, reason: Json, beside: Sequence[str] = ()) -> str:
+def _page(
+    data: dict[str, Json],
+    shown: Diagram,
+    reason: Json,
+    beside: Sequence[str] = (),
+    crashes: Sequence[tuple[int, str]] = (),
+    blamed: int | None = None,
+) -> str:
     link = "#{}".format
+    before = shown if blamed is None else replace(shown, rows=shown.rows[: blamed + 1], loop=None)
     parts = {
         "style": _STYLE.read_text(encoding="utf-8"),
-        "causes": causes_in_html(shown, link) if data["reason"] and shown.loop is None else "",
-        "columns": columns_in_html(shown, link, beside=beside),
+        "causes": causes_in_html(before, link) if data["reason"] and before.loop is None else "",
+        "columns": columns_in_html(shown, link, beside=beside, before=crashes),
         # Within a script element, only "<" could end the script.
         "trace": json.dumps(
             {**data, "reason": reason or data["reason"]}, ensure_ascii=False, separators=(",", ":")

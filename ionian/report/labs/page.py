@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from bisect import bisect
 from collections.abc import Sequence
 from dataclasses import replace
 
@@ -30,7 +31,9 @@ def page_of(failure: Failure, run: FailingRun, subject: str, *, facts: Sequence[
     last = run.events[-1]
     end, refused = events[last.call], None
     if isinstance(failure.error, Stuck):
-        end = events[len(failure.play.moves)] = Event("then", "the faults end", "")
+        # The recovery is one call with many events, and none of them is the wrong one.
+        events[len(failure.play.moves)] = Event("from here on", "no more faults", "")
+        end = Event("", "", "")
     else:
         refused = RefusedStep(f"n{last.node}", last.summary, (*last.sent, *run.places))
     beside = tuple(map(events.get, recording.trace.lines, recording.events))
@@ -53,4 +56,11 @@ def _own_run(failure: Failure, run: FailingRun, calls: Sequence[int]) -> OwnRun:
         "; ".join([f"event {number}: {event.summary}", *event.printed, *event.sent])
         for number, event in enumerate(run.events, 1)
     ]
-    return OwnRun(states, [*events[-_LAST_EVENTS:], *run.states])
+    crashes = [
+        (bisect(calls, event.call) + 1, f"event {number}: {event.summary}")
+        for number, event in enumerate(run.events, 1)
+        if event.call in after
+        and event.call not in calls
+        and failure.play.moves[event.call - 1][0] in ("crash", "restart")
+    ]
+    return OwnRun(states, [*events[-_LAST_EVENTS:], *run.states], crashes)

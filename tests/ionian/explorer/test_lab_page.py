@@ -44,3 +44,19 @@ def test_the_page_has_the_hint_and_the_students_fields(page, tmp_path, monkeypat
     assert "promised" in own.partition("Your nodes at the end")[2]
     assert "max_bal" in of_the_spec
     assert "prints: </script><b>" in page.locator(".events").text_content()
+
+
+def test_a_crash_has_a_row_and_a_stuck_run_no_last_event(page, tmp_path, monkeypatch):
+    def graded(lab, mistake):
+        stage, _, edits = MISTAKES[mistake]
+        file = write(tmp_path, lab, edits)
+        assert run(["lab", "grade", file.name, stage, "--html", f"{lab}.html"]) == 1
+        page.goto((tmp_path / f"{lab}.html").as_uri())
+
+    monkeypatch.chdir(tmp_path)
+    graded("raft", "does not save its vote")
+    *_, crash, restart = page.locator(".columns .what").all_inner_texts()
+    assert (crash, restart.partition(" →")[0]) == ("event 3: n2 crashes", "n2 restarts")
+    graded("paxos", "forgets votes")
+    assert page.locator("header .values").count() == 0
+    assert page.locator(".event").all_inner_texts() == ["from here on: no more faults"]
