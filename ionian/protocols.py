@@ -48,21 +48,24 @@ def build(
             f"scope: {cls.ir.name} has no default size for {', '.join(missing)}; "
             f"give {' '.join(f'{scope_option(n)} 2' for n in missing)}"
         )
-    voting = _scope_names(cls, ir.sorts_with_quorums(cls.ir))
-    with_subsets = _scope_names(cls, ir.sorts_with_subsets(cls.ir))
+    limits = largest_sizes(cls)
     for name, size in scope.sizes.items():
-        largest = (
-            _LARGEST_WITH_QUORUMS
-            if name in (*voting, *with_subsets)
-            else _LARGEST
-            if name in cls.sort_names()
-            else _LARGEST_CONSTANT
-        )
+        largest = limits.get(name, _LARGEST_CONSTANT)
         if size > largest:
             found = f"{scope_option(name, cls)} {size} is too large for any search"
             raise ScopeError(f"{found}; the greatest number is {largest}")
     rules = tuple(_rule_named(cls, name) for name in without)
     return cls(scope, without=rules, quorums=read_quorums(cls, quorum_texts, scope))
+
+
+def largest_sizes(cls: type[Protocol]) -> dict[str, int]:
+    """The greatest size that a command accepts for each sort and constant."""
+    with_sets = _scope_names(cls, ir.sorts_with_quorums(cls.ir) | ir.sorts_with_subsets(cls.ir))
+    return (
+        dict.fromkeys(dict(cls.ir.constants), _LARGEST_CONSTANT)
+        | dict.fromkeys(cls.sort_names(), _LARGEST)
+        | dict.fromkeys(with_sets, _LARGEST_WITH_QUORUMS)
+    )
 
 
 def _rule_named(cls: type[Protocol], name: str) -> str:

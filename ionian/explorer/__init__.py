@@ -7,24 +7,27 @@ far (`address.py`). So a link is a state, the browser's own buttons go back and 
 server only keeps what it computed last. Recorded runs and histories are too large for an address:
 the server keeps the files that were opened, and an address names one by its digest.
 
-The server is for one reader on one machine. It takes the protocol from the command line, never from
-an address, and refuses requests of other sites (`guard.py`). All requests run in one thread,
-because CPython evaluates specs in one context.
+The server is for one reader, or for a class. It takes the protocol from the command line, never
+from an address, and refuses requests of other sites (`guard.py`). All requests run in one thread,
+because CPython evaluates specs in one context. After an edit of the spec, a new process answers
+them (`versions.py`, `sources.py`).
 
-The pages work without a script. The one that they have adds keys, updates a search, and shows a
-step without reloading the page.
+The pages work without a script. The one that they have adds keys, updates a search, shows a step
+without reloading the page, and lets each tab return to its last state.
 
 Also in this folder:
 
-- `server.py`, `pages/`: routes, templates and style.
+- `server.py`, `site.py`: the socket, and the routes.
+- `templates.py`, `pages/`, `wording.py`: templates, style and words.
 - `view.py`, `cluster.py`: the page of a state, and what a node shows.
-- `steps.py`: which steps are possible, and why others are not.
-- `levels.py`, `play.py`: the levels of the game, and their pages.
+- `steps.py`, `refusals.py`: which steps are possible, and why others are not.
+- `game/`: the levels.
 - `behaviours.py`, `recorded.py`: the run of an address, and branching off a recorded run.
+- `notices.py`: what a page says if an address does not fit the spec or the settings.
 - `graph.py`, `history.py`: drawings of the next states, and of a history.
 - `witness_paths.py`: paths to the spec's witnesses, for a graph that is too large to draw.
 - `lemmas.py`: the properties and lemmas of the proof, and the order in which a run breaks them.
 - `rules.py`: each rule in the paper, the spec, the code and the proof.
-- `search.py`: the shortest path to a violation.
-- `files.py`: what can be opened and saved.
+- `search.py`, `searches.py`: the shortest path to a violation, and the searches of all visitors.
+- `files.py`, `stored_runs.py`, `uploads.py`: what can be opened and saved, and the open files.
 """

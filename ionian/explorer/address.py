@@ -1,32 +1,66 @@
 """The address of a page: scope, removed rules and steps.
 
-`?node=3&term=2&path=a0b1&at=1` is a state.
+`?node=3&term=2&path=a0PXQXIb1SFUUI&at=1` is a state. In the path, `b1` is the second choice of the
+second action, and the capitals are that step's tag: a digest of its name and arguments. Positions
+shift when a spec is edited, so the tag decides, and the position only saves a search. The links of
+releases up to 0.12.0 have no tags.
 """
 
 from __future__ import annotations
 
+import hashlib
+import json
 import re
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
-from string import ascii_lowercase
+from functools import lru_cache
+from string import ascii_lowercase, ascii_uppercase
 from urllib.parse import urlencode
 
 from ionian.language.declarations.scope_sizes import kind_names
-from ionian.spec.language import IonianError, Protocol, Scope
+from ionian.model_check.shared.running import itf
+from ionian.protocols import largest_sizes
+from ionian.spec.language import IonianError, Protocol, Scope, ScopeError, Step
 
 MAX_STEPS = 2000
 """The longest path that an address may have."""
-_LARGEST = 9
-"""The largest size that an address may give to a sort,
-unless the command line gives a larger one.
-"""
+MAX_COLUMNS = 6
+"""The most expressions that an address may show."""
 _LETTERS = [first + second for first in ("", *ascii_lowercase) for second in ascii_lowercase]
 """The names of actions in a path: a, b, ..., z, aa, ab, ..."""
+_TAG_LENGTH = 5
+"""Two steps get the same tag with a chance of one in twelve million."""
+_MOVE = re.compile(rf"([a-z]{{1,2}})([0-9]{{1,6}})([A-Z]{{{_TAG_LENGTH}}})?")
 
-Move = tuple[int, int]
-"""A step: the position of its action among the protocol's actions, then the position of its
-arguments among `Protocol.choices`.
-"""
+
+@dataclass(frozen=True)
+class Move:
+    """A step in a path.
+
+    Attributes:
+        action: The position of its action among the protocol's actions.
+        choice: The position of its arguments among `Protocol.choices`.
+        tag: See `tag_of`. Empty if the link has none.
+    """
+
+    action: int
+    choice: int
+    tag: str = ""
+
+    @classmethod
+    def of(cls, action: int, choice: int, step: Step) -> Move:
+        """The move for a step at some position."""
+        return cls(action, choice, tag_of(step))
+
+    def __str__(self) -> str:
+        return f"{_LETTERS[self.action]}{self.choice}{self.tag}"
+
+
+def tag_of(step: Step) -> str:
+    """A digest of a step. Links store it, so it is made from the step's form in stored runs."""
+    arguments = [itf.encode(value, bigint=False) for _, value in step.arguments]
+    digest = hashlib.sha256(json.dumps([step.action, arguments], sort_keys=True).encode()).digest()
+    return "".join(ascii_uppercase[byte % 26] for byte in digest[:_TAG_LENGTH])
 
 
 @dataclass(frozen=True)
@@ -42,7 +76,11 @@ class Address:
             again.
         recorded: The number of steps of a recorded run that come before the path.
         loop: For an infinite run, the number of the step after which the path repeats.
-        show: An expression that gets a column in the table of steps.
+        show: The expressions that get a column in the table of steps.
+        left_out: Steps after the path, of which the first is not possible. The link keeps them, so
+            they return if the reader undoes a change of the settings or of the spec.
+        taken_with: The query with the settings under which those steps were taken, if it is known.
+        file: The digest of the open file that has this run.
     """
 
     sizes: tuple[tuple[str, int], ...]
@@ -52,11 +90,14 @@ class Address:
     at: int = 0
     recorded: int = 0
     loop: int | None = None
-    show: str = ""
+    show: tuple[str, ...] = ()
+    left_out: tuple[Move, ...] = ()
+    taken_with: str = ""
+    file: str = ""
 
     @property
     def length(self) -> int:
-        """The number of all steps."""
+        """The number of all possible steps."""
         return self.recorded + len(self.path)
 
     @classmethod
@@ -64,20 +105,24 @@ class Address:
         """The address of a protocol's initial state."""
         return cls(tuple(protocol.scope.sizes.items()), tuple(sorted(protocol.without)))
 
+    def cut(self, at: int) -> Address:
+        """The address of the state after a step, without the later steps."""
+        recorded = min(self.recorded, at)
+        path = self.path[: at - recorded]
+        return Address(self.sizes, self.without, self.start, path, at, recorded, show=self.show)
+
     def take(self, move: Move) -> Address:
         """The address after one more step. It replaces the later steps."""
-        recorded = min(self.recorded, self.at)
-        return replace(
-            self,
-            recorded=recorded,
-            path=(*self.path[: self.at - recorded], move),
-            at=self.at + 1,
-            loop=None,
-        )
+        here = self.cut(self.at)
+        return replace(here, path=(*here.path, move), at=self.at + 1)
 
     def go(self, at: int) -> Address:
         """The address of another state on the same path."""
         return replace(self, at=at)
+
+    def hide(self, expression: str) -> Address:
+        """The address without one of its columns."""
+        return replace(self, show=tuple(text for text in self.show if text != expression))
 
     def query(self) -> str:
         """The address as the query of a URL."""
@@ -93,32 +138,36 @@ class Address:
             found.append(("start", self.start))
         if self.recorded or not self.sizes:
             found.append(("recorded", self.recorded))
-        if self.path:
-            found.append(
-                ("path", "".join(f"{_LETTERS[action]}{choice}" for action, choice in self.path))
-            )
+        if self.path or self.left_out:
+            found.append(("path", "".join(map(str, (*self.path, *self.left_out)))))
         if self.loop is not None:
             found.append(("loop", self.loop))
-        if self.at != self.length:
+        if self.at != self.length or self.left_out:
             found.append(("at", self.at))
-        if self.show:
-            found.append(("show", self.show))
-        return found
+        if self.taken_with:
+            found.append(("taken-with", self.taken_with))
+        if self.file:
+            found.append(("of-file", self.file))
+        return [*found, *(("show", text) for text in self.show)]
 
 
-def read_address(usual: Protocol, fields: Mapping[str, str], without: list[str]) -> Address:
-    """The address in the fields of a query.
+def read_address(
+    usual: Protocol, fields: Mapping[str, str], without: Sequence[str], show: Sequence[str] = ()
+) -> Address:
+    """The address in the fields of a query. `without` and `show` are the repeated fields.
 
     Sizes that are missing are those of the usual protocol. Raises IonianError for a wrong field.
     """
     switches = {name: 0 for name, _ in usual.ir.switches}
     positive = dict.fromkeys([*usual.sort_names(), *kind_names(usual.ir)], 1)
     least = usual.scope_names() | positive | switches
-    steps = read_steps(fields, 0, {*least, "without", "start", "loop", "show"})
+    others = {*least, "without", "start", "loop", "show", "taken-with", "of-file"}
+    steps = _read_steps(fields, 0, others)
     known = dict(usual.scope.sizes)
     known |= {name: least[name] for name in least if name in fields and name not in known}
+    most = size_limits(usual)
     sizes = tuple(
-        (name, read_number(name, fields.get(name, str(size)), least[name], max(size, _LARGEST)))
+        (name, read_number(name, fields.get(name, str(size)), least[name], most[name]))
         for name, size in known.items()
     )
     rules = tuple(sorted({type(usual).rule_named(rule) for rule in without}))
@@ -129,11 +178,22 @@ def read_address(usual: Protocol, fields: Mapping[str, str], without: list[str])
         without=rules,
         start=read_number("start", fields.get("start", "0"), 0, 10**6),
         loop=loop,
-        show="" if "show" in least else fields.get("show", "").strip(),
+        show=() if "show" in least else _read_columns(show),
+        taken_with=fields.get("taken-with", ""),
+        file=fields.get("of-file", ""),
     )
 
 
-def read_steps(fields: Mapping[str, str], recorded: int, others: Collection[str] = ()) -> Address:
+@lru_cache(maxsize=32)
+def size_limits(protocol: Protocol) -> dict[str, int]:
+    """The largest sizes. They are those of the commands, so the run of any check has an address."""
+    spec = type(protocol)
+    limits = largest_sizes(spec)
+    kinds = dict.fromkeys(kind_names(spec.ir), max(limits.values(), default=1))
+    return limits | kinds | dict.fromkeys(dict(spec.ir.switches), 1)
+
+
+def _read_steps(fields: Mapping[str, str], recorded: int, others: Collection[str]) -> Address:
     """The steps in the fields of a query, after at most `recorded` steps of a recording.
 
     `others` are further fields that it may have.
@@ -155,14 +215,28 @@ def read_steps(fields: Mapping[str, str], recorded: int, others: Collection[str]
 
 def protocol_at(usual: Protocol, address: Address) -> Protocol:
     """The protocol that an address names. It has the quorums of the usual one."""
-    return type(usual)(
-        Scope(**dict(address.sizes)), without=address.without, quorums=usual.quorum_systems
-    )
+    sizes = dict(address.sizes)
+    for sort, system in usual.quorum_systems.items():
+        try:
+            system(sizes[sort])
+        except ScopeError:
+            raise ScopeError(
+                f"the explorer was started with quorums that do not fit `{sort}` {sizes[sort]}; "
+                f"keep it at {usual.scope.sizes[sort]}, or start the explorer with other quorums"
+            ) from None
+    return type(usual)(Scope(**sizes), without=address.without, quorums=usual.quorum_systems)
 
 
-def read_recorded(fields: Mapping[str, str], recorded: int) -> Address:
+def read_recorded(fields: Mapping[str, str], recorded: int, show: Sequence[str] = ()) -> Address:
     """The address in a recording of that many steps."""
-    return replace(read_steps(fields, recorded, {"show"}), show=fields.get("show", "").strip())
+    return replace(_read_steps(fields, recorded, {"show"}), show=_read_columns(show))
+
+
+def _read_columns(texts: Sequence[str]) -> tuple[str, ...]:
+    found = tuple(dict.fromkeys(filter(None, map(str.strip, texts))))
+    if len(found) > MAX_COLUMNS:
+        raise IonianError(f"the address shows {len(found)} expressions; the limit is {MAX_COLUMNS}")
+    return found
 
 
 def read_number(name: str, text: str, least: int, most: int) -> int:
@@ -175,11 +249,11 @@ def read_number(name: str, text: str, least: int, most: int) -> int:
 
 
 def _read_path(text: str) -> tuple[Move, ...]:
-    if not re.fullmatch(r"([a-z]{1,2}[0-9]{1,6})*", text):
+    if _MOVE.sub("", text):
         raise IonianError("`path` must be steps such as a0b12; copy the whole address")
     found = tuple(
-        (_LETTERS.index(letters), int(choice))
-        for letters, choice in re.findall(r"([a-z]+)([0-9]+)", text)
+        Move(_LETTERS.index(letters), int(choice), tag)
+        for letters, choice, tag in _MOVE.findall(text)
     )
     if len(found) > MAX_STEPS:
         raise IonianError(f"`path` has {len(found):,} steps; the limit is {MAX_STEPS:,}")

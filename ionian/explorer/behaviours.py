@@ -5,18 +5,27 @@ The latest steps are kept, so that one more step costs one step.
 
 from __future__ import annotations
 
-from collections.abc import Iterable
-from dataclasses import replace
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, replace
 from functools import lru_cache, partial
 
-from ionian.explorer.address import MAX_STEPS, Address, Move, protocol_at
+from ionian.explorer.address import MAX_STEPS, Address, Move, protocol_at, tag_of
 from ionian.language import ir
 from ionian.model_check.shared.explaining.columns import Diagram, diagram
-from ionian.model_check.shared.running.evaluation import outcome
+from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
-from ionian.spec.language import IonianError, Protocol, State, Step
+from ionian.spec.language import IonianError, NotEnabled, Protocol, SpecError, State, Step
 
 _KEPT = 32
+
+
+@dataclass(frozen=True)
+class Tried:
+    """The step that a move names, with its present position, and what it leads to."""
+
+    move: Move
+    step: Step
+    outcome: State | NotEnabled | SpecError
 
 
 class Behaviours:
@@ -25,7 +34,8 @@ class Behaviours:
     def __init__(self, usual: Protocol) -> None:
         self.usual = usual
         self._protocol = lru_cache(_KEPT)(partial(protocol_at, usual))
-        self._step = lru_cache(2 * MAX_STEPS)(self._take)
+        self.tried = lru_cache(2 * MAX_STEPS)(self._try)
+        """The step that a move names in a state. None if there is no such step."""
         self._whole = lru_cache(_KEPT)(self._replay)
         self.diagram = lru_cache(_KEPT)(self._diagram)
         """The columns for the address of a path's end."""
@@ -60,56 +70,87 @@ class Behaviours:
         return self._whole(address.go(address.length))
 
     def _replay(self, address: Address) -> Trace:
-        protocol, start = self.protocol(address), self.beginning(address)
-        steps, state = list(start.steps), start.states[-1]
-        for move in address.path:
-            step, state = self._step(protocol, state, move, len(steps) + 1)
-            steps.append((step, state))
-        found = replace(start, steps=tuple(steps), loop=address.loop)
-        if found.loop is not None and found.states[found.loop] != state:
-            raise IonianError(
-                f"`loop` is {found.loop}, but the path does not return to the state after that step"
-            )
-        return found
+        protocol = self.protocol(address)
+        start = self.beginning(address)
+        steps = list(start.steps)
+        state = start.states[-1]
+        for number, move in enumerate(address.path, start=len(steps) + 1):
+            tried = self.tried(protocol, state, move)
+            if tried is None:
+                raise IonianError(
+                    f"step {number} of the address does not exist in {protocol.ir.name} "
+                    "at this scope"
+                )
+            if not isinstance(tried.outcome, State):
+                raise IonianError(
+                    f"step {number} of the address, {tried.step}, is not possible under these rules"
+                )
+            state = tried.outcome
+            steps.append((tried.step, state))
+        return replace(start, steps=tuple(steps), loop=None if address.left_out else address.loop)
+
+    def fitted(self, address: Address) -> Address:
+        """The address with the steps that are possible, each with its tag and present position.
+
+        The others are `left_out`. A loop that does not close is dropped.
+        """
+        protocol = self.protocol(address)
+        states = list(self.beginning(address).states)
+        moves = (*address.path, *address.left_out)
+        path: list[Move] = []
+        for move in moves:
+            tried = self.tried(protocol, states[-1], move)
+            if tried is None or not isinstance(tried.outcome, State):
+                break
+            path.append(tried.move)
+            states.append(tried.outcome)
+        found = replace(address, path=tuple(path), left_out=moves[len(path) :])
+        if found.left_out:
+            return found.go(min(found.at, found.length))
+        closes = found.loop is not None and states[found.loop] == states[-1]
+        return replace(found, loop=found.loop if closes else None, taken_with="")
 
     def address_of(self, root: Address, initial: State, steps: Iterable[Step]) -> Address:
         """The address of given steps, as far as the scope and the rules of `root` allow them."""
         protocol = self.protocol(root)
         starts = protocol.initial_states(any_history=True)
-        state = initial if initial in starts else starts[0]
+        start = starts.index(initial) if initial in starts else 0
+        state = starts[start]
         path: list[Move] = []
         for step in steps:
             number, act = next(
                 (i, a) for i, a in enumerate(protocol.ir.actions) if a.name == step.action
             )
             choices = protocol.choices(act, state)
-            after = protocol.attempt(state, step) if step in choices else None
-            if after is None:
+            after = outcome(protocol, state, step) if step in choices else None
+            if not isinstance(after, State):
                 break
-            path.append((number, choices.index(step)))
+            path.append(Move.of(number, choices.index(step), step))
             state = after
-        return Address(
-            root.sizes,
-            root.without,
-            starts.index(initial) if initial in starts else 0,
-            tuple(path),
-            len(path),
-        )
+        return Address(root.sizes, root.without, start, tuple(path), len(path), show=root.show)
 
-    def _take(
-        self, protocol: Protocol, state: State, move: Move, number: int
-    ) -> tuple[Step, State]:
-        """The step that a move names, and the state after it."""
-        (action, choice), acts = move, protocol.ir.actions
-        choices = self.choices(protocol, acts[action], state) if action < len(acts) else []
-        if choice >= len(choices):
-            raise IonianError(
-                f"step {number} of the address does not exist in {protocol.ir.name} at this scope"
-            )
-        after = outcome(protocol, state, choices[choice])
-        if not isinstance(after, State):
-            raise IonianError(
-                f"step {number} of the address, {choices[choice]}, is not possible under "
-                "these rules"
-            )
-        return choices[choice], after
+    def _try(self, protocol: Protocol, state: State, move: Move) -> Tried | None:
+        for action, choice, step in self._candidates(protocol, state, move):
+            if move.tag in ("", tag_of(step)):
+                try:
+                    after: State | NotEnabled | SpecError = outcome(protocol, state, step)
+                except SpecError as error:
+                    after = error
+                return Tried(Move.of(action, choice, step), step, after)
+        return None
+
+    def _candidates(
+        self, protocol: Protocol, state: State, move: Move
+    ) -> Iterator[tuple[int, int, Step]]:
+        """The step at a move's position, and then, if the move has a tag, all steps."""
+
+        def choices(action: int) -> list[Step]:
+            act = protocol.ir.actions[action]
+            with guarded(protocol, f"a parameter of `{act.name}`", state):
+                return self.choices(protocol, act, state)
+
+        actions = range(len(protocol.ir.actions))
+        if move.action in actions and move.choice < len(steps := choices(move.action)):
+            yield move.action, move.choice, steps[move.choice]
+        for action in actions if move.tag else ():
+            yield from ((action, choice, step) for choice, step in enumerate(choices(action)))

@@ -16,7 +16,7 @@ from dataclasses import dataclass, fields, replace
 from html import escape
 from typing import Any
 
-from ionian.explorer.steps import brief, words
+from ionian.explorer.wording import brief, words
 from ionian.language import ir
 from ionian.language.errors import shown_place
 from ionian.language.source import sources_of

@@ -13,23 +13,26 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any, TypeAlias
 
-from ionian.explorer.address import MAX_STEPS, Address, read_address
+from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
+from ionian.explorer.game.levels import Level
 from ionian.explorer.recorded import LISTED, RecordedBehaviours
+from ionian.explorer.stored_runs import Runs, read_runs
 from ionian.explorer.view import broken_by_loop, truths_at
 from ionian.model_check.histories import MODELS, Result, check_history, read_history
+from ionian.model_check.shared.explaining.deadlock import is_deadlock
 from ionian.model_check.shared.inputs.detection import Format, detect
 from ionian.model_check.shared.inputs.file import InputFile
 from ionian.model_check.shared.inputs.input_lines import at_its_place
 from ionian.model_check.shared.running import itf
-from ionian.model_check.shared.running.trace import Origin, spec_reference
+from ionian.model_check.shared.running.evaluation import DEADLOCK
+from ionian.model_check.shared.running.trace import Trace, spec_reference
 from ionian.model_check.traces.validate import check_trace
-from ionian.platforms.shell import joined, quoted
 from ionian.protocols import read_quorums
 from ionian.report.counterexamples.page import write_page, write_recording
 from ionian.report.counterexamples.recording import SHOWN_STEPS, Recording
 from ionian.report.implementations.traces import recording_of
-from ionian.spec.language import IonianError
+from ionian.spec.language import IonianError, Protocol
 from ionian.spec.paxos import Paxos
 from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 from ionian.spec.raft_family.any_raft import AnyRaft
@@ -51,20 +54,28 @@ _RECORDED = {
 A file can name no other, so it cannot make the server load code.
 """
 
-Opened: TypeAlias = RecordedBehaviours | Result
+Opened: TypeAlias = RecordedBehaviours | Result | Runs
 
 
-def open_file(behaviours: Behaviours, name: str, data: bytes) -> Address | Opened:
+def is_small_enough(content_length: str) -> bool:
+    """Whether the header of a request announces a body that may be read."""
+    return content_length.isdecimal() and int(content_length) <= LARGEST_FILE
+
+
+def open_file(
+    behaviours: Behaviours, name: str, data: bytes, key: str | None = None
+) -> Address | Opened:
     """What a file holds: a run of the protocol, a run of an implementation, or a history.
 
-    Its contents decide. Raises IonianError for any other file.
+    Its contents decide. `key` is the field with the keys of a history. Raises IonianError for any
+    other file.
     """
     with tempfile.TemporaryDirectory() as folder:
         copy = Path(folder, "file")
         try:
             copy.write_bytes(_decompressed(data))
             with at_its_place(copy):
-                return _opened(behaviours, copy, InputFile(copy).text())
+                return _opened(behaviours, copy, InputFile(copy).text(), key)
         except IonianError as error:
             raise IonianError(
                 str(error).replace(str(copy), name)
@@ -92,23 +103,30 @@ def _decompressed(data: bytes) -> bytes:
     return bytes(parts or data)
 
 
-def _opened(behaviours: Behaviours, file: Path, text: str) -> Address | Opened:
+def _opened(behaviours: Behaviours, file: Path, text: str, key: str | None) -> Address | Opened:
     is_result = re.match(r'\s*\{\s*"(spec|implementation|version)"\s*:\s*"', text)
     form = None if is_result else detect(InputFile(file))
     if form is not None and form.is_history:
         of_kv = r'(?i)(:(f|invoke)\s+:|"(operation|f)\\*"\s*:\s*\\*":?)(get|put|append)\b'
         model = MODELS["kv" if re.search(of_kv, text) else "register"]
-        history = read_history(file, None, model)
+        history = read_history(file, None, model, key_field=key)
         return check_history(history, model, _SECONDS_FOR_A_HISTORY, existing_data=None)
     if form in (Format.TRACE, Format.ETCD) or re.match(r'\s*\{"(format|event)"', text):
         return RecordedBehaviours(recording_of(check_trace(file, most_steps=SHOWN_STEPS)))
-    match data := _as_itf(text):
+    try:
+        data = json.loads(text)
+    except (ValueError, RecursionError):
+        raise IonianError(
+            "the file is not JSON; open a trace, a history, or a file that `--itf` or `--json` "
+            "has written"
+        ) from None
+    match data:
         case {"#meta": {"recording": about, **others}}:
             return RecordedBehaviours(
                 _recording(itf.parse(json.dumps({**data, "#meta": others})), about)
             )
         case _:
-            return _run(behaviours, itf.parse(json.dumps(data)))
+            return read_runs(behaviours, data)
 
 
 def _recording(document: itf.Document, about: Any) -> Recording:
@@ -134,117 +152,46 @@ def _recording(document: itf.Document, about: Any) -> Recording:
     return Recording.from_itf(itf.read(document, protocol), about)
 
 
-def _run(behaviours: Behaviours, document: itf.Document) -> Address:
-    """The address of a run of this protocol. Each step is taken again."""
-    usual, origin = behaviours.usual, document.origin
-    own = Origin.of(usual).spec
-    if origin.spec != own:
-        raise IonianError(
-            f"the file has a run of {origin.spec}, and this server shows {own}; start another one: "
-            f"ionian explore {quoted(origin.spec)}"
-        )
-    off = {name: 0 for name, _ in usual.ir.switches if name in usual.scope.sizes}
-    root = read_address(
-        usual,
-        {name: str(size) for name, size in (off | dict(origin.scope.sizes)).items()},
-        list(origin.without),
-    )
-    if origin.quorums != Origin.of(behaviours.protocol(root)).quorums:
-        raise IonianError(
-            "the run has other quorums than this server; start another one: "
-            f"ionian explore {joined(origin.arguments())}"
-        )
-    if len(document.states) > MAX_STEPS + 1:
-        raise IonianError(
-            f"the run has more than {MAX_STEPS:,} steps; see it with: "
-            "ionian replay FILE --html run.html"
-        )
-    trace = itf.read(document, behaviours.protocol(root))
-    found = behaviours.address_of(root, trace.initial, (step for step, _ in trace.steps))
-    if found.at < len(trace.steps):
-        raise IonianError(
-            f"step {found.at + 1} of the file, {trace.steps[found.at][0]}, is not possible in {own}"
-        )
-    if behaviours.trace(found).states != trace.states:
-        raise IonianError(
-            f"the states of the file do not follow from its steps in {own}; "
-            "`ionian replay FILE` shows where"
-        )
-    return replace(found, loop=trace.loop)
+def save_run(
+    behaviours: Behaviours, address: Address, kind: str, level: Level | None = None
+) -> str:
+    """The whole run of a page, as `itf.json` or as `html`.
 
-
-def _as_itf(text: str) -> Any:
-    """The document in a file.
-
-    The result of a command (`--json`) is brought into the form of ITF.
+    The page names a property that the run breaks. ITF can name only one that is false at the end.
     """
-    try:
-        data = json.loads(text)
-    except (ValueError, RecursionError):
-        raise IonianError(
-            "the file is not JSON; open a trace, a history, or a file that `--itf` or `--json` "
-            "has written"
-        ) from None
-    if not isinstance(data, dict) or "#meta" in data:
-        return data
-    # `ionian break` has a result for each rule.
-    rules = data["rules"] if isinstance(data.get("rules"), list) else []
-    result = next((rule for rule in rules if isinstance(rule, dict) and rule.get("trace")), data)
-    steps = result.get("trace")
-    if not isinstance(steps, list) or not all(
-        isinstance(step, dict) and isinstance(step.get("state"), dict) for step in steps
-    ):
-        raise IonianError(
-            "the file has no counterexample"
-            + "; write the run with `ionian refine impl --itf FILE`" * ("implementation" in data)
-        )
-    without = [result["rule"]] if "rule" in result else data.get("without", [])
-    scope = result.get("trace_scope") or result.get("scope")
-    header = {
-        "spec": data.get("spec"),
-        "scope": scope,
-        "without": without,
-        "quorums": data.get("quorums", {}),
-        "property": result.get("property") or "",
-    }
-    states = [
-        {
-            **step["state"],
-            "#meta": {"action": step.get("action"), "arguments": step.get("arguments")},
-        }
-        for step in steps
-    ]
-    return {
-        "#meta": {"ionian": header},
-        "states": states,
-        "loop": next(
-            (before for before, step in enumerate(steps[1:]) if step.get("repeats")), None
-        ),
-    }
-
-
-def save_run(behaviours: Behaviours, address: Address, kind: str) -> str:
-    """The run up to the state of a page, as `itf.json` or as `html`.
-
-    If it ends with a violation, the file names the property.
-    """
-    protocol, trace = behaviours.protocol(address), behaviours.trace(address).until(address.at)
+    protocol = behaviours.protocol(address)
+    trace = behaviours.trace(address)
     if isinstance(behaviours, RecordedBehaviours):
         run = behaviours.recording
-        if replace(address, show="") != behaviours.end:
-            events = run.events[: min(address.recorded, address.at)]
-            run = Recording(
-                "SAVED",
-                f"{len(events)} recorded steps, then {address.at - len(events)} steps of the spec",
-                trace,
-                events,
-                run.names,
-            )
+        if address.path or address.recorded != behaviours.end.recorded:
+            events = run.events[: address.recorded]
+            own = address.length - len(events)
+            subject = f"{len(events)} recorded steps, then {own} steps of the spec"
+            run = Recording("SAVED", subject, trace, events, run.names)
         return write_recording(run) if kind == "html" else run.to_itf()
-    broken = next(
-        (truth.explanation.property for truth in truths_at(protocol, trace) if truth.explanation),
-        "",
-    )
-    trace = replace(trace, loop=address.loop if address.at == address.length else None)
-    trace = replace(trace, violates=broken or broken_by_loop(protocol, trace))
+    if kind == "html" and (earlier := _first_violation(protocol, trace, level)):
+        name, step = earlier
+        return write_page(protocol, replace(trace, violates=name), broken_at=step)
+    broken = [*_broken_at_the_end(protocol, trace, level), *broken_by_loop(protocol, trace)]
+    if not broken and is_deadlock(protocol, trace.states[-1]):
+        broken = [DEADLOCK]
+    trace = replace(trace, violates=next(iter(broken), ""))
     return write_page(protocol, trace) if kind == "html" else itf.write(trace)
+
+
+def _broken_at_the_end(protocol: Protocol, trace: Trace, level: Level | None) -> list[str]:
+    """The safety properties that are false there. That of the level comes first."""
+    names = (t.explanation.property for t in truths_at(protocol, trace) if t.explanation)
+    return sorted(names, key=lambda name: level is None or name != level.breaks)
+
+
+def _first_violation(
+    protocol: Protocol, trace: Trace, level: Level | None
+) -> tuple[str, int] | None:
+    """For a run whose end breaks nothing: the first property that it has broken, and the step."""
+    if trace.loop is not None or _broken_at_the_end(protocol, trace, level):
+        return None
+    for step in range(len(trace.steps)):
+        for name in _broken_at_the_end(protocol, trace.until(step), level):
+            return name, step
+    return None

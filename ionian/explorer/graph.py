@@ -15,9 +15,9 @@ import networkx as nx
 from ionian.explorer.address import Address, read_number
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.cluster import draw_cluster
-from ionian.explorer.steps import words
 from ionian.explorer.view import truths_at
 from ionian.explorer.witness_paths import WitnessPath, witness_paths
+from ionian.explorer.wording import words
 from ionian.model_check.shared.explaining.columns import Columns, legend
 from ionian.model_check.shared.running.evaluation import successors
 from ionian.model_check.shared.running.trace import Origin, Trace

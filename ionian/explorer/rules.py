@@ -9,7 +9,7 @@ from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.lemmas import Lemmas
 from ionian.model_check.shared.explaining.columns import diagram
-from ionian.model_check.shared.running.trace import Trace
+from ionian.model_check.shared.running.trace import Trace, quorum_texts
 from ionian.report.counterexamples.columns import readable
 from ionian.shipped_proofs.rules.card import Card, cards
 
@@ -49,7 +49,8 @@ class RuleCards:
     def address(self, run: Trace | None) -> Address | None:
         """Where the explorer shows a stored run. None if its protocol cannot take the steps."""
         usual = self._behaviours.usual
-        if run is None or run.origin.quorums:  # an address cannot name other quorums
+        # An address cannot name other quorums, and a run may break nothing with those of the user.
+        if run is None or run.origin.quorums or quorum_texts(usual):
             return None
         sizes = {**usual.scope.sizes, **run.origin.scope.sizes}
         root = Address(tuple(sizes.items()), run.origin.without)

@@ -1,209 +1,229 @@
-"""Searches for the shortest path from a state to a violation.
+"""Searches for the shortest path from a state to a violation, or to the goal of a level.
 
-The search has a process of its own, so it can be cancelled, and the pages stay quick.
+The search has the reader's sizes, rules and quorums. It has a process of its own, so it can be
+cancelled, and the pages stay quick.
 """
 
 from __future__ import annotations
 
-import multiprocessing
-import signal
 import time
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass, replace
+from enum import Enum
 from functools import partial
 from multiprocessing.connection import Connection
 
 from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
-from ionian.explorer.levels import Sequel
+from ionian.explorer.game.levels import Level
+from ionian.explorer.sources import Sources
+from ionian.language.element_names import distinct_names
+from ionian.language.unedited import is_unedited
 from ionian.language.values import rule_id
 from ionian.model_check.checking.check import check
 from ionian.model_check.explore.common.contract import Progress
 from ionian.model_check.explore.confirm.result import Result
-from ionian.model_check.rule_removal.experiments import EXPERIMENTS, Experiment, run_experiment
+from ionian.model_check.rule_removal.fewer_actions import with_actions
 from ionian.model_check.shared.running.evaluation import outcome
-from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.model_check.shared.running.trace import Origin, Trace, quorum_texts
 from ionian.model_check.shared.words.wording import counted
-from ionian.platforms.children import wait_for
+from ionian.platforms.children import Child, StartMethod
 from ionian.platforms.resources import default_workers
 from ionian.protocols import rebuild
-from ionian.spec.language import IonianError, Protocol, Scope, State, Step
+from ionian.spec import rules
+from ionian.spec.language import IonianError, Protocol, State, Step
 
-_SPAWN = multiprocessing.get_context("spawn")
 _WITHOUT_COMPILER = 3.0
 """The seconds of processor time for which CPython searches before the checker is compiled,
 which takes about as long.
 """
 
 
+class Ending(Enum):
+    """How a search has ended, as the heading of its page. Only a whole search rules a run out."""
+
+    FOUND = "A run was found"
+    RULED_OUT = "No counterexample was found"
+    UNDECIDED = "The search has no answer"
+    FAILED = "The search has failed"
+    CANCELLED = "The search was cancelled"
+
+
 @dataclass(frozen=True)
 class Ended:
-    """The end of a search.
+    """The end of a search: the address of the run that it has found, or else some sentences."""
 
-    It has the address of the run that breaks a property. Without such a run, it says what was
-    searched.
-    """
-
-    found: Address | None
+    ending: Ending
     message: str = ""
+    found: Address | None = None
 
 
 class Search:
-    """A search that runs.
+    """A search, which begins with the first `update`.
 
     `progress` has its latest figures, None while the checker is being compiled. `ended` has its
-    result.
-
-    `goal` is the property to break; empty for any. With a `sequel`, the run continues to its end.
+    result. Without a `level`, the goal is to break any property. `sources` are those of `protocol`.
     """
 
     def __init__(
-        self, protocol: Protocol, address: Address, goal: str = "", sequel: Sequel | None = None
+        self,
+        protocol: Protocol,
+        address: Address,
+        level: Level | None = None,
+        sources: Sources | None = None,
     ) -> None:
-        self.address, self.goal = address, goal
-        self.experiment = experiment_for(protocol, address)
-        self.began = time.monotonic()
+        self.address = address
         self.progress: Progress | None = None
         self.ended: Ended | None = None
-        self._pipe, theirs = _SPAWN.Pipe(duplex=False)
+        self._created = time.monotonic()
+        self._child: Child | None = None
         # A protocol cannot be sent to a process, but it can be built again there.
         origin = replace(Origin.of(protocol), protocol=None)
-        self._process = _SPAWN.Process(
-            target=_search,
-            args=(origin, address, self.experiment, goal, sequel, theirs),
-            daemon=True,
-        )
-        self._process.start()
-        theirs.close()
+        self._work = partial(_search, origin, address, level, sources)
 
     @property
-    def scope(self) -> Scope:
-        """The scope of the search."""
-        return (
-            self.experiment.scope
-            if self.experiment and not (self.address.at or self.goal)
-            else Scope(**dict(self.address.sizes))
-        )
+    def has_begun(self) -> bool:
+        """Whether it has had a process."""
+        return self._child is not None
 
     @property
     def seconds(self) -> float:
-        """The time since the search began."""
-        return time.monotonic() - self.began
+        """The time since the reader has asked for it."""
+        return time.monotonic() - self._created
 
     def update(self) -> None:
         """Read what the process has sent so far."""
+        if self.ended is not None:
+            return
+        self._child = self._child or Child(self._work, StartMethod.SPAWN)
         try:
-            while self.ended is None and self._pipe.poll():
-                news = self._pipe.recv()
+            while self.ended is None and self._child.pipe.poll():
+                news = self._child.pipe.recv()
                 if isinstance(news, Ended):
-                    self.ended = news
+                    self._end(news)
                 else:
                     self.progress = news
         except (EOFError, ConnectionError):
-            self.ended = Ended(
-                None,
-                "The search has ended without an answer. It may have run out of memory: "
-                "choose a smaller cluster.",
-            )
+            cause = "Its process has ended. It may have run out of memory: choose smaller sizes."
+            self._end(Ended(Ending.FAILED, cause))
 
-    def cancel(self) -> None:
-        """End the process."""
-        self._process.kill()
-        wait_for(self._process)
-        self.ended = self.ended or Ended(None, "The search was cancelled.")
+    def cancel(self, cause: str = "") -> None:
+        """End the process, unless the search has ended."""
+        if self.ended is None:
+            self._end(Ended(Ending.CANCELLED, f"{cause} It has ruled nothing out.".lstrip()))
+
+    def _end(self, ended: Ended) -> None:
+        self.ended = ended
+        if self._child is not None:
+            self._child.stop()
 
 
-def experiment_for(protocol: Protocol, address: Address) -> Experiment | None:
+def known_search(protocol: Protocol) -> rules.Search | None:
     """The search that is known to show what the removed rule prevents.
 
-    There is one only if a single rule of a shipped spec is removed.
+    There is one only if a single rule of an unedited shipped spec is removed.
     """
-    if len(address.without) != 1 or not type(protocol).__module__.startswith("ionian.spec."):
+    is_shipped = type(protocol).__module__.startswith("ionian.spec.")
+    if len(protocol.without) != 1 or not is_shipped or not is_unedited(protocol.ir.place.file):
         return None
-    known = EXPERIMENTS.get(protocol.ir.name, ())
-    return next((e for e in known if not e.quorums and rule_id(e.rule) == address.without[0]), None)
+    for rule in rules.BY_SPEC.get(protocol.ir.name, ()):
+        if rule_id(rule.name) in protocol.without and rule.breaks_at and not rule.breaks_at.quorums:
+            return rule.breaks_at
+    return None
+
+
+def missing_sizes(protocol: Protocol) -> dict[str, int]:
+    """The sizes that are larger in the scope in which the removed rule is known to matter."""
+    known = known_search(protocol)
+    sizes = known.scope.sizes if known and not quorum_texts(protocol) else {}
+    return {name: size for name, size in sizes.items() if size > protocol.scope.sizes.get(name, 0)}
 
 
 def _search(
     origin: Origin,
     address: Address,
-    experiment: Experiment | None,
-    goal: str,
-    sequel: Sequel | None,
+    level: Level | None,
+    sources: Sources | None,
     pipe: Connection,
 ) -> None:
     """The process: search, and send figures, then the end."""
-    # Ctrl-C is for the server, which ends this process.
-    signal.signal(signal.SIGINT, signal.SIG_IGN)
-    try:
-        behaviours = Behaviours(rebuild(origin))
-        if experiment is not None and not (address.at or goal):
-            protocol = type(behaviours.usual)
-            result = _soon(
-                lambda engine, progress: (
-                    run_experiment(protocol, experiment, default_workers(), progress, engine).result
-                ),
-                pipe,
-            )
-        else:
-            result = _from_here(behaviours, address, experiment, goal, pipe)
-        if sequel is not None:
-            # Messages of a leader that has restarted may still do the harm, with no property left
-            # to break.
-            start = result.trace or behaviours.trace(address).until(address.at)
-            result = replace(
-                result, trace=play_on(behaviours.protocol(address), start, sequel) or result.trace
-            )
-        pipe.send(_end(behaviours, address, goal, result))
-    except IonianError as error:
-        pipe.send(Ended(None, str(error)))
+    with distinct_names(), suppress(ConnectionError):
+        try:
+            behaviours = Behaviours(rebuild(origin))
+            if sources is not None and not sources.are_current():
+                raise IonianError("the spec was edited while the search began")
+            if level is None:
+                pipe.send(_to_a_violation(behaviours, address, pipe))
+            else:
+                pipe.send(_to_the_goal(behaviours, address, level, pipe))
+        except IonianError as error:
+            pipe.send(Ended(Ending.FAILED, str(error)))
 
 
-def _from_here(
-    behaviours: Behaviours,
-    address: Address,
-    experiment: Experiment | None,
-    goal: str,
-    pipe: Connection,
+def _to_a_violation(behaviours: Behaviours, address: Address, pipe: Connection) -> Ended:
+    result = _checked(behaviours, address, None, pipe)
+    if result.trace is None:
+        return _without_a_run(result, "No safety property can break from here.")
+    return _found(behaviours, address, result.trace)
+
+
+def _to_the_goal(behaviours: Behaviours, address: Address, level: Level, pipe: Connection) -> Ended:
+    run = behaviours.trace(address).until(address.at)
+    if not (level.finish and level.finish.has_begun(run.states[-1])):
+        result = _checked(behaviours, address, (level.breaks,), pipe)
+        if result.trace is None:
+            return _without_a_run(result, "The task cannot be done from here.")
+        run = result.trace
+    if won := play_on(behaviours.protocol(address), run, level):
+        return _found(behaviours, address, won)
+    return Ended(Ending.UNDECIDED, "The checker has found no way to do the task from here.")
+
+
+def _checked(
+    behaviours: Behaviours, address: Address, properties: tuple[str, ...] | None, pipe: Connection
 ) -> Result:
     """Search from a state.
 
-    The search first stays within the constraints that are known to lead to a violation. Then it
-    goes everywhere.
+    The search first stays within the bounds that are known to lead to a violation. Then it goes
+    everywhere.
     """
-    protocol, start = (
-        behaviours.protocol(address),
-        behaviours.trace(address).until(address.at) if address.at or address.start else None,
+    protocol = behaviours.protocol(address)
+    has_start = bool(address.at or address.start)
+    search = partial(
+        check,
+        start=behaviours.trace(address).until(address.at) if has_start else None,
+        workers=default_workers(),
+        properties=properties,
+        rule_evidence=False,
     )
-
-    def search(constraints: tuple[str, ...]) -> Result:
-        # No symmetry: it would treat as one the nodes that differ in the present state.
-        run = partial(
-            check,
-            protocol,
-            start=start,
-            workers=default_workers(),
-            constraints=constraints,
-            properties=(goal,) if goal else None,
-            rule_evidence=False,
+    known = None if missing_sizes(protocol) else known_search(protocol)
+    if known and (known.constraints or known.actions or known.cover):
+        # Symmetry would treat as one the nodes that differ in the present state, or in the quorums.
+        bounded = partial(
+            search,
+            with_actions(protocol, known.actions) if known.actions else protocol,
+            constraints=known.constraints,
+            properties=properties or known.properties,
+            symmetry=not (has_start or quorum_texts(protocol)),
+            cover=known.cover and not has_start,
         )
-        return _soon(lambda engine, progress: run(engine=engine, progress=progress), pipe)
+        if (result := _soon(bounded, pipe)).trace is not None:
+            return result
+    elif known and known.properties and not properties:
+        result = _soon(partial(search, protocol, properties=known.properties), pipe)
+        if result.trace is not None:
+            return result
+    return _soon(partial(search, protocol), pipe)
 
-    known = experiment.constraints if experiment is not None else ()
-    found = search(known)
-    return found if found.trace is not None or not known else search(())
 
-
-def play_on(protocol: Protocol, trace: Trace, sequel: Sequel) -> Trace | None:
-    """A run with the fewest further steps of a sequel's actions that end it.
-
-    None if there are none.
-    """
-    actions = [protocol.ir.action(name) for name in sequel.actions]
+def play_on(protocol: Protocol, trace: Trace, level: Level) -> Trace | None:
+    """A run with the fewest further steps of a level's `finish` that reach its goal, or None."""
+    actions = [protocol.ir.action(name) for name in level.finish.actions] if level.finish else []
     paths: dict[State, tuple[tuple[Step, State], ...]] = {trace.states[-1]: ()}
     states = list(paths)
     for state in states:
-        if sequel.is_over(state):
+        if level.goal(state):
             return replace(trace, steps=(*trace.steps, *paths[state]))
         for step in (step for action in actions for step in protocol.choices(action, state)):
             after = outcome(protocol, state, step)
@@ -213,7 +233,7 @@ def play_on(protocol: Protocol, trace: Trace, sequel: Sequel) -> Trace | None:
     return None
 
 
-def _soon(search: Callable[[str, Callable[[Progress], None]], Result], pipe: Connection) -> Result:
+def _soon(search: Callable[..., Result], pipe: Connection) -> Result:
     """Search with CPython for some seconds, because it starts at once.
 
     If that is not enough, compile the checker.
@@ -225,27 +245,27 @@ def _soon(search: Callable[[str, Callable[[Progress], None]], Result], pipe: Con
         if time.process_time() - began > _WITHOUT_COMPILER:
             raise KeyboardInterrupt  # which ends a search cleanly
 
-    found = search("interpreter", send)
+    found = search(engine="interpreter", progress=send)
     if found.stopped != "interrupted":
         return found
     pipe.send(None)
-    return search("native", pipe.send)
+    return search(engine="native", progress=pipe.send)
 
 
-def _end(behaviours: Behaviours, address: Address, goal: str, result: Result) -> Ended:
-    if result.trace is None:
-        if result.stopped:
-            return Ended(None, f"The search has stopped: {result.stopped}.")
-        if result.hidden:
-            return Ended(None, f"The search is inconclusive: {result.hidden}.")
-        what = "The task cannot be done" if goal else "No safety property can break"
-        return Ended(
-            None,
-            f"{what} from here. "
-            f"The checker has tried all {counted(result.distinct_states, 'state')} that "
-            "can follow.",
-        )
-    found = result.trace
-    root = Address(tuple(found.origin.scope.sizes.items()), found.origin.without)
-    whole = behaviours.address_of(root, found.initial, (step for step, _ in found.steps))
-    return Ended(replace(whole, at=address.at, loop=found.loop))
+def _without_a_run(result: Result, conclusion: str) -> Ended:
+    if result.stopped:
+        return Ended(Ending.UNDECIDED, f"The search has stopped: {result.stopped}.")
+    if result.hidden:
+        return Ended(Ending.UNDECIDED, f"The search is inconclusive: {result.hidden}.")
+    # With reductions, the checker's count is not that of the states which the pages show.
+    is_reduced = result.eager or result.symmetry
+    states = "states" if is_reduced else counted(result.distinct_states, "state")
+    return Ended(
+        Ending.RULED_OUT, f"{conclusion} The checker has covered all {states} that can follow."
+    )
+
+
+def _found(behaviours: Behaviours, address: Address, run: Trace) -> Ended:
+    whole = behaviours.address_of(address, run.initial, (step for step, _ in run.steps))
+    assert whole.length == len(run.steps), "the search has the settings of the address"
+    return Ended(Ending.FOUND, found=replace(whole, at=address.at, loop=run.loop))

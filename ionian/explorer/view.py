@@ -5,23 +5,26 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any
+from urllib.parse import urlencode
 
-from ionian.explorer.address import Address
+from ionian.explorer.address import MAX_COLUMNS, Address
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.cluster import draw_cluster, own_drawing
+from ionian.explorer.game.play import Task, standing
 from ionian.explorer.lemmas import Lemmas
-from ionian.explorer.play import Task
 from ionian.explorer.recorded import RecordedBehaviours
-from ionian.explorer.steps import Possible, steps_from, words
+from ionian.explorer.steps import steps_from
+from ionian.explorer.wording import words
 from ionian.language import ir
-from ionian.model_check.shared.explaining.columns import Columns, for_ever
+from ionian.model_check.shared.explaining.columns import Answers, Columns, for_ever
 from ionian.model_check.shared.explaining.deadlock import is_deadlock
 from ionian.model_check.shared.explaining.explain import Explanation, explain
 from ionian.model_check.shared.running.evaluation import guarded
-from ionian.model_check.shared.running.trace import Trace
+from ionian.model_check.shared.running.trace import Trace, quorum_texts
 from ionian.model_check.shared.verdicts.verdict import violation
 from ionian.model_check.shared.words.wording import summary_of
 from ionian.report.counterexamples.columns import causes_in_html, columns_in_html, readable
+from ionian.report.counterexamples.page import broken_since
 from ionian.report.counterexamples.questions import answers_with_names
 from ionian.report.counterexamples.recording import renamed
 from ionian.spec.language import IonianError, Protocol
@@ -50,30 +53,25 @@ def view(behaviours: Behaviours, address: Address, task: Task | None = None) -> 
     protocol, whole = behaviours.protocol(address), behaviours.trace(address)
     truths = list(truths_at(protocol, whole.until(address.at)))
     at_end = truths if address.at == address.length else list(truths_at(protocol, whole))
-    goal = words(task.level.goal) if task else ""
+    goal = words(task.level.breaks) if task else ""
     ends = min((t for t in at_end if t.explanation), key=lambda t: t.name != goal, default=None)
-    reached = any(t.name == goal and t.holds is t.witness for t in truths)
-    sequel = task.level.sequel if task else None
-    is_done = sequel.is_over if sequel else task.level.is_done if task else None
     return {
         **_cluster(behaviours, address),
         "must_hold": [t for t in truths if not t.witness],
         "witnesses": [t for t in truths if t.witness],
         "rules": [(name, written, name in protocol.without) for name, written in protocol.ir.rules],
+        "quorums": quorum_texts(protocol),
         "ends": ends,
         "deadlock": is_deadlock(protocol, whole.states[-1]),
-        "causes": _causes(behaviours, address, ends.name) if ends else "",
+        "causes": _causes(behaviours, address, ends.explanation.property)
+        if ends and ends.explanation
+        else "",
         "for_ever": "" if whole.loop is None else for_ever(whole.loop, address.length),
-        "never": words(broken_by_loop(protocol, whole)),
+        "never": ", ".join(map(words, broken_by_loop(protocol, whole))),
         "starts": len(protocol.initial_states(any_history=True)) if not address.length else 1,
         "task": task,
         "first": task.start.length if task else 0,
-        "done": is_done(whole.states[address.at]) if is_done else reached,
-        "sequel": sequel.task if sequel and reached else "",
-        "lost": task.level.dead_end(whole.states[address.at]) if task else "",
-        "locked": _locked(behaviours, address, task.rule)
-        if task and task.rule and not address.without
-        else [],
+        "standing": standing(task, behaviours, address) if task else None,
     }
 
 
@@ -99,14 +97,17 @@ def recorded_view(behaviours: RecordedBehaviours, address: Address) -> dict[str,
     It has no properties: without bounds on the sorts, they cannot all be evaluated.
     """
     recording = behaviours.recording
+    contents = _cluster(
+        behaviours, address, recording.names, recording.beside()[: address.recorded]
+    )
     return {
-        **_cluster(behaviours, address, recording.names, recording.beside()[: address.recorded]),
+        **contents,
         "recording": recording,
         "event": recording.events[address.at - 1]
         if 0 < address.at <= min(address.recorded, len(recording.events))
         else None,
         "wide_cells": True,
-        "end": replace(behaviours.end, show=address.show),
+        "end": replace(behaviours.end, show=contents["address"].show),
     }
 
 
@@ -121,14 +122,11 @@ def _cluster(
     recent, states = (step for step, _ in run.steps[: address.at][-_RECENT:]), run.states
     columns, state = Columns(protocol, recent), states[address.at]
     possible, impossible = steps_from(protocol, columns, state, behaviours.choices)
+    answers, refused = _answers(run, address.show, names or {})
+    # A refused expression stays in the field, to be corrected, and out of all links.
+    address = replace(address, show=tuple(text for text in address.show if text not in refused))
     shown = renamed(behaviours.diagram(address.go(address.length)), names or {})
-    refusal = ""
-    if address.show:
-        try:
-            column = answers_with_names(behaviours.trace(address), address.show, names or {})
-            shown = replace(shown, answers=(column,))
-        except IonianError as error:  # the page stays, so that the reader can correct the text
-            refusal = str(error)
+    shown = replace(shown, answers=answers)
     contents = {
         "picture": draw_cluster(protocol, columns, state),
         "before": draw_cluster(protocol, columns, states[max(0, address.at - 1)]),
@@ -144,57 +142,52 @@ def _cluster(
         "column_names": shown.columns,
         "caption": readable(shown.rows[address.at].caption),
         "steps": columns_in_html(shown, _link(address), address.at, beside),
-        "wide_cells": bool(shown.answers)
-        or sum(
+        "wide_cells": sum(
             max(map(len, column)) for column in zip(*(row.cells for row in shown.rows), strict=True)
         )
         > _WIDEST_CELLS + _ROOM_FOR_LEADERS * bool(columns.leader_columns),
-        "refused_question": refusal,
-        "answer_key": "".join(each.legend for each in shown.answers),
+        "refused_questions": refused,
+        "answer_keys": [each.legend for each in answers],
+        "has_room": len(answers) < MAX_COLUMNS,
         "first": 0,
-        "locked": [],
+        "standing": None,
     }
+
+
+def _answers(
+    run: Trace, expressions: Sequence[str], names: Mapping[str, str]
+) -> tuple[tuple[Answers, ...], dict[str, str]]:
+    """The column of each expression, and the reason for each one that is refused."""
+    answers = []
+    refused = {}
+    for text in expressions:
+        try:
+            answers.append(answers_with_names(run, text, names))
+        except IonianError as error:
+            refused[text] = str(error)
+    return tuple(answers), refused
 
 
 def _link(address: Address) -> Callable[[int], str]:
     """The link to each step of an address."""
-    return f"?{address.go(address.length).query()}&at={{}}".format
+    query = urlencode([field for field in address.fields() if field[0] != "at"])
+    return f"?{query}&at={{}}".format
 
 
 def _causes(behaviours: Behaviours, address: Address, name: str) -> str:
     """The steps that break a property. The reader may have continued after them."""
-    protocol, whole, shown = (
-        behaviours.protocol(address),
-        behaviours.trace(address),
-        behaviours.diagram(address.go(address.length)),
-    )
-    last = address.length
-    while last and any(
-        t.name == name and not t.holds for t in truths_at(protocol, whole.until(last - 1))
-    ):
-        last -= 1
+    shown = behaviours.diagram(address.go(address.length))
+    last = broken_since(behaviours.protocol(address), behaviours.trace(address), name)
     return causes_in_html(replace(shown, rows=shown.rows[: last + 1]), _link(address))
 
 
-def _locked(behaviours: Behaviours, address: Address, rule: str) -> list[Possible]:
-    """The steps that only one rule prevents."""
-    protocol = behaviours.protocol(replace(address, without=(rule,)))
-    possible, _ = steps_from(
-        protocol, Columns(protocol), behaviours.trace(address).states[address.at]
-    )
-    return [step for step in possible if step.removed_rule == "prevent"]
-
-
-def broken_by_loop(protocol: Protocol, trace: Trace) -> str:
-    """The first temporal property that is false for an infinite run; empty if there is none."""
-    return next(
-        (
-            p.name
-            for p in protocol.ir.properties
-            if p.kind in ir.TEMPORAL and violation(protocol, p.name, trace)
-        ),
-        "",
-    )
+def broken_by_loop(protocol: Protocol, trace: Trace) -> list[str]:
+    """The temporal properties that are false for an infinite run."""
+    return [
+        p.name
+        for p in protocol.ir.properties
+        if p.kind in ir.TEMPORAL and violation(protocol, p.name, trace)
+    ]
 
 
 def truths_at(protocol: Protocol, trace: Trace) -> Iterator[Truth]:

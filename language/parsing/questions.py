@@ -13,6 +13,7 @@ import itertools
 import re
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
+from enum import Enum, EnumMeta
 from types import CodeType
 from typing import Any
 
@@ -53,6 +54,7 @@ _OF_PYTHON = "abs all any bool enumerate frozenset int len list max min range se
 _BUILTINS = {name: getattr(builtins, name) for name in _OF_PYTHON.split()}
 _OF_LANGUAGE = "Map Set first is_majority is_quorum next_in_ring previous_in_ring quorums subsets"
 _NO_STRINGS = "the spec language has no strings"
+_SHOWN_CONSTANTS = {"none": "None", "true": "True", "yes": "True", "false": "False", "no": "False"}
 _REFUSED = (ast.Lambda, ast.NamedExpr, ast.JoinedStr, ast.Await, ast.Yield, ast.YieldFrom)
 
 
@@ -245,8 +247,22 @@ class _Resolver(ast.NodeTransformer):
         elif not self._is_known(name):
             otherwise = "write a variable or a helper of the spec or of its proof"
             instead = nearest_or(name, [*self.members, *self.names], otherwise)
+            if meant := self._values_shown_as(name):
+                instead = f"did you mean {' or '.join(f'`{value}`' for value in meant)}?"
             raise QuestionError(self.text, f"unknown name `{name}`; {instead}")
         return node
+
+    def _values_shown_as(self, word: str) -> list[str]:
+        """How a spec writes the values that reports show as a word, such as `leader`."""
+        if word in _SHOWN_CONSTANTS:
+            return [_SHOWN_CONSTANTS[word]]
+        return [
+            f"{name}.{member.name}"
+            for name, value in self.names.items()
+            if isinstance(value, EnumMeta)
+            for member in list[Enum](value)
+            if member.name.casefold() == word.casefold()
+        ]
 
     def _refuse_misspelt(self, name: str, type_: Type) -> None:
         """A name that resembles one of the spec could be a typo as well as an open name."""

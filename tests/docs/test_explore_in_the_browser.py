@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from ionian.explorer.levels import LEVELS
+from ionian.explorer.game.levels import LEVELS
 from tests.docs.pages import text_of
 
 ROOT = Path(__file__).parents[2]

@@ -3,17 +3,18 @@
 from __future__ import annotations
 
 import importlib
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from typing import BinaryIO
+from functools import partial
+from typing import Any, BinaryIO
 
 import click
 
 from ionian.cli.shared.command_kinds import SpecCommand
 from ionian.cli.shared.option_groups import GroupedCommand
-from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.platforms.extras import install_command
 from ionian.platforms.progress import live_line
+from ionian.protocols import build
 from ionian.report.shared.printing import console
 from ionian.spec.language import IonianError, Protocol
 
@@ -35,7 +36,24 @@ host_option = click.option(
 )
 
 
-@click.command(cls=SpecCommand)
+class _ReloadingCommand(SpecCommand):
+    """Its function also gets `load`, which builds the protocol again after an edit of the spec."""
+
+    def invoke(self, ctx: click.Context) -> Any:
+        """Run the command."""
+        given = ctx.params
+        sizes = {
+            name.removeprefix("scope_"): size
+            for name, size in given.items()
+            if name.startswith("scope_") and size is not None
+        }
+        given["load"] = partial(
+            build, given["spec"], sizes, given["without"], given["quorum_texts"]
+        )
+        return super().invoke(ctx)
+
+
+@click.command(cls=_ReloadingCommand)
 @click.option(
     "--open",
     "file",
@@ -43,15 +61,31 @@ host_option = click.option(
     metavar="FILE",
     help="Open a counterexample, a trace or a history.",
 )
+@click.option(
+    "--key",
+    "key_field",
+    metavar="FIELD",
+    help="For a history: the field that identifies the object.",
+)
 @host_option
 @port_option
-def explore(*, protocol: Protocol, file: BinaryIO | None, host: str, port: int | None) -> int:
+def explore(
+    *,
+    protocol: Protocol,
+    load: Callable[[], Protocol],
+    file: BinaryIO | None,
+    key_field: str | None,
+    host: str,
+    port: int | None,
+) -> int:
     """Explore a protocol in the browser, step by step.
 
     You decide which node acts next and which message arrives. Each page says what is possible and
-    what is not, and why. Every state has its own URL.
+    what is not, and why. Every state has its own URL. After an edit of the spec, reload the page.
     """
-    return _serve(protocol, host, port, "/", file)
+    if key_field is not None and file is None:
+        raise IonianError("--key: there is no history to read; name one with --open")
+    return _serve(protocol, load, host, port, "/", file, key_field)
 
 
 @click.command(cls=GroupedCommand)
@@ -65,8 +99,9 @@ def play(*, spec: str, host: str, port: int | None) -> int:
     """
     with _needing_the_extra():  # before the spec is read, which takes seconds
         importlib.import_module("uvicorn")
-    protocol = find_protocol(spec)()
-    return _serve(protocol, host, port, f"/{protocol.ir.name}/play/1")
+    load = partial(build, spec, {}, (), ())
+    protocol = load()
+    return _serve(protocol, load, host, port, f"/{protocol.ir.name}/play/1")
 
 
 @contextmanager
@@ -80,20 +115,27 @@ def _needing_the_extra() -> Iterator[None]:
 
 
 def _serve(
-    protocol: Protocol, host: str, port: int | None, page: str, file: BinaryIO | None = None
+    protocol: Protocol,
+    load: Callable[[], Protocol],
+    host: str,
+    port: int | None,
+    page: str,
+    file: BinaryIO | None = None,
+    key_field: str | None = None,
 ) -> int:
     """Serve the pages until Ctrl-C, and print the URL of the first."""
     with _needing_the_extra():
-        from ionian.explorer import files, server  # noqa: PLC0415  # an extra
-    site = server.Site(protocol)
+        from ionian.explorer import files, server, site, uploads  # noqa: PLC0415  # an extra
+    pages = site.Site(protocol)
     if file is not None:
         with live_line(console(stderr=True), f"opening {file.name}"):
-            page = site.open(file.name, file.read(files.LARGEST_FILE + 1))
+            data = file.read(files.LARGEST_FILE + 1)
+            page = pages.open(uploads.Upload(file.name, data, key_field, is_pinned=True))
     listening = server.listen(host, (port,) if port else (_PORT, 0))
     name = f"[{host}]" if ":" in host else host
     click.echo(
         f"{file.name if file else protocol.ir.name} is at "
         f"http://{name}:{listening.getsockname()[1]}{page} (Ctrl-C ends it)"
     )
-    server.serve(server.application(site, host), listening)
+    server.serve(server.Explorer(pages, load, host), listening)
     return 0

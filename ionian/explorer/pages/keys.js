@@ -1,4 +1,4 @@
-// The pages work without this. It adds the arrow keys, shows a step without reloading the page, and updates a search.
+// The pages work without this. It adds the arrow keys, shows a step without reloading the page, updates a search, and remembers the state of each tab.
 addEventListener("keydown", (event) => {
   const to = { ArrowLeft: "prev", ArrowRight: "next" }[event.key];
   if (!to || event.ctrlKey || event.metaKey || event.altKey || event.target.matches("input, select, textarea, .canvas")) return;
@@ -22,6 +22,16 @@ function scrollToChosen() {
     if (inner) frame.scrollBy(frame.matches(".path") ? 0 : inner.right - outer.left - outer.width * 0.85, inner.top - outer.top - outer.height / 2);
   }
 }
+
+/** Let each tab lead back to the state that it showed last in this window. */
+function keepPlaces() {
+  for (const link of document.querySelectorAll("[data-place]")) {
+    if ("own" in link.dataset) sessionStorage.setItem(link.dataset.place, link.getAttribute("href"));
+    else link.href = sessionStorage.getItem(link.dataset.place) ?? link.getAttribute("href");
+  }
+}
+addEventListener("pageshow", keepPlaces);
+keepPlaces();
 
 /** Make a part of the page equal to another. What stays the same is not laid out again. */
 function patch(old, fresh) {
@@ -57,17 +67,22 @@ async function show(query) {
   if (!page || wanted !== query) return;
   if (location.search !== query) history.pushState(null, "", query);
   document.title = page.title;
+  const wasDone = document.querySelector(".done");
   patch(document.querySelector("main"), page.querySelector("main"));
   // A link that stays may lead elsewhere now, and what was typed belongs to the old state.
   document.querySelector("main :focus")?.blur();
   for (const field of document.querySelectorAll("[type=number]")) field.value = field.defaultValue;
   for (const part of [".tabs", ".now", ".moves"]) document.querySelector(part)?.replaceChildren(...(page.querySelector(part)?.childNodes ?? []));
+  keepPlaces();
   // What is done or broken is shown at the top.
-  scrollTo(0, document.querySelector(".done, .violated, .level .note, .message") ? 0 : top);
+  const hasNews = document.querySelector(".violated, .level .note, .notice, .message") || (!wasDone && document.querySelector(".done"));
+  scrollTo(0, hasNews ? 0 : top);
   scrollToChosen();
 }
 
 addEventListener("click", async (event) => {
+  // The first half of a double click has changed the page, so the second would hit something else.
+  if (event.detail > 1 && event.target.closest("main :is(a, button)")) return event.preventDefault();
   const link = event.target.closest(".step, .row, .box, .moves a");
   if (!link || event.ctrlKey || event.metaKey || event.shiftKey || event.altKey) return;
   event.preventDefault();

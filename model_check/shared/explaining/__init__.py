@@ -8,6 +8,7 @@ rule, at which steps it would have made a difference.
 - `paths.py`: the `return` that a method with `if` and `for` reaches, and the tests on its path.
 - `helper_calls.py`: the `return` that the call of any kind of helper reaches.
 - `source_parts.py`: evaluates and quotes one part of a method.
+- `stopping_rules.py`: the rules whose removal makes a step possible.
 - `deadlock.py`: the guard that each action comes closest to passing.
 - `columns.py`: the picture of a trace, with one row for each step and one column for each node.
 - `leaders.py`: its further columns, such as those of Paxos's leaders, and the arrows to them.

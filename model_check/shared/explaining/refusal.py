@@ -185,8 +185,13 @@ def nearest_refusal(protocol: Protocol, state: State, steps: Sequence[Step]) -> 
 
 def nearest_of(protocol: Protocol, state: State, failures: Mapping[Step, NotEnabled]) -> Refusal:
     """Like `nearest_refusal`, for steps that were tried: each comes with the spec's exception."""
-    nearest = max(failures, key=lambda step: _line_reached(protocol, failures[step]))
+    nearest = nearest_step(protocol, failures)
     return _refusal(protocol, state, nearest, failures[nearest])
+
+
+def nearest_step(protocol: Protocol, failures: Mapping[Step, NotEnabled]) -> Step:
+    """Of some steps with the spec's exception for each, the one that passes the most guards."""
+    return max(failures, key=lambda step: _line_reached(protocol, failures[step]))
 
 
 def false_helpers(

@@ -15,6 +15,7 @@ from ionian.language.values.sorts import Undefined
 from ionian.model_check.shared.explaining.focus import Focus, condition_of
 from ionian.model_check.shared.explaining.refusal import Refusal, false_helpers, refusal
 from ionian.model_check.shared.explaining.source_parts import evaluate, parts_of
+from ionian.model_check.shared.explaining.stopping_rules import is_only_skipped
 from ionian.model_check.shared.running.trace import Trace
 from ionian.spec.language import Map, Protocol, State, Step
 
@@ -52,6 +53,8 @@ def _note(
     allowed: State | None,
 ) -> str:
     """What the rule would have done to the step."""
+    if allowed is None and is_only_skipped(whole, before, step, broken.without):
+        return differences(after, before)
     if allowed is None:
         reason = refusal(whole, before, step)
         since = _since(step, reason) or f" ({reason.conjunct} is false)"
@@ -60,12 +63,13 @@ def _note(
     since = _since(step, reasons[0]) if reasons else ""
     if allowed == before:
         return Prevention(f"no effect{since}")
-    differences = list(dict.fromkeys(_instead(after, allowed)))
-    return (
-        ", ".join(differences[:_MAX_DIFFERENCES])
-        + (", ..." if len(differences) > _MAX_DIFFERENCES else "")
-        + since
-    )
+    return differences(after, allowed) + since
+
+
+def differences(state: State, other: State) -> str:
+    """The first values of `other` that differ from those of a state."""
+    found = list(dict.fromkeys(_instead(state, other)))
+    return ", ".join(found[:_MAX_DIFFERENCES]) + (", ..." if found[_MAX_DIFFERENCES:] else "")
 
 
 def _since(step: Step, reason: Refusal) -> str:

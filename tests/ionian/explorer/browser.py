@@ -6,8 +6,32 @@ Each function returns when the next page has loaded, so no test depends on how f
 from __future__ import annotations
 
 import os
+import urllib.error
+import urllib.request
 from pathlib import Path
 from typing import Any
+
+
+def fetched(url: str, **headers: str) -> tuple[int, str]:
+    """The status and the text of a page, without a browser."""
+    request = urllib.request.Request(url, headers=headers)
+    try:
+        with urllib.request.urlopen(request) as response:
+            return response.status, response.read().decode()
+    except urllib.error.HTTPError as error:
+        return error.code, error.read().decode()
+
+
+def saved(page: Any, link: str) -> Path:
+    """Save the run of a page."""
+    with page.expect_download() as download:
+        page.get_by_role("link", name=link).click()
+    return Path(download.value.path())
+
+
+def rows(page: Any) -> list[str]:
+    """The captions of the steps in the table."""
+    return page.locator(".path .row").all_inner_texts()[1:]
 
 
 def follow(element: Any) -> None:
@@ -31,8 +55,8 @@ def choose(page: Any, *captions: str) -> None:
 
 def search(page: Any, button: str) -> None:
     """Let the checker search, and wait for the run that it finds."""
-    page.get_by_role("button", name=button).click()
-    page.get_by_text("This run breaks a property").wait_for()
+    follow(page.get_by_role("button", name=button))
+    page.get_by_role("link", name="End", exact=True).wait_for()
     page.wait_for_load_state()
 
 

@@ -73,7 +73,8 @@ def chromium() -> Iterator[Any]:
 def page(chromium: Any, request: pytest.FixtureRequest) -> Iterator[Any]:
     """A new window.
 
-    The test fails if a page reports an error or asks another server for anything.
+    The test fails if a page reports an error or asks another server for anything. A test that
+    expects the server to refuse a page sets `expects_refusals`.
     """
     context = chromium.new_context(**getattr(request, "param", {}))
     window = context.new_page()
@@ -94,4 +95,6 @@ def page(chromium: Any, request: pytest.FixtureRequest) -> Iterator[Any]:
     )
     yield window
     context.close()
+    if getattr(window, "expects_refusals", False):
+        problems = [text for text in problems if "status of 400" not in text]
     assert not problems

@@ -5,6 +5,22 @@ Those of levels with a rule are possible only without it.
 
 from __future__ import annotations
 
+from dataclasses import replace
+
+from ionian.explorer.game.play import Game, take_captions
+from ionian.spec.paxos import Paxos
+from ionian.spec.raft import Raft
+
+GAMES = {Raft: Game(Raft()), Paxos: Game(Paxos())}
+
+
+def played(spec, number, captions, *, has_rule=False):
+    """A level, and its address after some steps."""
+    game = GAMES[spec]
+    task = game.task(number)
+    without = (task.rule,) if task.rule and not has_rule else ()
+    return task, take_captions(game.behaviours, replace(task.start, without=without), captions)
+
 
 def election(node: str, voter: str, term: int) -> list[str]:
     """A whole election, from the first message on."""

@@ -65,7 +65,7 @@ def test_what_is_no_run_of_this_protocol_is_refused(tmp_path: Path) -> None:
         ('{"trace": [{"state": 1}]}', "no counterexample"),
         (text.replace('"spec": "voting"', '"spec": "../evil.py"'), "this server shows voting"),
         (
-            re.sub(r'"ballot": \d+', '"ballot": 64', text, count=1),
+            re.sub(r'"ballot": \d+', '"ballot": 65', text, count=1),
             "`ballot` must be a whole number",
         ),
         (json.dumps(changed), "is not possible in voting"),

@@ -10,8 +10,8 @@ import pytest
 from ionian import Protocol, Scope, Set, Sort, action, check, invariant, lemma, require
 from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
+from ionian.explorer.game.play import Game, take_captions
 from ionian.explorer.lemmas import Lemmas
-from ionian.explorer.play import Game, take_captions
 from ionian.spec.abstract.consensus import Consensus
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft

@@ -9,8 +9,8 @@ import pytest
 
 from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
-from ionian.explorer.levels import LEVELS
-from ionian.explorer.play import Game, Task, take_captions
+from ionian.explorer.game.levels import LEVELS
+from ionian.explorer.game.play import Game, Task, standing, take_captions
 from ionian.explorer.view import view
 from ionian.spec.language import IonianError
 from ionian.spec.paxos import Paxos
@@ -58,15 +58,15 @@ def done_after(
     """The number of steps after which the task is done; None if a step is not possible, or if they
     do not lead there.
     """
-    assert not view(behaviours, address, task)["done"]
+    assert not standing(task, behaviours, address).is_done
     for number, caption in enumerate(solution, start=1):
         try:
             address = take_captions(behaviours, address, (caption,))
         except IonianError:
             return None
-        found = view(behaviours, address, task)
-        assert not found["lost"]
-        if found["done"]:
+        found = standing(task, behaviours, address)
+        assert not found.dead_end
+        if found.is_done:
             return number
     return None
 
@@ -85,10 +85,9 @@ def test_a_dead_end_is_named_exactly_if_the_goal_is_out_of_reach(spec, number: i
     """
     task = Game(spec()).task(number)
     protocol = spec(task.level.scope, without=(task.rule,) if task.rule else ())
-    goal = next(prop for prop in spec.ir.properties if prop.name == task.level.goal)
     states, graph = [Behaviours(spec()).trace(task.start).states[-1]], nx.DiGraph()
     for state in states:
-        if protocol.holds(goal, state) is (goal.kind == "witness"):
+        if task.level.goal(state):
             graph.add_edge(state, "done")
             continue
         for step, after in protocol.successors(state):
@@ -122,16 +121,16 @@ WRONG_RUNS = {
 @pytest.mark.parametrize(("number", "captions", "hint"), WRONG_RUNS.values(), ids=WRONG_RUNS)
 def test_a_wrong_run_does_not_finish_a_level_of_paxos(number, captions, hint) -> None:
     page = paxos_after(number, captions)
-    assert not page["done"]
-    assert hint in page["lost"]
-    assert bool(page["lost"]) is bool(hint)
+    assert not page["standing"].is_done
+    assert hint in page["standing"].dead_end
+    assert bool(page["standing"].dead_end) is bool(hint)
 
 
 @pytest.mark.slow
 def test_a_proposal_breaks_no_rule_if_any_majority_has_promised() -> None:
     """The first majority, a1 and a2, has not."""
     steps = asks(1, "a2", "a3")
-    locked = paxos_after(2, steps, has_rule=True)["locked"]
+    locked = paxos_after(2, steps, has_rule=True)["standing"].marked
     assert [step.caption for step in locked] == ["ballot 1 proposes v2"]
     offered = {step.caption: step.removed_rule for step in paxos_after(2, steps)["possible"]}
     assert offered["ballot 1 proposes v1"] == ""

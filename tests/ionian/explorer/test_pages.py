@@ -6,7 +6,6 @@ import random
 import re
 import statistics
 import urllib.error
-import urllib.request
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
@@ -14,17 +13,7 @@ from typing import Any
 import psutil
 import pytest
 
-from tests.ionian.explorer.browser import choose, follow, look, press
-
-
-def fetched(url: str, **headers: str) -> tuple[int, str]:
-    """The status and the text of a page."""
-    request = urllib.request.Request(url, headers=headers)
-    try:
-        with urllib.request.urlopen(request) as response:
-            return response.status, response.read().decode()
-    except urllib.error.HTTPError as error:
-        return error.code, error.read().decode()
+from tests.ionian.explorer.browser import choose, fetched, follow, look, press
 
 
 def test_only_its_own_name_is_answered(raft: str) -> None:
@@ -60,7 +49,7 @@ def test_the_manuals_commands_serve_a_page(explore) -> None:
 def test_a_wrong_address_says_what_is_wrong(raft: str) -> None:
     url = f"{raft}/"
     assert fetched(f"{url}Raft?node=99")[0] == 400
-    assert "`node` must be a whole number from 1 to 9" in fetched(f"{url}Raft?node=99")[1]
+    assert "`node` must be a whole number from 1 to 12" in fetched(f"{url}Raft?node=99")[1]
     assert fetched(f"{url}Raft?without=no-such-rule")[0] == 400
     status, text = fetched(f"{url}Paxos")
     assert status == 404
@@ -149,6 +138,9 @@ def test_a_link_is_a_state(raft: str, page: Any) -> None:
     follow(page.get_by_role("button", name="Apply"))
     # Two votes are no majority of five, so the election is not won there.
     assert page.locator(".badge").all_inner_texts() == ["candidate", *["follower"] * 4]
+    assert (
+        "Step 4, “n1 WINS the election of term 1”, is not" in page.get_by_role("alert").inner_text()
+    )
 
 
 @pytest.mark.slow

@@ -8,8 +8,10 @@ from typing import Any
 
 import pytest
 
-from tests.ionian.explorer.browser import choose, follow, look, press, search
-from tests.ionian.explorer.solutions import PAXOS_SOLUTIONS, SOLUTIONS
+from ionian.explorer.files import save_run
+from ionian.spec.raft import Raft
+from tests.ionian.explorer.browser import choose, follow, look, press, rows, saved, search
+from tests.ionian.explorer.solutions import GAMES, PAXOS_SOLUTIONS, SOLUTIONS, played
 
 
 @pytest.mark.slow
@@ -43,6 +45,7 @@ def test_two_leaders_are_possible_only_without_the_rule(raft: str, page: Any) ->
     )
     assert page.locator("a.step", has_text="n2 → n3 RequestVote").count() == 0
     assert page.locator("#n3 .locked b").inner_text() == "n2 → n3 RequestVote, term 1"
+    page.evaluate("scrollTo(0, 0)")
     look(page, "play")
     page.locator(".refused summary", has_text="n3: ").click()
     assert (
@@ -124,6 +127,67 @@ def test_a_search_can_be_cancelled(raft: str, page: Any) -> None:
     follow(page.get_by_role("button", name="Find the shortest way"))
     page.get_by_text("states so far").wait_for()
     follow(page.get_by_role("button", name="Cancel"))
-    assert page.get_by_text("The search was cancelled.").is_visible()
+    assert page.inner_text("main h2") == "The search was cancelled"
     follow(page.get_by_role("link", name="Back to the state"))
     assert page.get_by_role("link", name="n1 starts an election in term 1").is_visible()
+
+
+@pytest.mark.slow
+def test_the_set_up_can_be_seen_but_not_replaced(raft: str, page: Any) -> None:
+    page.goto(f"{raft}/Raft/play/2")
+    choose(page, "client → n1 v1 (term 1)")
+    whole = rows(page)
+    follow(page.get_by_role("link", name=whole[0]))
+    assert (
+        page.locator(".level .note").inner_text().startswith("This is part of the level's set-up")
+    )
+    assert page.locator("a.step").count() == 0
+    look(page)
+    follow(page.get_by_role("link", name="Start", exact=True))
+    assert rows(page) == whole
+    follow(page.get_by_role("link", name="begin the level again"))
+    assert rows(page) == whole[:-1]
+    # Earlier releases made such links, whose run lacks the set-up.
+    page.goto(f"{raft}/Raft/play/2?path=a0a1")
+    assert "/play/" not in page.url
+    assert len(rows(page)) == 2
+
+
+@pytest.mark.slow
+def test_a_saved_page_blames_the_same_step_as_the_game(raft: str, page: Any, tmp_path) -> None:
+    _, address = played(Raft, 10, tuple(SOLUTIONS[9]))
+    page.goto(f"{raft}/Raft/play/10?{address.query()}")
+    blamed = page.locator(".causes li").last.inner_text()
+    assert blamed.startswith("Step 27: n2 WINS the election of term 4")
+    file = saved(page, "a page").rename(tmp_path / "run.html")
+    follow(page.locator("a.step", has_text="n2 restarts"))
+    assert page.locator(".level.done").is_visible()
+    page.goto(file.as_uri())
+    assert page.inner_text("h1") == "VIOLATED leader_completeness, after 27 steps"
+    assert page.locator(".causes li").last.inner_text() == blamed
+    assert page.locator(".row").count() == 34
+
+
+def test_a_saved_page_names_a_property_that_holds_again_at_the_end() -> None:
+    task, address = played(Raft, 8, (*SOLUTIONS[7], "n2 restarts"))
+    text = save_run(GAMES[Raft].behaviours, address, "html", task.level)
+    assert f'"blamed":{address.length - 1}' in text
+    assert '"name":"leader_completeness"' in text
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("width", [1280, 375])
+def test_the_keys_and_buttons_of_a_saved_page_keep_working(page: Any, tmp_path, width) -> None:
+    task, address = played(Raft, 10, tuple(SOLUTIONS[9]))
+    file = tmp_path / "run.html"
+    file.write_text(save_run(GAMES[Raft].behaviours, address, "html", task.level), encoding="utf-8")
+    page.set_viewport_size({"width": width, "height": 720})
+    page.goto(file.as_uri())
+    button = page.get_by_role("button", name="Next step")
+    place = button.bounding_box()
+    for _ in range(25):
+        page.mouse.click(place["x"] + 5, place["y"] + 5)
+    assert button.bounding_box() == place
+    page.locator("#state p").first.click()
+    page.keyboard.press("j")
+    assert page.inner_text(".bar h2") == "State after step 26 of 33"

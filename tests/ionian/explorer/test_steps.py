@@ -13,6 +13,7 @@ import pytest
 from ionian.explorer.address import Address, read_address
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.cluster import draw_cluster
+from ionian.explorer.refusals import Reason
 from ionian.explorer.steps import steps_from
 from ionian.explorer.view import view
 from ionian.model_check.shared.explaining.columns import Columns
@@ -47,14 +48,12 @@ def test_along_a_random_walk_all_steps_are_offered_or_refused(name: str) -> None
             for step in protocol.choices(act, state)
         } - enabled
         assert offered <= enabled
-        forbidden = [found for found in impossible if not found.what.endswith("no effect")]
-        assert {
-            (found.what.replace(" ", "_"), found.column)
-            for found in forbidden
-            if "(" not in found.what
-        } == refused
-        assert all(found.rule for found in forbidden if "(" in found.what)
-        assert all(found.why and found.place for found in impossible)
+        forbidden = {(found.step.action, found.column) for found in impossible}
+        assert refused <= forbidden
+        plain = [found for found in impossible if not found.rules and not found.changes_nothing]
+        assert {(found.step.action, found.column) for found in plain} <= refused
+        assert all(found.reasons for found in impossible)
+        assert all(reason.why and reason.place for found in impossible for reason in found.reasons)
         assert len(draw_cluster(protocol, columns, state).nodes) == len(columns.names)
         assert all(truth.holds for truth in view(behaviours, address)["must_hold"])
         if not possible:
@@ -67,37 +66,36 @@ def _fields(address: Address) -> dict[str, str]:
     return dict(part.split("=") for part in address.query().split("&"))
 
 
-def _reasons(path: str) -> dict[str, str]:
+def _reasons(path: str) -> dict[str, Reason]:
     behaviours = Behaviours(SMALL)
     address = read_address(SMALL, {"path": path}, [])
     _, impossible = steps_from(SMALL, Columns(SMALL), behaviours.trace(address).states[-1])
-    return {
-        f"n{(found.column or 0) + 1}: {found.what}": f"{found.why} [{found.values}] {found.section}"
-        for found in impossible
-    }
+    return {f"n{(found.column or 0) + 1}: {found.what}": found.reasons[0] for found in impossible}
 
 
 def test_a_guard_is_explained_in_the_words_of_the_spec() -> None:
     found = _reasons("a0")
-    assert found["n1: become leader"].startswith(
-        "Two majorities share a node, and a node votes once per term, so a term has one leader. "
-        "[votes granted[n1] = {n1}]"
+    votes = found["n1: n1 WINS the election of term 1"]
+    assert votes.why == "It is false that {n1} are a quorum."
+    assert votes.comment.startswith("Two majorities share a node")
+    assert votes.values == "votes granted[n1] = {n1}"
+    assert replace(found["n2: client request"], place="") == Reason(
+        why="The role must be leader.",
+        place="",
+        values="role[n2] = follower",
+        comment="Followers redirect clients to the leader.",
+        section="section 5.3; Figure 2, Leaders",
     )
-    assert found["n2: client request"] == (
-        "Followers redirect clients to the leader. [role[n2] = follower] section 5.3; "
-        "Figure 2, Leaders"
-    )
-    assert found["n2: advance commit"].startswith("The role must be leader. [role[n2] = follower]")
-    assert found["n1: timeout"].startswith(
+    assert found["n1: timeout"].why == (
         "This step would exceed the limits of this page (index 1, node 3, term 1, value 1)."
     )
 
 
 def test_a_second_vote_has_no_effect_and_the_rule_is_named() -> None:
-    why = _reasons("a0a1b1")["n1: n2 → n1 RequestVote, term 1: no effect"]
-    assert why.startswith(
-        "A second vote in a term could elect a second leader. [voted for[n1] = n1"
-    )
+    reason = _reasons("a0a1b1")["n1: n2 → n1 RequestVote, term 1"]
+    assert reason.rule == "vote once per term"
+    assert reason.comment == "A second vote in a term could elect a second leader."
+    assert reason.values.startswith("voted for[n1] = n1")
 
 
 def test_a_rule_is_named_although_the_action_is_possible_with_another_message() -> None:
@@ -105,16 +103,15 @@ def test_a_rule_is_named_although_the_action_is_possible_with_another_message() 
     found = view(behaviours, read_address(behaviours.usual, {"path": "a0b0d0c0a1b1d1e1"}, []))[
         "impossible"
     ]
-    assert [(step.what, step.rule) for step in found if step.column is None] == [
-        ("store(m=Write(client=c1, token=1))", "refuse old tokens")
+    assert [(step.what, step.rules) for step in found if step.column is None] == [
+        ("c1 → store write with token 1", ("refuse old tokens",))
     ]
 
 
 def test_an_empty_channel_is_the_reason() -> None:
     behaviours = Behaviours(find_protocol("examples/protocols/alternating_bit.py")())
-    assert "Needs: a message in net[receiver]." in [
-        step.why for step in view(behaviours, Address.of(behaviours.usual))["impossible"]
-    ]
+    refused = view(behaviours, Address.of(behaviours.usual))["impossible"]
+    assert "Needs: a message in net[receiver]." in [step.reasons[0].why for step in refused]
 
 
 def test_the_same_steps_are_found_under_other_rules() -> None:
@@ -132,7 +129,7 @@ def test_the_same_steps_are_found_under_other_rules() -> None:
 @pytest.mark.parametrize(
     ("fields", "message"),
     [
-        ({"node": "10"}, "`node` must be a whole number from 1 to 9"),
+        ({"node": "13"}, "`node` must be a whole number from 1 to 12"),
         ({"node": "three"}, "`node` must be"),
         ({"nodes": "3"}, "unknown field `nodes`"),
         ({"path": "a0;b1"}, "`path` must be steps such as"),
@@ -208,4 +205,4 @@ def test_a_removed_rule_is_not_blamed_for_a_refusal(load_spec) -> None:
     start = protocol.initial_states()[0]
     state = protocol.attempt(start, protocol.choices(protocol.ir.action("wake"), start)[1])
     _, impossible = steps_from(protocol, Columns(protocol), state)
-    assert [found.why for found in impossible if found.what == "go"] == ["Needs: ready[n]."]
+    assert [each.reasons[0].why for each in impossible if each.what == "go"] == ["Needs: ready[n]."]

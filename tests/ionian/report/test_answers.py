@@ -110,13 +110,12 @@ def test_a_set_that_lacks_members_is_refused(result, monkeypatch):
 
 def test_the_explorer_keeps_the_column_and_the_divergence():
     opened = open_file(Behaviours(Raft()), "run", CONSUL.read_bytes())
-    address = read_recorded({"show": "current_term[b]"}, opened.end.recorded)
+    address = read_recorded({}, opened.end.recorded, ["current_term[b]"])
     page = recorded_view(opened, address)
     assert page["end"] == address
     assert re.findall(r'"answer new">(\d+)<', page["steps"]) == ["0", "1", "2"]
-    assert (
-        "no bound" in recorded_view(opened, replace(address, show="max(Term)"))["refused_question"]
-    )
+    refused = recorded_view(opened, replace(address, show=("max(Term)",)))["refused_questions"]
+    assert "no bound" in refused["max(Term)"]
 
 
 def test_a_run_that_diverges(ionian):

@@ -1,0 +1,189 @@
+"""The runs of the explored protocol in a file of `--itf` or `--json`. Each step is taken again."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from typing import Any
+
+from ionian.explorer.address import MAX_STEPS, Address, read_address
+from ionian.explorer.behaviours import Behaviours
+from ionian.language import ir
+from ionian.language.values import rule_id
+from ionian.model_check.shared.loading.specs import SHIPPED
+from ionian.model_check.shared.running import itf
+from ionian.model_check.shared.running.trace import Origin
+from ionian.model_check.shared.verdicts.verdict import violation
+from ionian.platforms.shell import joined, quoted
+from ionian.spec.language import IonianError, Protocol
+from ionian.spec.rules import BY_SPEC
+
+_REFERENCE = re.compile(r"(?:.*[/\\])?(?P<file>[^/\\]*\.py)(?::(?P<name>\w+))?(?P<base>@[\w-]+)?")
+
+
+@dataclass(frozen=True)
+class StoredRun:
+    """A run of a file.
+
+    Attributes:
+        title: What tells it from the file's other runs.
+        address: None if it cannot be shown. `problem` then has the reason.
+        violates: The property that the file names.
+        is_confirmed: Whether the explored spec has that property, and the run breaks it.
+    """
+
+    title: str
+    address: Address | None
+    violates: str = ""
+    is_confirmed: bool = True
+    problem: str = ""
+
+
+@dataclass(frozen=True)
+class Runs:
+    """What a page must say about a file: it has several runs, or a verdict that no page shows."""
+
+    runs: tuple[StoredRun, ...]
+
+    @property
+    def first(self) -> Address:
+        """The address of the first run that can be shown."""
+        return next(run.address for run in self.runs if run.address is not None)
+
+
+def read_runs(behaviours: Behaviours, data: Any) -> Address | Runs:
+    """The runs in the JSON of a file. Raises IonianError if none can be shown."""
+    runs = []
+    for title, document in _documents(data):
+        try:
+            runs.append(_run(behaviours, title, itf.parse(json.dumps(document))))
+        except IonianError as error:
+            runs.append(StoredRun(title, None, problem=str(error)))
+    if not runs:
+        raise IonianError(
+            "the file has no counterexample"
+            + "; write the run with `ionian refine impl --itf FILE`" * ("implementation" in data)
+        )
+    if all(run.address is None for run in runs):
+        raise IonianError(runs[0].problem)
+    found = Runs(tuple(runs))
+    return found.first if len(runs) == 1 and runs[0].is_confirmed else found
+
+
+def _documents(data: Any) -> Iterator[tuple[str, Any]]:
+    """Each run with its title, in the form of ITF. `ionian break` has a result for each rule."""
+    if not isinstance(data, dict) or "#meta" in data:
+        yield "", data
+        return
+    rules = data["rules"] if isinstance(data.get("rules"), list) else []
+    for result in (data, data.get("with_all_rules"), *rules):
+        if isinstance(result, dict) and _is_trace(result.get("trace")):
+            title = f"without “{result['rule']}”" if "rule" in result else "with all rules"
+            yield title if rules else "", _as_itf(data, result)
+
+
+def _is_trace(steps: Any) -> bool:
+    return isinstance(steps, list) and all(
+        isinstance(step, dict) and isinstance(step.get("state"), dict) for step in steps
+    )
+
+
+def _as_itf(whole: dict[str, Any], result: dict[str, Any]) -> dict[str, Any]:
+    steps = result["trace"]
+    header = {
+        "spec": whole.get("spec"),
+        "scope": result.get("trace_scope") or result.get("scope"),
+        "without": [result["rule"]] if "rule" in result else result.get("without", []),
+        "quorums": result.get("quorums", {}),
+        "property": result.get("property") or "",
+    }
+    states = [
+        {
+            **step["state"],
+            "#meta": {"action": step.get("action"), "arguments": step.get("arguments")},
+        }
+        for step in steps
+    ]
+    loop = next((before for before, step in enumerate(steps[1:]) if step.get("repeats")), None)
+    return {"#meta": {"ionian": header}, "states": states, "loop": loop}
+
+
+def _run(behaviours: Behaviours, title: str, document: itf.Document) -> StoredRun:
+    own = Origin.of(behaviours.usual).spec
+    root = _root(behaviours, document.origin)
+    protocol = behaviours.protocol(root)
+    if len(document.states) > MAX_STEPS + 1:
+        raise IonianError(
+            f"the run has more than {MAX_STEPS:,} steps; see it with: "
+            "ionian replay FILE --html run.html"
+        )
+    trace = itf.read(document, protocol)
+    found = behaviours.address_of(root, trace.initial, (step for step, _ in trace.steps))
+    if found.at < len(trace.steps):
+        raise IonianError(
+            f"step {found.at + 1} of the file, {trace.steps[found.at][0]}, is not possible in {own}"
+        )
+    if behaviours.trace(found).states != trace.states:
+        raise IonianError(
+            f"the states of the file do not follow from its steps in {own}; "
+            "`ionian replay FILE` shows where"
+        )
+    temporal = [p.name for p in protocol.ir.properties if p.kind in ir.TEMPORAL]
+    if trace.loop is None and trace.violates in temporal:
+        # `--json` marks the steps that repeat. If the run stays in its last state, there are none.
+        trace = replace(trace, loop=len(trace.steps))
+    is_confirmed = not trace.violates or violation(protocol, trace.violates, trace) is not None
+    return StoredRun(title, replace(found, loop=trace.loop), trace.violates, is_confirmed)
+
+
+def _root(behaviours: Behaviours, origin: Origin) -> Address:
+    """The address with the settings of a run. Raises IonianError if the server has others."""
+    usual = behaviours.usual
+    own = Origin.of(usual).spec
+    if not _may_be_the_same(origin.spec, own):
+        where = "" if origin.spec in SHIPPED else " (seen from the folder in which it was checked)"
+        raise IonianError(
+            f"the file has a run of {origin.spec}{where}, and this server shows {own}; "
+            f"start another one: ionian explore {quoted(origin.spec)}"
+        )
+    if any(_is_about_quorums(usual, rule) for rule in origin.without):
+        raise IonianError("the run needs quorums that do not intersect, and the file lacks them")
+    off = {name: 0 for name, _ in usual.ir.switches if name in usual.scope.sizes}
+    sizes = {name: str(size) for name, size in (off | dict(origin.scope.sizes)).items()}
+    root = read_address(usual, sizes, origin.without)
+    try:
+        has_its_quorums = origin.quorums == Origin.of(behaviours.protocol(root)).quorums
+    except IonianError:
+        if not usual.quorum_systems:
+            raise
+        has_its_quorums = False  # they are for a cluster of another size
+    if not has_its_quorums:
+        raise IonianError(
+            "the run has other quorums than this server; start another one: "
+            f"ionian explore {joined(replace(origin, spec=own, protocol=usual).arguments())}"
+        )
+    return root
+
+
+def _may_be_the_same(given: str, own: str) -> bool:
+    """Whether two references have the same file name and class.
+
+    A path is relative to where the command ran, so its folders say nothing. The replay decides.
+    """
+    theirs = _REFERENCE.fullmatch(given)
+    ours = _REFERENCE.fullmatch(own)
+    if theirs is None or ours is None:
+        return given.replace("_", "-") == own
+    is_same_file = theirs["file"] == ours["file"] and theirs["base"] == ours["base"]
+    return is_same_file and theirs["name"] in (None, ours["name"])
+
+
+def _is_about_quorums(protocol: Protocol, name: str) -> bool:
+    """Whether `break` removes a rule by choosing other quorums."""
+    return any(
+        rule_id(rule.name) == rule_id(name) and rule.breaks_at and rule.breaks_at.quorums
+        for rule in BY_SPEC.get(protocol.ir.name, ())
+        if rule_id(rule.name) not in dict(protocol.ir.rules)
+    )

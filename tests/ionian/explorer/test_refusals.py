@@ -1,0 +1,123 @@
+"""A refusal names a rule only if its removal makes the step possible, and all that are needed."""
+
+import random
+from itertools import combinations
+
+import pytest
+
+from ionian.explorer.address import read_address
+from ionian.explorer.behaviours import Behaviours
+from ionian.explorer.steps import RuleEffect, steps_from
+from ionian.explorer.wording import caption_of
+from ionian.model_check.shared.explaining.columns import Columns
+from ionian.model_check.shared.explaining.rule_notes import rule_notes
+from ionian.spec.language import Scope
+from ionian.spec.paxos import Paxos
+from ionian.spec.raft import Raft
+from tests.ionian.explorer.test_steps import GATE
+from tests.seeds import shifted
+
+
+class Oracle:
+    """Tries each step in ordinary instances of a spec, without every set of up to three rules."""
+
+    def __init__(self, protocol):
+        self.protocol = protocol
+        self.instances = {}
+        self.rules = [name for rule, name in protocol.ir.rules if rule not in protocol.without]
+
+    def after(self, state, step, rules):
+        """The next state without these rules; None if the step is refused or changes nothing."""
+        if (key := frozenset(rules)) not in self.instances:
+            without = (*self.protocol.without, *key)
+            self.instances[key] = type(self.protocol)(self.protocol.scope, without=without)
+        found = self.instances[key].attempt(state, step)
+        return None if found == state else found
+
+    def fewest(self, state):
+        """For each step as the reader sees it: the least number of rules that must be removed."""
+        columns = Columns(self.protocol)
+        found = {}
+        for act in self.protocol.ir.actions:
+            for step in self.protocol.choices(act, state):
+                # In these two specs, removing a further rule never disables a step.
+                if not any(self.after(state, step, rules) for rules in ((), self.rules)):
+                    continue
+                sets = (rules for size in range(4) for rules in combinations(self.rules, size))
+                rules = next(rules for rules in sets if self.after(state, step, rules))
+                caption = caption_of(columns, step, state, self.after(state, step, rules))
+                key = (columns.acting(step), caption)
+                found[key] = min(len(rules), found.get(key, len(rules)))
+        return found
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    "protocol",
+    [
+        Paxos(Scope(acceptor=3, ballot=3, value=2)),
+        Paxos(Scope(acceptor=3, ballot=2, value=2), without=("keep the promise",)),
+        Raft(Scope(node=3, term=3, index=1, value=1)),
+        Raft(Scope(node=3, term=2, index=1, value=1), without=("commit needs a majority",)),
+    ],
+    ids=repr,
+)
+def test_all_refused_steps_along_generated_runs(protocol):
+    oracle = Oracle(protocol)
+    chance = random.Random(shifted(0))
+    named = set()
+    for _ in range(3):
+        state = protocol.initial_states()[0]
+        for _ in range(22):
+            possible, impossible = steps_from(protocol, Columns(protocol), state)
+            stopped = {key: count for key, count in oracle.fewest(state).items() if count}
+            blamed = [each for each in impossible if each.rules]
+            assert {(each.column, each.what): len(each.rules) for each in blamed} == stopped
+            for each in blamed:
+                assert oracle.after(state, each.step, each.rules), each
+                named.add(each.rules)
+            offered = {(each.column, each.caption) for each in possible}
+            assert not offered & {(each.column, each.what) for each in impossible}
+            if not possible:
+                break
+            # Timeouts and restarts would end most runs before a leader is elected.
+            weights = [1 if each.step.action in ("timeout", "restart") else 8 for each in possible]
+            state = protocol.step(state, chance.choices(possible, weights)[0].step)
+    assert len(named) >= 3
+
+
+def refused_at(protocol, path):
+    state = Behaviours(protocol).trace(read_address(protocol, {"path": path}, [])).states[-1]
+    return {each.what: each for each in steps_from(protocol, Columns(protocol), state)[1]}
+
+
+def test_paxos_blames_the_adoption_of_a_vote_and_not_another_quorum():
+    refused = refused_at(Paxos(), "a0b0b1c0d0d1a1b1b3")
+    (reason,) = refused["ballot 1 proposes v2"].reasons
+    assert reason.rule == "adopt the value of the highest vote"
+    assert reason.why.startswith("It is false that v2 is the value of the highest vote")
+    assert "ballot 1 proposes v1" not in refused
+
+
+def test_two_rules_are_named_if_each_stops_the_step():
+    """Ballot 1 has proposed v1, after the only two promises that report it."""
+    refused = refused_at(Paxos(), "a0b0b1c0d0d1a1b1b3c6")["ballot 1 proposes v2"]
+    assert refused.rules == ("one value per ballot", "adopt the value of the highest vote")
+    assert len({reason.place for reason in refused.reasons}) == 2
+
+
+def test_a_restart_that_changes_nothing_is_not_stopped_by_the_rule():
+    assert refused_at(Raft(), "a0b1")["n2 restarts"].changes_nothing
+    protocol = Raft(without=("votes and terms survive a restart",))
+    behaviours = Behaviours(protocol)
+    address = read_address(protocol, {"path": "a0b1"}, list(protocol.without))
+    possible, _ = steps_from(protocol, Columns(protocol), behaviours.trace(address).states[-1])
+    restart = next(each for each in possible if each.caption == "n2 restarts")
+    assert restart.removed_rule == RuleEffect.CANCELS
+    notes = rule_notes(protocol, behaviours.trace(address.take(restart.move)))
+    assert notes == {3: "current_term[n2] = 1, voted_for[n2] = n1"}
+
+
+def test_a_guard_that_asks_for_its_rule_still_stops_a_step(load_spec):
+    refused = refused_at(load_spec(GATE).Gate(Scope(node=1)), "a0")["go(n=n1)"]
+    assert (refused.rules, refused.changes_nothing) == (("ask first",), False)
