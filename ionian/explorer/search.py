@@ -196,6 +196,7 @@ def _checked(
         workers=default_workers(),
         properties=properties,
         rule_evidence=False,
+        needs_witnesses=False,
     )
     known = None if missing_sizes(protocol) else known_search(protocol)
     if known and (known.constraints or known.actions or known.cover):
