@@ -56,6 +56,8 @@ class Error(Enum):
     NOT_LEADER = Code.FAILED_PRECONDITION, "not leader"
     BAD_TRANSFEREE = Code.FAILED_PRECONDITION, "bad leader transferee"
 
+    AUTH_NOT_ENABLED = Code.FAILED_PRECONDITION, "authentication is not enabled"
+
     NO_LEADER = Code.UNAVAILABLE, "no leader"
     STOPPED = Code.UNAVAILABLE, "server stopped"
     TIMEOUT = Code.UNAVAILABLE, "request timed out"

@@ -371,4 +371,12 @@ class SnapshotResponse(Message):
     blob: bytes = tag(3)
 
 
+# --- Auth
+
+
+class AuthenticateRequest(Message):
+    name: str = tag(1)
+    password: str = tag(2)
+
+
 globals().update(compiled("etcdserverpb", globals()))

@@ -114,12 +114,19 @@ def methods(
               pb.HashKVRequest, pb.HashKVResponse, maintenance.hash_kv),
         Streaming("Maintenance", "Snapshot", "maintenance/snapshot",
                   pb.Empty, pb.SnapshotResponse, backups.send, "server_stream"),
+        Unary("Auth", "Authenticate", "auth/authenticate",
+              pb.AuthenticateRequest, pb.HeaderOnly, _authenticate),
         Unary("Health", "Check", "", health.HealthCheckRequest, health.HealthCheckResponse,
               probes.check, package=health.PACKAGE),
         Streaming("Health", "Watch", "", health.HealthCheckRequest, health.HealthCheckResponse,
                   probes.watch, "server_stream", package=health.PACKAGE),
     ]
     # fmt: on
+
+
+async def _authenticate(_: pb.AuthenticateRequest) -> bytes:
+    """A client that has credentials continues without them, but only after this very error."""
+    raise EtcdError(Error.AUTH_NOT_ENABLED)
 
 
 async def call(member: Member, method: Unary, data: bytes, needs_leader: bool) -> bytes:

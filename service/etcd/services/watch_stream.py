@@ -18,7 +18,6 @@ from functools import partial
 
 from ionian.service.etcd.api import messages as pb
 from ionian.service.etcd.api.checks import check_enum
-from ionian.service.etcd.api.errors import invalid
 from ionian.service.etcd.services.events import ChangeBatch, Events
 from ionian.service.etcd.services.member import Member
 from ionian.service.etcd.services.range_index import Span
@@ -43,6 +42,10 @@ class _Step:
 
     news: ChangeBatch
     watchers: list[Watcher]
+
+    def __deepcopy__(self, _: object) -> _Step:
+        """A read copies its answer. But the changes are a copy, and watchers have an identity."""
+        return self
 
 
 class WatchStream:
@@ -95,7 +98,7 @@ class WatchStream:
                     self._wants_progress = True
                     self._has_behind.set()
                 case _:
-                    raise invalid("a WatchRequest must create, cancel or ask for progress")
+                    pass  # as in etcd, an empty request must not end the stream's watchers
         await forever()  # a client that has no more requests still wants its events
 
     def _create(self, request: pb.WatchCreateRequest, store: Store) -> None:

@@ -20,6 +20,7 @@ _HTTP_URL = replace(CLIENT_URL, port=2381)
 IDENTITY_FILE = "member.json"
 ANY_HOST = ("0.0.0.0", "::")
 _SECONDS = {"h": 3600, "ms": 0.001, "m": 60, "s": 1}
+_CLIENT_FILES = "--cert-file, --key-file and --trusted-ca-file"
 _PEER_FILES = "--peer-cert-file, --peer-key-file and --peer-trusted-ca-file"
 _DURATION = rf"([0-9]{{1,12}}(?:\.[0-9]+)?)({'|'.join(_SECONDS)})"
 
@@ -184,14 +185,21 @@ def _listening(flags: Flags, name: str, tls: ClientTLS | None) -> tuple[Url, ...
     for url in urls:
         if url.is_secure and tls is None:
             raise StartError(f"{flag(name)}: {url} needs --cert-file and --key-file")
-        _check_plain_text(flags, name, url)
+        _check_exposure(flags, name, url, _CLIENT_FILES, flags.trusted_ca_file)
     return urls
 
 
-def _check_plain_text(flags: Flags, name: str, url: Url) -> None:
-    if not (url.is_secure or url.is_loopback or flags.insecure):
-        fix = "use https://, or pass --insecure if you trust everyone on that network"
+def _check_exposure(flags: Flags, name: str, url: Url, files: str, authority: Path | None) -> None:
+    """There are no users or roles, so encryption without client certificates protects nothing."""
+    if url.is_loopback or flags.insecure:
+        return
+    accept = "or pass --insecure if you trust everyone on that network"
+    if not url.is_secure:
+        fix = f"use https:// with {files}, {accept}"
         raise StartError(f"{flag(name)}: {url} is plain text beyond loopback; {fix}")
+    if authority is None:
+        fix = f"pass --trusted-ca-file to require client certificates, {accept}"
+        raise StartError(f"{flag(name)}: {url} is open to anyone beyond loopback; {fix}")
 
 
 def _check_reachable(name: str, urls: tuple[Url, ...]) -> None:
@@ -247,7 +255,7 @@ def _peers(flags: Flags) -> Peers:
             if url.is_secure != (tls is not None):
                 fix = "write https://" if tls else f"write http://, or pass {_PEER_FILES}"
                 raise StartError(f"{flag(name)}: {url} does not fit the flags for TLS; {fix}")
-            _check_plain_text(flags, name, url)
+            _check_exposure(flags, name, url, _PEER_FILES, flags.peer_trusted_ca_file)
         return urls[0] if urls else None
 
     listen = one_url("listen_peer_urls", flags.listen_peer_urls)

@@ -5,6 +5,7 @@ Applying:
 - `applier.py`: schedules commands, reads and snapshots without blocking the event loop.
 - `long_work.py`: commands, queries and snapshots that continue in a thread.
 - `sessions.py`, `clients.py`: apply each command of a replica or a client exactly once.
+- `copies.py`: copies results and answers for their callers.
 - `single_use.py`: rejects an object that a replica has already used.
 
 Encoding:

@@ -12,8 +12,6 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable, Collection, Generator, Iterable, Iterator
-from contextlib import suppress
-from copy import deepcopy
 from dataclasses import dataclass
 from functools import partial
 from itertools import chain
@@ -29,6 +27,7 @@ from ionian.service.replica.errors import (
 from ionian.service.replica.formats import SECOND, SECOND_ENTRY, SECOND_SNAPSHOT
 from ionian.service.replica.machine import chunking, clients, entries, outcomes, values
 from ionian.service.replica.machine.clients import Clients, Ticket
+from ionian.service.replica.machine.copies import copied
 from ionian.service.replica.machine.default_overrides import Overrides
 from ionian.service.replica.machine.defaults import allowing_losses, check_losses, for_backup
 from ionian.service.replica.machine.digests import Digests, Mark
@@ -476,16 +475,6 @@ class Sessions:
             )
         except Unreadable as error:
             return Failure(ResultLost(f"the command was applied, but its result holds {error}"))
-
-
-def copied(result: object) -> object:
-    """A copy that later commands cannot change; the result itself if it cannot be copied."""
-    with suppress(TypeError, ValueError):
-        return values.decode(values.encode(result))
-    if type(result) is not object:  # a sentinel is known by its identity
-        with suppress(Exception):
-            return deepcopy(result)
-    return result
 
 
 def _described(error: Exception) -> str:

@@ -206,7 +206,7 @@ class Replica(Generic[M]):
     ) -> T:
         """Call `query` with the object, which has every command that was acknowledged anywhere.
 
-        The query must change nothing, and should copy what later commands may change.
+        The query must change nothing. The caller gets a copy of its answer, as in `submit`.
         With `stale`, no other node is asked, and the object may be behind by any amount. But it
         never goes back, so after a start the call waits until the node has applied its log.
         """

@@ -24,7 +24,7 @@ from hypothesis.stateful import RuleBasedStateMachine, initialize, rule, run_sta
 from benchmarks.serve.clusters import ETCD, IONIAN, Cluster, fetch, until
 from tests.service.etcd import strategies as some
 from tests.service.etcd import wire
-from tests.service.etcd.clients import EVERYTHING, Watch, needs_etcd
+from tests.service.etcd.clients import EVERYTHING, Client, Watch, etcdctl, needs_etcd
 
 pytestmark = [needs_etcd, pytest.mark.slow]
 
@@ -369,6 +369,19 @@ def test_limits_and_rare_errors(pair):
         "etcdserver: too many operations in txn request",
         "etcdserver: request is too large",
     } <= set(pair.seen)
+
+
+def test_credentials_and_an_empty_watch_request_do_no_harm(pair):
+    pair.call("Authenticate", password="x")
+    assert pair.seen["etcdserver: authentication is not enabled"] == 1
+    for node in pair.nodes:
+        assert etcdctl(node.client, "--user=root:x", "put", "a", "b").endswith("OK\n")
+        with Client(node.client) as client, Watch(client) as watch:
+            watch.create(key=b"a")
+            watch.send()
+            assert watch.create(key=b"b").created
+            client.Put(key=b"a", value=b"c")
+            assert watch.events(1)[0].kv.value == b"c"
 
 
 def test_every_kind_of_comparison(pair):

@@ -66,7 +66,7 @@ def test_revisions_order_all_changes(client):
 
 
 def test_every_other_method_is_unimplemented_by_name(client):
-    for name in METHODS.keys() - SERVED:
+    for name in METHODS.keys() - SERVED - {"Authenticate"}:
         code, text = refusal(getattr(client, name))
         assert code == "UNIMPLEMENTED"
         assert f"/{name} is not implemented" in text
@@ -269,7 +269,7 @@ def test_each_kind_of_client_is_told_its_own_port(node, client):
         ("/v3/kv/put", b'{"key": "YQ==", "lease": 1e30}', 400, "lease"),
         ("/v3/kv/txn", b'{"success": [5]}', 400, "success"),
         ("/v3/kv/range", b'{"key": "YQ==", "sort_order": "UP"}', 400, "UP"),
-        ("/v3/auth/authenticate", b"{}", 501, "/v3/auth/authenticate is not implemented"),
+        ("/v3/auth/enable", b"{}", 501, "/v3/auth/enable is not implemented"),
         ("/v2/keys/a", None, 501, "/v2/keys/a is not implemented"),
     ],
     ids=lambda value: str(value)[:30],

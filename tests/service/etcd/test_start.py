@@ -61,6 +61,21 @@ def test_plain_text_beyond_loopback_can_be_asked_for():
     assert str(configure(flags).advertised_http_urls[0]) == "http://m1:2"
 
 
+@pytest.mark.parametrize(
+    ("host", "insecure", "authority"),
+    [("127.0.0.1", False, None), ("m1", True, None), ("m1", False, "ca.pem")],
+)
+def test_https_needs_loopback_or_client_certificates_or_consent(pems, host, insecure, authority):
+    flags = Flags(
+        listen_client_urls=f"https://{host}:1",
+        cert_file=pems / "cert.pem",
+        key_file=pems / "key.pem",
+        trusted_ca_file=authority and pems / authority,
+        insecure=insecure,
+    )
+    assert configure(flags).client_urls[0].is_secure
+
+
 PEER_TLS = "--peer-cert-file cert.pem --peer-key-file key.pem --peer-trusted-ca-file ca.pem"
 
 
@@ -71,11 +86,18 @@ PEER_TLS = "--peer-cert-file cert.pem --peer-key-file key.pem --peer-trusted-ca-
         ("--listen-client-urls http://127.0.0.1:99999", "expected a URL like"),
         (
             "--listen-client-urls http://0.0.0.0:2379",
-            "plain text beyond loopback; use https://, or pass --insecure",
+            "beyond loopback; use https:// with --cert-file, --key-file and --trusted-ca-file, or",
+        ),
+        *(
+            (
+                f"--cert-file cert.pem --key-file key.pem --listen-{port}-urls https://0.0.0.0:1",
+                "is open to anyone beyond loopback; pass --trusted-ca-file",
+            )
+            for port in ("client", "client-http", "metrics")
         ),
         ("--listen-client-http-urls http://0.0.0.0:2381", "plain text beyond loopback"),
         ("--listen-metrics-urls http://[::]:2381", "plain text beyond loopback"),
-        ("--listen-peer-urls http://0.0.0.0:2380", "plain text beyond loopback"),
+        ("--listen-peer-urls http://0.0.0.0:2380", "use https:// with --peer-cert-file"),
         (
             "--initial-cluster default=http://127.0.0.1:1,b=http://b.invalid:1",
             "plain text beyond loopback",

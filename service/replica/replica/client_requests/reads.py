@@ -17,10 +17,12 @@ from dataclasses import dataclass
 from enum import Enum, auto
 from functools import partial
 from itertools import takewhile
+from types import GeneratorType
 from typing import Any
 
 from ionian.service.replica.errors import NotApplied, Overloaded
 from ionian.service.replica.machine.applier import Applier, Steps
+from ionian.service.replica.machine.copies import copied
 from ionian.service.replica.machine.long_work import LongWork
 from ionian.service.replica.replica.divergence.comparison import Comparison
 from ionian.service.replica.roster import Roster
@@ -212,7 +214,7 @@ class Reads:
         if read.kind is Kind.WAITING:
             _record(read, partial(_true_answer, read.query, machine))
             return read.value is not None or read.error is not None
-        _record(read, partial(read.query, machine))
+        _record(read, partial(_answer, read.query, machine))
         return True
 
     def _notice_change(self, index: int, is_restored: bool) -> None:
@@ -307,4 +309,18 @@ def _true_answer(query: Callable[[Any], object], machine: object) -> object:
     answer = query(machine)
     if type(answer) is LongWork:
         raise TypeError("wait_for runs its query after each command, so it cannot be LongWork")
-    return answer or None
+    return _detached(answer) if answer else None
+
+
+def _answer(query: Callable[[Any], object], machine: object) -> object:
+    answer = query(machine)
+    if type(answer) is LongWork:
+        return LongWork(lambda: _detached(answer.result()))
+    return _detached(answer)
+
+
+def _detached(answer: object) -> object:
+    """An answer through which the caller cannot reach the object."""
+    if type(answer) is GeneratorType:  # it would read the object later, beside the commands
+        return (item for item in [copied(each) for each in answer])
+    return copied(answer)
