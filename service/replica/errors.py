@@ -38,7 +38,7 @@ class ClaimLost(ReplicaError):
 
 
 class Diverged(ReplicaError):
-    """A command had a different outcome on this node than on others, so this node has stopped."""
+    """A command had another outcome here than on other nodes or before a restart, so it stopped."""
 
 
 class Outdated(ReplicaError):

@@ -14,7 +14,9 @@ from msgspec.structs import replace
 
 NodeId = Annotated[int, Meta(gt=0, le=2**63 - 1)]
 
-LEVEL = 2
+LEVEL_OF_0_12 = 2
+LEVEL = LEVEL_WITH_BASE = 3
+"""From this level on, a node can apply the entry of `entries.with_base`."""
 _CONFIRMED, _FAILED = 1, 2
 DISPUTED = ""
 """In place of a folder's name: two folders have used this id, so neither is accepted."""
@@ -80,6 +82,11 @@ class Roster(Struct, frozen=True, omit_defaults=True):
     """When the cluster began from its backup, by the clock of `life`; else 0."""
     shapes: bytes = b""
     """This incarnation's class schemas. They enter `readers` once the node has confirmed them."""
+
+    @property
+    def own_folder(self) -> str:
+        """The name of this node's folder."""
+        return self.folders[self.node]
 
     @property
     def seconds_since_restore(self) -> float:

@@ -11,8 +11,8 @@ from decimal import Decimal
 import pytest
 
 from benchmarks.archives import STORED, unpack
-from ionian import BlockingReplica, Diverged, NotApplied, Outdated, salvage
-from ionian.objects import Dict, Lock, Queue
+from ionian import BlockingReplica, Diverged, NotApplied, Outdated, WrongFolder, salvage
+from ionian.objects import Dict, Lock, Objects, Queue
 from ionian.service.replica.disk import records
 from tests.service.replica.clusters import Journal, items, until, with_cluster
 from tests.service.replica.machine.test_defaults import Hundred, Thousand
@@ -232,3 +232,18 @@ async def test_a_folder_of_0_7_0_stays_quarantined_and_has_its_command(cluster):
     with pytest.raises(Diverged, match="had another state than the majority"):
         salvage(journal, cluster.folder(3), cluster.root / "backup")
     assert journal.items == [100]
+
+
+@with_cluster
+async def test_a_folder_that_0_12_0_has_restored_keeps_its_tokens_and_its_command_line(cluster):
+    """Its backup has the token 1, and it has issued the token 2 again. It has no checksums."""
+    unpack(STORED / "020426a6" / "restored.tar.xz", cluster.root)
+    options = {"folder": cluster.root / "objects", "members": None, "machine": Objects}
+    for expected in (3, 4):
+        node = await cluster.start(1, from_backup=cluster.root / "deleted", **options)
+        async with Lock(node, "job", seconds=2).hold() as token:
+            assert token == expected
+        await cluster.kill(1)
+    with pytest.raises(WrongFolder, match="is not that backup"):
+        await cluster.start(1, from_backup=cluster.root / "saved.db", **options)
+    await cluster.start(1, from_backup=cluster.root / "backup", **options)

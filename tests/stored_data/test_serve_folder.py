@@ -1,10 +1,10 @@
-"""A data folder that `ionian serve` wrote at 195e72b9. Revision 11 is after its snapshot."""
+"""Data folders that earlier releases of `ionian serve` have written."""
 
 import shutil
 
 import pytest
 
-from benchmarks.archives import STORED
+from benchmarks.archives import STORED, unpack
 from benchmarks.serve.clusters import IONIAN, Cluster, until
 from tests.service.etcd.clients import EVERYTHING, Client, Watch, refusal
 from tests.service.etcd.test_operation import page
@@ -12,7 +12,18 @@ from tests.service.etcd.test_operation import page
 pytestmark = pytest.mark.needs("replicas")
 
 
+def test_a_member_that_0_12_0_has_restored_keeps_its_revisions(tmp_path):
+    unpack(STORED / "020426a6" / "restored.tar.xz", tmp_path)
+    with (
+        Cluster(IONIAN, tmp_path, 1, "--restore=saved.db") as cluster,
+        Client(cluster.nodes[0].client) as client,
+    ):
+        assert client.Range(key=b"a", revision=2).kvs[0].value == b"saved"
+        assert client.Put(key=b"a").header.revision == 4
+
+
 def test_it_opens_whole(tmp_path):
+    """It is from 195e72b9. Revision 11 is after its snapshot."""
     shutil.copytree(STORED / "195e72b9" / "serve", tmp_path / "m1")
     with Cluster(IONIAN, tmp_path, 0) as cluster, Client((node := cluster.add()).client) as client:
         cluster.start(node)

@@ -51,6 +51,7 @@ GROUPS = {
         """,
     "Cluster": """
         initial-cluster initial-cluster-state initial-cluster-token election-timeout restore
+        on-difference accept-replay
         """,
     "Addresses": """
         advertise-client-urls listen-client-http-urls listen-metrics-urls

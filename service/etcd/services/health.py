@@ -6,16 +6,18 @@ and Kubernetes may restart it. But a member without a majority still answers ser
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
+from contextlib import suppress
 
 from ionian.service.etcd.api.errors import CallError, Code, invalid
 from ionian.service.etcd.api.health import HealthCheckRequest, HealthCheckResponse, ServingStatus
-from ionian.service.etcd.services.member import Member
+from ionian.service.etcd.services.member import GLANCE, Member
 from ionian.service.etcd.services.task_helpers import forever
 
 
 class Health:
-    """A member serves once it has caught up after its start, and until it stops."""
+    """A member serves once it has caught up after its start, until it stops or is quarantined."""
 
     def __init__(self, member: Member) -> None:
         self._member = member
@@ -24,8 +26,13 @@ class Health:
         """Check."""
         if request.service:
             raise CallError(Code.NOT_FOUND, "unknown service")
-        serves = self._member.is_ready.is_set() and not self._member.is_stopping.is_set()
-        return _response(ServingStatus.SERVING if serves else ServingStatus.NOT_SERVING)
+        return _response(self._status())
+
+    def _status(self) -> ServingStatus:
+        member = self._member
+        is_out = member.is_stopping.is_set() or member.is_quarantined.is_set()
+        serves = member.is_ready.is_set() and not is_out
+        return ServingStatus.SERVING if serves else ServingStatus.NOT_SERVING
 
     async def watch(
         self, requests: AsyncIterator[HealthCheckRequest], send: Callable[[bytes], Awaitable[None]]
@@ -38,11 +45,14 @@ class Health:
         if request.service:
             await send(_response(ServingStatus.SERVICE_UNKNOWN))
             await forever()
-        if not member.is_ready.is_set():
-            await send(_response(ServingStatus.NOT_SERVING))
-            await member.is_ready.wait()
-        await send(_response(ServingStatus.SERVING))
-        await member.is_stopping.wait()
+        sent = None
+        while not member.is_stopping.is_set():
+            if (status := self._status()) != sent:
+                sent = status
+                await send(_response(status))
+            with suppress(TimeoutError):
+                async with asyncio.timeout(GLANCE):
+                    await member.is_stopping.wait()
         await send(_response(ServingStatus.NOT_SERVING))
 
 

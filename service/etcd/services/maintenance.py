@@ -7,7 +7,7 @@ import asyncio
 from ionian.service.etcd.api import messages as pb
 from ionian.service.etcd.api.checks import check_enum
 from ionian.service.etcd.api.errors import CallError, Code, Error, EtcdError, unimplemented
-from ionian.service.etcd.services.member import Member
+from ionian.service.etcd.services.member import QUARANTINED, Member
 from ionian.service.etcd.store import commands, ranges
 from ionian.service.etcd.store.keyspace import SavedKeyspace, checksum
 from ionian.service.etcd.store.store import Store
@@ -30,6 +30,7 @@ class Maintenance:
         summary = self._member.summary
         errors = [] if status.leader else [Error.NO_LEADER.text]
         errors += [f"memberID:{member} alarm:NOSPACE " for member in sorted(summary.alarms)]
+        errors += [QUARANTINED] if status.quarantined else []
         size = max(summary.size, 1)  # a zero is not sent, and etcd's clients always get a size
         return pb.StatusResponse(
             header=pb.ResponseHeader(revision=summary.revision),
@@ -115,6 +116,8 @@ class Maintenance:
         member = self._member
         if member.summary.alarms and not ignores_space:
             return "ALARM NOSPACE"
+        if member.is_quarantined.is_set() and not is_local:
+            return QUARANTINED
         if not member.is_ready.is_set() or (member.leader is None and not is_local):
             return "RAFT NO LEADER"
         try:

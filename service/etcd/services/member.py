@@ -29,6 +29,13 @@ T = TypeVar("T")
 
 logger = logging.getLogger("ionian.service.etcd")
 
+QUARANTINED = (
+    "this member is quarantined, because its data differs from the majority's; replace it, or "
+    "release it by a restart with --on-difference report"
+)
+GLANCE = 0.1
+"""Seconds between two looks at the quarantine."""
+
 
 @dataclass(frozen=True)
 class Limits:
@@ -110,6 +117,7 @@ class Member:
         self.is_cut_off = asyncio.Event()
         """Set after three election timeouts without a leader, until there is one."""
         self.is_stopping = asyncio.Event()
+        self.is_quarantined = asyncio.Event()
         self._cluster_id = hashed(cluster)
         self._cutting_off: asyncio.TimerHandle | None = None
         self.signature = HeaderFields(self._cluster_id, self.id, self.term)
@@ -128,6 +136,15 @@ class Member:
         else:
             self.leader_changes += 1
             self.is_cut_off.clear()
+
+    async def follow_quarantine(self) -> None:
+        """Keep `is_quarantined` up to date, forever."""
+        while True:
+            if self.replica.status().quarantined:
+                self.is_quarantined.set()
+            else:
+                self.is_quarantined.clear()
+            await asyncio.sleep(GLANCE)
 
     async def submit(self, command: Command) -> bytes:
         """Apply a command on all members. Returns the encoded response."""

@@ -17,7 +17,7 @@ from ionian.service.etcd.services.health import Health
 from ionian.service.etcd.services.kv import KV
 from ionian.service.etcd.services.leases import Leases
 from ionian.service.etcd.services.maintenance import Maintenance
-from ionian.service.etcd.services.member import Member, logger, translated
+from ionian.service.etcd.services.member import QUARANTINED, Member, logger, translated
 from ionian.service.etcd.services.task_helpers import race
 from ionian.service.etcd.services.watch_stream import WatchStream
 from ionian.service.etcd.services.watchers import Watchers
@@ -132,7 +132,10 @@ async def _authenticate(_: pb.AuthenticateRequest) -> bytes:
 async def call(member: Member, method: Unary, data: bytes, needs_leader: bool) -> bytes:
     """Answer an encoded request, or raise CallError. A client can ask to fail without a leader."""
     try:
-        if member.leader is None or not member.is_ready.is_set():
+        if member.is_quarantined.is_set():
+            if not _is_local(method, data):
+                raise _quarantined()  # at once, so that the client tries another member
+        elif member.leader is None or not member.is_ready.is_set():
             await _admit(member, method, needs_leader)
         response = await method.answer(checks.parse(method.request, data))
         return await member.signature.sign(response)
@@ -159,7 +162,16 @@ async def stream(
         await event.wait()
         raise EtcdError(error)
 
+    async def fail_in_quarantine() -> None:
+        await member.is_quarantined.wait()
+        raise _quarantined()
+
+    # In quarantine, a watcher would read a wrong history, or miss its events.
+    needs_state = method.service != "Health"
+    if needs_state and member.is_quarantined.is_set():
+        raise _quarantined()
     ends = [fail_at(member.is_cut_off, Error.NO_LEADER)] if needs_leader else []
+    ends += [fail_in_quarantine()] if needs_state else []
     try:
         await race(serve(), fail_at(member.is_stopping, Error.STOPPED), *ends)
     except CallError:
@@ -178,6 +190,17 @@ async def _admit(member: Member, method: Method, needs_leader: bool) -> None:
                 await member.is_ready.wait()
         except TimeoutError:
             raise EtcdError(Error.NO_LEADER) from None
+
+
+def _is_local(method: Unary, data: bytes) -> bool:
+    """Whether a call asks for this member's own view, which may be wrong."""
+    if method.name == "Range":
+        return checks.parse(pb.RangeRequest, data).serializable
+    return method.name in ("Status", "Hash", "HashKV", "Check")
+
+
+def _quarantined() -> CallError:
+    return CallError(Code.UNAVAILABLE, f"ionian: {QUARANTINED}")
 
 
 def _call_error(method: Method, error: Exception) -> CallError:

@@ -7,6 +7,7 @@ import re
 import ssl
 from dataclasses import dataclass, field, replace
 from pathlib import Path
+from typing import Literal, TypeAlias
 
 from ionian.service.etcd.ports.certificates import ClientTLS
 from ionian.service.etcd.ports.listening import StartError
@@ -14,6 +15,8 @@ from ionian.service.etcd.services.member import Limits
 from ionian.service.etcd.services.retention import ByAge, ByCount
 from ionian.service.etcd.services.urls import Url
 from ionian.service.replica.network.certificates import TLS
+
+OnDifference: TypeAlias = Literal["quarantine", "report"]
 
 CLIENT_URL = Url(is_secure=False, host="127.0.0.1", port=2379)
 _HTTP_URL = replace(CLIENT_URL, port=2381)
@@ -57,6 +60,8 @@ class Flags:
     auto_compaction_mode: str = "periodic"
     auto_compaction_retention: str = "0"
     restore: Path | None = None
+    on_difference: OnDifference = "quarantine"
+    accept_replay: str = ""
 
 
 @dataclass(frozen=True)
@@ -89,6 +94,8 @@ class Config:
     snapshot_bytes: int = 16 << 20
     retention: ByAge | ByCount | None = None
     restore: Path | None = None
+    on_difference: OnDifference = "quarantine"
+    accept_replay: tuple[str, ...] = ()
 
     @property
     def advertised_http_urls(self) -> tuple[Url, ...]:
@@ -144,7 +151,17 @@ def configure(flags: Flags) -> Config:
         record=flags.record,
         retention=_retention(flags),
         restore=flags.restore,
+        on_difference=flags.on_difference,
+        accept_replay=_accepted_replays(flags),
     )
+
+
+def _accepted_replays(flags: Flags) -> tuple[str, ...]:
+    names = tuple(filter(None, flags.accept_replay.split(",")))
+    if not all(re.fullmatch(r"[0-9]+-[0-9a-f]{8}", name) for name in names):
+        right = "--accept-replay must be like 137-5d2e09af, as in the error that stopped the member"
+        raise StartError(f"{right}; got {flags.accept_replay!r}")
+    return names
 
 
 def _data_dir(flags: Flags) -> Path:

@@ -1,7 +1,8 @@
 """Which member of which cluster a data folder is.
 
 As in etcd, the flags `--initial-...` count only at the first start. The file `member.json` keeps
-what they have decided; the replica has the folder `raft` beside it.
+what they have decided; the replica has the folder `raft` beside it. Unlike etcd, a member refuses
+later flags with which it would serve beside the cluster that they describe.
 """
 
 from __future__ import annotations
@@ -17,9 +18,10 @@ from msgspec.structs import replace
 from ionian.platforms.syncing import sync_file, sync_folder
 from ionian.service.etcd.ports.listening import StartError
 from ionian.service.etcd.services.member import hashed, logger
-from ionian.service.etcd.start.flags import ANY_HOST, IDENTITY_FILE, Config
+from ionian.service.etcd.start.flags import ANY_HOST, IDENTITY_FILE, Config, Flags
 from ionian.service.replica.errors import NotApplied
 from ionian.service.replica.network.discovery import discover
+from ionian.service.replica.replica.offline.inspecting import peers_of_lone_voter
 
 RAFT = "raft"
 SEATED = "seated"
@@ -36,6 +38,11 @@ class Identity(Struct, frozen=True):
     members: dict[int, str]
     """Empty for a lone member without a port."""
     joins: bool = False
+
+    @property
+    def token(self) -> str:
+        """The `--initial-cluster-token` of the cluster's first start."""
+        return self.cluster.rpartition(" ")[0]
 
 
 def stored(config: Config) -> Identity | None:
@@ -61,6 +68,44 @@ def stored(config: Config) -> Identity | None:
     return identity
 
 
+def check_restart(config: Config, identity: Identity) -> None:
+    """Refuse flags that describe another cluster than the folder's. This blocks."""
+    _check_restore(config, identity)
+    peers = config.peers
+    token = identity.token
+    strangers = {
+        name: address
+        for name, address in peers.cluster.items()
+        if name != config.name and _id_of(token, name) not in identity.members
+    }
+    if not strangers:
+        return
+    known = peers_of_lone_voter(config.data_dir / RAFT, is_founded_alone=len(identity.members) < 2)
+    if known is None:  # it commits nothing without the others
+        return
+    for name, address in strangers.items():
+        if address not in known:
+            found = f"{config.data_dir} belongs to a cluster of one, which has never had {name!r}"
+            keep = "To keep its data, leave out --initial-cluster, and run `etcdctl member add`"
+            raise StartError(f"{found}. {keep}. To found a new cluster, name a new --data-dir")
+
+
+def _check_restore(config: Config, identity: Identity) -> None:
+    if config.restore is None:
+        return
+    fix = "To keep it, start without --restore. To restore the backup, name a new --data-dir"
+    if identity.joins:
+        raise StartError(f"{config.data_dir} already has a member's data. {fix}")
+    # A new token shows a new restore even from the same path. A restart may omit the token.
+    if config.peers.token not in (identity.token, Flags.initial_cluster_token):
+        found = f"{config.data_dir} has the data of the cluster {identity.token!r}"
+        raise StartError(f"{found}, not of {config.peers.token!r}. {fix}")
+
+
+def _id_of(token: str, name: str) -> int:
+    return hashed(f"{token} {name}")
+
+
 async def first(config: Config) -> Identity:
     """The identity that the flags give a new member."""
     peers = config.peers
@@ -68,7 +113,7 @@ async def first(config: Config) -> Identity:
         return await _invited(config)
     if peers.cluster:
         _own_address(config)
-    ids = {name: hashed(f"{peers.token} {name}") for name in peers.cluster or [config.name]}
+    ids = {name: _id_of(peers.token, name) for name in peers.cluster or [config.name]}
     founders = hashed(" ".join(sorted([*ids, *peers.cluster.values()])))
     members = {ids[name]: address for name, address in peers.cluster.items()}
     return Identity(ids[config.name], f"{peers.token} {founders:x}", members)

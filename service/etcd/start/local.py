@@ -30,6 +30,8 @@ _SHARED_FLAGS = {
     "auto_compaction_mode",
     "auto_compaction_retention",
     "restore",
+    "on_difference",
+    "accept_replay",
 }
 
 

@@ -28,13 +28,17 @@ _WORDS = {
     "from_backup, not join": "--restore, not --initial-cluster-state existing",
     "from_backup": "--restore",
     "name a new folder": "name a new --data-dir",
+    'on_difference="report"': "--on-difference report",
+    "call snapshot()": "run `etcdctl defrag`",
 }
+_ACCEPT_REPLAY = re.compile(r'accept_replay=\["(.*?)"\]')
 
 
 def _reworded(text: str) -> str:
     """Reword a replica's message for etcd operators, with ids as etcdctl shows them."""
     for ours, theirs in _WORDS.items():
         text = text.replace(ours, theirs)
+    text = _ACCEPT_REPLAY.sub(r"--accept-replay \1", text)
     return _ID.sub(lambda found: f"{int(found[0]):x}", text)
 
 

@@ -39,10 +39,9 @@ async def serve(config: Config, on_ready: Callable[[Member], object]) -> None:
         ReplicaError: The replica cannot start, or has stopped.
     """
     stored = identity.stored(config)
+    if stored is not None:
+        identity.check_restart(config, stored)
     who = stored or await identity.first(config)
-    if config.restore and who.joins:
-        fix = "To keep it, start without --restore. To restore the backup, name a new --data-dir"
-        raise StartError(f"{config.data_dir} already has a member's data. {fix}")
     server = _Server(config, who)
     async with AsyncExitStack() as opened:
         server.bind(opened)
@@ -63,12 +62,13 @@ async def serve(config: Config, on_ready: Callable[[Member], object]) -> None:
 class _LazyBackup:
     """The path of the backup within a saved snapshot, which is unpacked on its first use.
 
-    A replica asks for the path only if its folder is new, and does so in a thread. So a restart
-    does not depend on the file of `--restore`, which the next snapshot may have replaced.
+    A replica asks for the path only if its folder is new, or if `container` is not the file that it
+    was restored from, and does so in a thread. So an unchanged command line does not depend on the
+    file of `--restore`, which the next snapshot may have replaced.
     """
 
     def __init__(self, saved: Path, unpacked: Path) -> None:
-        self._saved = saved
+        self.container = saved
         self._unpacked = unpacked
         self._is_unpacked = False
 
@@ -76,9 +76,9 @@ class _LazyBackup:
         if not self._is_unpacked:
             try:
                 self._unpacked.parent.mkdir(exist_ok=True)
-                backups.unpack(self._saved, self._unpacked)
+                backups.unpack(self.container, self._unpacked)
             except (ValueError, OSError) as error:
-                raise StartError(f"cannot restore {self._saved}: {error}") from None
+                raise StartError(f"cannot restore {self.container}: {error}") from None
             self._is_unpacked = True
         return str(self._unpacked)
 
@@ -115,6 +115,8 @@ class _Server:
             election_timeout=config.limits.election_timeout,
             snapshot_bytes=config.snapshot_bytes,
             record=config.record,
+            accept_replay=config.accept_replay,
+            on_difference=config.on_difference,
             on_apply=self._notice,
             on_leader_change=lambda leader: self._member.notice_leader(leader),  # noqa: PLW0108  # `_member` is made later
         )
@@ -173,6 +175,7 @@ class _Server:
                     self._watchers.dispatch(),
                     expiry.end_leases(self._member),
                     retention.compact(self._member, self._config.retention),
+                    self._member.follow_quarantine(),
                     self._belong(on_ready),
                     self._until_removed(),
                 )

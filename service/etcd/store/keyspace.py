@@ -175,6 +175,16 @@ class Keyspace:
         self.compacted = revision
         self._pasts.clear()
 
+    def skip_to(self, revision: int) -> None:
+        """Continue at a later revision, with all earlier ones compacted.
+
+        A snapshot has the revision only in its last change. So this puts and deletes the empty
+        key, which no request can name, and no range includes.
+        """
+        self.write(revision, b"", _FORGOTTEN)
+        self.write(revision, b"", b"")
+        self.compact(revision)
+
     def _release(self, first: int, end: int) -> None:
         """Give back the quota of replaced records and deletions, in a part of the history."""
         history = self.history

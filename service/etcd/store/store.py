@@ -206,6 +206,11 @@ class Store:
         if self.alarms:
             raise EtcdError(Error.NO_SPACE)
 
+    def _raise_counters(self, raised: Callable[[int], int]) -> None:
+        """The replica calls this when the cluster has begun from a backup."""
+        # A watcher that has seen the backup's revision continues at the next one.
+        self.keyspace.skip_to(raised(self.keyspace.revision + 1))
+
     # --- Snapshots
 
     def snapshot(self) -> Copy:

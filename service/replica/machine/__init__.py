@@ -6,6 +6,7 @@ Applying:
 - `long_work.py`: commands, queries and snapshots that continue in a thread.
 - `sessions.py`, `clients.py`: apply each command of a replica or a client exactly once.
 - `copies.py`: copies results and answers for their callers.
+- `counters.py`: raises fencing tokens and revisions after a restore.
 - `single_use.py`: rejects an object that a replica has already used.
 
 Encoding:
@@ -25,6 +26,7 @@ Detecting divergence:
 
 - `outcomes.py`, `named_outcomes.py`: the canonical form of a result, in formats 1 and 2.
 - `digests.py`: the running digest of those forms. `fingerprints.py`: the state's hash in an audit.
+- `replay_check.py`: compares a replay's results with those that the node had before its restart.
 - `state_hash.py`: its hash for all other comparisons. `compared_state.py`: what these hash.
 - `state_summary.py`: tells a real difference from one that may be harmless.
 - `snapshot_code.py`: keeps a change of `snapshot` from stopping a node.

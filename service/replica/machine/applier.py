@@ -14,7 +14,7 @@ from functools import partial
 from types import GeneratorType
 from typing import Any, TypeAlias
 
-from ionian.service.replica.machine.entries import FOR_HASHES, WITH_DEFAULTS, hashes_in
+from ionian.service.replica.machine.entries import FOR_HASHES, WITH_BASE, WITH_DEFAULTS, hashes_in
 from ionian.service.replica.machine.log_format import READING
 from ionian.service.replica.machine.long_work import PAUSE, LongWork
 from ionian.service.replica.machine.lookahead import Lookahead
@@ -54,6 +54,8 @@ class Applier:
         """Work that follows once, on the next entry with these bytes."""
         self.at_hash_entry: Callable[[int, int, int], Steps] | None = None
         """Work that follows each entry of `for_hashes`. It gets the index and those arguments."""
+        self.at_base_entry: Callable[[int], None] | None = None
+        """It is called with the index after the entry of `with_base`."""
         self._now = system().monotonic
         self._tasks = tasks
         self._wake = wake
@@ -156,6 +158,8 @@ class Applier:
                     yield from self.after.pop(item)()
                 if item.startswith(FOR_HASHES) and self.at_hash_entry is not None:
                     yield from self.at_hash_entry(self.applied_index, *hashes_in(item))
+                if item.startswith(WITH_BASE) and self.at_base_entry is not None:
+                    self.at_base_entry(self.applied_index)
                 commands = self.sessions.applied_commands - before
                 self.queued_bytes -= len(item)
                 self.applied_bytes += len(item) + _COMMAND_COST * (commands or 1)

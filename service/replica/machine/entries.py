@@ -28,6 +28,10 @@ WITH_DEFAULTS = _VERSIONED + (1 | _IS_SECOND).to_bytes(8) + b"\x97\xd3\x80"
 FOR_HASHES = b"\x95\xff\x00"
 """How an entry that asks for hashes begins: an array of 5, the id -1, and the incarnation 0."""
 _FIRST_NUMBER = 16
+_BASE_VERSION = 1 << 62
+"""Release 0.12.0 would skip an entry with a base. This version makes it stop there instead."""
+WITH_BASE = _VERSIONED + _BASE_VERSION.to_bytes(8) + b"\x95\xfe\x00"
+"""How an entry with a base begins: that version, an array of 5, the id -2, and incarnation 0."""
 
 
 class Reason(IntFlag):
@@ -120,6 +124,16 @@ def hashes_in(entry: bytes) -> tuple[int, int]:
     """The arguments of `for_hashes`."""
     head = decode_head(entry)
     return head.number - _FIRST_NUMBER, head.oldest
+
+
+def with_base(base: int) -> bytes:
+    """The entry that raises the counters of a restored cluster. See `counters.py`."""
+    return encode_batch(Batch(-2, 0, base, 0, []), _BASE_VERSION)
+
+
+def base_in(entry: bytes) -> int:
+    """The argument of `with_base`."""
+    return decode_head(entry).number
 
 
 def with_defaults(defaults: dict[str, bytes]) -> bytes:

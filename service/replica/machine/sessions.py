@@ -25,7 +25,7 @@ from ionian.service.replica.errors import (
     Unreadable,
 )
 from ionian.service.replica.formats import SECOND, SECOND_ENTRY, SECOND_SNAPSHOT
-from ionian.service.replica.machine import chunking, clients, entries, outcomes, values
+from ionian.service.replica.machine import chunking, clients, counters, entries, outcomes, values
 from ionian.service.replica.machine.clients import Clients, Ticket
 from ionian.service.replica.machine.copies import copied
 from ionian.service.replica.machine.default_overrides import Overrides
@@ -35,6 +35,7 @@ from ionian.service.replica.machine.entries import UNVERSIONED, Batch, decode_ba
 from ionian.service.replica.machine.log_format import LogFormat
 from ionian.service.replica.machine.long_work import Copy, LongWork, state_of
 from ionian.service.replica.machine.named_outcomes import Baseline
+from ionian.service.replica.machine.replay_check import ReplayCheck
 from ionian.service.replica.system.current import system
 
 MAX_KEPT_RESULT = 4096
@@ -138,7 +139,7 @@ class Sessions:
     """The user's object and the sessions. `answer` receives the results of this incarnation.
 
     `verdict` is a digest of the majority, from which this node has diverged before. `skip` names
-    the entries whose commands are not applied.
+    the entries whose commands are not applied. `replay` gets the checksums of the results.
     """
 
     def __init__(
@@ -149,6 +150,7 @@ class Sessions:
         answer: Callable[[int, list[object]], None],
         verdict: Mark | None = None,
         skip: Collection[str] = (),
+        replay: ReplayCheck | None = None,
     ) -> None:
         self.machine = machine
         self.reading = LogFormat(machine)
@@ -170,22 +172,40 @@ class Sessions:
         self._incarnation = life
         self._answer = answer
         self._skip = skip
+        self._replay = replay
         self._entry = b""
         self._restored_with: Baseline = {}
         self._sessions: dict[int, _Session] = {}
         self._clients = Clients()
 
     def apply_entry(self, entry: bytes) -> Iterator[LongWork[object] | None]:
-        """Apply the next entry of the log. Raises Outdated before it."""
+        """Apply the next entry of the log. Raises Outdated before it, or Diverged after it."""
         if not entry:
             self._record(0)
             return iter(())
         self._entry = entry
         if version := entries.version_in(entry):
+            if entry.startswith(entries.WITH_BASE):
+                return self._raise_counters(entry)
             self._use(version, f"index {self.digests.last.index + 1}")
             if entry >= SECOND_ENTRY:
                 self.reading.format = SECOND
         return self.apply(decode_batch(entry))
+
+    @property
+    def is_unused(self) -> bool:
+        """Whether only empty entries were applied since the cluster began."""
+        return not self._sessions
+
+    def _raise_counters(self, entry: bytes) -> Iterator[LongWork[object] | None]:
+        self._admit(decode_batch(entry))  # its session shows in snapshots that it was applied
+        base = entries.base_in(entry)
+        work = LongWork[object](partial(counters.raise_counters, self.machine, base))
+        yield work
+        work.result()
+        yield None
+        self.applied_commands += 1
+        self._record(0)
 
     def apply(self, batch: Batch) -> Iterator[LongWork[object] | None]:
         """Apply a batch, if it is the next of its node.
@@ -240,9 +260,20 @@ class Sessions:
                 self._clients.keep(ticket, kept[-1])
             yield None
         self.applied_commands += len(results)
-        self._record(outcomes.checksum(index, forms))
+        self._record_results(index, forms)
         if is_own:
             self._answer(batch.number, results)
+
+    def _record_results(self, index: int, forms: list[object]) -> None:
+        """The check comes first, so that no peer hears the digest of a wrong replay."""
+        checksum = outcomes.checksum(index, forms)
+        replay = self._replay
+        if replay is not None and forms:
+            recorded = replay.add(index, checksum, self.reading.guess_at(index))
+            if recorded is not None:
+                causes = (failure.text for failure in self.failures if failure.index == index)
+                raise replay.error(recorded, next(causes, ""))
+        self._record(checksum)
 
     def _begin(self, batch: Batch) -> Callable[[Any], Any]:
         """Prepare for a batch. Returns what applies its commands."""
@@ -283,7 +314,8 @@ class Sessions:
         """Raise Outdated unless this node can read these entries. This changes nothing."""
         decode = self.reading.defaults.for_copies.decode
         for index, entry in enumerate(unapplied, first_index):
-            if not entry or entries.name(index, entry) in self._skip:
+            has_no_commands = not entry or entry.startswith(entries.WITH_BASE)
+            if has_no_commands or entries.name(index, entry) in self._skip:
                 continue
             self._check_version(entries.version_in(entry), f"index {index}")
             try:

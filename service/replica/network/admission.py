@@ -35,10 +35,20 @@ class Admission:
         self._changed = changed
         self._met = met
         self._refusing: set[int] = set()
+        self._disowning: set[int] = set()
+        """The peers that have dialed this lone founder, and know it with another folder."""
+
+    def is_empty(self) -> bool:
+        """Whether the log has nothing that a wiped folder would not get again from its backup."""
+        return self._node.log.last_index <= (1 if self.roster.origin else 0)
+
+    def is_lone_founder(self) -> bool:
+        """Whether this node has founded a cluster alone, and has never met a peer."""
+        return self.roster.founders == tuple(self.roster.folders) == (self.roster.node,)
 
     def handshake(self, receiver: int, for_snapshot: bool = False) -> Handshake:
         """This node's handshake."""
-        return Handshake(self._shortened(), receiver, self._node.log.last_index > 0, for_snapshot)
+        return Handshake(self._shortened(), receiver, not self.is_empty(), for_snapshot)
 
     def _shortened(self) -> Roster:
         """The roster with as many readers as fit: this node, then the members, then the rest."""
@@ -59,12 +69,13 @@ class Admission:
             self._changed()
 
     def admit(self, handshake: Handshake) -> None:
-        """Learn from a peer's handshake, or raise BadPeer."""
+        """Learn from a peer's handshake, or raise BadPeer. A lone founder may raise WrongFolder."""
         own = self.roster.node
         if handshake.receiver != own or handshake.roster.node == own:
             called = f"node {handshake.roster.node} has dialed node {handshake.receiver}"
             raise BadPeer(f"{called}, but reached node {own}; check the addresses")
         if objection := self.roster.objection(handshake.roster):
+            self._check_lone_founder(handshake)
             raise BadPeer(objection)
         self.update(self.roster.merged(handshake.roster))
         theirs = handshake.roster
@@ -72,8 +83,28 @@ class Admission:
             self.met[theirs.node] = theirs
         self._met(theirs)
 
+    def _check_lone_founder(self, handshake: Handshake) -> None:
+        """A cluster may have grown from this node before its folder was wiped.
+
+        The node then knows nobody to dial, so the peers that dial it must be able to stop it. Once
+        it has a log, a forgotten member of an earlier cluster must not. So it then takes two peers
+        with its settings, which are the fewest that can commit without it.
+        """
+        own = self.roster
+        theirs = handshake.roster
+        is_grown = theirs.founders == own.founders and handshake.has_log
+        if not (self.is_lone_founder() and is_grown and theirs.disowns(own)):
+            return
+        if (theirs.cluster, theirs.origin) == (own.cluster, own.origin):
+            self._disowning.add(theirs.node)
+        if self.is_empty() or len(self._disowning) > 1:
+            known = f"node {theirs.node} runs, and knows node {own.node} with another folder"
+            fix = f"bring the right folder back, or {REPLACE_IT}"
+            anew = "To found a new cluster, first stop all members of the old one"
+            raise WrongFolder(f"{self._place} is refused: {known}, as after a wipe; {fix}. {anew}")
+
     def admit_answer(self, peer: int, handshake: Handshake) -> None:
-        """Check the handshake of a peer that this node dialed. Only such peers can stop it.
+        """Check the handshake of a peer that this node dialed. Other peers stop no cluster.
 
         Raises:
             WrongFolder: This node is empty and known with another folder, or a majority refuses it.
@@ -82,7 +113,7 @@ class Admission:
             raise BadPeer(f"node {handshake.roster.node} answers there; check the addresses")
         self._refusing.discard(peer)
         objection = self.roster.objection(handshake.roster)
-        is_empty = self._node.log.last_index == 0
+        is_empty = self.is_empty()
         if objection and (is_empty or handshake.has_log):
             self._refusing.add(peer)
             is_ours = handshake.roster.cluster == self.roster.cluster

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from msgspec import Raw, Struct, field, msgpack
 
-from ionian.service.replica.roster import LEVEL
+from ionian.service.replica.roster import LEVEL_OF_0_12
 
 _READER_FIELDS = 6
 """Release 0.12.0 sends so many, even for a reader that it has from an old folder."""
@@ -35,6 +35,7 @@ def refusal(handshake: bytearray) -> str:
     roster = _decode(handshake).roster
     if not roster.founders:  # it only asks, and a joining node of 0.12.0 has no level yet
         return ""
-    if roster.level >= LEVEL and all(len(r) >= _READER_FIELDS for r in roster.readers.values()):
+    has_all_fields = all(len(reader) >= _READER_FIELDS for reader in roster.readers.values())
+    if roster.level >= LEVEL_OF_0_12 and has_all_fields:
         return ""
     return f"node {roster.node} runs a release of Ionian before 0.12.0; upgrade it to 0.12.0 first"

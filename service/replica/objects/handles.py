@@ -196,7 +196,7 @@ class Lock:
         return claim
 
     def _owner(self, token: int) -> Owner | None:
-        """The lock's owner if it was acquired here, because a restored cluster reuses tokens."""
+        """The lock's owner if it was acquired here, since an old restore may reuse tokens."""
         if self._last is not None and self._last.token == token:
             return self._last
         return self._access.owner_of(self.name, token)

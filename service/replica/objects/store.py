@@ -86,6 +86,10 @@ class Objects:
             for token, fields in held.items():
                 line.hold(token, Held(*fields))
 
+    def _raise_counters(self, raised: Callable[[int], int]) -> None:
+        """The cluster has begun from a backup. See `machine/counters.py`."""
+        self._last_token = raised(self._last_token)
+
     # --- Dicts
 
     def _ask_get(self, name: str, key: str) -> bytes | None:

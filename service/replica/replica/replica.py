@@ -14,6 +14,7 @@ from msgspec.structs import replace
 
 from ionian.service.replica.checks import check_number, check_seconds
 from ionian.service.replica.close_hooks import CloseHooks
+from ionian.service.replica.disk.log import Log
 from ionian.service.replica.errors import (
     NoDescriptor,
     NoSpace,
@@ -30,9 +31,10 @@ from ionian.service.replica.network.peers import Visitors
 from ionian.service.replica.replica import settings
 from ionian.service.replica.replica.client_requests.reads import Kind
 from ionian.service.replica.replica.divergence.marker_file import Markers
+from ionian.service.replica.replica.divergence.recorder import Recorded, read_replay_check
 from ionian.service.replica.replica.divergence.state_comparison import StateComparison
 from ionian.service.replica.replica.node.driver import Driver
-from ionian.service.replica.replica.node.startup import open_log
+from ionian.service.replica.replica.node.startup import open_log, open_markers
 from ionian.service.replica.replica.operations import membership, submit
 from ionian.service.replica.replica.operations.backups import back_up, backup_path
 from ionian.service.replica.replica.operations.client_port import ClientPort
@@ -93,7 +95,10 @@ class Replica(Generic[M]):
     async def start(self) -> None:
         """Open the folder and the port. This does not wait for a leader.
 
+        The only member of a cluster also replays its log.
+
         Raises:
+            Diverged: That replay gives other results than the node had.
             DiskError: The folder is locked, damaged, or not this node's.
             Outdated: The folder's snapshot needs a later version of `apply`.
             ReplicaError: The port is taken, or a node that joins reaches no member.
@@ -118,10 +123,13 @@ class Replica(Generic[M]):
         opened = ExitStack()
         try:
             log = await open_log(self._settings, self._version, announced, opened)
-            markers = await in_thread(partial(Markers.of, log))
+            markers = await in_thread(partial(open_markers, self._settings, log))
+            recorded = await in_thread(partial(self._begin_recording, log, markers, opened))
             if not compares_snapshot(self._machine) and METHOD not in markers.slow_methods:
                 initial = await in_thread(partial(examine, METHOD))
-            driver = Driver(self._machine, self._settings, log, markers, opened, initial, visitors)
+            driver = Driver(
+                self._machine, self._settings, log, markers, recorded, opened, initial, visitors
+            )
             self._driver = driver
         except BaseException:
             await in_thread(opened.close)
@@ -139,6 +147,10 @@ class Replica(Generic[M]):
             if driver.error is not None:
                 raise driver.error from driver.error.__cause__
             raise
+
+    def _begin_recording(self, log: Log, markers: Markers, opened: ExitStack) -> Recorded:
+        replay = read_replay_check(log, self._settings.accept_replay, markers.is_suspect)
+        return Recorded.begin(log, replay, opened)
 
     def _describe(self) -> bytes:
         return json.encode(self.status())

@@ -25,7 +25,7 @@ from ionian.service.replica.network.peers import Dialing
 from ionian.service.replica.roster import Lease
 
 AnyPath: TypeAlias = str | PathLike[str]
-OnDifference: TypeAlias = Literal["report", "stop", "ignore"]
+OnDifference: TypeAlias = Literal["quarantine", "report", "stop", "ignore"]
 
 ELECTION_TICKS = 40
 """Many short ticks make it unlikely that two nodes start an election at the same time."""
@@ -63,6 +63,7 @@ class Options(TypedDict, total=False):
     clients: str | None
     client_tls: TLS | None
     skip: Collection[str]
+    accept_replay: Collection[str]
     on_difference: OnDifference
     raft_options: Mapping[str, Any] | None
 
@@ -79,7 +80,7 @@ class Settings:
     join: bool = False
     """With an empty folder: join the cluster that runs at `members`, and do not found one."""
     from_backup: AnyPath | None = None
-    """With an empty folder: found a cluster with the state in this file. A restart ignores it."""
+    """With an empty folder: found a cluster with the state in this file."""
     listen: str | None = None
     """Where to listen, if not at the node's address in `members`."""
     tls: TLS | None = None
@@ -106,8 +107,10 @@ class Settings:
     """TLS for the client port. Its certificate authority must differ from the members'."""
     skip: Collection[str] = ()
     """The entries whose commands are not applied, as the error that they caused names them."""
-    on_difference: OnDifference = "report"
-    """What to do if the members' states differ. "stop" also stops a node outside the majority."""
+    accept_replay: Collection[str] = field(default=(), kw_only=True)
+    """Accept one replay with other results, as the error that it caused names it."""
+    on_difference: OnDifference = "quarantine"
+    """What happens to a node whose state differs from that of a majority."""
     raft_options: Mapping[str, Any] | None = None
     """Options of the core's Config, except those that the replica sets itself."""
     dialing: Dialing = field(init=False)
@@ -132,11 +135,12 @@ class Settings:
         self.client_endpoints = Endpoints(self.client_tls, self.insecure, "client_tls")
         self._check_clients(endpoints)
         self._check_lease()
-        check_skip(self.skip)
+        check_entry_names("skip", self.skip)
+        check_entry_names("accept_replay", self.accept_replay)
         if self.raft_options is not None:
             self.raft_options = _checked_raft_options(self.raft_options)
         if self.on_difference not in get_args(OnDifference):
-            right = 'on_difference must be "report", "stop" or "ignore"'
+            right = 'on_difference must be "quarantine", "report", "stop" or "ignore"'
             raise ValueError(f"{right}; got {self.on_difference!r}")
         pause = self.election_timeout / 5
         patience = max(5 * self.election_timeout, 5)
@@ -222,12 +226,12 @@ def _checked_raft_options(options: object) -> dict[str, Any]:
     return {**options}
 
 
-def check_skip(skip: object) -> None:
-    """Raise ValueError unless `skip` is a collection of entry names."""
-    names = skip if isinstance(skip, list | tuple | set | frozenset) else [None]
+def check_entry_names(option: str, value: object) -> None:
+    """Raise ValueError unless the value is a collection of entry names."""
+    names = value if isinstance(value, list | tuple | set | frozenset) else [None]
     if not all(isinstance(name, str) and re.fullmatch(r"\d+-[0-9a-f]{8}", name) for name in names):
-        right = 'skip must be like ["137-5d2e09af"], as in the error that stopped the node'
-        raise ValueError(f"{right}; got {skip!r}")
+        right = f'{option} must be like ["137-5d2e09af"], as in the error that stopped the node'
+        raise ValueError(f"{right}; got {value!r}")
 
 
 def check_options(options: Options) -> None:

@@ -56,6 +56,8 @@ class Status:
     """Whether this node is removed, and no longer needed. An outsider may still be needed."""
     members_committed: bool = field(default=True, compare=False, kw_only=True)
     """Whether this node knows that no later leader can undo the change to `members`."""
+    quarantined: bool = field(default=False, compare=False, kw_only=True)
+    """Whether this node is out of service, because its state has differed from the majority's."""
 
 
 def status_of(driver: Driver) -> Status:
@@ -98,6 +100,7 @@ def status_of(driver: Driver) -> Status:
         not_compared=driver.state_check.not_compared,
         may_stop=node.may_stop,
         members_committed=membership.is_committed(node),
+        quarantined=driver.quarantine.is_active,
     )
 
 

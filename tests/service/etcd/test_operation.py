@@ -16,7 +16,7 @@ from ionian.service.etcd.services.retention import ByAge, ByCount
 from ionian.service.etcd.start.flags import Flags, configure
 from ionian.service.etcd.start.identity import TRANSIT
 from ionian.service.etcd.store.keyspace import Keyspace, checksum
-from tests.service.etcd.clients import EVERYTHING, Client, refusal
+from tests.service.etcd.clients import EVERYTHING, Client, Watch, refusal
 from tests.service.etcd.test_start import failure
 
 
@@ -67,6 +67,18 @@ def test_the_hash_covers_records_before_and_within_the_history():
         return checksum(keyspace.snapshot(), 3)
 
     assert len({hashed(b"x", b"x"), hashed(b"x", b"y"), hashed(b"y", b"x")}) == 3
+
+
+def test_a_skipped_revision_survives_snapshots_and_leaves_no_key():
+    keyspace = Keyspace()
+    keyspace.write(2, b"a", b"record")
+    size = keyspace.size
+    keyspace.skip_to(1000)
+    for each in (keyspace, Keyspace.restored(keyspace.snapshot())):
+        assert (each.revision, each.compacted, each.size) == (1000, 1000, size)
+        each.write(1001, b"a", b"record")
+        each.compact(1001)
+        assert (each.live, each.size) == ({b"a": b"record"}, size)
 
 
 def test_a_saved_file_is_checked_and_leaves_nothing_behind(node, client, tmp_path):
@@ -121,19 +133,29 @@ def test_a_restored_cluster_has_all_and_ends_its_leases(tmp_path):
             for value in (b"1", b"2", b"3"):
                 client.Put(key=b"a", value=value, lease=7)
             client.Compact(revision=3)
-            hashed = client.HashKV().hash
             client.LeaseGrant(ID=8, TTL=2)
             file.write_bytes(saved(client))
+            issued = client.Put(key=b"after the backup").header.revision
         node.kill()
         assert "To keep it, start without --restore" in failure(cluster, node, restore)
         wrong = ("--data-dir=empty", f"--restore={node.log}")
         assert "cannot restore" in failure(cluster, node, *wrong)
     with Cluster(IONIAN, tmp_path / "new", 3, restore) as cluster:
+        hashes = set()
         for node in cluster.nodes:
             with Client(node.client) as client:
-                assert client.HashKV().hash == hashed
-        with Client(node.client) as client:
-            assert client.Range(key=b"a", revision=3).kvs[0].value == b"2"
+                hashes.add(client.HashKV().hash)
+        assert len(hashes) == 1
+        with Client(node.client) as client, Watch(client) as watch:
+            listed = client.Range(**EVERYTHING)
+            assert [(kv.value, kv.mod_revision) for kv in listed.kvs] == [(b"3", 4)]
+            assert issued < listed.header.revision < 2**53
+            for seen in (4, issued):
+                watch.create(**EVERYTHING, start_revision=seen + 1)
+                assert watch.next().compact_revision == listed.header.revision
+            watch.create(**EVERYTHING, start_revision=listed.header.revision)
+            assert client.Put(key=b"a", lease=7).header.revision == listed.header.revision + 1
+            assert [event.kv.key for event in watch.events(1)] == [b"a"]
             assert len(client.MemberList().members) == 3
             until(lambda: client.LeaseTimeToLive(ID=8).TTL == -1)
             client.LeaseRevoke(ID=7)
@@ -146,6 +168,11 @@ def test_a_restored_cluster_has_all_and_ends_its_leases(tmp_path):
             with Client(node.client) as client:
                 assert [pair.key for pair in client.Range(**EVERYTHING).kvs] == [b"later"]
             file.unlink(missing_ok=True)
+        with Client(node.client) as client:
+            (tmp_path / "other.db").write_bytes(saved(client))
+        node.kill()
+        for flag in (f"--restore={tmp_path / 'other.db'}", "--initial-cluster-token=second"):
+            assert "start without --restore. To restore" in failure(cluster, node, flag)
 
 
 @pytest.mark.parametrize(

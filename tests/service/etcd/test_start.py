@@ -2,6 +2,7 @@
 
 import os
 import re
+import shutil
 import signal
 import socket
 import ssl
@@ -142,6 +143,7 @@ PEER_TLS = "--peer-cert-file cert.pem --peer-key-file key.pem --peer-trusted-ca-
         ("--auto-compaction-mode revision --auto-compaction-retention 1h", "number of revisions"),
         ("--restore missing.db", "does not exist"),
         ("--restore ca.pem --initial-cluster-state existing", "--restore founds a new cluster"),
+        ("--accept-replay 137", "must be like 137-5d2e09af"),
         ("--name a=b", "--name must be"),
         ("--local 3 --name a", "--local sets --name itself"),
         ("--local 0", "1<=x<=9"),
@@ -233,21 +235,27 @@ def test_a_lone_member_grows(tmp_path):
                 in refusal(client.MemberAdd, peerURLs=[f"http://{second.peer}"])[1]
             )
         first.kill()
+        both = f"--initial-cluster=m1=http://{first.peer},m2=http://{second.peer}"
+        assert "a cluster of one, which has never had 'm2'" in failure(cluster, first, both)
         cluster.start(first)
         until(first.is_healthy)
-        joining = (
-            "--initial-cluster-state=existing",
-            f"--initial-cluster=m1=http://{first.peer},m2=http://{second.peer}",
-        )
+        joining = ("--initial-cluster-state=existing", both)
         assert "run `etcdctl member add`" in failure(cluster, second, *joining)
         with Client(first.client) as client:
             client.MemberAdd(peerURLs=[f"http://{second.peer}"])
             client.Put(key=b"a")  # the new member does not vote before it runs
         first.kill()
-        cluster.start(first, *no_peers)
+        cluster.start(first, *no_peers, both)  # it is the only voter, but has had that member
         cluster.start(second, *joining)
         until(second.is_healthy)
         assert opened.enter_context(Client(second.client)).Range(key=b"a").kvs[0].version == 2
+        first.kill()
+        cluster.start(first, both)
+        until(first.is_healthy)
+        first.kill()
+        shutil.rmtree(tmp_path / "m1")
+        patient = "--election-timeout=5000"
+        assert "with another folder, as after a wipe" in failure(cluster, first, patient)
 
 
 @pytest.mark.slow

@@ -96,6 +96,8 @@ class Comparison:
 
     def confirms(self, index: int) -> bool:
         """Whether the state at an index may be shown. If not, the peers are asked."""
+        if self._quarantine.is_active:  # calls may be pending from before it began
+            return False
         return index <= self.tally.unopposed or self.confirms_snapshot(index)
 
     def confirms_snapshot(self, index: int) -> bool:
@@ -117,6 +119,22 @@ class Comparison:
             return applied
         failures = self._sessions.failures
         return max(min(applied, self._replayed), failures[-1].index if failures else 0)
+
+    def undoubted_index(self, caught_up_at: int | None) -> int:
+        """Up to where this node's results count, although some may not be confirmed yet.
+
+        As in `doubted_index`, an exception must be confirmed first. So must the entries that were
+        committed before this start, since this node may have missed them under other code.
+        """
+        confirmed = max(self.tally.trusted, self.tally.unopposed)
+        if caught_up_at is None or confirmed < caught_up_at:
+            return confirmed
+        undoubted = self._sessions.digests.last.index
+        for failure in reversed(self._sessions.failures):
+            if failure.index <= confirmed:
+                break
+            undoubted = failure.index - 1
+        return undoubted
 
     def notice_result(self) -> None:
         """A command of this incarnation was applied.
@@ -335,7 +353,7 @@ class Comparison:
         node = f"node {self._node.id}"
         if difference.majority is not None:
             fix = FIX_IT + (_TAKE_THEIRS if self._sessions.differs_again else "")
-            if self._quarantine.is_active:
+            if self._quarantine.is_active and not self._quarantine.is_releasable:
                 fix = WAY_OUT_AFTER_RESULTS
             return f"{node} differs from the majority {self._where(difference)}; {fix}"
         split = f"{node} differs from {_named(difference.peers)} {self._where(difference)}"

@@ -16,7 +16,7 @@ from ionian.service.replica.disk.files import Folder
 from ionian.service.replica.disk.log import Log
 from ionian.service.replica.errors import Diverged
 from ionian.service.replica.machine.digests import Mark
-from ionian.service.replica.replica.divergence.quarantine import read_quarantine
+from ionian.service.replica.replica.divergence.quarantine import is_releasable, read_quarantine
 from ionian.service.replica.replica.divergence.slow_marker import read_slow_methods
 
 NAME = "diverged"
@@ -30,12 +30,24 @@ class Markers:
 
     verdict: Mark | None
     quarantined_at: int | None
+    is_releasable: bool
     slow_methods: dict[str, float]
 
     @classmethod
     def of(cls, log: Log) -> Markers:
         """Read the files."""
-        return cls(pending_verdict(log), read_quarantine(log.folder), read_slow_methods(log.folder))
+        folder = log.folder
+        return cls(
+            verdict=pending_verdict(log),
+            quarantined_at=read_quarantine(folder),
+            is_releasable=is_releasable(folder),
+            slow_methods=read_slow_methods(folder),
+        )
+
+    @property
+    def is_suspect(self) -> bool:
+        """Whether the node has differed from others, and is not repaired yet."""
+        return self.verdict is not None or self.quarantined_at is not None
 
 
 def pending_verdict(log: Log) -> Mark | None:

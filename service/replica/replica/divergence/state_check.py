@@ -207,6 +207,9 @@ class StateCheck:
                 fix = f"start it again with the right code. If it still differs, {REPLACE_IT}"
                 self._quarantine.impose(each.index)
                 raise Diverged(f"node {self._node.id} differs from the majority: {found}; {fix}")
+            is_new = self.is_outvoted and not self._quarantine.stays_out()
+            if self._policy == "quarantine" and is_new:
+                self._quarantine.impose(each.index, is_releasable=True)
         elif earlier is not None and set(earlier.compared) <= set(found.compared):
             self.difference = None
             logger.warning("node %d: the difference is gone: %s", self._node.id, found)

@@ -25,6 +25,7 @@ from dataclasses import dataclass
 
 from ionian.impl.raft.quorum import Voters
 from ionian.service.replica.machine.digests import Digests, Mark
+from ionian.service.replica.machine.replay_check import Checksum
 from ionian.service.replica.network.frames import Appeal, Report
 
 _MAX_AHEAD = 1 << 16
@@ -62,6 +63,8 @@ class Tally:
     def __init__(self, node: int, own: Digests) -> None:
         self._id = node
         self._witnesses: dict[int, _PeerReports] = {}
+        self.dissents: list[Checksum] = []
+        """The checksums that peers have had where they first differ. The reader removes them."""
         self.begin(own)
 
     def begin(self, own: Digests) -> None:
@@ -211,6 +214,8 @@ class Tally:
             witness.differs_at = shared[bisect_left(shared, True, key=differs)]
             if witness.differs_at > shared[0]:
                 witness.matched = witness.differs_at - 1
+                checksum = theirs.checksum_at(witness.differs_at)
+                self.dissents.append(Checksum(witness.differs_at, checksum))
 
     def _overruled(self) -> Difference | None:
         for peer, witness in self._witnesses.items():

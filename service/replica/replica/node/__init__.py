@@ -1,6 +1,7 @@
 """Runs one node: its start, its events and its messages.
 
 - `startup.py`: starts from a folder, from a backup, or by joining a running cluster.
+- `origin.py`: refuses another backup, and has the first leader after a restore log a base.
 - `driver.py`: creates the host's events, and orders writing, sending and applying.
 - `outbox.py`: sends Raft's messages. `inbox.py`: dispatches incoming frames that are not Raft's.
 - `leader_requests.py`: the leader's check before it removes a voter or transfers leadership.

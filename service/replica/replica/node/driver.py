@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import math
+from collections.abc import Callable
 from contextlib import ExitStack, closing, suppress
 from functools import partial
 from pathlib import Path
@@ -57,15 +58,18 @@ from ionian.service.replica.replica.divergence.marker_file import (
     write_verdict,
 )
 from ionian.service.replica.replica.divergence.quarantine import (
+    OUTVOTED,
     QUARANTINED,
     WAY_OUT,
     WAY_OUT_AFTER_RESULTS,
     Quarantine,
     stuck_problem,
 )
+from ionian.service.replica.replica.divergence.recorder import Recorded, Recorder
 from ionian.service.replica.replica.divergence.slow_marker import SlowMarker
 from ionian.service.replica.replica.node.inbox import Inbox
 from ionian.service.replica.replica.node.leader_requests import Requests
+from ionian.service.replica.replica.node.origin import base_entry
 from ionian.service.replica.replica.node.outbox import Outbox
 from ionian.service.replica.replica.node.proposal_queue import ProposalQueue
 from ionian.service.replica.replica.node.tracing import Recording
@@ -90,6 +94,8 @@ from ionian.service.replica.tasks import Tasks, in_thread, logger
 
 _MAX_UNAPPLIED = 256 << 20
 """The apply backlog, in bytes, beyond which a node accepts no entries or proposals from peers."""
+_MAX_OBJECTION_WAIT = 3.0
+"""Seconds."""
 
 
 class Driver:
@@ -101,6 +107,7 @@ class Driver:
         settings: Settings,
         log: Log,
         markers: Markers,
+        recorded: Recorded,
         opened: ExitStack,
         initial: InitialState,
         visitors: Visitors,
@@ -125,10 +132,19 @@ class Driver:
         self._stored_at_start = log.storage.last_index()
         self.tasks = Tasks(self.stop)
         self.quarantine = Quarantine(
-            self.id, log.folder, markers.quarantined_at, self.tasks, self._serve_again
+            self.id,
+            log.folder,
+            markers.quarantined_at,
+            markers.is_releasable,
+            self.tasks,
+            self._quarantine_changed,
         )
+        replay = recorded.replay
+        self._recorder = Recorder(recorded, self._undoubted_index, self._recorded)
+        self._is_replayed = asyncio.Event()
+        """Set once the replay has repeated all recorded results, or the node has stopped."""
         sessions = Sessions(
-            machine, self.id, roster.life, self._answer, markers.verdict, settings.skip
+            machine, self.id, roster.life, self._answer, markers.verdict, settings.skip, replay
         )
         sessions.reading.restored_at = system().uptime() - roster.seconds_since_restore
         self.applier = Applier(sessions, self.tasks, self.wake, settings.on_apply)
@@ -175,6 +191,8 @@ class Driver:
         self.snapshot_machine = SnapshotMachine(
             self.log, self.applier, self.tasks, self._turn, settings.snapshot_bytes, hooks
         )
+        # Release 0.12.0 can read a snapshot after that entry, but not the entry.
+        self.applier.at_base_entry = self.snapshot_machine.demand
         config = settings.config(roster.founders)
         self._uptime = system().uptime
         tracer = None if self._recording is None else self._recording.tracer
@@ -240,7 +258,7 @@ class Driver:
             self.wake,
         )
         self.commands = Commands(
-            self.comparison, self.versions, readers, self.id, roster.life, *limits
+            self.comparison, self._recorder, self.versions, readers, self.id, roster.life, *limits
         )
         self.reads = Reads(self.applier, self.comparison, roster, *limits)
         self._lost_proposals = LostProposals(
@@ -271,11 +289,22 @@ class Driver:
         if addresses:
             self._has_connected = True
             await self.peers.start(self.settings.listen or addresses[self.id], addresses)
+            if self.admission.is_lone_founder() and self.admission.is_empty():
+                await self._wait_for_objections()
         self.check_running()
         if self.node.voters.nodes == (self.id,):  # there is no other leader to wait for
             while self.node.role is Role.FOLLOWER:
                 self._happen(events.Tick(self.id))
         self.tasks.spawn(self._keep_time())
+        if self.node.members.nodes == (self.id,):
+            await self._is_replayed.wait()
+            self.check_running()
+
+    async def _wait_for_objections(self) -> None:
+        """Before a node leads alone, a cluster that has grown from it gets time to dial it."""
+        with suppress(TimeoutError):
+            async with asyncio.timeout(min(3 * self.settings.dialing.pause, _MAX_OBJECTION_WAIT)):
+                await self.ended.wait()
 
     def stop(self, error: BaseException | None = None) -> None:
         """Stop sending at once, fail all calls, and begin to release all resources."""
@@ -284,6 +313,7 @@ class Driver:
         self.error = error
         self.ending = self._loop.create_task(self._release())
         self._is_opened.set()
+        self._is_replayed.set()
         if error is None:
             self._outbox.flush()
         else:
@@ -300,11 +330,11 @@ class Driver:
             self.peers.close()
             await self.quarantine.store()  # first, since a task may take long to end
             await self.tasks.close()
-            await self.writer.close(self._close_files)
+            await self.writer.close(partial(self._close_files, self._recorder.take()))
         finally:
             self.ended.set()
 
-    def _close_files(self) -> None:
+    def _close_files(self, record_results: Callable[[], None]) -> None:
         with self._opened, suppress(DiskError):  # the peers tell a lost verdict again
             if self.comparison.is_acquitted:  # its task may not have begun
                 remove_verdict(self.log.folder)
@@ -313,6 +343,7 @@ class Driver:
                 self.log.trim()
             elif self.comparison.verdict is not None:
                 write_verdict(self.log.folder, self.comparison.verdict)
+            record_results()
 
     def check_running(self) -> None:
         """Raise Stopped if the node has stopped."""
@@ -344,6 +375,8 @@ class Driver:
         trouble = self.announced_trouble()
         if trouble != QUARANTINED:
             return trouble
+        if self.quarantine.is_releasable:
+            return OUTVOTED
         if self.comparison.tally.has_other_results(self.node.voters):
             return f"{trouble}; {WAY_OUT_AFTER_RESULTS}"
         return f"{trouble}; {WAY_OUT}"
@@ -378,10 +411,13 @@ class Driver:
             self.reads.tick(self.obstacle)
             self.peers.want(self.node.members.nodes)
             self._tick_comparison()
+            if self.ending is None:
+                self._recorder.tick(self.writer)
 
     def _beat(self) -> None:
         self.peer_health.beat()
         self._handover.beat(self.quarantine.is_active)
+        self._recorder.beat(self.log.snapshot_index)
         trouble = self.trouble()
         if not trouble:  # else its turn expires
             self._turn.beat()
@@ -402,14 +438,18 @@ class Driver:
         except Diverged as error:  # as the error of a task, it would stop the node one turn later
             self.stop(error)
 
-    def _serve_again(self) -> None:
-        """The quarantine has ended."""
+    def _quarantine_changed(self) -> None:
         self.comparison.report_anew()
-        self.applier.then(self._show_object)
+        if self.quarantine.is_active:
+            self.applier.hides_changes = True
+            self._transfers.abort()
+        else:
+            self.applier.then(self._show_object)
+            self.reads.repeat_held()  # they have seen the doubtful state
         self.wake()
 
     def _show_object(self) -> None:
-        self.applier.hides_changes = False
+        self.applier.hides_changes = self.quarantine.is_active
         self.applier.announce(self.applier.applied_index, is_restored=True)
 
     def _handle_at_its_time(self, event: events.Event) -> list[Message]:
@@ -521,7 +561,16 @@ class Driver:
         self.reads.repeat_held()
 
     def _confirms(self, index: int) -> bool:
-        return self.comparison.confirms_snapshot(index)
+        return self._is_replayed.is_set() and self.comparison.confirms_snapshot(index)
+
+    def _undoubted_index(self) -> int:
+        return self.comparison.undoubted_index(self.upgrade.caught_up_at)
+
+    def _recorded(self) -> None:
+        if self.ending is None:
+            self.commands.deliver_recorded()
+            if self.commands.waiting:  # there may be room for them now
+                self.wake()
 
     def _answer(self, number: int, results: list[object]) -> None:
         self.commands.answer(number, results)
@@ -555,7 +604,7 @@ class Driver:
             if self.host.writing is None:
                 self.snapshot_machine.proceed(self.host)
                 self._write()  # first alone: results must not wait for the disk of later commands
-                if self.reads.early is not None and not self.quarantine.is_active:
+                if self.reads.early is not None and not self.quarantine.hides_state():
                     self._notice_catching_up()
                 self.applier.run()
                 if self._proposals.waiting:
@@ -594,6 +643,17 @@ class Driver:
             self.reads.release()
         if tally.trusted > trusted and self.snapshot_machine.waits:
             self.wake()
+        self._record_results()
+
+    def _record_results(self) -> None:
+        replay = self._recorder.replay
+        dissents = self.comparison.tally.dissents
+        while dissents:
+            replay.note_dissent(dissents.pop())
+        self._recorder.proceed(self.writer)
+        if not self._is_replayed.is_set() and self.applier.applied_index >= replay.last_index:
+            self._is_replayed.set()
+            self.wake()  # a snapshot may wait for this
 
     def _write(self) -> None:
         host = self.host
@@ -608,7 +668,8 @@ class Driver:
                 return
             self._send(self._handle(events.BeginWrite(self.id)))
             if host.must_sync():
-                self.writer.flush()
+                self._recorder.proceed(self.writer)  # a result must not wait for this sync
+                self.writer.flush(self._recorder.take_along())
             else:
                 self._finish_write()
 
@@ -677,6 +738,12 @@ class Driver:
         behind = [p.id for p in self.node.followers if p.match_index < index]
         return not all(map(self.peer_health.problem, behind))
 
+    def _propose_base(self) -> None:
+        """No follower knows this leader yet, so no command can come before this entry."""
+        peers = self.admission.met.values()
+        if entry := base_entry(self.node, self.admission.roster, self.applier.sessions, peers):
+            self._happen(events.Propose(self.id, entry))
+
     def _notice_leader(self) -> None:
         leader = self.node.leader
         term = self.node.current_term
@@ -688,6 +755,8 @@ class Driver:
         self._lost_proposals.leader_changed()
         self._requests.leader_changed()
         self._proposals.leader_changed()
+        if leader == self.id:
+            self._propose_base()
         logger.info("node %d: the leader of term %d is %s", self.id, term, leader or "unknown")
         if self.settings.on_leader_change is not None:
             self._loop.call_soon(self.settings.on_leader_change, leader)

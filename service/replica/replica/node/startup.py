@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-import hashlib
 from contextlib import ExitStack, closing
+from functools import partial
 from pathlib import Path
 
 from msgspec.structs import replace
@@ -16,8 +16,13 @@ from ionian.service.replica.disk.files import UNFINISHED, Folder
 from ionian.service.replica.disk.log import NAME, Log
 from ionian.service.replica.errors import REPLACE_IT, DamagedFile, NotApplied, WrongFolder
 from ionian.service.replica.network.frames import Handshake
-from ionian.service.replica.replica.divergence.marker_file import read_verdict
-from ionian.service.replica.replica.divergence.quarantine import read_quarantine
+from ionian.service.replica.replica.divergence.marker_file import Markers, read_verdict
+from ionian.service.replica.replica.divergence.quarantine import (
+    is_releasable,
+    read_quarantine,
+    remove_quarantine,
+)
+from ionian.service.replica.replica.node import origin
 from ionian.service.replica.replica.settings import AnyPath, Settings
 from ionian.service.replica.roster import LEVEL, Roster
 from ionian.service.replica.system.current import system
@@ -35,11 +40,14 @@ async def open_log(settings: Settings, version: int, shapes: bytes, opened: Exit
     if roster is not None and _has_data(log):
         _check_owner(settings, log, roster)
         if backup is not None:
+            await in_thread(partial(origin.check_backup, log.folder, roster.origin, backup))
             _warn_of_ignored_backup(settings)
         backup = None  # the file may be gone, or the next backup may have replaced it
     else:  # it has promised nothing, so wrong arguments of a first start can still be corrected
-        origin = await in_thread(lambda: _origin(backup))
-        roster = _first_roster(settings, roster, origin)
+        hashed = "" if backup is None else await in_thread(partial(origin.hash_of, backup))
+        roster = _first_roster(settings, roster, hashed)
+        if backup is not None:
+            await in_thread(partial(origin.remember_path, log.folder, backup))
         if settings.join:
             roster = await _join(settings, roster)
     roster = roster.with_life(system().microseconds(), shapes)
@@ -49,6 +57,14 @@ async def open_log(settings: Settings, version: int, shapes: bytes, opened: Exit
     return log
 
 
+def open_markers(settings: Settings, log: Log) -> Markers:
+    """Read the markers, after the release of a quarantine that the settings no longer ask for."""
+    if settings.on_difference in ("report", "ignore") and is_releasable(log.folder):
+        remove_quarantine(log.folder)
+        logger.warning("node %d: is released from its quarantine with its own state", settings.id)
+    return Markers.of(log)
+
+
 def _has_data(log: Log) -> bool:
     """Whether the node has met a peer, voted or stored an entry."""
     has_met_a_peer = log.roster is not None and len(log.roster.folders) > 1
@@ -56,7 +72,7 @@ def _has_data(log: Log) -> bool:
 
 
 def _warn_of_ignored_backup(settings: Settings) -> None:
-    """This is for someone who has meant to restore a newer backup into the same folder."""
+    """This is for someone who has meant to restore a newer backup at the same path."""
     logger.warning(
         "node %d: %s was restored earlier and keeps its data, so from_backup is ignored; "
         "to restore again, name a new folder",
@@ -89,20 +105,12 @@ def check_files(log: Log) -> None:
             pass
     read_verdict(folder)
     read_quarantine(folder)
+    is_releasable(folder)
 
 
 def _snapshot_name(log: Log) -> str:
     snapshot = log.storage.snapshot()
     return "" if snapshot is None else snapshot.state.decode()
-
-
-def _origin(backup: AnyPath | None) -> str:
-    if backup is None:
-        return ""
-    digest = hashlib.sha256()
-    for part in snapshots.parts_of(Path(backup), snapshots.BACKUP):
-        digest.update(part)
-    return digest.hexdigest()
 
 
 def _check_owner(settings: Settings, log: Log, roster: Roster) -> None:
@@ -129,11 +137,11 @@ def _check_owner(settings: Settings, log: Log, roster: Roster) -> None:
     raise WrongFolder(f"{settings.folder} {problem}")
 
 
-def _first_roster(settings: Settings, earlier: Roster | None, origin: str) -> Roster:
-    name = system().token(16) if earlier is None else earlier.folders[earlier.node]
+def _first_roster(settings: Settings, earlier: Roster | None, hashed: str) -> Roster:
+    name = system().token(16) if earlier is None else earlier.own_folder
     founders = () if settings.join else tuple(sorted(settings.members or [settings.id]))
-    roster = Roster(settings.cluster, founders, origin, settings.id, 0, {settings.id: name}, {})
-    return replace(roster, lease=settings.lease, restored=system().microseconds() if origin else 0)
+    roster = Roster(settings.cluster, founders, hashed, settings.id, 0, {settings.id: name}, {})
+    return replace(roster, lease=settings.lease, restored=system().microseconds() if hashed else 0)
 
 
 async def _join(settings: Settings, own: Roster) -> Roster:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from contextlib import closing
+import os
+from contextlib import closing, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
@@ -58,6 +59,22 @@ def inspect_folder(path: Path) -> Contents:
             if not contents.damage:
                 break
     return contents
+
+
+def peers_of_lone_voter(path: Path, *, is_founded_alone: bool) -> set[str] | None:
+    """The addresses of all members that a node has ever had; None unless it is the only voter.
+
+    `is_founded_alone` decides for a node that has no log yet. A start reports a damaged one.
+    """
+    if not os.path.exists(path / NAME):
+        return set() if is_founded_alone else None
+    with suppress(DiskError), closing(Folder(path, make=False)) as folder:
+        log = Log(folder)
+        stored = _stored(log)
+        if log.roster is not None and stored is not None and stored.voters == (stored.id,):
+            moves = log.roster.moves.values()
+            return {*log.roster.addresses.values(), *(move.address for move in moves)}
+    return None
 
 
 def _look(folder: Folder) -> Contents:

@@ -15,27 +15,35 @@ from ionian.service.replica.machine.entries import defaults_in
 from ionian.service.replica.machine.log_format import READING
 from ionian.service.replica.machine.sessions import Sessions, StateMachine
 from ionian.service.replica.replica.divergence import marker_file, quarantine
-from ionian.service.replica.replica.divergence.marker_file import pending_verdict, repeated
+from ionian.service.replica.replica.divergence.marker_file import Markers, repeated
+from ionian.service.replica.replica.divergence.recorder import read_replay_check
 from ionian.service.replica.replica.node.startup import read_folder
 from ionian.service.replica.replica.operations.backups import Draft, backup_path
-from ionian.service.replica.replica.settings import AnyPath, check_methods, check_skip
+from ionian.service.replica.replica.settings import AnyPath, check_entry_names, check_methods
 
 _KEEP = "other folders may lack commands that it has acknowledged, so keep this one"
 
 
 def salvage(
-    machine: StateMachine, folder: AnyPath, file: AnyPath, *, skip: Collection[str] = ()
+    machine: StateMachine,
+    folder: AnyPath,
+    file: AnyPath,
+    *,
+    skip: Collection[str] = (),
+    accept_replay: Collection[str] = (),
 ) -> None:
     """Apply all that a stopped node has stored to a new object, and write a backup of that.
 
     The backup lacks commands that never reached this node, and may hold some whose outcome was
     unknown. The folder is not changed. Raises DiskError if it is locked, damaged or has no log.
     Raises Outdated if the object's version is too low, and Diverged if the node has diverged from
-    the majority and the object diverges again. It also raises Diverged if the node was stopped for
-    its state; the object then holds that state. `skip` is as for a replica.
+    the majority and the object diverges again, or if the object gives other results than the node
+    had. It also raises Diverged if the node is quarantined; the object then holds that state.
+    `skip` and `accept_replay` are as for a replica.
     """
     check_methods(machine)
-    check_skip(skip)
+    check_entry_names("skip", skip)
+    check_entry_names("accept_replay", accept_replay)
     source = Path(folder)
     target = backup_path(file, source)
     if not (source / NAME).exists():
@@ -45,8 +53,10 @@ def salvage(
         assert log.roster is not None, "the folder has a log"
         storage = log.storage
         single_use.claim(machine)
-        verdict = pending_verdict(log)
-        sessions = Sessions(machine, log.roster.node, 0, lambda *_: None, verdict, skip)
+        markers = Markers.of(log)
+        verdict = markers.verdict
+        replay = read_replay_check(log, accept_replay, markers.is_suspect)
+        sessions = Sessions(machine, log.roster.node, 0, lambda *_: None, verdict, skip, replay)
         opened.callback(READING.reset, READING.set(sessions.reading))
         entries = storage.entries(storage.first_index(), storage.last_index())
         _restore(sessions, log, entries.commands)
@@ -57,7 +67,7 @@ def salvage(
                 again = f"{repeated(log.roster.node, verdict)}, or salvage it with that code"
                 accept = _how_to_accept(source / marker_file.NAME)
                 raise Diverged(f"{again}; {_KEEP}. {accept}")
-        if (index := quarantine.read_quarantine(log.folder)) is not None:
+        if (index := markers.quarantined_at) is not None:
             found = f"node {log.roster.node} had another state than the majority at index {index}"
             start = "Start the node together with a majority, so that it passes its log on"
             accept = _how_to_accept(source / quarantine.NAME)

@@ -51,13 +51,17 @@ async def back_up(driver: Driver, path: Path, seconds: float, stale: bool) -> No
 
 
 async def _attempt(driver: Driver, path: Path, seconds: float, stale: bool) -> bool:
-    """False if a snapshot or an audit came between, so that the draft can never be confirmed."""
+    """False if a snapshot, an audit or a quarantine came between, which invalidates the draft."""
+    quarantine = driver.quarantine
+    await until(driver, lambda: not quarantine.is_active, driver.now() + seconds)
+    quarantined_at = quarantine.index
     comparison = driver.comparison
     sessions = driver.applier.sessions
     drafts: list[Draft] = []
 
     def is_replaced() -> bool:
-        return drafts[0].lineage is not sessions.digests.lineage
+        is_restored = drafts[0].lineage is not sessions.digests.lineage
+        return is_restored or quarantine.index != quarantined_at
 
     def is_settled() -> bool:
         # A stale backup is for a cluster without a majority, where nobody could confirm it.

@@ -61,6 +61,12 @@ class Transfers:
             earlier.cancel()
         self._sending[message.receiver] = self._tasks.spawn(self._attempt(message))
 
+    def abort(self) -> None:
+        """End the transfers that this node has begun."""
+        for peer, sending in self._sending.items():
+            if sending.cancel():
+                self._report(ReportSnapshot(self._id, peer, delivered=False))
+
     async def _attempt(self, message: InstallSnapshot) -> None:
         peer = message.receiver
         try:

@@ -2,12 +2,13 @@
 
 import pickle
 import threading
-from collections import OrderedDict, defaultdict, deque, namedtuple
+from collections import OrderedDict, defaultdict, deque
 from dataclasses import dataclass
 from datetime import datetime
 from decimal import Decimal
 from random import Random
 from types import MappingProxyType
+from typing import NamedTuple
 
 import pytest
 
@@ -16,7 +17,10 @@ from ionian.service.replica.machine.copies import copied
 from tests.service.replica.clusters import items
 from tests.service.replica.worlds import in_virtual_time
 
-Pair = namedtuple("Pair", "left right")
+
+class Pair(NamedTuple):
+    left: object
+    right: object
 
 
 @dataclass(frozen=True)

@@ -13,7 +13,7 @@ import pytest
 
 from ionian import NotApplied, discover
 from ionian.service.replica.network import frames, old_peers
-from ionian.service.replica.roster import LEVEL, Reader, Roster
+from ionian.service.replica.roster import LEVEL_OF_0_12, Reader, Roster
 from tests.ionian.cli.operations.test_inspect import inspect
 from tests.service.replica.clusters import until, with_cluster
 
@@ -85,8 +85,8 @@ async def test_a_peer_of_0_12_0_is_admitted(cluster):
     "roster",
     [
         Roster("", (), "", 4, 0, {4: "folder"}, {}),
-        Roster("", (1, 2), "", 2, 1, {}, {}, level=LEVEL),
-        Roster("", (1, 2), "", 2, 1, {}, {}, level=LEVEL, readers={1: Reader(1, b"")}),
+        Roster("", (1, 2), "", 2, 1, {}, {}, level=LEVEL_OF_0_12),
+        Roster("", (1, 2), "", 2, 1, {}, {}, level=LEVEL_OF_0_12, readers={1: Reader(1, b"")}),
     ],
     ids=["joining", "no reader fits", "a reader from an old folder"],
 )

@@ -6,6 +6,7 @@ import enum
 import pytest
 
 from ionian import Diverged
+from ionian.service.replica.disk import results
 from ionian.service.replica.machine.fingerprints import fingerprint
 from ionian.service.replica.machine.log_format import LogFormat
 from tests.service.replica.clusters import Journal, items
@@ -90,6 +91,9 @@ async def test_all_restart_with_other_results_from_different_snapshots(
         await virtual[n].submit(n)
         await virtual[n].snapshot()
     virtual.nodes._options["snapshot_bytes"] = snapshot_bytes
+    virtual.kill(*ids)
+    for n in ids:  # as in the folders of 0.12.0
+        del virtual.node(n).computer.disk.names[results.NAME]
     for _ in range(2):
         await restart(virtual, returning("new"), *ids)
         await all_have(virtual, ids)

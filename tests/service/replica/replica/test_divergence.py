@@ -16,6 +16,7 @@ from ionian import (
     salvage,
 )
 from ionian.impl.host.events import Tick
+from ionian.service.replica.disk import results
 from ionian.service.replica.network.frames import Report
 from ionian.service.replica.replica.node.driver import Driver
 from ionian.service.replica.replica.offline.inspecting import inspect_folder
@@ -222,6 +223,7 @@ async def test_a_replay_with_other_code_shows_even_after_all_have_restarted(clus
     for n in (1, 2):
         await cluster[n].snapshot()
     await cluster.kill(1, 2, 3)
+    (cluster.folder(3) / results.NAME).unlink()  # so only its peers can notice
     odd = await cluster.start(3, machine=Miscounting)
     first = asyncio.create_task(odd.submit("first of this life"))
     await cluster.start(1, 2)

@@ -121,7 +121,9 @@ class Story:
     async def play(self):
         random, release = self.random, self.running[1]
         size = random.choice((500, 50_000))
-        await self.virtual.found(len(self.ids), release.machine, snapshot_bytes=size, timeout=10)
+        policy = "report" if self.may_differ else "quarantine"
+        options = {"snapshot_bytes": size, "timeout": 10, "on_difference": policy}
+        await self.virtual.found(len(self.ids), release.machine, **options)
         if self.may_differ:  # only the nodes without a snapshot get the new limit
             await self.virtual[1].snapshot()
             release = replace(release, limit=next(self.numbers))

@@ -16,6 +16,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 import trustme
 
+from examples.counter import Counter
 from ionian import (
     CommandFailed,
     Copy,
@@ -249,8 +250,8 @@ async def test_a_forked_child_keeps_neither_the_lock_nor_a_socket(cluster):
                 node.wait()
                 peer.settimeout(20)
                 assert peer.recv(100) == b""
-                await cluster.start(1, members={1: cluster.addresses[1]})
-                assert await cluster[1].read(items) == [5]
+                await cluster.start(1, members={1: cluster.addresses[1]}, machine=Counter)
+                assert await cluster[1].read(lambda counter: counter.value) == 5
             finally:
                 os.kill(child, signal.SIGKILL)
 

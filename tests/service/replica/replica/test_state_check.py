@@ -55,7 +55,7 @@ async def test_a_request_shows_the_sides_and_who_was_not_compared(virtual):
 
 @in_virtual_time
 async def test_a_difference_is_reported_once_at_each_node_until_it_is_gone(virtual):
-    await virtual.found(machine=Quiet)
+    await virtual.found(machine=Quiet, on_difference="report")
     await asyncio.sleep(2)
     for command in ("odd", "even"):
         await virtual[1].submit(command)
@@ -126,7 +126,7 @@ async def test_an_ignored_difference_shows_only_on_request(virtual):
     assert virtual.status(1).last_index == index
     assert (await virtual[1].compare_states()).differs
     assert (virtual.status(1).error, alarms(virtual)) == (None, [])
-    with pytest.raises(ValueError, match='on_difference must be "report"'):
+    with pytest.raises(ValueError, match='on_difference must be "quarantine", "report"'):
         Replica(Journal(), folder="unused", on_difference=True)
 
 

@@ -17,6 +17,7 @@ from tests.service.replica.replica.test_changing_classes import (
     Old,
     journal_of,
     note,
+    restart,
 )
 from tests.service.replica.worlds import in_virtual_time
 
@@ -148,7 +149,8 @@ async def test_a_lone_node_records_no_default_of_a_release_that_cannot_start(vir
     await virtual[1].submit(Old(text="a"))
     await virtual[1].submit(Level.LOW)
     virtual.node(1).excuse = (Outdated,)
-    with pytest.raises(NotApplied, match="undeclared type 'Level'"):
-        await roll_out(virtual, journal_of(note(TEXT, SIZE, ("limit", int, 100))), 1)
+    await restart(virtual, journal_of(note(TEXT, SIZE, ("limit", int, 100))), 1)
+    assert virtual.node(1).replica is None
+    assert "undeclared type 'Level'" in virtual.world.story[-1]
     await roll_out(virtual, journal_of(Thousand), 1)
     assert (await virtual[1].read(items))[0].limit == 1000

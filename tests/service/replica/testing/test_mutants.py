@@ -95,8 +95,8 @@ BUGS = {
     ),
     "an answer before the write": (
         Driver._write,
-        "self.writer.flush()",
-        "self._send(host.writing.messages_after_write); self.writer.flush()",
+        "self.writer.flush(",
+        "self._send(host.writing.messages_after_write); self.writer.flush(",
         follower_loses_power,
         "lost",
     ),

@@ -126,7 +126,7 @@ UNDONE = {
         "has shown",
     ),
     "the log is closed within the event loop": (
-        [(Driver._release, "await self.writer.close(self._close_files)", "self._close_files()")],
+        [(Driver._release, "await self.writer.close(", "(lambda work: work())(")],
         "within the event loop",
     ),
 }

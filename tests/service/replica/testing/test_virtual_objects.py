@@ -6,6 +6,7 @@ import pytest
 
 from ionian.service.replica.client.client import Client
 from ionian.service.replica.client.link import Link
+from ionian.service.replica.machine import counters
 from ionian.service.replica.machine.defaults import Defaults, _Classes
 from ionian.service.replica.machine.log_format import LogFormat
 from ionian.service.replica.machine.named_outcomes import NamedForms
@@ -113,5 +114,7 @@ def test_many_episodes_pass(kind):
 def test_a_reverted_fix_is_found(monkeypatch, fix):
     edit, wanted = UNDONE[fix]
     inject(monkeypatch, *edit)
+    if fix == "a token names a claim":  # that harms only if tokens repeat, as beside 0.12.0
+        monkeypatch.setattr(counters, "has_counters", lambda _: False)
     findings = (finding(seed, wanted.partition(",")[0]) for seed in range(10))
     assert re.match(f"during {wanted}", next(filter(None, findings), "nothing"))

@@ -1,16 +1,25 @@
 """A cluster of 0.12.0 is upgraded to this tree, and each node can return."""
 
+import asyncio
 import os
+import sys
+from asyncio.subprocess import PIPE
 from contextlib import closing
 
 import pytest
 
+from benchmarks.archives import RELEASE_ARCHIVE, unpack
+from ionian.objects import Lock, Objects
 from ionian.service.replica.disk import markers
 from ionian.service.replica.disk.files import Folder
 from ionian.service.replica.replica.divergence import quarantine
-from tests.service.replica.clusters import with_cluster
+from ionian.service.replica.replica.node import startup
+from ionian.service.replica.roster import LEVEL_OF_0_12
+from tests.service.replica.clusters import until, with_cluster
 from tests.service.replica.replica.test_changing_classes import Old
+from tests.service.replica.replica.test_restores import restore, save, token
 from tests.service.replica.two_releases.mixed_clusters import ALL, Mixed, differences_in
+from tests.service.replica.worlds import in_virtual_time
 
 pytestmark = pytest.mark.slow
 
@@ -89,3 +98,60 @@ async def test_a_quarantined_member_is_upgraded_and_rolled_back(cluster, order):
                 await submit_at_node_1()
                 assert is_quarantined()
         assert await mixed.ask(2, "replica.read(lambda journal: len(journal.items))") == 10
+
+
+RESTORED = """
+import asyncio, sys
+from ionian import Replica
+from ionian.objects import Lock, Objects
+
+async def main():
+    async with Replica(Objects(), id=2, folder=sys.argv[1], from_backup=sys.argv[2]) as replica:
+        async with Lock(replica, "job", seconds=1).hold() as token:
+            print(token)
+
+asyncio.run(main())
+"""
+
+
+@with_cluster
+async def test_a_restored_node_returns_with_its_tokens_once_it_has_its_snapshot(cluster):
+    async def token_of_release():
+        command = [sys.executable, "-P", "-c", RESTORED, cluster.folder(2), backup]
+        environment = os.environ | {"PYTHONPATH": str(cluster.folder("release").resolve())}
+        process = await asyncio.create_subprocess_exec(
+            *command, env=environment, stdout=PIPE, stderr=PIPE
+        )
+        output, errors = await process.communicate()
+        return int(output) if output else errors.decode()
+
+    class WithoutSnapshots(Objects):
+        def snapshot(self):
+            if self._last_token:
+                raise OSError("no snapshot")
+            return super().snapshot()
+
+    unpack(RELEASE_ARCHIVE, cluster.folder("release"))
+    backup = cluster.root / "backup"
+    await (await cluster.start(1, members=None, machine=Objects)).backup(backup)
+    options = {"members": None, "from_backup": backup}
+    await (await cluster.start(2, machine=WithoutSnapshots, **options)).read(id)
+    await cluster.kill(2)
+    assert "Outdated" in await token_of_release()
+    node = await cluster.start(2, machine=Objects, **options)
+    async with Lock(node, "job", seconds=1).hold() as issued:
+        await until(lambda: node.status().snapshot_index > 1)
+    await cluster.kill(2)
+    assert await token_of_release() == issued + 1
+    node = await cluster.start(2, machine=Objects, **options)
+    assert await Lock(node, "job", seconds=1).acquire() == issued + 2
+
+
+@in_virtual_time
+async def test_a_restore_beside_a_member_of_0_12_0_logs_no_base(virtual, monkeypatch):
+    await virtual.found(machine=Objects)
+    backup = await save(virtual)
+    monkeypatch.setattr(startup, "LEVEL", LEVEL_OF_0_12)
+    await restore(virtual, backup, 1, 2, 3)
+    assert await token(virtual) == 1
+    assert "runs Ionian 0.12.0, so this restore issues" in "".join(virtual.world.story)
