@@ -7,6 +7,7 @@ import re
 import ssl
 from dataclasses import dataclass, field, replace
 from pathlib import Path
+from typing import Literal, TypeAlias
 
 from ionian.service.etcd.ports.certificates import ClientTLS
 from ionian.service.etcd.ports.listening import StartError
@@ -15,11 +16,14 @@ from ionian.service.etcd.services.retention import ByAge, ByCount
 from ionian.service.etcd.services.urls import Url
 from ionian.service.replica.network.certificates import TLS
 
+OnDifference: TypeAlias = Literal["quarantine", "report"]
+
 CLIENT_URL = Url(is_secure=False, host="127.0.0.1", port=2379)
 _HTTP_URL = replace(CLIENT_URL, port=2381)
 IDENTITY_FILE = "member.json"
 ANY_HOST = ("0.0.0.0", "::")
 _SECONDS = {"h": 3600, "ms": 0.001, "m": 60, "s": 1}
+_CLIENT_FILES = "--cert-file, --key-file and --trusted-ca-file"
 _PEER_FILES = "--peer-cert-file, --peer-key-file and --peer-trusted-ca-file"
 _DURATION = rf"([0-9]{{1,12}}(?:\.[0-9]+)?)({'|'.join(_SECONDS)})"
 
@@ -56,6 +60,8 @@ class Flags:
     auto_compaction_mode: str = "periodic"
     auto_compaction_retention: str = "0"
     restore: Path | None = None
+    on_difference: OnDifference = "quarantine"
+    accept_replay: str = ""
 
 
 @dataclass(frozen=True)
@@ -88,6 +94,8 @@ class Config:
     snapshot_bytes: int = 16 << 20
     retention: ByAge | ByCount | None = None
     restore: Path | None = None
+    on_difference: OnDifference = "quarantine"
+    accept_replay: tuple[str, ...] = ()
 
     @property
     def advertised_http_urls(self) -> tuple[Url, ...]:
@@ -143,7 +151,17 @@ def configure(flags: Flags) -> Config:
         record=flags.record,
         retention=_retention(flags),
         restore=flags.restore,
+        on_difference=flags.on_difference,
+        accept_replay=_accepted_replays(flags),
     )
+
+
+def _accepted_replays(flags: Flags) -> tuple[str, ...]:
+    names = tuple(filter(None, flags.accept_replay.split(",")))
+    if not all(re.fullmatch(r"[0-9]+-[0-9a-f]{8}", name) for name in names):
+        right = "--accept-replay must be like 137-5d2e09af, as in the error that stopped the member"
+        raise StartError(f"{right}; got {flags.accept_replay!r}")
+    return names
 
 
 def _data_dir(flags: Flags) -> Path:
@@ -184,14 +202,21 @@ def _listening(flags: Flags, name: str, tls: ClientTLS | None) -> tuple[Url, ...
     for url in urls:
         if url.is_secure and tls is None:
             raise StartError(f"{flag(name)}: {url} needs --cert-file and --key-file")
-        _check_plain_text(flags, name, url)
+        _check_exposure(flags, name, url, _CLIENT_FILES, flags.trusted_ca_file)
     return urls
 
 
-def _check_plain_text(flags: Flags, name: str, url: Url) -> None:
-    if not (url.is_secure or url.is_loopback or flags.insecure):
-        fix = "use https://, or pass --insecure if you trust everyone on that network"
+def _check_exposure(flags: Flags, name: str, url: Url, files: str, authority: Path | None) -> None:
+    """There are no users or roles, so encryption without client certificates protects nothing."""
+    if url.is_loopback or flags.insecure:
+        return
+    accept = "or pass --insecure if you trust everyone on that network"
+    if not url.is_secure:
+        fix = f"use https:// with {files}, {accept}"
         raise StartError(f"{flag(name)}: {url} is plain text beyond loopback; {fix}")
+    if authority is None:
+        fix = f"pass --trusted-ca-file to require client certificates, {accept}"
+        raise StartError(f"{flag(name)}: {url} is open to anyone beyond loopback; {fix}")
 
 
 def _check_reachable(name: str, urls: tuple[Url, ...]) -> None:
@@ -247,7 +272,7 @@ def _peers(flags: Flags) -> Peers:
             if url.is_secure != (tls is not None):
                 fix = "write https://" if tls else f"write http://, or pass {_PEER_FILES}"
                 raise StartError(f"{flag(name)}: {url} does not fit the flags for TLS; {fix}")
-            _check_plain_text(flags, name, url)
+            _check_exposure(flags, name, url, _PEER_FILES, flags.peer_trusted_ca_file)
         return urls[0] if urls else None
 
     listen = one_url("listen_peer_urls", flags.listen_peer_urls)
