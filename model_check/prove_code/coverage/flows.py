@@ -42,8 +42,16 @@ def final_uses(uses: Iterable[ast.AST], names: Names, ends: Collection[ast.AST])
 def _next_holders(node: ast.AST, names: Names) -> list[ast.AST] | None:
     """The expressions that may get this one's value next. None if it cannot be followed."""
     match parent := names.parents.get(node):
-        case ast.Compare():
+        case ast.Compare() | ast.UnaryOp(ast.Not()):
             return []
+        case ast.If(test) | ast.While(test) | ast.IfExp(test) if test is node:
+            return []  # whether a table is empty does not depend on what its functions return
+        case ast.comprehension(ifs=tests) if node in tests:
+            return []
+        case ast.Call(ast.Name("len" | "bool") as called) if called is not node:
+            return []
+        case ast.BoolOp() | ast.IfExp():
+            return [parent]
         case ast.Subscript() | ast.GeneratorExp():
             return [parent]
         case ast.Attribute(_, name) if name in _LOOKUPS and names.is_called(parent):

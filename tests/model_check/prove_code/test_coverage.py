@@ -35,6 +35,8 @@ NEVER, HARM = "self.count < 0", "self.items.clear()"
 SHARE = f"def share_all(self): {HARM}"
 SAFE = "item += 1"
 MODE = f"def mode(self) -> str:\n    if {NEVER}: return 'odd'  # here\n    return ''"
+MODES = f"{MODE}\nMODES = (mode,)"
+CHECK_MODES = "for f in MODES: assert not f(self)"
 ACT = f"def act(self, shared):\n    if shared: {HARM}  # here"
 BOX = "from dataclasses import dataclass\n@dataclass\nclass Box:\n    "
 SUBCLASS = "class Sub(Box):\n    def __init__(self, other): super().__init__(other)"
@@ -89,6 +91,8 @@ def named_lines(proof):
         (f"x = Box()\nx.shared = {NEVER}\nif x.shared: {HARM}  # here", "class Box: pass"),
         ("item += len(MODES[0](self))", f"{MODE}\nMODES = (mode,)"),
         ("for each in MODES: item += len(each(self))", f"{MODE}\nMODES = (mode,)"),
+        ("for each in () or MODES: item += len(each(self))", MODES),
+        ("item += len((mode if item else mode)(self))", MODE),
         (f"if Box({NEVER}).shared: {HARM}  # here", f"{BOX}shared: bool"),
         (f"x = Box(0)\nx.on = self.shared\nif Box({NEVER}).on: {HARM}  # here", f"{BOX}on: int"),
         (f"on(self)\nif Box({NEVER}).on: {HARM}  # here", f"{BOX}on: int\n{ON}"),
@@ -153,6 +157,9 @@ def test_unreached_code_is_named(prove, add, more):
         ("if fault := mode(self): raise ValueError(fault)", MODE),
         ("fault = mode(self)\nif fault: raise ValueError(fault)", MODE),
         ("for f in MODES:\n    if f(self): raise ValueError", f"{MODE}\nMODES = (mode,)"),
+        (f"if MODES:\n    {CHECK_MODES}", MODES),
+        (f"if len(MODES) and bool(MODES):\n    {CHECK_MODES}", MODES),
+        (f"if not MODES: raise ValueError\n{CHECK_MODES}", MODES),
         ("act(self, self.shared)\nact(self, shared=0)", ACT),
     ],
 )
