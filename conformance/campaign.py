@@ -182,7 +182,7 @@ class Campaign(BaseResult):
     def parts(self, seeds: Sequence[int]) -> Iterator[Part]:
         """The short test, and then the rest. `count` all outcomes of one before taking the next."""
         runs, self._quick_states = self.tolerant_runs, {}
-        with_quick_runs = [seed for seed in seeds if seed in runs.quick_runs]
+        with_quick_runs = [seed for seed in seeds if runs.has_quick_runs(seed)]
         self.is_in_short_test = True
         yield Part(replace(runs, order=Order.ONLY_QUICK), with_quick_runs)
         self.is_in_short_test = False

@@ -97,13 +97,17 @@ class MultiPaxosLogDriver(LogDriver, MultiPaxosCluster):
         match kind:
             case "read":
                 methods = ["commands"] * 3 + ["votes_from"] * 3 + ["is_whole", "ends_before"]
+                back -= random.choice([0, 0, 0, 1, 2])
+                count = random.choice([count, count, 0, 100])
                 self.read_log(random.choice([*methods, *_SUMMARIES]), back, count)
             case "read_again":
                 self.read_again(random.choice([0, 0, 0, 1, 2]))
             case "vote":
                 self.vote(random.choice([0, back, back, back - 2]), count)
-            case "commit_voted" | "commit":
-                getattr(self, kind)(back)
+            case "commit_voted":
+                self.commit_voted(back - random.choice([0, 0, 5]), random.choice([0, 0, 0, 1]))
+            case "commit":
+                self.commit(back)
             case _:
                 getattr(self, kind)()
 
@@ -121,6 +125,7 @@ class MultiPaxosLogDriver(LogDriver, MultiPaxosCluster):
         run = Run(self._ballot, first, [self._command(first + at) for at in range(count)])
         self.description = f"the log gets {run}"
         self._pair.plain.vote(run)
+        self._watch(run.commands)
         self._pair.log.vote(run)
         self._compare_ends()
 
@@ -132,13 +137,14 @@ class MultiPaxosLogDriver(LogDriver, MultiPaxosCluster):
         is_no_op = (slot + self._ballot.round) % 5 == 0
         return NOOP if is_no_op else b"%d of round %d" % (slot, self._ballot.round)
 
-    def commit_voted(self, back: int) -> None:
-        """The leader says that the slots are chosen, up to about the end of this log."""
-        self._note("commit_voted", back)
+    def commit_voted(self, back: int, ballots_back: int = 0) -> None:
+        """A leader says that the slots are chosen, up to about the end of this log."""
+        self._note("commit_voted", back, *([ballots_back] if ballots_back else []))
         limit = max(len(self._pair.plain.slots) + 1 - back, 0)
-        self.description = f"the test calls commit_voted_in({self._ballot}, {limit})"
-        self._pair.plain.commit_voted_in(self._ballot, limit)
-        self._pair.log.commit_voted_in(self._ballot, limit)
+        ballot = Ballot(max(self._ballot.round - ballots_back, 1), 1)
+        self.description = f"the test calls commit_voted_in({ballot}, {limit})"
+        self._pair.plain.commit_voted_in(ballot, limit)
+        self._pair.log.commit_voted_in(ballot, limit)
         self._compare_ends()
 
     def commit(self, back: int) -> None:
@@ -178,6 +184,8 @@ class MultiPaxosLogDriver(LogDriver, MultiPaxosCluster):
         arguments: tuple[Any, ...] = () if method in _SUMMARIES else (slot,)
         if method == "commands":
             arguments = (slot, min(slot + count - 1, len(self._pair.plain.slots)))
+        elif method == "is_whole" and count == 0:
+            arguments = (0,)
         elif method == "ends_before":
             arguments = (self._ballot,)
         self._past_reads.append(lambda: self._read(method, *arguments))
@@ -191,19 +199,23 @@ class MultiPaxosLogDriver(LogDriver, MultiPaxosCluster):
 
     def _read(self, method: str, *arguments: Any) -> None:
         wanted = getattr(self._pair.plain, method)(*arguments)
-        if method == "commands" and not 0 < len(wanted) == arguments[1] + 1 - arguments[0]:
+        if method == "commands" and len(wanted) < arguments[1] + 1 - arguments[0]:
             return  # a slot without a vote has no command
         if method == "ends_before" and arguments[0] != self._ballot:
             return  # only the present leader asks
         call = f"{method}({', '.join(map(str, arguments))})"
         self.description = f"the test calls {call}"
-        self._compare(f"the log's {call}", getattr(self._pair.log, method)(*arguments), wanted)
+        found = getattr(self._pair.log, method)(*arguments)
+        self._compare(f"the log's {call}", found, wanted)
+        if isinstance(found, list):
+            self._watch(found)
 
     def _compare_ends(self) -> None:
         log = self._pair.log
         plain = self._pair.plain
         self._compare("the log's last_slot", log.last_slot, len(plain.slots))
         self._compare("the log's commit_index", log.commit_index, plain.commit_index)
+        self._check_watched_lists()
 
     def _compare(self, what: str, found: object, wanted: object) -> None:
         if found == wanted:

@@ -1,7 +1,7 @@
 """Generates runs. Each event is a method call on a cluster, so every run can be replayed.
 
 - `runs.py` plans the runs of a seed, `execution.py` executes one, and `outcome.py` has the result.
-- `quick_runs.py` lists the runs of the short test.
+- `quick_runs.py` lists the runs of the short test. `edited_log.py` tells when it has more.
 - `consequences.py` continues a run from a broken promise, to see whether the cluster gets stuck.
 - `option_values.py` draws the options of features, and records the values of all options.
 - `arguments.py` names the other arguments of a core that the runs have not varied.

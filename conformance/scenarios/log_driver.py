@@ -11,15 +11,16 @@ acts, so a failing sequence is replayed, printed and reported like any other run
 
 from __future__ import annotations
 
-from collections import Counter
-from collections.abc import Callable, Mapping
+from collections import Counter, deque
+from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
 from random import Random
 from typing import Any, ClassVar
 
 from ionian.conformance.oracles.checker import CHECK_OFF
-from ionian.conformance.oracles.checks import safety
+from ionian.conformance.oracles.checks import Check, safety
 from ionian.conformance.oracles.describe import describe_event
+from ionian.conformance.oracles.promises import BrokenPromise
 from ionian.conformance.oracles.violation import ContractViolation
 from ionian.conformance.scenarios.cluster import ScriptedCluster, hurried
 from ionian.conformance.scenarios.limits import limits_restored
@@ -35,10 +36,15 @@ from ionian.platforms.engine_lock import exclusive_methods
 LOG_RUNS = "runs of the log alone"
 """Counted in `Outcome.covered`."""
 _LIKE_A_LIST = safety("log-reads", "A log stores and returns the same entries as a plain list.")
+_SEEDS_IN_A_RUN = 10
+"""Each seed of the test runs this many seeds of the driver. To find more bugs, add seeds."""
+_SEQUENCES = 25
+"""Of one seed of the driver."""
 _OPERATIONS = 80
 """The length of a sequence. Each starts from an empty log, so a failing one is short."""
 _WITH_SMALL_LIMITS = 6
 """One sequence in this many lowers the limits in the code, such as the size of a cache."""
+_WATCHED_LISTS = 8
 
 
 @dataclass
@@ -74,6 +80,10 @@ class LogDriver(ScriptedCluster):
         self.checker = _IdleChecker(self.checker)
         self._events = 0
         self._last_event: events.Event | None = None
+        self._lists_given_out: deque[list[Any]] = deque(maxlen=_WATCHED_LISTS)
+        self._copies: deque[list[Any]] = deque(maxlen=_WATCHED_LISTS)
+        self.unchecked: set[str] = set()
+        """What the report lists as not covered, because the log no longer has such a method."""
 
     @classmethod
     def why_off(cls) -> str:
@@ -98,31 +108,50 @@ class LogDriver(ScriptedCluster):
         self._last_event = event
         self.checker(event)
 
-    def _mismatch(self, wrong: str) -> ContractViolation:
+    def _watch(self, *lists: list[Any]) -> None:
+        """A message may keep these lists for any time, so the log must never change them."""
+        self._lists_given_out += lists
+        self._copies += map(list, lists)
+
+    def _check_watched_lists(self) -> None:
+        if self._lists_given_out != self._copies:
+            raise self._mismatch("the log has changed a list that its caller still holds")
+
+    def _mismatch(self, wrong: str, check: Check = _LIKE_A_LIST) -> ContractViolation:
         event = self.description or (describe_event(self._last_event) if self._last_event else "")
-        return ContractViolation(self._events, event, reason=Reason(wrong, _LIKE_A_LIST))
+        return ContractViolation(self._events, event, reason=Reason(wrong, check))
 
 
 def drive_log(
     driver: type[LogDriver],
     seed: int,
-    sequences: int,
     draw_settings: Callable[[Random], dict[str, Any]],
+    waived: Collection[str] = (),
 ) -> Outcome:
-    """One run: some sequences of a seed, up to the first that fails."""
-    covered = Counter([LOG_RUNS])
+    """One run: the sequences of a seed of the test, up to the first that fails."""
+    covered = {LOG_RUNS}
     if reason := driver.why_off():
-        return Outcome(0, 0, covered=covered + Counter([CHECK_OFF + reason]))
-    random = Random(f"log of {seed}")
+        return Outcome(0, 0, covered=Counter([*covered, CHECK_OFF + reason]))
     calls = 0
-    for number in range(sequences):
-        start = Play(driver, driver.size, number, draw_settings(random))
+    broken: dict[str, BrokenPromise] = {}
+    for number, random in _sequences_of(seed):
+        start = Play(driver, driver.size, number, draw_settings(random), waived=tuple(waived))
         with limits_restored(), hurried():
             outcome = _sequence(start, random, has_small_limits=number % _WITH_SMALL_LIMITS == 1)
         calls += outcome.events
+        covered.update(outcome.covered)
+        for promise in outcome.broken:
+            broken.setdefault(promise.check.name, promise)
         if outcome.failure is not None:
             break
-    return replace(outcome, events=calls, covered=covered)
+    return replace(outcome, events=calls, covered=Counter(covered), broken=(*broken.values(),))
+
+
+def _sequences_of(seed: int) -> Iterator[tuple[int, Random]]:
+    for own_seed in range(seed * _SEEDS_IN_A_RUN, (seed + 1) * _SEEDS_IN_A_RUN):
+        random = Random(f"log of {own_seed}")
+        for number in range(_SEQUENCES):
+            yield number, random
 
 
 def _sequence(start: Play, random: Random, *, has_small_limits: bool) -> Outcome:
@@ -139,9 +168,12 @@ def _sequence(start: Play, random: Random, *, has_small_limits: bool) -> Outcome
     except IonianError:
         raise
     except Exception as error:  # any error of the implementation is a finding
-        play = start if driver is None else driver.play()
+        play = replace(start, waived=())
+        if driver is not None:
+            play = replace(driver.play(), waived=tuple(sorted(driver.promises.broken)))
         return Outcome(len(play.moves), 0, Failure(error, play, len(play.moves)))
-    return Outcome(driver.calls, 0)
+    gaps = Counter(CHECK_OFF + gap for gap in driver.unchecked)
+    return Outcome(driver.calls, 0, covered=gaps, broken=(*driver.promises.broken.values(),))
 
 
 def draw_distance(random: Random) -> int:

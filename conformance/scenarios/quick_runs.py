@@ -4,6 +4,8 @@ They are all scripted runs, seed 0's test of the log alone, and these others: fo
 their positions among its unscripted runs. For Raft and Multi-Paxos, each has found a mutant that is
 recorded in `benchmarks/mutation/finders.json`, and a test checks that none is missing. Runs of
 Paxos are so short that it takes whole seeds: one for each cluster size of the full test.
+
+If the log's code is not the shipped one, the short test has every seed's test of the log alone.
 """
 
 from __future__ import annotations
