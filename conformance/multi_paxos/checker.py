@@ -10,6 +10,7 @@ learns. So the checker demands more of a node:
 - *Commands are applied in the order of their slots, each once, none skipped*, and each is the one
   that was chosen. After a restart the state machine continues where it is, or starts again.
 - *No command is chosen more often than it was sent* (`conformance/oracles/commands.py`).
+- *A leader proposes each batch of a client whole and in order* (`conformance/oracles/batches.py`).
 - *A read covers everything that was chosen when it arrived* (`conformance/oracles/reads.py`).
   A read by lease must be a step of the spec instead (`leases.py`).
 - *Election timers and CheckQuorum keep their bounds* (`timers.py`).
@@ -88,6 +89,8 @@ class Checker(PaxosChecker):
         """What is chosen in the slots from the first on, up to the first gap."""
         self._in_slots: dict[Slot, Value] = {}
         self.command_counts = CommandCounts(messages.Propose)
+        self._proposals: set[tuple[int, bytes]] = set()
+        """Each command that a leader has proposed, with its slot."""
         self._shown: set[str] = set()
         self.promises = Promises()
         self._timers: dict[int, ElectionTimer] = {}
@@ -124,6 +127,7 @@ class Checker(PaxosChecker):
     def count_commands(self, event: events.Event) -> None:
         """Follow the commands that clients send and nodes forward."""
         self.command_counts.observe(event)
+        self.command_counts.batches.observe(event)
         if type(event) is events.Propose and self._queries:
             self._queries[event.host].accepts(event.command)
         elif type(event) is events.ProposeBatch and self._queries:
@@ -208,6 +212,10 @@ class Checker(PaxosChecker):
         ready = host.writing
         assert ready is not None, "a Ready was handed out"
         self._writing[host.id] = ready.votes
+        if self._queries:  # in a variant, the owner of a ballot may not be its only proposer
+            for run in ready.votes:
+                if run.ballot.proposer == host.id:
+                    self._check_batches(run)
         if ready.committed is not None:
             self._check_applied(host, ready.committed)
         for answer in ready.read_states:
@@ -217,6 +225,16 @@ class Checker(PaxosChecker):
                 if self._leases is None:
                     raise WrongEvent(wrong, LINEARIZABLE, output=answer)
                 self._leases.check_answer(event.host, answer, wrong)
+
+    def _check_batches(self, run: RunOfSlots) -> None:
+        """A leader votes for its own proposals."""
+        for proposal in enumerate(run.commands, run.first_slot):
+            _, command = proposal
+            if command:
+                is_known = proposal in self._proposals
+                n = run.ballot.proposer
+                self.command_counts.append(n, run.ballot, command, may_be_adopted=is_known)
+                self._proposals.add(proposal)
 
     def _check_applied(self, host: CheckedNode, committed: Commands) -> None:
         """A node applies the commands that were chosen, in the order of their slots."""

@@ -25,6 +25,7 @@ cluster from a stuck one. `failed_check.py` finds the check of an error.
 - `reads.py` checks that reads are linearizable, and `elections.py` that timers keep their bounds.
 - `queries.py` compares what a caller may read with the node's log and messages.
 - `commands.py` checks that no node makes a command take effect twice.
+- `batches.py` checks that a leader appends only what clients have sent, in whole batches.
 - `safety.py` is a cross-check for Raft: a safety monitor that reads only the nodes.
 - `invariant_sampling.py` evaluates the invariant of the code's proof in some real states.
 - `former_fields.py` lets optional checks and reports read fields that a refactor has moved.

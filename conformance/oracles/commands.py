@@ -13,9 +13,10 @@ its successor has adopted them. A node may still retry a command that can no lon
 from __future__ import annotations
 
 from collections import Counter, defaultdict
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Hashable, Sequence
 from typing import Any
 
+from ionian.conformance.oracles.batches import FROM_A_CLIENT, Batches
 from ionian.conformance.oracles.checker import WrongEvent
 from ionian.conformance.oracles.checks import Check, safety
 from ionian.impl.host import events
@@ -35,6 +36,7 @@ class CommandCounts:
     def __init__(self, forwarding: type[Any]) -> None:
         self.has_missed_commands: Callable[[], bool] | None = None
         """Tells whether a wrong count comes from commands that reached a node without an event."""
+        self.batches = Batches()
         self._are_complete = True
         self._forwarding = forwarding
         self._given: dict[int, Counter[bytes]] = defaultdict(Counter)
@@ -57,6 +59,13 @@ class CommandCounts:
             self._accept(event.host, [event.command])
         elif type(event) is events.ProposeBatch:
             self._accept(event.host, event.commands)
+
+    def append(
+        self, n: int, leadership: Hashable, command: bytes, *, may_be_adopted: bool = False
+    ) -> None:
+        """The leader of a term or ballot appends a command (`batches.py`). Raises WrongEvent."""
+        if wrong := self.batches.objection(leadership, command, may_be_adopted=may_be_adopted):
+            self._report(f"n{n} appends {wrong}", FROM_A_CLIENT)
 
     def commit(self, position: int, command: bytes) -> None:
         """A command is committed at a position of the log. Raises WrongEvent."""

@@ -49,7 +49,7 @@ from ionian.conformance.raft.refinement.translation import Translation
 from ionian.conformance.raft.refinement.variants import TAKEN_BY_CHECKERS, load_variant
 from ionian.impl.host import events
 from ionian.impl.host.raft_host import RaftHost
-from ionian.impl.raft import Config, Raft, Ready, members_in, messages
+from ionian.impl.raft import Config, Entries, Raft, Ready, members_in, messages
 from ionian.language.values.context import activate
 from ionian.model_check.shared.explaining.refusal import false_helpers
 from ionian.model_check.shared.given_steps.run import Run
@@ -146,6 +146,7 @@ class Checker(RefinementChecker):
         tracked = self._tracked[event.host]
         if not isinstance(event, (events.BeginWrite, events.FinishWrite)):
             self._empty = 0
+        self.command_counts.batches.observe(event)
         try:
             self._handlers.get(type(event), self._queue)(tracked, event)
             self.command_counts.observe(event)
@@ -195,6 +196,7 @@ class Checker(RefinementChecker):
         appended = None
         if view.role is Role.LEADER and view.last_index > t.view.last_index:
             appended = entries_of(node, t.view.last_index + 1, view.last_index)
+            self._check_commands(event.host, view.current_term, appended)
         belief = self._monitors[event.host].observe(event, view, appended)
         m = event.message if type(event) is events.Deliver else None
         chosen = self.mapped.choose(event.host, node, view, m, changed)
@@ -210,6 +212,12 @@ class Checker(RefinementChecker):
             NodeEvent(self.events, event, view, changed, appended, belief, written, chosen)
         )
         t.view = view
+
+    def _check_commands(self, n: int, term: int, appended: Entries) -> None:
+        """Only empty entries and configurations are the leader's own."""
+        for command in appended.commands:
+            if command and members_in(command) is None:
+                self.command_counts.append(n, (n, term), command)
 
     def _show_to_monitor(self, n: int, node: Raft, view: View) -> None:
         name = f"n{n}"
