@@ -47,9 +47,17 @@ def handle_append_entries(node: State, m: AppendEntries) -> None:
     # Rule: an acknowledgement waits for the write.
     # The leader counts this copy for a commit. The reply to a heartbeat waits too, because it
     # acknowledges earlier entries, which may still be in a write.
-    node.send_after_write(
-        AppendReply(term, node.id, m.sender, True, match_index, m.read_round, 0, 0, 0)
-    )
+    node.send_after_write(_acknowledgement(node, m, match_index))
+
+
+def _acknowledgement(
+    node: State, m: AppendEntries | InstallSnapshot, match_index: int
+) -> AppendReply:
+    """The reply that this log agrees with the leader's up to an index."""
+    # Keywords would be slower. The last three fields are only for a refusal.
+    term = node.current_term
+    success = True
+    return AppendReply(term, node.id, m.sender, success, match_index, m.read_round, 0, 0, 0)
 
 
 def _refuse_with_hint(node: State, m: AppendEntries) -> None:
@@ -112,6 +120,4 @@ def handle_install_snapshot(node: State, m: InstallSnapshot) -> None:
         node.handed_index = match_index
         node.restored_index = match_index
     node.election_elapsed = 0
-    node.send_after_write(
-        AppendReply(node.current_term, node.id, m.sender, True, match_index, m.read_round, 0, 0, 0)
-    )
+    node.send_after_write(_acknowledgement(node, m, match_index))
