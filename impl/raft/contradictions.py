@@ -61,8 +61,5 @@ def refuse_what_was_not_sent(node: State, m: AppendReply) -> None:
 def _refuse_lost_log(node: State, m: AppendReply) -> None:
     """Report a follower that lacks an entry, if it was asked after it had acknowledged it."""
     p = node.progress.get(m.sender)
-    if p is None:
-        return
-    was_asked_again = m.read_round >= p.doubt_round
-    if was_asked_again and 0 < m.prev_log_index <= p.doubted_index:
+    if p is not None and p.has_lost(m.prev_log_index, m.read_round):
         raise LostLog(m.sender, m.prev_log_index)
