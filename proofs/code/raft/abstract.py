@@ -54,6 +54,18 @@ class Log(Abstract):
     configurations: Stored[Configurations]
 
 
+class LastWrite(Abstract):
+    """What a node expects to find in its storage at the next Ready."""
+
+    sees_hard_state: Unread[bool]
+    has_hard_state: Unread[bool]
+    has_log: Unread[bool]
+    overwrites: Unread[bool]
+    end_index: IfPresent[int]
+    end_term: IfPresent[int]
+    is_refused: IfPresent[bool]
+
+
 class Raft(Abstract):
     """A node."""
 
@@ -88,13 +100,7 @@ class Raft(Abstract):
     _handed_hard_state: HardState
     _handed_soft_state: Unread[SoftState]
     _writing: tuple[int, int, HardState, Snapshot | None] | None
-    _sees_hard_state: Unread[bool]
-    _writes_hard_state: Unread[bool]
-    _writes_log: Unread[bool]
-    _overwrites: Unread[bool]
-    _end_index: IfPresent[int]
-    _end_term: IfPresent[int]
-    _is_write_refused: IfPresent[bool]
+    _last_write: LastWrite
     progress: dict[int, inner.Progress]
     term_start: int
     uncommitted_bytes: Unread[int]
