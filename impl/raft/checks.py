@@ -60,7 +60,8 @@ def check_append_entries(m: AppendEntries) -> None:
     Nearly all messages are AppendEntries and their replies, so these two have a check without a
     loop. It only says yes. If it cannot, `check_any` decides, and names the wrong field.
     """
-    well_formed = (
+    # As the condition of an `if`, each comparison is one fast instruction. As a value, it is not.
+    if not (
         type(m.entries) is Entries
         and type(m.term) is type(m.sender) is type(m.receiver) is type(m.prev_log_index) is int
         and type(m.prev_log_term) is type(m.leader_commit) is type(m.read_round) is int
@@ -73,8 +74,7 @@ def check_append_entries(m: AppendEntries) -> None:
         and 0 <= m.read_round < LIMIT
         and (m.prev_log_index == 0) == (m.prev_log_term == 0)
         and _plainly_follow(m.entries, m)
-    )
-    if not well_formed:
+    ):
         check_any(m)
     _check_fields(m, _NEW_IN_APPEND_ENTRIES)
 
@@ -102,7 +102,7 @@ def _plainly_follow(entries: Entries, m: AppendEntries) -> bool:
 
 def check_append_reply(m: AppendReply) -> None:
     """The same check as `check_any`, but much faster for a success."""
-    well_formed = (
+    if not (
         m.success is True
         and type(m.term) is type(m.sender) is type(m.receiver) is int
         and type(m.match_index) is type(m.read_round) is int
@@ -113,8 +113,7 @@ def check_append_reply(m: AppendReply) -> None:
         and 0 <= m.receiver < LIMIT
         and 0 <= m.match_index < LIMIT
         and 0 <= m.read_round < LIMIT
-    )
-    if not well_formed:
+    ):
         check_any(m)
     _check_fields(m, _NEW_IN_APPEND_REPLY)
 
