@@ -132,6 +132,8 @@ class Progress(Abstract):
     doubt_round: Unread[int]
     fresh_round: Unread[int]
     snapshot_failed: Unread[bool]
+    batch_length: Unread[int]
+    read_ahead: Unread[int]
 
 
 class Lease(Abstract):
