@@ -85,8 +85,8 @@ class Raft(Abstract):
     removed_index: int
     removed_term: int
     was_member: Unread[bool]
+    start_index: Unread[int]
     restored_index: Unread[int]
-    uptime: Unread[int]
     read_lease: Stored[inner.Lease | None]
     election_elapsed: Unread[int]
     heartbeat_elapsed: Unread[int]

@@ -48,6 +48,7 @@ class RaftQueries(Queries):
         """By term: the node whose entries or snapshot have arrived."""
         self._removal = _Position(0, 0)
         """The latest entry at which a peer has reported that this node is no member."""
+        self._first_commit_index = self._node.commit_index
         self._reported = SoftState(Role.FOLLOWER, None)
         self._handed_out: View | None = None
         """The node as of its last Ready."""
@@ -145,7 +146,7 @@ class RaftQueries(Queries):
         if is_member != is_named and (is_member or not has_missed_removal):
             raise self._contradicts(f"is_member is {is_member}", change, _IS_MEMBER)
         if self._node.may_stop and (is_member or not self._is_removed(view, change)):
-            wrong = f"{self._name} says that it may stop, but knows of no committed removal"
+            wrong = f"{self._name} says that it may stop, but has heard of no committed removal"
             raise WrongEvent(wrong, _MAY_STOP)
         if change is not self._compared and self._host.config.dynamic_members:
             self._compared = change
@@ -158,7 +159,9 @@ class RaftQueries(Queries):
             # Within one term, the entry that added the node cannot have been lost.
             has_joined = self._host.id in self._changes.up_to(*removal).all_nodes_so_far
             return has_joined or removal.term == view.last_term
-        is_committed = change.index <= max(view.commit_index, removal.number)
+        # What was committed at the start may be old. The node may have been added again since.
+        has_news = view.commit_index > self._first_commit_index
+        is_committed = change.index <= max(view.commit_index if has_news else 0, removal.number)
         return is_committed and self._host.id in change.all_nodes_so_far
 
     def _check_voters(self, change: Change) -> None:
