@@ -12,19 +12,27 @@ batch when it first arrives, which lets the leader repair a real loss at once.
 from __future__ import annotations
 
 from collections.abc import Iterator
+from heapq import heappop, heappush
 
 from ionian.impl.raft import Message, Raft
+from ionian.impl.raft.log import size
 from ionian.impl.raft.messages import AppendEntries, InstallSnapshot
 
 
 class EarlyBatches:
-    """Up to `max_inflight` batches that one node could not store yet. A restart needs a new one."""
+    """The batches that one node could not store yet. A restart needs a new one.
+
+    It holds at most `max_inflight` batches, with `max_inflight` times `max_batch_bytes` together.
+    """
 
     def __init__(self, node: Raft) -> None:
         self._node = node
         self._term = node.current_term
         self._held: dict[int, AppendEntries] = {}
         """The batches of that term, by their prev_log_index."""
+        self._indexes: list[int] = []
+        """The same keys, as a heap."""
+        self._bytes = 0
 
     def step(self, message: Message) -> None:
         """Call this in place of the node's `step`. It raises the same errors."""
@@ -42,12 +50,31 @@ class EarlyBatches:
         if self._term != node.current_term or type(message) is InstallSnapshot:
             self._term = node.current_term
             self._held.clear()
+            self._indexes.clear()
+            self._bytes = 0
         if type(message) is AppendEntries and self._is_early(message):
-            if len(self._held) < node.config.max_inflight:
-                self._held[message.prev_log_index] = message
+            self._hold(message)
             return
-        while self._held and (index := min(self._held)) <= node.log.last_index:
-            yield self._held.pop(index)
+        while self._indexes and self._indexes[0] <= node.log.last_index:
+            batch = self._held.pop(heappop(self._indexes))
+            self._bytes -= size(batch.entries.commands)
+            yield batch
+
+    def _hold(self, m: AppendEntries) -> None:
+        """Keep a batch if there is room. It replaces an earlier one that begins at its index."""
+        config = self._node.config
+        replaced = self._held.get(m.prev_log_index)
+        total = self._bytes + size(m.entries.commands)
+        if replaced is not None:
+            total -= size(replaced.entries.commands)
+        elif len(self._held) >= config.max_inflight:
+            return
+        if total > config.max_inflight * config.max_batch_bytes:
+            return
+        if replaced is None:
+            heappush(self._indexes, m.prev_log_index)
+        self._held[m.prev_log_index] = m
+        self._bytes = total
 
     def _is_early(self, m: AppendEntries) -> bool:
         node = self._node
