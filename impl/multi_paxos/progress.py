@@ -9,6 +9,12 @@ never drain. So, like TCP, a leader acts on two signs of a loss:
 - **Silence.** The follower has not voted for a while. Its link may just be slow, so the leader
   repeats a single Accept, and waits twice as long before the next one.
 
+Both signs can be wrong again and again. If each message is a request of its own, every small Accept
+overtakes a large one, and each copy slows the original further. So the bytes limit the copies:
+before the next copy of a run, the leader waits one heartbeat for each 256 KiB of its earlier
+copies, and at most an election timeout. Small runs thus never wait. If they did, each repeated loss
+would stall all commits.
+
 A wrong guess costs a copy or some time. Safety does not depend on it.
 """
 
@@ -19,6 +25,9 @@ from operator import attrgetter
 from typing import NamedTuple
 
 from ionian.impl.multi_paxos.config import Config
+from ionian.impl.multi_paxos.log import Run
+
+_BYTES_PER_HEARTBEAT = 1 << 18
 
 
 class Batch(NamedTuple):
@@ -38,14 +47,33 @@ class Copy(NamedTuple):
     """The first slot that was proposed after this copy was sent."""
 
 
+class Repeated(NamedTuple):
+    """The copies of one run or batch that a follower was sent."""
+
+    total_bytes: int
+    next_at: int
+    """The earliest tick for another copy."""
+
+
 class Progress:
     """The votes of one follower, and what was repeated to it. Times are the leader's ticks."""
 
-    __slots__ = ("_config", "_timeout", "batch", "copies", "repeated_at", "voted_at", "voted_slot")
+    __slots__ = (
+        "_config",
+        "_repeated",
+        "_timeout",
+        "batch",
+        "copies",
+        "repeated_at",
+        "voted_at",
+        "voted_slot",
+    )
 
     def __init__(self, config: Config) -> None:
         self._config = config
         self._timeout = config.heartbeat_ticks
+        self._repeated: dict[int, Repeated] = {}
+        """By first slot. Once a run is chosen, a batch that begins with it is a further copy."""
         self.voted_at = 0
         self.voted_slot = 0
         """The highest slot of its votes since `repeated_at`. Earlier open runs have a copy."""
@@ -62,6 +90,24 @@ class Progress:
         first_slots = [copy.first_slot for copy in self.copies[:count]]
         del self.copies[:count]
         return first_slots
+
+    def must_wait(self, first_slot: int, now: int) -> bool:
+        """Whether it is too early for another copy of the commands from a slot on."""
+        return first_slot in self._repeated and now < self._repeated[first_slot].next_at
+
+    def count_copy(self, run: Run, now: int) -> None:
+        """The follower is sent commands that have been proposed before."""
+        total = sum(map(len, run.commands))
+        if run.first_slot in self._repeated:
+            total += self._repeated[run.first_slot].total_bytes
+        wait = total // _BYTES_PER_HEARTBEAT * self._config.heartbeat_ticks
+        next_at = now + min(wait, self._config.election_ticks)
+        self._repeated[run.first_slot] = Repeated(total, next_at)
+
+    def forget_old_copies(self, now: int) -> None:
+        """Whatever a follower still lacks is repeated within this time."""
+        oldest = now - 2 * self._config.election_ticks
+        self._repeated = {slot: r for slot, r in self._repeated.items() if r.next_at >= oldest}
 
     def times_out(self, sent_at: int, now: int) -> bool:
         """Whether the follower has been silent for too long. If so, the timeout doubles."""
