@@ -10,10 +10,10 @@ never drain. So, like TCP, a leader acts on two signs of a loss:
   repeats a single Accept, and waits twice as long before the next one.
 
 Both signs can be wrong again and again. If each message is a request of its own, every small Accept
-overtakes a large one, and each copy slows the original further. So the bytes limit the copies:
-before the next copy of a run, the leader waits one heartbeat for each 256 KiB of its earlier
-copies, and at most an election timeout. Small runs thus never wait. If they did, each repeated loss
-would stall all commits.
+overtakes a large one, and each copy slows the original further. So a run is repeated at once only
+until its copies exceed 256 KiB. Then the leader backs off: it waits one heartbeat after copies of
+up to 1 MiB, four after 2 MiB, and so on, up to an election timeout. Small runs must not wait,
+because each repeated loss would then stall all commits.
 
 A wrong guess costs a copy or some time. Safety does not depend on it.
 """
@@ -21,13 +21,15 @@ A wrong guess costs a copy or some time. Safety does not depend on it.
 from __future__ import annotations
 
 from bisect import bisect_right
+from math import ceil
 from operator import attrgetter
 from typing import NamedTuple
 
 from ionian.impl.multi_paxos.config import Config
 from ionian.impl.multi_paxos.log import Run
 
-_BYTES_PER_HEARTBEAT = 1 << 18
+_REPEATED_AT_ONCE = 1 << 18
+_MEBIBYTE = 1 << 20
 
 
 class Batch(NamedTuple):
@@ -100,9 +102,9 @@ class Progress:
         total = sum(map(len, run.commands))
         if run.first_slot in self._repeated:
             total += self._repeated[run.first_slot].total_bytes
-        wait = total // _BYTES_PER_HEARTBEAT * self._config.heartbeat_ticks
-        next_at = now + min(wait, self._config.election_ticks)
-        self._repeated[run.first_slot] = Repeated(total, next_at)
+        heartbeats = ceil((total / _MEBIBYTE) ** 2) if total > _REPEATED_AT_ONCE else 0
+        wait = min(heartbeats * self._config.heartbeat_ticks, self._config.election_ticks)
+        self._repeated[run.first_slot] = Repeated(total, now + wait)
 
     def forget_old_copies(self, now: int) -> None:
         """Whatever a follower still lacks is repeated within this time."""
