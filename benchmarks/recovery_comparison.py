@@ -2,7 +2,8 @@
 
 Each row is a steady load on a faulty network (`timed_cluster.py`), with the same seeds for each
 release. Unless it says otherwise, links carry 100 Mbit/s with a delay of 20 ms, a sync takes 2 ms,
-and clients send 200 commands of 10 kB in a second.
+and clients send 200 commands of 10 kB in a second. "One request each" means that the messages in
+flight share their link, so that small ones overtake large ones. Those links have a delay of 1 ms.
 
 A cell has the means of the seeds: the median time until a command is applied, in ms / its 99th
 percentile / the copies that a follower is sent of each command. A command that is still open at the
@@ -48,6 +49,12 @@ _BUSY = (Client(1, 1, 5000),)
 _BURSTS = (Client(50, 10, 10_000),)
 _MIXED = (Client(50, 5, 10_000), Client(1000, 1, 1_100_000))
 _SMALL_AND_LARGE = (Client(50, 100, 100), Client(500, 1, 1_100_000))
+_REQUESTS = Network(delay=1, is_shared=True)
+_LIMITED_REQUESTS = Network(delay=1, max_queued_bytes=32e6, is_shared=True)
+
+
+def _small_with(size: int, period_ms: float = 2000) -> tuple[Client, ...]:
+    return Client(5, 1, 100), Client(period_ms, 1, size)
 
 
 @dataclass(frozen=True)
@@ -115,6 +122,23 @@ ROWS = (
     _behind("30 MB behind, mixed sizes, jitter 2 ms", Network(jitter=2), _MIXED),
     Row("mixed sizes, syncs of 50 ms", Network(), _SMALL_AND_LARGE, 20_000, sync_ms=50),
     Row("5 MB/s, syncs of 150 ms", Network(), (Client(10, 6, 8200),), 10_000, sync_ms=150),
+    Row("commands of 1 MB, 5 % loss", Network(loss=0.05), _small_with(1_000_000, 1000)),
+    Row(
+        "commands of 1 MB, a node down, 20 % loss",
+        Network(loss=0.2),
+        _small_with(1_000_000, 1000),
+        is_one_down=True,
+    ),
+    Row("10 MB/s, jitter 40 ms", Network(jitter=40), (Client(10, 10, 10_000),)),
+    Row("one request each, commands of 400 kB", _REQUESTS, _small_with(400_000)),
+    Row("one request each, commands of 1 MB", _REQUESTS, _small_with(1_000_000)),
+    Row("one request each, commands of 4 MB", _REQUESTS, _small_with(4_000_000)),
+    Row(
+        "one request each, commands of 1 MB, send queue of 32 MB",
+        _LIMITED_REQUESTS,
+        _small_with(1_000_000),
+    ),
+    _behind("one request each, 30 MB behind, send queue of 32 MB", _LIMITED_REQUESTS),
 )
 
 

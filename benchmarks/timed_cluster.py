@@ -39,6 +39,13 @@ class Network:
     loss: float = 0
     max_queued_bytes: float = inf
     """A link drops a message while more than this is waiting."""
+    is_shared: bool = False
+    """Each message is a request of its own, and the open requests share the link evenly."""
+
+    @property
+    def bytes_per_ms(self) -> float:
+        """The capacity of a link."""
+        return self.megabits * 125
 
 
 class _Due(NamedTuple):
@@ -52,6 +59,34 @@ class _Open(NamedTuple):
 
     last_index: int
     proposed_at: float
+
+
+class _Request(NamedTuple):
+    ends_at: float
+    """A value of `_SharedLink.served`."""
+    order: int
+    message: Any
+
+
+class _SharedLink:
+    """The open requests of one link. All get the same rate, so a small one overtakes large ones."""
+
+    def __init__(self) -> None:
+        self.requests: list[_Request] = []
+        """A heap."""
+        self.served = 0.0
+        """The bytes that the link has carried of a request that was always open."""
+        self.changed_at = 0.0
+        self.version = 0
+        """Each change outdates the time at which the next request ends."""
+
+    def pass_time(self, now: float, bytes_per_ms: float) -> None:
+        if self.requests:
+            self.served += (now - self.changed_at) * bytes_per_ms / len(self.requests)
+        self.changed_at = now
+
+    def queued_bytes(self) -> float:
+        return sum(request.ends_at - self.served for request in self.requests)
 
 
 class _NoState:
@@ -86,6 +121,7 @@ class TimedCluster:
         self._due: list[_Due] = []
         self._order = count()
         self._free_at: defaultdict[tuple[int, int], float] = defaultdict(float)
+        self._shared: defaultdict[tuple[int, int], _SharedLink] = defaultdict(_SharedLink)
         self._busy: set[int] = set()
         self._open: deque[_Open] = deque()
         self._elect()
@@ -168,21 +204,49 @@ class TimedCluster:
 
     def _send(self, messages: list[Any]) -> None:
         network = self.network
-        bytes_per_ms = network.megabits * 125
+        bytes_per_ms = network.bytes_per_ms
         for m in messages:
             if m.receiver in self.down:
                 continue
             size = sum(map(len, commands_in(m)))
             self.messages += 1
             self.bytes_sent += size
+            if network.is_shared:
+                self._begin_request(m, size + _HEADER_BYTES)
+                continue
             wait = max(self._free_at[m.sender, m.receiver] - self.now, 0)
             if wait * bytes_per_ms > network.max_queued_bytes:
                 continue
             wait += (size + _HEADER_BYTES) / bytes_per_ms
             self._free_at[m.sender, m.receiver] = self.now + wait
-            if self._random.random() >= network.loss:
-                delay = wait + network.delay + self._random.random() * network.jitter
-                self._after(delay, partial(self._handle, self._events.Deliver(m.receiver, m)))
+            self._deliver(m, wait)
+
+    def _deliver(self, m: Any, wait: float) -> None:
+        network = self.network
+        if self._random.random() >= network.loss:
+            delay = wait + network.delay + self._random.random() * network.jitter
+            self._after(delay, partial(self._handle, self._events.Deliver(m.receiver, m)))
+
+    def _begin_request(self, m: Any, size: int) -> None:
+        link = self._shared[m.sender, m.receiver]
+        link.pass_time(self.now, self.network.bytes_per_ms)
+        limit = self.network.max_queued_bytes
+        if limit == inf or link.queued_bytes() <= limit:
+            heappush(link.requests, _Request(link.served + size, next(self._order), m))
+            self._await_request(link)
+
+    def _await_request(self, link: _SharedLink) -> None:
+        link.version += 1
+        if link.requests:
+            left = max(link.requests[0].ends_at - link.served, 0)
+            wait = left * len(link.requests) / self.network.bytes_per_ms
+            self._after(wait, partial(self._end_request, link, link.version))
+
+    def _end_request(self, link: _SharedLink, version: int) -> None:
+        if version == link.version:
+            link.pass_time(self.now, self.network.bytes_per_ms)
+            self._deliver(heappop(link.requests).message, 0)
+            self._await_request(link)
 
 
 def _bytes_to_write(ready: Any) -> int:
