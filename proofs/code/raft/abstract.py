@@ -50,6 +50,7 @@ class Log(Abstract):
     unchanged: IfPresent[int]
     _terms: list[int]
     _commands: list[bytes]
+    _run_bytes: Unread[int | None]
     _read_ahead: Unread[int]
     configurations: Stored[Configurations]
 
