@@ -30,6 +30,7 @@ from ionian.conformance.oracles.steady_load.requests import Command
 from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.conformance.scenarios.runs import with_settings
 from ionian.impl.host import LogHost
+from ionian.impl.options import options_of
 from ionian.model_check.shared.words.wording import listed
 
 LONG = 60
@@ -57,6 +58,9 @@ _YIELDS = time_bound(
 _ONE_ANSWER = promise("one-answer", "While no message is repeated, each read is answered once.")
 _NO_LOST_READ = promise(
     "one-answer", "A node without a leader refuses a read, or answers it later."
+)
+_ONCE = safety(
+    "at-most-once", "With the default Config, no duplicate makes a proposal take effect twice."
 )
 _NAMES_LEADER = promise(
     "forward-proposals", "Without forward_proposals, a follower refuses, and names the leader."
@@ -205,10 +209,26 @@ def read_before_the_first_election(c: ScriptedCluster) -> None:
 
 @with_settings(forward_proposals=False)
 def followers_name_the_leader(c: ScriptedCluster) -> None:
-    """A command arrives at a follower that may not pass it on."""
+    """A command arrives at a follower that may not pass it on, and then at one with the default."""
     leader, follower, _ = stabilized(c)
     is_refused = not c.propose(follower) and getattr(c.refusal, "leader", None) == leader
     c.demand(is_refused, f"n{follower} does not refer its client to n{leader}", _NAMES_LEADER)
+    _propose_with_the_default(c, follower)
+
+
+def _propose_with_the_default(c: ScriptedCluster, follower: int) -> None:
+    """The clusters of the tests forward unless they are told not to. A plain Config must not."""
+    default = options_of(type(c.hosts[follower].config))["forward_proposals"].default
+    c.restart_with(follower, "forward_proposals", default)
+    c.pass_time(c.ids, 4)
+    c.propose(follower, b"once")
+    c.work(follower)
+    for n in c.others(follower):
+        for _ in c.links[follower, n][:]:
+            c.deliver(follower, n, again=True)
+    c.pass_time(c.ids, 4)
+    times = max(host.machine.commands.count(b"once") for host in c.hosts.values())
+    c.demand(times <= 1, f"one proposal at n{follower} is applied {times} times", _ONCE)
 
 
 @with_settings()

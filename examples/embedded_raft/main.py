@@ -29,7 +29,9 @@ class Cluster:
 
     def start(self, *ids: int) -> None:
         for n in ids:
-            self.nodes[n] = Node(Config(n, VOTERS), self._folder / str(n), self._ports)
+            # Forwarding may commit a request twice, as a retry may. The counter skips the copy.
+            config = Config(n, VOTERS, forward_proposals=True)
+            self.nodes[n] = Node(config, self._folder / str(n), self._ports)
             self._tasks[n] = self._group.create_task(self.nodes[n].run())
 
     async def stop(self, *ids: int) -> None:

@@ -1,7 +1,8 @@
 """Raft's messages over TCP, each after its length.
 
 Raft repeats what is lost. So this transport never retries, and drops a message if its receiver is
-down or slow. It trusts whoever connects, which is why it listens only on loopback.
+down or slow. Each peer has one connection, so no heartbeat overtakes the entries before it.
+The transport trusts whoever connects, which is why it listens only on loopback.
 """
 
 import asyncio

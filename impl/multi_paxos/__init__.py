@@ -43,9 +43,9 @@ The caller's contract has these requirements:
    commands change nothing.
 5. **One Ready at a time.** Call `advance` after the write, and before the next `ready`. In between,
    the node takes ticks, messages and proposals. Only one thread at a time may use a node.
-6. **The network may do anything** but change a message: lose, delay, reorder, duplicate. If a
-   forwarded proposal is duplicated, it is proposed twice. Clients that must avoid this number their
-   commands. Messages are values: do not change them, nor their lists.
+6. **The network may do anything** but change a message: lose, delay, reorder, duplicate. One
+   proposal is chosen at most once, unless you turn on `forward_proposals`: a forwarded proposal
+   that arrives twice is proposed twice. Messages are values: do not change them, nor their lists.
 7. **Tick** at regular intervals. An election takes 1 to 2 times `election_ticks` ticks. Safety does
    not depend on ticks.
 8. **Restart** a node that crashed from its storage, and say how much its state machine has applied.

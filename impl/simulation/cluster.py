@@ -32,6 +32,8 @@ FEATURES: Final[Mapping[str, tuple[str, ...]]] = {
     "paxos": ("quorums",),
 }
 """What the runs of each protocol can turn on."""
+FORWARDING: Final = {"forward_proposals": True}
+"""The default of a simulated log, whose state machines skip a repeated request."""
 _CONFIG_ERRORS = (raft.ConfigError, paxos.ConfigError)
 
 
@@ -57,7 +59,10 @@ class SimulatedCluster:
     """One of PROTOCOLS."""
     nodes: int = 3
     settings: Mapping[str, Any] = field(default_factory=dict)
-    """For every node: the protocol's Config, and Multi-Paxos's `max_clock_error`."""
+    """For every node: the protocol's Config, and Multi-Paxos's `max_clock_error`.
+
+    Unlike in a Config, `forward_proposals` is on by default.
+    """
     link: Link = Link()
     links: Mapping[Way, Link] = field(default_factory=dict)
     """Links that differ from `link`, by sender and receiver."""
@@ -129,10 +134,10 @@ class SimulatedCluster:
         self, n: int, random: Callable[[int], int], machine: Machine, tracer: Tracer | None
     ) -> Host:
         if self.protocol == "raft":
-            settings = {"dynamic_members": self.spares > 0, **self.settings}
+            settings = {"dynamic_members": self.spares > 0, **FORWARDING, **self.settings}
             return RaftHost(raft.Config(n, self.voters, **settings), random, machine, tracer)
         if self.protocol == "multi-paxos":
-            settings = dict(self.settings)
+            settings = {**FORWARDING, **self.settings}
             error = settings.pop("max_clock_error", 0)
             config = multi_paxos.Config(n, self.ids, **settings)
             return MultiPaxosHost(config, random, machine, max_clock_error=error)
