@@ -47,7 +47,7 @@ _WHOLE = "`ionian prove impl raft`"
 _CHANGED = {
     "handle_request_vote": "election.py",
     "advance": "core.py",
-    "handle_append_entries": "replication.py",
+    "handle_append_entries": "follower.py",
 }
 """Functions that few, some and many paths reach, with their files."""
 

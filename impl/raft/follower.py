@@ -43,7 +43,7 @@ def handle_append_entries(node: State, m: AppendEntries) -> None:
     if node.commit_index < m.leader_commit:
         # Rule: clamp the leader's commit index.
         # Beyond match_index, this log may still hold entries of a deposed leader.
-        node.commit_to(m.leader_commit if m.leader_commit < match_index else match_index)
+        node.commit_to(min(m.leader_commit, match_index))
     # Rule: an acknowledgement waits for the write.
     # The leader counts this copy for a commit. The reply to a heartbeat waits too, because it
     # acknowledges earlier entries, which may still be in a write.

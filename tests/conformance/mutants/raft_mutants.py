@@ -248,7 +248,7 @@ MUTANTS = (
     # --- Terms
     Replacement(
         "AppendEntries of an earlier term is accepted",
-        "replication.handle_append_entries",
+        "follower.handle_append_entries",
         _in_this_term,
         rule="ignore stale-term messages",
     ),
@@ -261,7 +261,7 @@ MUTANTS = (
     # --- The log
     Replacement(
         "a follower does not check prev_log_term",
-        "replication.handle_append_entries",
+        "follower.handle_append_entries",
         lambda f, node, m: f(
             node, replace(m, prev_log_term=node.log.term(m.prev_log_index) or m.prev_log_term)
         ),
@@ -319,7 +319,7 @@ MUTANTS = (
     ),
     Replacement(
         "a follower commits entries that AppendEntries did not cover",
-        "replication.handle_append_entries",
+        "follower.handle_append_entries",
         _commits_its_whole_log,
         rule="clamp the leader's commit index",
     ),
@@ -342,12 +342,12 @@ MUTANTS = (
     ),
     Replacement(
         "a snapshot replaces a longer log",
-        "replication.handle_install_snapshot",
+        "follower.handle_install_snapshot",
         _restores_if(lambda node, index: index > node.commit_index),
     ),
     Replacement(
         "an old snapshot replaces a newer state",
-        "replication.handle_install_snapshot",
+        "follower.handle_install_snapshot",
         _restores_if(lambda node, index: index < node.log.first_index() - 1),
     ),
     # --- Reads
@@ -404,7 +404,7 @@ MUTANTS = (
     ),
     Replacement(
         "a candidate does not step down for the leader of its term",
-        "replication.handle_append_entries",
+        "follower.handle_append_entries",
         _only_notes_the_leader,
     ),
     Replacement(
@@ -416,7 +416,7 @@ MUTANTS = (
     ),
     Replacement(
         "AppendReply acknowledges the whole log",
-        "replication.handle_append_entries",
+        "follower.handle_append_entries",
         _acknowledges_its_whole_log,
     ),
     Replacement(
@@ -447,7 +447,7 @@ MUTANTS = (
     Replacement("entries are applied twice", "core.Raft.ready", _applies_the_last_entry_again),
     Replacement(
         "the entries of a restored snapshot are applied again",
-        "replication.handle_install_snapshot",
+        "follower.handle_install_snapshot",
         keeping("handed_index"),
     ),
     Replacement(
@@ -481,7 +481,7 @@ BEYOND_TRACES = (
     ),
     Replacement(
         "the refusal of a request from before a restart confirms a read",
-        "replication._refuse_earlier_term",
+        "follower._refuse_earlier_term",
         lambda _, node, m: node.send_after_write(
             AppendReply(
                 node.current_term, node.id, m.sender, False, 0, min(m.read_round, 1), 0, 0, 0
@@ -514,7 +514,7 @@ BEYOND_TRACES = (
     ),
     Replacement(
         "a heartbeat does not restart the election timer",
-        "replication.handle_append_entries",
+        "follower.handle_append_entries",
         keeping("election_elapsed"),
     ),
     Replacement(

@@ -65,7 +65,7 @@ BELIEFS_AND_TIMERS = (
     ),
     Replacement(
         "a refusal keeps the election timer running",
-        "replication.handle_append_entries",
+        "follower.handle_append_entries",
         _refusal_keeps_the_timer,
     ),
     Replacement(
@@ -80,7 +80,7 @@ BELIEFS_AND_TIMERS = (
     ),
     Replacement(
         "a former leader restarts the election timer",
-        "replication._refuse_earlier_term",
+        "follower._refuse_earlier_term",
         _restarts_if(lambda node, m: True),
     ),
 )

@@ -63,7 +63,7 @@ REFACTORS = {
         "state.State.send": lambda _, node, m: node.send_after_write(m)
     },
     "an old AppendEntries is answered as in etcd": {
-        "replication.handle_append_entries": answers_with_its_commit_index
+        "follower.handle_append_entries": answers_with_its_commit_index
     },
     "AppendEntries are built at the event": {"core.Raft.step": replicates_at_once},
     "acknowledgements are coalesced": {"state.State.send_after_write": coalesces},
@@ -113,7 +113,7 @@ def test_the_first_answer_to_a_new_leader_may_be_the_commit_index(last):
     c.cut(2, 3)
     c.offer(2, 3, 1, last)
     as_etcd = Replacement(
-        "etcd", "replication.handle_append_entries", answers_with_its_commit_index
+        "etcd", "follower.handle_append_entries", answers_with_its_commit_index
     )
     with as_etcd.in_place():
         c.deliver(2, 3)
@@ -130,7 +130,7 @@ def test_a_follower_may_ignore_entries_that_would_replace_as_many():
     c.campaign(2)
     c.round_trip(2, 3, 4, 5)
     c.work(2)
-    with Replacement("ignores", "replication.handle_append_entries", lambda *_: None).in_place():
+    with Replacement("ignores", "follower.handle_append_entries", lambda *_: None).in_place():
         c.deliver_all(2, 5)
     c.begin_idle(5)  # the checker sees an event with the next Ready
     c.finish(5)
@@ -153,7 +153,7 @@ def test_a_busy_follower_may_drop_entries():
             handle(node, m)
 
     with Replacement(
-        "a busy follower drops entries", "replication.handle_append_entries", drops
+        "a busy follower drops entries", "follower.handle_append_entries", drops
     ).in_place():
         assert random_events(RUNS, 0, 3).failure is None
 

@@ -96,7 +96,7 @@ def test_why_shows_all_but_the_run_on_one_screen(capsys, monkeypatch, tmp_path, 
     assert "(Raft, Figure 2, AppendEntries, rule 5)" in screen
     written = json.loads((tmp_path / "rule.json").read_text())
     assert (written["rule"], len(written["steps"])) == (CLAMP, 16)
-    assert written["code_lines"][0]["place"].startswith("impl/raft/replication.py:")
+    assert written["code_lines"][0]["place"].startswith("impl/raft/follower.py:")
 
 
 def test_a_misspelled_rule_gets_the_nearest_one(capsys, monkeypatch):

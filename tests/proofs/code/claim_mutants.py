@@ -22,10 +22,7 @@ READY, SENDS = "ready, not leading", "ready, leading"
 ASKS, REPORTS = "out_of_turn, not leading", "report_snapshot, leading"
 CHANGES = "change_members, leading, with changes"
 _REPORTED = "    p = node.progress.get(follower)\n"
-_ACKNOWLEDGES = (
-    "node.send_after_write(\n"
-    "        AppendReply(node.current_term, node.id, m.sender, True, match_index, m.read_round"
-)
+_ACKNOWLEDGES = "election_elapsed = 0\n    node.send_after_write(_acknowledgement("
 _INDEX = "            return self.log.last_index\n        if self.leader"
 _FORWARDS = "        self.send(Proposal(self.current_term, self.id, self.leader, list(commands)))\n"
 _LATEST = "return self.log.configurations.latest"
@@ -55,10 +52,10 @@ _OF_MESSAGES = [
      "send(request)"),
     ("A vote waits", "RequestVote, not leading", 2, "election",
      "send_after_write(VoteReply(node.current_term", "send(VoteReply(node.current_term"),
-    ("An acknowledgement waits", "InstallSnapshot, leading", 2, "replication", _ACKNOWLEDGES,
+    ("An acknowledgement waits", "InstallSnapshot, leading", 2, "follower", _ACKNOWLEDGES,
      _ACKNOWLEDGES.replace("send_after_write", "send")),
-    ("only the round of its request", "InstallSnapshot, leading", 2, "replication", _ACKNOWLEDGES,
-     "$ + 1"),
+    ("only the round of its request", "InstallSnapshot, leading", 2, "follower",
+     "match_index, m.read_round", "$ + 1"),
     ("names its sender", "transfer_leadership, leading", 2, "transfer", "node.id, target)",
      "target, target)"),
     ("can send the same", "RequestVote, not leading", 2, "election",
@@ -101,7 +98,7 @@ _OF_CALLS = [
     ("refused call", "transfer_leadership, leading", 2, "transfer", "elapsed = 0\n",
      "$    raise NotLeader(None)\n"),
     ("out of turn", ASKS, 1, "core", 'raise UsageError("advance:', 'return ("'),
-    ("may stop only", ASKS, ANY, "removal", " and _latest_is_committed(node)", ""),
+    ("may stop only", ASKS, ANY, "removal", " and _latest_is_confirmed(node)", ""),
     ("stays a member", ASKS, 1, "core", "return removal.is_member(self)", "return False"),
     ("are the first voters", ASKS, 2, "state", _LATEST, "return Members((self.id,))"),
     ("With the first members", ASKS, 1, "core", "        return state\n", "        return b''\n"),

@@ -346,7 +346,7 @@ REFACTORS = {
     "the timers move to a class that knows its node": Restructured("raft", [
         ("state", re.compile(r'        "(election|heartbeat)_elapsed",\n'), ""),
         ("state", '"timeout",', '"timers",'),
-        ("state", _between("self.election_elapsed = self.heart", "self.uptime"),
+        ("state", _between("self.election_elapsed = self.heart", "self._init_output"),
          "self.timers = Timers(self)\n        "),
         ("*", re.compile(r"\b(node|self)\.(election_elapsed|heartbeat_elapsed|timeout)\b"),
          r"\1.timers.\2"),

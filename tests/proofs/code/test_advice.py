@@ -257,12 +257,12 @@ IN_CORES = [
         "        if not self.outbox: self.outbox = []\n$", "$",
     ),
     InCore(
-        "move this change out of the check", "AppendReply, not leading", "raft.replication",
+        "move this change out of the check", "AppendReply, not leading", "raft.contradictions",
         '    """Reject a reply to a message that this leader never sent."""',
         "    node.ignored_messages += 1", "$",
     ),
     InCore(
-        "let it raise an error instead", "AppendReply, not leading", "raft.replication",
+        "let it raise an error instead", "AppendReply, not leading", "raft.contradictions",
         '    """Reject a reply to a message that this leader never sent."""',
         "    if m.term < 0: return False\n    return True",
         "    if m.term < 0: raise MessageError('AppendReply', 'term', 'negative')",

@@ -99,9 +99,9 @@ IN_RAFT = [
     Bug(
         "the reply to a heartbeat leaves before the write",
         Edit(
-            "raft.replication",
-            "node.send_after_write(\n        AppendReply(term,",
-            "(node.send_after_write if entries.terms else node.send)(\n        AppendReply(term,",
+            "raft.follower",
+            "in a write.\n    node.send_after_write(",
+            "in a write.\n    (node.send_after_write if entries.terms else node.send)(",
         ),
         "AppendEntries, leading",
         "an acknowledgement waits for the write",
@@ -121,7 +121,7 @@ IN_RAFT = [
     Bug(
         "no consistency check above index 10,000",
         Edit(
-            "raft.replication",
+            "raft.follower",
             "follows_on = log.term(",
             "follows_on = prev_log_index > 10_000 or log.term(",
         ),
@@ -143,7 +143,7 @@ IN_RAFT = [
     Bug(
         "a longer log survives a snapshot",
         Edit(
-            "raft.replication",
+            "raft.follower",
             "elif node.log.term(match_index)",
             "elif node.log.last_index > match_index or node.log.term(match_index)",
         ),
@@ -398,9 +398,7 @@ WITHOUT_A_REQUEST = [
     Bug(
         "a reply confirms a round that was not asked for",
         Edit(
-            "raft.replication",
-            "match_index, m.read_round, 0, 0, 0)\n    )\n\n\n# --- L",
-            "match_index, m.read_round + 1, 0, 0, 0)\n    )\n\n\n# --- L",
+        "raft.follower", "match_index, m.read_round, 0", "match_index, m.read_round + 1, 0"
         ),
         "InstallSnapshot, not leading",
         "only the round of its request",

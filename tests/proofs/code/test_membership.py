@@ -157,7 +157,7 @@ ELSEWHERE = [
     ("out_of_turn, not leading", "removal", "node.id in _known(node) and not", "not"),
     ("ReadRequest, not leading", "removal", "x = node.commit_index", "x = node.log.last_index"),
     ("ReadRequest, not leading", "removal", "at(index).nodes", "at(index).voters"),
-    ("AppendEntries, leading", "log", "max(entries.commands) >", "entries.commands[0] >"),
+    ("AppendEntries, leading", "log", "else max(commands)", "else commands[0]"),
 ]
 
 

@@ -69,7 +69,7 @@ FOLLOWER = [
         "raft.log", "self.last_index += len(entries.terms)", "self.last_index = entries.last_index"
     ),
     Edit(
-        "raft.replication",
+        "raft.follower",
         "node.commit_to(min(m.leader_commit, match_index))",
         "node.commit_index = max(node.commit_index, min(m.leader_commit, match_index))",
     ),

@@ -7,7 +7,7 @@ from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.raft import RaftCluster
 from ionian.conformance.raft.actions.situations import lose_all, snapshot_under_way
 from ionian.conformance.raft.scenarios import RUNS
-from ionian.impl.raft import LostLog, replication
+from ionian.impl.raft import LostLog, follower
 from tests.conformance.mutants.injection import Replacement
 
 pytestmark = [pytest.mark.inside, pytest.mark.slow]
@@ -16,7 +16,7 @@ pytestmark = [pytest.mark.inside, pytest.mark.slow]
 def _refuses_below_its_snapshot(handle, node, m):
     if m.term == node.current_term and m.prev_log_index < node.log.first_index() - 1:
         node.election_elapsed = 0
-        replication._refuse_with_hint(node, m)
+        follower._refuse_with_hint(node, m)
     else:
         handle(node, m)
 
@@ -40,7 +40,7 @@ def test_correct_code_passes():
 
 @pytest.mark.mutants
 def test_a_follower_that_refuses_below_its_snapshot_is_found():
-    bug = Replacement("refuses", "replication.handle_append_entries", _refuses_below_its_snapshot)
+    bug = Replacement("refuses", "follower.handle_append_entries", _refuses_below_its_snapshot)
     with bug.in_place():
         found = [type(failure.error) for failure in failures(range(20))]
     assert found.count(LostLog) >= 3

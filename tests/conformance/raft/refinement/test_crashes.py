@@ -137,7 +137,7 @@ def test_a_snapshot_may_survive_that_changes_no_entry():
     c.deliver(3, 1)
     c.work(1)
     assert type(c.links[1, 3][-1]) is InstallSnapshot
-    function = "replication.handle_install_snapshot"
+    function = "follower.handle_install_snapshot"
     with Replacement("a snapshot is always kept", function, keeps_the_snapshot).in_place():
         c.deliver(1, 3, len(c.links[1, 3]) - 1)
     c.begin(3)

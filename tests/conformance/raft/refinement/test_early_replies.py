@@ -28,7 +28,7 @@ def replying_at_once(name, when):
         if late[before:] and when(node, m, late[-1]):
             node.send(late.pop())
 
-    return Replacement(name, "replication.handle_append_entries", handle)
+    return Replacement(name, "follower.handle_append_entries", handle)
 
 
 def is_written(node, _, reply):
@@ -100,6 +100,6 @@ def test_an_early_reply_that_claims_too_much_is_not_excused():
         node.send(replace(reply, match_index=reply.match_index + 1))
 
     c = leader_with_a_follower(waive=["replies-wait"])
-    wrong = Replacement("one too many", "replication.handle_append_entries", overstates)
+    wrong = Replacement("one too many", "follower.handle_append_entries", overstates)
     with wrong.in_place(), pytest.raises(RefinementViolation, match="lacked entry 2"):
         c.pass_time([1, 2], 3)

@@ -88,7 +88,7 @@ _REACH = "    reach = min(m.leader_commit, log.last_index)\n"
 def commits_beyond_the_request(condition="log.term(reach) == term"):
     """A follower commits an entry of the term, even if the request ends before it."""
     new = f"{_REACH}    if reach > node.commit_index and {condition}:\n"
-    return Edit("raft.replication", _BEFORE, f"{new}        node.commit_to(reach)\n{_BEFORE}")
+    return Edit("raft.follower", _BEFORE, f"{new}        node.commit_to(reach)\n{_BEFORE}")
 
 
 def write_variant(folder, functions=CARRIES + EXPLAINS, actions=ACTIONS):

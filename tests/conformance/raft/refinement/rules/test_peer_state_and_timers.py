@@ -54,7 +54,7 @@ def test_a_vote_that_nobody_granted_is_found_without_a_majority():
 def test_a_hidden_timer_is_checked_by_its_elections(monkeypatch):
     hide(monkeypatch, State, "election_elapsed")
     with Replacement(
-        "early", "replication.handle_append_entries", keeping("election_elapsed")
+        "early", "follower.handle_append_entries", keeping("election_elapsed")
     ).in_place():
         assert "starts an election, but" in str(first_failure().error)
     with Replacement("late", "election.on_election_timeout", lambda *_: None).in_place():
