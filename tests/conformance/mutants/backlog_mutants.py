@@ -5,7 +5,7 @@ from typing import NamedTuple
 from ionian.conformance.scenarios.execution import Scenario
 from ionian.conformance.scenarios.recovery import disturbances as runs
 from ionian.impl.raft.progress import PROBE
-from tests.conformance.mutants.injection import Replacement, seeing
+from tests.conformance.mutants.injection import Replacement
 
 
 class Finder(NamedTuple):
@@ -37,7 +37,11 @@ def _forgets_the_probe(send, node, p):
     return send(node, p)
 
 
-def _grows_slowly(entries, log, first, last, max_bytes):
+def _reads_all(entries, log, first, last, max_bytes, *_):
+    return entries(log, first, last, max_bytes, log.last_index)
+
+
+def _grows_slowly(entries, log, first, last, max_bytes, *_):
     """A batch has at most twice as many entries as the last full one."""
     return entries(log, first, min(last, first + 2 * log._read_ahead), max_bytes)
 
@@ -47,11 +51,9 @@ def _multi_paxos(*arguments):
 
 
 WASTEFUL = {
-    Replacement(
-        "each batch reads the rest of the log",
-        "log.Log.entries",
-        seeing("_read_ahead", lambda log, *_: log.last_index),
-    ): Finder(runs.absence_under_load, "storage-reads"),
+    Replacement("each batch reads the rest of the log", "log.Log.entries", _reads_all): Finder(
+        runs.absence_under_load, "storage-reads"
+    ),
     Replacement("batches stay short after a large entry", "log.Log.entries", _grows_slowly): Finder(
         runs.slow_spell_under_load, "backlog-time"
     ),

@@ -112,9 +112,7 @@ def test_the_first_answer_to_a_new_leader_may_be_the_commit_index(last):
     c.work(2)
     c.cut(2, 3)
     c.offer(2, 3, 1, last)
-    as_etcd = Replacement(
-        "etcd", "follower.handle_append_entries", answers_with_its_commit_index
-    )
+    as_etcd = Replacement("etcd", "follower.handle_append_entries", answers_with_its_commit_index)
     with as_etcd.in_place():
         c.deliver(2, 3)
     c.work(3)

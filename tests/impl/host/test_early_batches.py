@@ -32,6 +32,19 @@ def test_at_most_max_inflight_batches_are_held():
 
 
 @pytest.mark.parametrize(
+    ("indexes", "stored"), [([11, 12, 13], 12), ([11, 11, 11, 12, 13], 12), ([13, 12, 11], 10)]
+)
+def test_the_held_commands_have_at_most_the_bytes_of_a_full_pipeline(indexes, stored):
+    messages = map(batch, [*range(1, 10), *indexes, 10])
+    assert last_index_after(messages, max_inflight=4, max_batch_bytes=1) == stored
+
+
+def test_handed_over_batches_make_room_in_bytes():
+    messages = map(batch, [*range(1, 10), 11, 12, 10, 14, 15, 13])
+    assert last_index_after(messages, max_inflight=4, max_batch_bytes=1) == 15
+
+
+@pytest.mark.parametrize(
     "useless",
     [
         [batch(9)],

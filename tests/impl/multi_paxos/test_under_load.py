@@ -105,6 +105,55 @@ def test_a_lost_batch_is_repeated_although_the_follower_keeps_voting():
     assert asked(n) == [1]
 
 
+def with_a_large_slot(size):
+    n = leader(check_quorum=False)
+    n.propose(bytes(size))
+    done(n)
+    return n
+
+
+def overtaken(n, voters):
+    """One tick, in which each of three small commands overtakes all before it."""
+    slots = ticked(n)
+    for _ in range(3):
+        slot = n.propose(b"x")
+        slots += sent(n)
+        for voter in voters:
+            vote(n, slot, voter)
+        slots += sent(n)
+    return slots
+
+
+@pytest.mark.parametrize(
+    ("size", "ticks"),
+    [(400_000, [0, 2, 4, 8, 14, 22]), (1_000_000, [0, 2, 10, 20]), (4_000_000, [0, 10, 20])],
+)
+def test_a_large_run_is_repeated_at_growing_intervals_until_it_is_chosen(size, ticks):
+    n = with_a_large_slot(size)
+    assert [tick for tick in range(30) for slot in overtaken(n, [3]) if slot == 1] == ticks
+
+
+def test_a_small_run_is_repeated_at_each_sign_of_a_loss():
+    n = with_a_large_slot(1000)
+    assert [overtaken(n, [3]).count(1) for _ in range(5)] == [3] * 5
+
+
+def test_a_large_run_waits_also_if_its_follower_is_silent():
+    n = with_a_large_slot(4_000_000)
+    assert [tick for tick in range(1, 30) if ticked(n)] == [2, 12, 22]
+
+
+def test_a_large_run_that_is_chosen_meanwhile_keeps_its_intervals():
+    n = with_a_large_slot(4_000_000)
+    assert overtaken(n, [2, 3]).count(1) == 1
+    vote(n, 1, voter=2)
+    copies = []
+    for tick in range(1, 30):
+        n.step(Behind(FIRST, 3, 1, 0))
+        copies += [tick] * overtaken(n, [2, 3]).count(1)
+    assert copies == [11, 21]
+
+
 def up_to_date():
     return node(2, stored(FIRST, Run(FIRST, 1, [b"x"] * 4), commit_index=3), **ONE_BY_ONE)
 

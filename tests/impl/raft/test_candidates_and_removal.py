@@ -105,16 +105,32 @@ def test_a_node_that_joined_later_may_stop_after_its_removal(then):
     assert [n for n in c.hosts if c[n].may_stop] == [4]
 
 
-def test_a_node_that_was_added_again_while_it_was_down_waits_for_its_leader():
+@pytest.mark.parametrize("away", [{1}, {1, 2}], ids=["the leader", "all"])
+@pytest.mark.parametrize("compacts", [False, True])
+def test_a_node_that_was_added_again_while_it_was_down_never_may_stop(compacts, away):
     c = Hosts()
     c.change(1, (1, 2))
-    c.compact(3)
+    if compacts:
+        c.compact(3)
     c.away = {3}
     c.change(1, (1, 2, 3))
     c.restart(3)
-    c.tick(3, c[3].config.election_ticks - 1)
+    c.away = away
+    for _ in range(60):
+        c.tick(3)
+        assert not c[3].may_stop
+
+
+def test_a_removed_node_that_restarts_may_stop_once_a_member_has_confirmed_that():
+    c = Hosts()
+    c.change(1, (1, 2))
+    c.compact(3)
+    c.restart(3)
+    c.away = {1, 2}
+    c.tick(3, 60)
     assert not c[3].may_stop
-    c.tick(3)
+    c.away = {1}
+    c.tick(3, 30)
     assert c[3].may_stop
 
 

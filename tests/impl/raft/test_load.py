@@ -157,3 +157,56 @@ def test_an_only_voter_leads_however_slow_its_disk_is(pre_vote):
             node.tick()
         node.advance()
     assert (node.role, node.current_term) == (Role.LEADER, 1)
+
+
+SMALL = b"s" * 10
+LARGE = b"L" * 100_000
+
+
+@pytest.mark.parametrize(
+    "missed",
+    [
+        [LARGE] * 60,
+        [SMALL] * 5000 + [LARGE] * 60,
+        ([SMALL] * 200 + [LARGE] * 10) * 6,
+        [bytes(size) for size in (100, 1000, 10_000, 60_000) for _ in range(300_000 // size)],
+    ],
+    ids=["large", "small, then large", "in turns", "growing"],
+)
+def test_catching_up_reads_at_most_four_bytes_for_each_one_sent(missed, bytes_read):
+    c = Cluster(max_batch_bytes=105_000, max_inflight=1)
+    leader = c.elect(1)
+    c.isolate(3)
+    last = leader.propose_batch(missed)
+    c.settle()
+    c.heal()
+    leader.tick()
+    read = sent = 0
+    while c.storages[3].last_index() < last:
+        leader.propose_batch([SMALL] * 200)
+        bytes_read.clear()
+        appends = c.work(1).messages
+        read += sum(bytes_read)
+        sent += sum(size(m.entries.commands) for m in appends if m.receiver == 3)
+        c.deliver()
+        c.work(2)
+        c.work(3)
+        c.deliver()
+    assert read <= 4 * sent
+
+
+def test_a_storage_that_returns_few_entries_at_a_time_still_serves_a_follower(monkeypatch):
+    entries = MemoryStorage.entries
+    c = Cluster()
+    leader = c.elect(1)
+    c.isolate(3)
+    leader.propose_batch([SMALL] * 500)
+    c.settle()
+    monkeypatch.setattr(MemoryStorage, "entries", lambda s, a, b: entries(s, a, min(b, a + 9)))
+    c.heal()
+    leader.tick()
+    for _ in range(3):
+        leader.propose(SMALL)
+        c.hop()
+    c.settle()
+    assert len(c.applied[3]) == 503

@@ -71,6 +71,16 @@ def test_an_unwritten_entry_is_acknowledged_only_after_its_write():
     assert [m.match_index for m in node.ready().messages_after_write] == [3]
 
 
+def test_a_duplicate_before_the_late_write_gets_an_error_that_names_the_entry():
+    two = replace(APPEND, entries=Entries(3, [2, 2], [b"x", b"y"]))
+    node, storage, ready = confirmed_without("entries", two)
+    with pytest.raises(StorageError, match="entry 3 is not stored; entries end at 2; write each"):
+        node.step(two)
+    persist(storage, ready)
+    node.step(two)
+    assert [m.match_index for m in node.ready().messages_after_write] == [4]
+
+
 def test_a_reply_that_rests_on_an_entry_that_was_to_be_deleted_never_leaves():
     two = replace(REPLACE, entries=Entries(2, [2, 2], [b"x", b"y"]))
     node, storage, ready = confirmed_without("entries", two)

@@ -397,9 +397,7 @@ WITHOUT_A_REQUEST = [
     ),
     Bug(
         "a reply confirms a round that was not asked for",
-        Edit(
-        "raft.follower", "match_index, m.read_round, 0", "match_index, m.read_round + 1, 0"
-        ),
+        Edit("raft.follower", "match_index, m.read_round, 0", "match_index, m.read_round + 1, 0"),
         "InstallSnapshot, not leading",
         "only the round of its request",
         nodes=2,
