@@ -199,3 +199,27 @@ def test_ticking_one_node_of_multi_paxos_alone_elects_it(old, upgraded):
             c.hosts[n].tick()
         c.settle()
         assert c.leader() == n
+
+
+@MIXES
+@pytest.mark.parametrize("protocol", ["raft", "multi-paxos"])
+def test_a_follower_that_forwards_is_understood_by_either_leader(old, protocol, upgraded):
+    c = Mixed(protocol, old, upgraded, forward_proposals=True)
+    c.elect_first_node()
+    c.commands.append(b"forwarded")
+    c.hosts[4].propose(b"forwarded")
+    c.run(3)
+    assert c.up_to_date() == {1, 2, 3, 4}
+
+
+@pytest.mark.parametrize("upgraded", [(4,), (1, 2, 3)], ids=str)
+def test_a_removed_node_that_restarts_may_stop_with_the_other_release(old, upgraded):
+    c = Mixed("raft", old, upgraded, dynamic_members=True)
+    c.elect_first_node()
+    c.hosts[1].node.change_members([1, 2, 3])
+    c.run(5)
+    c.hosts[4].compact(c.hosts[4].applied_index)
+    c.hosts[4].crash()
+    c.hosts[4].restart()
+    c.run(30)
+    assert c.hosts[4].node.may_stop

@@ -14,7 +14,7 @@ TRACED = """
 from ionian.impl.raft import TraceLines, messages
 from tests.impl.raft.cluster import Cluster
 
-c = Cluster(3, tracer=TraceLines(print))
+c = Cluster(3, tracer=TraceLines(print), forward_proposals=True)
 leader = c.elect(1)
 c.settle()
 c[2].propose(b"x")

@@ -178,8 +178,8 @@ def _skips_a_waiting_follower(send_heartbeats, node):
         p.append_due = p.append_due and p.flow.name != "SNAPSHOT"
 
 
-def _applies_all_at_once(entries, log, first, last, max_bytes):
-    return entries(log, first, last, max_bytes if last == log.last_index else LIMIT)
+def _applies_all_at_once(entries, log, first, last, max_bytes, *guess):
+    return entries(log, first, last, max_bytes if last == log.last_index else LIMIT, *guess)
 
 
 def _forwards_in_parts(propose_batch, node, commands):

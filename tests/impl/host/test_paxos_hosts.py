@@ -29,9 +29,8 @@ def settle(cluster, without=()):
 
 
 def elected():
-    cluster = {
-        n: MultiPaxosHost(multi_paxos.Config(n, IDS), random.Random(n).randrange) for n in IDS
-    }
+    configs = [multi_paxos.Config(n, IDS, forward_proposals=True) for n in IDS]
+    cluster = {c.id: MultiPaxosHost(c, random.Random(c.id).randrange) for c in configs}
     while cluster[1].node.role is not Role.LEADER:
         cluster[1].tick()
         settle(cluster)

@@ -61,6 +61,7 @@ class Network:
         self.cut_off: int | None = None
         members = tuple(range(1, size + 1))
         settings = {"election_ticks": 6, "heartbeat_ticks": 2, "max_batch_bytes": 30} | settings
+        settings.setdefault("forward_proposals", True)
         self.hosts = {
             m: Host(Config(m, members, **settings), random.Random(seed * 100 + m)) for m in members
         }

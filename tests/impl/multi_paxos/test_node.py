@@ -191,7 +191,7 @@ def test_a_candidate_asks_again_in_the_same_ballot_while_nobody_is_ahead() -> No
 
 
 def test_proposals_at_a_follower_are_passed_on() -> None:
-    n = node(3)
+    n = node(3, forward_proposals=True)
     n.step(Commit(FIRST, 1, 3, 0))
     assert n.propose(b"x") is None
     assert done(n).messages == [Propose(FIRST, 3, 1, [b"x"])]

@@ -109,6 +109,7 @@ def test_safety_holds_and_the_cluster_recovers(seed):
         size=rng.choice([3, 5]),
         seed=seed,
         election_ticks=5,
+        forward_proposals=True,
         max_batch_bytes=rng.choice([1, 12, 1000]),
         **settings,
     )

@@ -387,7 +387,7 @@ class TestProposals:
         assert [leader.propose(b"a"), leader.propose_batch([b"b", b"c"])] == [2, 4]
 
     def test_a_follower_passes_on(self):
-        c = Cluster()
+        c = Cluster(forward_proposals=True)
         c.elect(1)
         assert c[2].propose(b"a") is None
         c.settle()
@@ -430,7 +430,7 @@ class TestProposals:
             node.propose(b"ab")
 
     def test_a_forwarded_proposal_that_is_refused_is_counted(self):
-        c = Cluster(max_uncommitted_bytes=4)
+        c = Cluster(max_uncommitted_bytes=4, forward_proposals=True)
         leader = c.elect(1)
         leader.propose(b"1234")
         c[2].propose_batch([b"a", b"b"])
