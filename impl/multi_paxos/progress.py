@@ -12,8 +12,8 @@ never drain. So, like TCP, a leader acts on two signs of a loss:
 Both signs can be wrong again and again. If each message is a request of its own, every small Accept
 overtakes a large one, and each copy slows the original further. So a run is repeated at once only
 until its copies exceed 256 KiB. Then the leader backs off: it waits one heartbeat after copies of
-up to 1 MiB, four after 2 MiB, and so on, up to an election timeout. Small runs must not wait,
-because each repeated loss would then stall all commits.
+up to a full batch, four after two batches, and so on, up to an election timeout. Small runs must
+not wait, because each repeated loss would then stall all commits.
 
 A wrong guess costs a copy or some time. Safety does not depend on it.
 """
@@ -29,7 +29,7 @@ from ionian.impl.multi_paxos.config import Config
 from ionian.impl.multi_paxos.log import Run
 
 _REPEATED_AT_ONCE = 1 << 18
-_MEBIBYTE = 1 << 20
+"""Bytes."""
 
 
 class Batch(NamedTuple):
@@ -102,7 +102,8 @@ class Progress:
         total = sum(map(len, run.commands))
         if run.first_slot in self._repeated:
             total += self._repeated[run.first_slot].total_bytes
-        heartbeats = ceil((total / _MEBIBYTE) ** 2) if total > _REPEATED_AT_ONCE else 0
+        batches = total / self._config.max_batch_bytes
+        heartbeats = ceil(batches**2) if total > _REPEATED_AT_ONCE else 0
         wait = min(heartbeats * self._config.heartbeat_ticks, self._config.election_ticks)
         self._repeated[run.first_slot] = Repeated(total, now + wait)
 

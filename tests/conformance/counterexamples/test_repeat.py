@@ -87,6 +87,7 @@ def test_a_long_run_is_shortened_to_the_events_that_matter(monkeypatch):
             node.commit_to(held[len(held) // 2])
 
     monkeypatch.setattr(replication, "advance_commit", commits_with_half)
+    monkeypatch.setattr(replication, "count_own_write", commits_with_half)
     c = RaftCluster(4, election_ticks=3, pre_vote=False, max_inflight=7)
     with pytest.raises(RefinementViolation) as raised:
         _some_trouble_and_a_command(c)
