@@ -31,8 +31,8 @@ in a second.
 {rows}
 
 With `--against COMMIT...`, the command compares both cores with those of earlier commits, in
-[further scenarios](../../benchmarks/recovery_comparison.py) with losses, reordering, mixed sizes
-and slow disks. It marks each time that exceeds 1.2 times the best earlier one.
+[further scenarios](../../benchmarks/recovery_comparison.py) with losses, reordering, mixed sizes,
+slow disks, and links on which small messages overtake large ones. It marks each time that exceeds 1.2 times the best earlier one.
 """
 _TICK_MS = 100
 _STEP_MS = 2
@@ -102,15 +102,19 @@ class _Simulation:
         return self.seconds_until(lambda: self.accepted - self.applied(self.follower) < 20)
 
 
-def _reads_to_catch_up(entries: int) -> str:
+def _reads_to_catch_up(entries: int, size: int = 1 << 16) -> str:
     s = _Simulation(RaftCluster)
-    s.commit_without_follower(entries, bytes(1 << 16))
+    s.commit_without_follower(entries, bytes(size))
     s.storages[s.leader].bytes_read = 0
     s.links.bytes_sent.clear()
     s.cluster.restart(s.follower)
     s.seconds_to_catch_up()
     factor = s.storages[s.leader].bytes_read / s.links.bytes_sent[s.leader, s.follower]
     return f"the leader reads {factor:.1f} bytes for each one that it sends it"
+
+
+def _reads_of_large_ones(entries: int) -> str:
+    return _reads_to_catch_up(entries, 1_000_000)
 
 
 def _reads_after_a_failover(reads: int, *, compacts: bool = False) -> str:
@@ -175,6 +179,7 @@ def measure(quick: bool) -> tuple[str, bool]:
 
     rows = [
         row("Raft, under load: a follower lacks {} entries of 64 KiB", _reads_to_catch_up, 4000),
+        row("Raft, under load: a follower lacks {} entries of 1 MB", _reads_of_large_ones, 100),
         row("Raft: {} reads while the former leader is down", _reads_after_a_failover, 1000),
         row("Raft: {} such reads after a compaction", _reads_after_a_compaction, 1000),
         row("Raft, under load with 2 ms of jitter: a follower lacks {} MB", _reordering, 30),

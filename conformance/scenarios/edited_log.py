@@ -30,16 +30,13 @@ def has_edited_log(package: str) -> bool:
 
 
 def digest_of_log(package: str) -> str:
-    """The digest of `log.py`, and of all that it imports from its package."""
+    """The digest of `log.py`, and of the modules that it imports from its package."""
     folder = Path(import_module(package).__path__[0])
-    digest = hashlib.sha256()
     names = ["log"]
-    for name in names:  # the list grows by what each module imports
-        source = (folder / f"{name}.py").read_bytes()
-        digest.update(b"\n".join(source.splitlines()))
-        for node in ast.walk(ast.parse(source)):
-            module = (node.module or "") if isinstance(node, ast.ImportFrom) else ""
-            parent, _, imported = module.rpartition(".")
-            if parent == package and imported not in names:
-                names.append(imported)
-    return digest.hexdigest()[:12]
+    for node in ast.walk(ast.parse((folder / "log.py").read_bytes())):
+        if isinstance(node, ast.ImportFrom) and node.module:
+            parent, _, name = node.module.rpartition(".")
+            if parent == package:
+                names.append(name)
+    lines = [line for name in names for line in (folder / f"{name}.py").read_bytes().splitlines()]
+    return hashlib.sha256(b"\n".join(lines)).hexdigest()[:12]

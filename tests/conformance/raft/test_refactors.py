@@ -44,6 +44,11 @@ def replicates_at_once(step, node, m):
         node.is_mid_call = False
 
 
+def sends_after_the_write(send_append, node, *arguments):
+    send_append(node, *arguments)
+    node.send_after_write(node.outbox.pop())
+
+
 def commits_first(replicate, node):
     replication.advance_commit(node)
     replicate(node)
@@ -60,7 +65,8 @@ def coalesces(send_after_write, node, m):
 
 REFACTORS = {
     "all messages wait for the write": {
-        "state.State.send": lambda _, node, m: node.send_after_write(m)
+        "state.State.send": lambda _, node, m: node.send_after_write(m),
+        "replication._send_append": sends_after_the_write,
     },
     "an old AppendEntries is answered as in etcd": {
         "follower.handle_append_entries": answers_with_its_commit_index

@@ -17,6 +17,7 @@ from ionian.impl.raft import Entries, core
 from ionian.impl.raft.messages import AppendEntries, AppendReply, VoteReply
 from ionian.impl.raft.state import State
 from ionian.report.implementations.conformance import text
+from tests.conformance.mutants.injection import Replacement
 from tests.conformance.single_runs import random_events
 
 pytestmark = pytest.mark.inside
@@ -91,8 +92,12 @@ def test_entries_that_are_sent_again_are_those_of_the_log(monkeypatch):
             ]
         return [m]
 
-    alter(monkeypatch, "send", forged)
-    assert "value=b'another'" in found()
+    def sends_forged(send_append, node, *arguments):
+        send_append(node, *arguments)
+        node.outbox += forged(node, node.outbox.pop())
+
+    with Replacement("forges", "replication._send_append", sends_forged).in_place():
+        assert "value=b'another'" in found()
 
 
 def test_a_vote_that_comes_later_is_still_the_only_one(monkeypatch):
