@@ -35,16 +35,15 @@ WRONG_PAXOS = ("impl/paxos/acceptor.py", *ROUNDS)
 
 # The parts of the reports that the tutorial leaves out.
 EXPLANATION = """\
-The run, shortened from 201 events to 11, of which 2 are shown:
-  ... n1 receives VoteReply(term=1, vote_granted=True) from n2; n1 becomes
-    leader
-  ... n1 has written
-After the last event:
-  commit_index[n1]: the spec has 0, the implementation 1
-The spec forbids it at spec/raft.py:{line}:
-  self.has_quorum(n, Set({p for p in Node if p == n or i <= self.match_index[n,
-    p]})) is false
-  with self.match_index[n, p] = {n1: 0, n2: 0}, n = n1, i = 1
+The run, shortened from 213 events to 15, of which 8 are shown:
+  ... n1 ticks; n1 becomes candidate
+  ... n2 receives RequestVote(term=1) from n1
+  ... n2 has written, sends VoteReply to n1
+  n1 receives VoteReply(term=1, vote_granted=True) from n2; n1 becomes leader
+  n1 starts to write, sends AppendEntries to n2
+  n2 receives AppendEntries(term=1, entries=1 (term 1)) from n1
+  ... n2 has written, sends AppendReply to n1
+  n1 receives AppendReply(term=1, success=True, match_index=1) from n2
 Uncommitted changes in functions that this run entered:
   impl/raft/quorum.py:N, in Voters.reached_by_quorum:
     - held.sort(reverse=True)
@@ -52,8 +51,7 @@ Uncommitted changes in functions that this run entered:
     + held.sort()
     + index = held[len(held) // 2]
 impl/raft/state.py:N, in State.commit_to: last changed commit_index
-Check: refinement (safety)
-n1 committed entry 1"""
+Check: own-copy (safety), conformance/raft/refinement/rules/peer_state.py:"""
 PROGRAM = """\
 The run as Python; paste it to step through the implementation:
 from ionian.conformance.raft import RaftCluster
@@ -63,11 +61,6 @@ c.tick(1)
 c.tick(1)        # n1 becomes candidate
 c.begin(1)
 """
-
-
-def line_of_the_commit_rule():
-    spec = (REPOSITORY / "spec/raft.py").read_text(encoding="utf-8")
-    return spec.count("\n", 0, spec.index("if p == n or i <= self.match_index[n, p]")) + 1
 
 
 @pytest.fixture
@@ -144,7 +137,7 @@ def test_the_wrong_refactor_is_shown_as_printed(ionian, change, example, start):
     line = r"\d+(?=, in )"
     assert_shown(shown, printed, varying=line)
     printed = re.sub(line, "N", printed)
-    assert printed.startswith(start.replace("{line}", str(line_of_the_commit_rule()))), printed
+    assert printed.startswith(start), printed
 
 
 @pytest.mark.slow
