@@ -32,7 +32,8 @@ in a second.
 
 With `--against COMMIT...`, the command compares both cores with those of earlier commits, in
 [further scenarios](../../benchmarks/recovery_comparison.py) with losses, reordering, mixed sizes,
-slow disks, and links on which small messages overtake large ones. It marks each time that exceeds 1.2 times the best earlier one.
+slow disks, and links on which small messages overtake large ones. It marks each time that
+exceeds 1.2 times the best earlier one.
 """
 _TICK_MS = 100
 _STEP_MS = 2

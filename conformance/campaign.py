@@ -118,13 +118,14 @@ class Breaches:
 
 @dataclass(frozen=True)
 class _SeedResult:
-    """The runs of a seed. The last two attributes describe a worker's failure."""
+    """The runs of a seed. The last three attributes describe a worker's failure."""
 
     seed: int
     outcome: Outcome
     play: Play | None = None
     shares_state: bool = False
     """Whether the runs have changed a value outside the nodes."""
+    kind: Kind = Kind.SAFETY
 
 
 class Part(NamedTuple):
@@ -406,16 +407,16 @@ class Campaign(BaseResult):
     def shorten_failure(self, haste: int = 1) -> None:
         """Replace the run that fails by a shorter one."""
         if self.failure is not None:
-            self._announce(self.seed)
+            self._announce(self.seed, self.failure.check.kind)
             if self.failure.global_state and self.failure.scenario:
                 return  # without its other cluster, a shorter run would fail only in this process
             with doing("the run diverges; looking for a shorter one"):
                 shorter = shorten(self.failure, self.system, haste)
             self.failure = replace(shorter, global_state=self.failure.global_state)
 
-    def _announce(self, seed: int) -> None:
+    def _announce(self, seed: int, kind: Kind) -> None:
         """Only the verdict: the shorter run will have other nodes, and perhaps another reason."""
-        verdict_is_known("diverges", f"{self.system.place} (seed {seed})")
+        verdict_is_known("diverges", f"{kind}: {self.system.place} (seed {seed})")
 
     @exclusive
     def go(self, seeds: Iterable[int]) -> None:
@@ -499,7 +500,8 @@ class Campaign(BaseResult):
             if (failure := outcome.failure) is None:
                 return _SeedResult(seed, outcome.portable())
             shares_state = bool(state.changed())
-            return _SeedResult(seed, outcome.portable(), failure.play, shares_state)
+            kind = failure.check.kind
+            return _SeedResult(seed, outcome.portable(), failure.play, shares_state, kind)
 
         state = self._global_state()
         local = (_SeedResult(seed, self.run_here(seed, None, runs)) for seed in seeds)
@@ -509,7 +511,7 @@ class Campaign(BaseResult):
                 if outcome.failure is not None:
                     results.close()  # this stops the workers, and ends the loop
                     if not is_local:
-                        self._announce(seed)
+                        self._announce(seed, result.kind)
                         outcome = self._repeat(result, runs)
                 self.count(outcome, seed)
                 self.seconds = time.perf_counter() - start

@@ -21,6 +21,7 @@ from ionian.conformance.labs.solution import Solution
 from ionian.conformance.labs.stages import Stage
 from ionian.conformance.labs.value_types import WrongValue
 from ionian.conformance.labs.watchdog import Watchdog
+from ionian.conformance.oracles.checks import Kind
 from ionian.conformance.oracles.liveness import Stuck
 from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.own_raft.cleanup import one_run_at_a_time
@@ -44,7 +45,7 @@ class _LabCampaign(Campaign):
     def nodes_of(self, seed: int) -> int:
         return SIZES[seed % len(SIZES)]
 
-    def _announce(self, seed: int) -> None:
+    def _announce(self, seed: int, kind: Kind) -> None:
         """The shortened run follows within seconds."""
 
 

@@ -31,6 +31,7 @@ from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.conformance.scenarios.runs import with_settings
 from ionian.impl.host import LogHost
 from ionian.impl.options import options_of
+from ionian.impl.simulation.cluster import CONFIGS
 from ionian.model_check.shared.words.wording import listed
 
 LONG = 60
@@ -218,7 +219,7 @@ def followers_name_the_leader(c: ScriptedCluster) -> None:
 
 def _propose_with_the_default(c: ScriptedCluster, follower: int) -> None:
     """The clusters of the tests forward unless they are told not to. A plain Config must not."""
-    default = options_of(type(c.hosts[follower].config))["forward_proposals"].default
+    default = options_of(CONFIGS[c.protocol])["forward_proposals"].default
     c.restart_with(follower, "forward_proposals", default)
     c.pass_time(c.ids, 4)
     c.propose(follower, b"once")

@@ -198,9 +198,7 @@ WRONG_METHODS = {
     "a compacted term": Edit(LOG, "self.snapshot.last_index else None", "$ or 0"),
     "the length decides": Edit(LOG, ">= (self.last_term, self.last_index)", "$ or last_index > 9"),
     "a hint beyond the index": Edit(LOG, "min(index, self.last_index)", "self.last_index"),
-    "the stored snapshot first": Edit(
-        LOG, "self.snapshot or self._storage.snapshot()", "self._storage.snapshot() or self.snapshot"
-    ),
+    "an older snapshot": Edit(LOG, "self.snapshot or self._s", "self._storage.snapshot() or $"),
     "any stored term": Edit(LOG, " and self._storage.term(index) == term", ""),
     "any vote": Edit(LOG, "has_term and has_vote", "has_term"),
     "a stable index too low": Edit(LOG, "return self.offset - 1", "return max(self.offset - 2, 0)"),
@@ -209,7 +207,7 @@ WRONG_METHODS = {
         "if True:\n            self._terms += entries.terms",
     ),
     "a stale size of the tail": Edit(LOG, "            self._run_bytes = None\n", ""),
-    "a batch that fits exactly": Edit(LOG, "commands))), max_bytes)", "commands))), max_bytes - 1)"),
+    "an exact fit": Edit(LOG, "commands))), max_bytes)", "commands))), max_bytes - 1)"),
     "too many entries": Edit(LOG, "first + MAX_BATCH_ENTRIES - 1", "first + MAX_BATCH_ENTRIES"),
     "votes after the end": Edit(
         "multi_paxos.log", "[slot - 1 :]", "[min(slot, len(self._ballots)) - 1 :]"

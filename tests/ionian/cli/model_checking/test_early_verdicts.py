@@ -118,4 +118,4 @@ def test_an_implementation(before, monkeypatch):
     monkeypatch.setattr(State, "send_after_write", State.send)
     command = ["refine", "impl", "raft", "--seed", "0"]
     status, early, _ = before("ionian.conformance.campaign:shorten", command)
-    assert (status, early) == (1, "DIVERGES  impl/raft (seed 0); the report follows")
+    assert (status, early) == (1, "DIVERGES  safety: impl/raft (seed 0); the report follows")
