@@ -50,8 +50,21 @@ class Log(Abstract):
     unchanged: IfPresent[int]
     _terms: list[int]
     _commands: list[bytes]
+    _run_bytes: Unread[int | None]
     _read_ahead: Unread[int]
     configurations: Stored[Configurations]
+
+
+class LastWrite(Abstract):
+    """What a node expects to find in its storage at the next Ready."""
+
+    sees_hard_state: Unread[bool]
+    has_hard_state: Unread[bool]
+    has_log: Unread[bool]
+    overwrites: Unread[bool]
+    end_index: IfPresent[int]
+    end_term: IfPresent[int]
+    is_refused: IfPresent[bool]
 
 
 class Raft(Abstract):
@@ -73,8 +86,8 @@ class Raft(Abstract):
     removed_index: int
     removed_term: int
     was_member: Unread[bool]
+    start_index: Unread[int]
     restored_index: Unread[int]
-    uptime: Unread[int]
     read_lease: Stored[inner.Lease | None]
     election_elapsed: Unread[int]
     heartbeat_elapsed: Unread[int]
@@ -88,13 +101,7 @@ class Raft(Abstract):
     _handed_hard_state: HardState
     _handed_soft_state: Unread[SoftState]
     _writing: tuple[int, int, HardState, Snapshot | None] | None
-    _sees_hard_state: Unread[bool]
-    _writes_hard_state: Unread[bool]
-    _writes_log: Unread[bool]
-    _overwrites: Unread[bool]
-    _end_index: IfPresent[int]
-    _end_term: IfPresent[int]
-    _is_write_refused: IfPresent[bool]
+    _last_write: LastWrite
     progress: dict[int, inner.Progress]
     term_start: int
     uncommitted_bytes: Unread[int]
@@ -126,6 +133,8 @@ class Progress(Abstract):
     doubt_round: Unread[int]
     fresh_round: Unread[int]
     snapshot_failed: Unread[bool]
+    batch_length: Unread[int]
+    read_ahead: Unread[int]
 
 
 class Lease(Abstract):
