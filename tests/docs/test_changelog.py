@@ -14,4 +14,4 @@ def test_each_release_has_a_date_and_fits_a_screen():
         summary = release.partition("\n### ")[0]  # tables to look something up may follow
         title, *lines = summary.strip().splitlines()
         assert re.fullmatch(r"Unreleased|.+ \(\d{4}-\d\d-\d\d\)", title)
-        assert len(lines) < MAX_LINES, f"{title}: move details to the errata or the upgrade guide"
+        assert len(lines) < MAX_LINES, f"{title}: move details to a subsection"
