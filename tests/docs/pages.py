@@ -39,18 +39,25 @@ def section(page, heading):
     return rest.partition("\n## ")[0]
 
 
-def outside(page, heading):
-    """The page without that section."""
-    return (DOCS / page).read_text(encoding="utf-8").replace(section(page, heading), "")
+def outside(page, *headings):
+    """The page without these sections."""
+    text = text_of(page)
+    for heading in headings:
+        text = text.replace(section(page, heading), "")
+    return text
 
 
-def transcripts(page):
-    """Each `$ ionian` command of the page, with the output shown below it."""
+def transcripts(page, heading=None):
+    """Each `$ ionian` command of the page, or of one section, with the output shown below it."""
+    text = text_of(page)
+    part = section(page, heading) if heading else text
+    start = text.index(part)
     found = []
-    for number, (command, output) in enumerate(_TRANSCRIPT.findall(text_of(page))):
-        shown = Shown(output)
-        shown.page, shown.number = DOCS / page, number
-        found.append((command, shown))
+    for number, match in enumerate(_TRANSCRIPT.finditer(text)):
+        if start <= match.start() < start + len(part):
+            shown = Shown(match[2])
+            shown.page, shown.number = DOCS / page, number
+            found.append((match[1], shown))
     return found
 
 

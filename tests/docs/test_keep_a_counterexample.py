@@ -1,4 +1,4 @@
-"""docs/how-to/keep-a-counterexample.md, followed from top to bottom."""
+"""The section "Keep a counterexample" of docs/how-to/check-a-spec.md, followed from top to bottom."""
 
 import re
 import shlex
@@ -7,15 +7,15 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from tests.docs.pages import assert_shown, text_of, transcripts
+from tests.docs.pages import assert_shown, section, text_of, transcripts
 
-PAGE = "how-to/keep-a-counterexample.md"
+SECTION = "how-to/check-a-spec.md", "Keep a counterexample"
 pytestmark = pytest.mark.slow
 
 
 def test_the_commands_print_what_is_shown(tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
-    for (command, shown), status in zip(transcripts(PAGE), (1, 0, 0, 0), strict=True):
+    for (command, shown), status in zip(transcripts(*SECTION), (1, 0, 0, 0), strict=True):
         assert run(shlex.split(command)) == status
         assert_shown(shown, capsys.readouterr().out)
 
@@ -33,7 +33,7 @@ def test_a_replay_fails_once_the_spec_is_fixed(tmp_path, monkeypatch, capsys):
 
 
 def test_the_tests_pass():
-    (program,) = re.findall(r"```python\n(.*?)```", text_of(PAGE), flags=re.DOTALL)
+    (program,) = re.findall(r"```python\n(.*?)```", section(*SECTION), flags=re.DOTALL)
     names = {}
     exec(program, names)
     names["test_a_term_has_one_leader"]()

@@ -6,7 +6,7 @@ import shlex
 import pytest
 
 from ionian.cli.main import run
-from tests.docs.pages import assert_shown, text_of, transcripts
+from tests.docs.pages import assert_shown, section, text_of, transcripts
 
 PAGE = "../proofs/questions.md"
 TITLES = re.findall(r"^### (.*)", text_of(PAGE), flags=re.MULTILINE)
@@ -34,6 +34,7 @@ def test_the_suggested_command_proves_that_no_term_has_two_leaders(capsys, monke
 
 @pytest.mark.slow
 def test_the_program_of_the_guide_prints_a_run(capsys):
-    (program,) = re.findall(r"```python\n(.*?)```", text_of("how-to/ask-a-question.md"), re.DOTALL)
+    guide = section("how-to/check-a-spec.md", "Ask a question")
+    (program,) = re.findall(r"```python\n(.*?)```", guide, re.DOTALL)
     exec(program, {})
     assert capsys.readouterr().out.count("phase_") == 6
