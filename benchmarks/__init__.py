@@ -25,7 +25,7 @@ Targets and comparisons with an earlier release are only printed:
 
 Also in this folder:
 
-- `latency.py`: the output in docs/how-to/estimate-latency.md.
+- `latency.py`: the output in docs/how-to/simulate-a-cluster.md.
 - `mutation/`: which mechanical changes of the cores the refinement tests find.
 - `pairs.py`: how often their runs end each kind of pending work in each way.
 - `inference/`: specs for `prove --suggest`.

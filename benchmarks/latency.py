@@ -1,4 +1,4 @@
-"""Runs the commands of docs/how-to/estimate-latency.md again.
+"""Runs the commands of docs/how-to/simulate-a-cluster.md again.
 
 `python -m benchmarks.latency` compares their output with the page. `--write` replaces it there.
 
@@ -16,7 +16,7 @@ from pathlib import Path
 
 from benchmarks.page import ROOT, call, ionian
 
-PAGE = ROOT / "docs" / "how-to" / "estimate-latency.md"
+PAGE = ROOT / "docs" / "how-to" / "simulate-a-cluster.md"
 PICTURE = ROOT / "docs" / "pictures" / "latency.png"
 TRANSCRIPT = re.compile(
     r"(?<=^```text\n)\$ ionian (latency[^\n]*)\n.*?(?=^```)", re.DOTALL | re.MULTILINE
@@ -48,7 +48,7 @@ def main() -> None:
     """
     parser = argparse.ArgumentParser(
         prog="python -m benchmarks.latency",
-        description="Check the output that docs/how-to/estimate-latency.md shows.",
+        description="Check the output that docs/how-to/simulate-a-cluster.md shows.",
     )
     parser.add_argument(
         "--write",

@@ -58,7 +58,7 @@ def requirements_on(system):
 
 
 def options_of_the_readme():
-    pages = (ROOT / "README.md", ROOT / "docs/reference/systems.md")
+    pages = (ROOT / "README.md", ROOT / "docs/how-to/install.md")
     text = "".join(page.read_text(encoding="utf-8") for page in pages)
     lines = re.findall(r"^py.* -m venv .*pip install (.*) -e ", text, re.MULTILINE)
     assert len(lines) == 4
@@ -78,7 +78,7 @@ def chosen_files(system, python, options, folder):
 
 
 def test_the_manual_lists_these_systems():
-    page = (ROOT / "docs/reference/systems.md").read_text(encoding="utf-8")
+    page = (ROOT / "docs/how-to/install.md").read_text(encoding="utf-8")
     rows = re.findall(r"^\| (\w+ on [\w-]+) \|.* \| (3\.\d+) to (3\.\d+) \|$", page, re.MULTILINE)
     assert rows == [(system.name, *system.pythons) for system in SYSTEMS]
 

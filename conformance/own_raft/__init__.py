@@ -1,6 +1,6 @@
 """Checks a user's own Raft against `spec/raft_family/any_raft.py`, in this process.
 
-docs/how-to/check-your-own-raft.md shows how to use it.
+docs/how-to/test-another-system.md shows how to use it.
 
 - `node.py` is the interface that a user implements. `harness/` implements it for an asyncio Raft.
 - `loading.py` finds the user's function, `host.py` wraps its node, and `values.py` validates what

@@ -2,7 +2,7 @@
 
 It needs a function that creates a node, and the node needs three methods and five attributes.
 
-`docs/how-to/check-your-own-raft.md` shows them at work, and describes the messages.
+`docs/how-to/test-another-system.md` shows them at work, and describes the messages.
 """
 
 from __future__ import annotations

@@ -211,7 +211,7 @@ class Reader:
             f"`{name}`{near and f'; {near}'}\n"
             f"A node needs the methods {', '.join(METHODS)} and the attributes "
             f"{', '.join(ATTRIBUTES)}.\n"
-            + with_paths("This is only for Raft. For Paxos, see docs/how-to/check-your-own-raft.md")
+            + with_paths("This is only for Raft. For Paxos, see docs/how-to/test-another-system.md")
         )
 
     def _wrong(self, method: str, fault: str) -> IonianError:

@@ -1,6 +1,6 @@
 """Measures the latency of writes, reads and failover on simulated clusters.
 
-`docs/how-to/estimate-latency.md` explains the figures.
+`docs/how-to/simulate-a-cluster.md` explains the figures.
 
 - `topology.py` reads regions and round trips from TOML files. Times are whole microseconds.
 - `methods.py` lists the ways to write and to read. `minimum.py` has a formula for the minimum of

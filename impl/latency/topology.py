@@ -2,7 +2,7 @@
 
 The keys of a file are `regions` (names), `round_trip_ms` and, optionally, `jitter_ms`
 (milliseconds, with a row and a column for each region) and `placement` (for each number of nodes,
-the region of each node). `docs/how-to/estimate-latency.md` describes them.
+the region of each node). `docs/how-to/simulate-a-cluster.md` describes them.
 """
 
 from __future__ import annotations
@@ -144,7 +144,7 @@ def _topology(name: str, found: Mapping[str, Any]) -> Topology:
             raise LatencyError(f"{key}: unknown; the keys are {', '.join(_KEYS)}")
     for key in _KEYS[:2]:
         if key not in found:
-            raise LatencyError(with_paths(f"{key}: missing; see docs/how-to/estimate-latency.md"))
+            raise LatencyError(with_paths(f"{key}: missing; see docs/how-to/simulate-a-cluster.md"))
     regions = _regions(found["regions"])
     round_trip = _matrix("round_trip_ms", found["round_trip_ms"], regions)
     jitter = (

@@ -3,7 +3,7 @@
 This folder does not depend on specs.
 
 A history records the requests of clients, their times and the responses. `formats.py` reads the
-formats, described in `docs/reference/history-formats.md`. `models.py` has the objects that
+formats, described in `docs/reference/file-formats.md`. `models.py` has the objects that
 clients use: a register and a key-value store. Keys are independent objects, and a history is
 linearizable if and only if its part for each key is (Herlihy and Wing, 1990, theorem 1). So each
 key is checked alone.

@@ -1,6 +1,6 @@
 """Decodes recorded histories: those of Jepsen, and Ionian's own NDJSON.
 
-`docs/reference/history-formats.md` describes the formats. For any file, a decoder returns a
+`docs/reference/file-formats.md` describes the formats. For any file, a decoder returns a
 history of the model or raises InputError with file and line.
 """
 
@@ -126,7 +126,7 @@ def _why_no_operations(file: InputFile, format_name: str) -> str:
             names = listed(abridged([quoted(field) for field in fields], _FIELDS_SHOWN))
             found = f": line {number} has the field{'s' * (len(fields) > 1)} {names}"
             break
-    page = with_paths("docs/reference/history-formats.md")
+    page = with_paths("docs/reference/file-formats.md")
     return f"the file has no operations{found}; {needs} ({page})"
 
 

@@ -128,7 +128,7 @@ class Model(ABC):
         if arity is None:
             instead = self.other_names.get(operation.function.lower())
             hint = (
-                f". Record it as {instead} ({with_paths('docs/how-to/check-linearizability.md')})"
+                f". Record it as {instead} ({with_paths('docs/how-to/test-another-system.md')})"
                 if instead
                 else ""
             )

@@ -55,7 +55,7 @@ def selected(spec: type[Protocol], names: Sequence[str] = ()) -> list[Theorem]:
         raise spec.ir.place.error(
             f"{spec.ir.name} has no liveness theorem; "
             "add a method with @leads_to or @liveness "
-            f"({with_paths('docs/how-to/prove-liveness.md')})"
+            f"({with_paths('docs/how-to/prove-a-spec.md')})"
         )
     for name in names:
         if name not in known:

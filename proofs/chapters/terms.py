@@ -91,7 +91,7 @@ TERMS = (
     Term(
         "Z3",
         "The solver that checks the proofs: a program that finds values which satisfy some "
-        "formulas, or shows that there are none. docs/how-to/check-a-proof.md shows how to read "
+        "formulas, or shows that there are none. docs/how-to/prove-a-spec.md shows how to read "
         "its queries, and how to check them with another solver.",
         INDUCTION,
         ("solver", "SMT", "SMT solver"),

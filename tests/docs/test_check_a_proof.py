@@ -9,10 +9,10 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from tests.docs.pages import DOCS, text_of
+from tests.docs.pages import DOCS, section
 from tests.second_solver import require_cvc5
 
-PAGE = text_of("how-to/check-a-proof.md")
+PAGE = section("how-to/prove-a-spec.md", "Check a proof with another solver")
 PAXOS, ELECTIONS, RAFT = re.findall(r"^ionian (.*)", PAGE, re.MULTILINE)
 (PROGRAM,) = re.findall(r"```python\n(.*?)```", PAGE, re.DOTALL)
 

@@ -1,4 +1,4 @@
-"""docs/how-to/check-your-own-raft.md: its example conforms, and a bug in it is found."""
+"""docs/how-to/test-another-system.md: its example conforms, and a bug in it is found."""
 
 from __future__ import annotations
 
@@ -11,9 +11,10 @@ import pytest
 
 from ionian.cli.main import run
 from ionian.conformance.own_raft.node import ATTRIBUTES, METHODS
+from tests.docs.pages import section
 
 ROOT = Path(__file__).parents[2]
-DOCUMENT = (ROOT / "docs" / "how-to" / "check-your-own-raft.md").read_text(encoding="utf-8")
+DOCUMENT = section("how-to/test-another-system.md", "Run refinement tests")
 EXAMPLE = ROOT / "examples" / "small_raft.py"
 FROM_ZERO = """
 import dataclasses

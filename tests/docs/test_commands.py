@@ -10,7 +10,7 @@ import pytest
 
 from ionian.cli.main import run
 from tests.docs import test_evidence, test_readme
-from tests.docs.pages import DOCS
+from tests.docs.pages import DOCS, section
 from tests.needs import link_or_copy
 
 OTHER_PAGES = [
@@ -26,12 +26,16 @@ OTHER_PAGES = [
 TUTORIALS = {
     "how-to/explore-in-the-browser.md",
     "how-to/prove-a-spec.md",
-    "how-to/prove-liveness.md",
     "how-to/serve-etcd-api.md",
-    "how-to/validate-traces.md",
+    "how-to/test-another-system.md",
     "tutorials/change-the-protocol.md",
 }
 """Their own tests follow these pages from top to bottom."""
+SECTIONS_OF_TUTORIALS = [
+    ("how-to/prove-a-spec.md", "Check a proof with another solver"),
+    ("how-to/test-another-system.md", "Run refinement tests"),
+]
+"""The commands of these sections are run here as well."""
 ELSEWHERE = {
     *test_readme.COMMANDS,
     *test_readme.ELSEWHERE,
@@ -62,14 +66,16 @@ QUICK = ("ionian list", "ionian export")
 
 
 def shown():
+    texts = [section(page, heading) for page, heading in SECTIONS_OF_TUTORIALS]
     for page in [*sorted(DOCS.rglob("*.md")), *OTHER_PAGES]:
         if f"{page.parent.name}/{page.name}" not in TUTORIALS:
-            text = page.read_text(encoding="utf-8")
-            yield from re.findall(r"`(ionian \w+ [^`\n]+)`", text)
-            # In help, a remark follows three spaces.
-            yield from re.findall(
-                r"^ *(?:Example: )?(ionian \w+ .+?)(?:   .*)?$", text, flags=re.MULTILINE
-            )
+            texts.append(page.read_text(encoding="utf-8"))
+    for text in texts:
+        yield from re.findall(r"`(ionian \w+ [^`\n]+)`", text)
+        # In help, a remark follows three spaces.
+        yield from re.findall(
+            r"^ *(?:Example: )?(ionian \w+ .+?)(?:   .*)?$", text, flags=re.MULTILINE
+        )
     yield "ionian prove spec/paxos.py --suggest"  # a tutorial names it in passing
     (others,) = re.findall(
         r"Try\s+also\s[^.]*", (DOCS / "reference/specs.md").read_text(encoding="utf-8")

@@ -1,4 +1,4 @@
-"""The commands of docs/how-to/validate-traces.md, run as shown."""
+"""The commands of docs/how-to/test-another-system.md, run as shown."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from ionian.cli.main import run
 from tests.docs.pages import section
 
 ROOT = Path(__file__).parents[2]
-DOCUMENT = section("how-to/validate-traces.md", "Traces of etcd/raft")
+DOCUMENT = section("how-to/test-another-system.md", "Validate traces of etcd/raft")
 JOINT_COMMIT = """\
 node 4 must not commit entry 12: it is known to be on only 2 of 4 old voters (1
   and 4), and a majority is 3.

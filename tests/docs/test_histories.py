@@ -8,11 +8,12 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from tests.docs.pages import assert_shown, text_of, transcripts
+from tests.docs.pages import assert_shown, section, transcripts
 
-DOCUMENT = text_of("how-to/check-linearizability.md", "reference/history-formats.md")
+GUIDE = "how-to/test-another-system.md", "Check linearizability"
+DOCUMENT = section(*GUIDE) + section("reference/file-formats.md", "Histories")
 HISTORIES = re.findall(r"```json\n(.*?)```", DOCUMENT, flags=re.DOTALL)
-COMMANDS = transcripts("how-to/check-linearizability.md")
+COMMANDS = transcripts(*GUIDE)
 
 
 def test_the_example(

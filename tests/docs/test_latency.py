@@ -1,4 +1,4 @@
-"""docs/how-to/estimate-latency.md: its output is current, and its example topology works."""
+"""docs/how-to/simulate-a-cluster.md: its output is current, and its example topology works."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ def test_the_shown_output_is_current(command: str) -> None:
     assert transcript(TEXT, command) == SHOWN[command], "python -m benchmarks.latency --write"
 
 
-def test_the_page_begins_with_the_plain_command_and_names_every_topology() -> None:
+def test_the_section_begins_with_the_plain_command_and_names_every_topology() -> None:
     assert list(SHOWN) == ["latency"]
     for name in shipped():
         assert f"`{name}`" in TEXT
@@ -49,7 +49,8 @@ def test_the_command_for_json_and_a_picture_runs(
     assert Path("figures.svg").exists()
     found = json.loads(Path("figures.json").read_text(encoding="utf-8"))
     fields = {*found["clusters"][0], *found["figures"][0]}
-    row = "".join(re.findall(r"^- `(?:clusters|figures)`: .*(?:\n  .*)*", TEXT, flags=re.MULTILINE))
+    keys = section("reference/cli.md", "JSON")
+    row = "".join(re.findall(r"^- `(?:clusters|figures)`: .*(?:\n  .*)*", keys, flags=re.MULTILINE))
     assert fields | {"clusters", "figures"} == set(re.findall(r"`(\w+)`", row))
 
 

@@ -19,10 +19,10 @@ from ionian.model_check.infer_lemmas.candidates.filtering import filter_candidat
 from ionian.model_check.prove.proof_obligations.obligations import obligations_of
 from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.spec.language import Protocol
-from tests.docs.pages import DOCS, assert_shown
+from tests.docs.pages import DOCS, assert_shown, outside
 
 SPEC = (DOCS / "two_phase_commit.py").read_text(encoding="utf-8")
-DOCUMENT = (DOCS / "how-to/prove-a-spec.md").read_text(encoding="utf-8")
+DOCUMENT = outside("how-to/prove-a-spec.md", "Prove liveness", "Check a proof with another solver")
 BEGIN, DECISION, VOTES = re.findall(r"```python\n(.*?)```", DOCUMENT, flags=re.DOTALL)
 SUGGESTED, NONE, ALL, RULES = re.findall(r"```text\n(.*?)```", DOCUMENT, flags=re.DOTALL)
 

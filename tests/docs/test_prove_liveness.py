@@ -12,10 +12,10 @@ from ionian.cli.main import run
 from tests.docs.pages import DOCS, assert_shown, section, transcripts
 from tests.docs.test_example_protocols import example
 
-PAGE = (DOCS / "how-to/prove-liveness.md").read_text(encoding="utf-8")
+PAGE = section("how-to/prove-a-spec.md", "Prove liveness")
 SPEC = (DOCS / "lock_service.py").read_text(encoding="utf-8")
 THEOREM, STAGES, LEMMAS, RANK = re.findall(r"```python\n(.*?)```", PAGE, re.DOTALL)
-TRANSCRIPTS = transcripts("how-to/prove-liveness.md")
+TRANSCRIPTS = transcripts("how-to/prove-a-spec.md", "Prove liveness")
 WITH_LEMMAS = f"{STAGES}\n{LEMMAS}"
 WHOLE = re.sub(r"    @stage.*\n", RANK, WITH_LEMMAS, count=1)
 STEPS = [("", 0), (STAGES, 3), (WITH_LEMMAS, 3), (WHOLE, 0)]

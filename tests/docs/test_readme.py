@@ -24,7 +24,7 @@ from tests.needs import link_or_copy
 ROOT = Path(__file__).parents[2]
 README = (ROOT / "README.md").read_text(encoding="utf-8")
 BLOCKS = re.findall(r"^```(\w+)\n(.*?)^```", README, flags=re.DOTALL | re.MULTILINE)
-(FOR_WINDOWS,) = re.findall(r"```powershell\n(.*?)```", text_of("reference/systems.md"), re.DOTALL)
+(FOR_WINDOWS,) = re.findall(r"```powershell\n(.*?)```", text_of("how-to/install.md"), re.DOTALL)
 QUICK_START = [
     f"python3 -m venv .venv && .venv/bin/pip install -q --prefer-binary -e {rest}"
     for rest in (". && .venv/bin/ionian check raft", "'.[test]' && .venv/bin/pytest")

@@ -9,11 +9,12 @@ import pytest
 
 from ionian.cli.main import run
 from ionian.impl.host.events import FinishWrite
-from ionian.impl.simulation import faults
+from ionian.impl.simulation import faults, nemesis
 from ionian.impl.simulation.workload import OBJECTS
-from tests.docs.pages import assert_shown, text_of, transcripts
+from tests.docs.pages import assert_shown, section, transcripts
 
-DOCUMENT = text_of("how-to/simulate-a-cluster.md")
+SECTION = "how-to/simulate-a-cluster.md", "Inject faults"
+DOCUMENT = section(*SECTION)
 
 
 @pytest.mark.slow
@@ -22,7 +23,7 @@ def test_the_commands(
 ) -> None:
     monkeypatch.chdir(tmp_path)
     monkeypatch.setenv("COLUMNS", "120")
-    commands = transcripts("how-to/simulate-a-cluster.md")
+    commands = transcripts(*SECTION)
     assert len(commands) == 1
     for command, shown in commands:
         assert run(command.split()) == 0
@@ -60,13 +61,14 @@ def test_the_example() -> None:
     assert names["run"].refused == []
 
 
-def test_the_tables_name_what_there_is() -> None:
+def test_the_lists_name_what_there_is() -> None:
     kinds = {
         name
         for name, value in vars(faults).items()
         if isinstance(value, type) and issubclass(value, faults.Fault)
     }
-    (row,) = re.findall(r"^\| faults \|.*$", DOCUMENT, flags=re.MULTILINE)
+    (row,) = re.findall(r"^The faults are .*$", DOCUMENT, flags=re.MULTILINE)
     assert set(re.findall(r"`([A-Z]\w+)`", row)) == kinds - {"Fault", "LastingFault"}
-    (row,) = re.findall(r"^\| `Workload` \|.*$", DOCUMENT, flags=re.MULTILINE)
+    (row,) = re.findall(r"^The clients of a `Workload` .*$", DOCUMENT, flags=re.MULTILINE)
     assert set(re.findall(r"`([a-z]+)`", row)) == set(OBJECTS)
+    assert f"`{nemesis.draw_faults.__name__}` from `{nemesis.__name__}`" in DOCUMENT

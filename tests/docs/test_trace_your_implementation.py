@@ -1,4 +1,4 @@
-"""docs/how-to/validate-traces.md and the trace format, followed as a reader would."""
+"""docs/how-to/test-another-system.md and the trace format, followed as a reader would."""
 
 from __future__ import annotations
 
@@ -17,13 +17,13 @@ import pytest
 from ionian.cli.main import run
 from ionian.model_check.traces.ionian.lines import EVENTS, MESSAGES, ROLES, STATE_FIELDS
 from ionian.model_check.traces.validate import check_trace
-from tests.docs.pages import assert_shown, outside, transcripts
+from tests.docs.pages import assert_shown, section, transcripts
 
 ROOT = Path(__file__).parents[2]
-DOCUMENT = outside("how-to/validate-traces.md", "Traces of etcd/raft")
-FORMAT = outside("reference/trace-format.md", "etcd's format")
+DOCUMENT = section("how-to/test-another-system.md", "Validate traces")
+FORMAT = section("reference/file-formats.md", "Traces")
 TOY = (ROOT / "examples" / "tracers" / "python" / "toy_raft.py").read_text(encoding="utf-8")
-GOOD, BAD, _ = (shown for _, shown in transcripts("how-to/validate-traces.md"))
+GOOD, BAD, _ = (shown for _, shown in transcripts("how-to/test-another-system.md", "Validate traces"))
 
 
 def _without_times(text: str) -> str:

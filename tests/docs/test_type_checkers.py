@@ -79,16 +79,17 @@ def spellings():
             yield [f"self.term = {form}" if " for " in form else form for form in (plain, typed)]
 
 
-def blocks(page):
-    return re.findall(r"```python\n(.*?)```", text_of(page), flags=re.DOTALL)
+def blocks(page, heading=None):
+    text = section(page, heading) if heading else text_of(page)
+    return re.findall(r"```python\n(.*?)```", text, flags=re.DOTALL)
 
 
 def specs_of_pages():
     """The files that a reader of each guide ends up with."""
     draft, guard, ending = blocks("how-to/write-a-spec.md")
     yield "election", re.sub(r"    def vote.*\n", lambda head: head[0] + guard, draft) + ending
-    yield "commit_proof", "".join(blocks("how-to/prove-a-spec.md"))
-    _, stages, lemmas, rank = blocks("how-to/prove-liveness.md")
+    yield "commit_proof", "".join(blocks("how-to/prove-a-spec.md", "Write the lemmas"))
+    _, stages, lemmas, rank = blocks("how-to/prove-a-spec.md", "Prove liveness")
     yield "lock_proof", re.sub(r"    @stage.*\n", rank, stages + lemmas, count=1)
     yield "promised", blocks("how-to/write-a-variant.md")[0]
 

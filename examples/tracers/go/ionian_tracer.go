@@ -1,4 +1,4 @@
-// A tracer for Ionian. Copy this file into your Raft, change the package name, and call it where docs/how-to/validate-traces.md says.
+// A tracer for Ionian. Copy this file into your Raft, change the package name, and call it where docs/how-to/test-another-system.md says.
 package main
 
 import (

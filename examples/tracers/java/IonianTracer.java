@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * A tracer for Ionian. Copy this file into your Raft, and call it where docs/how-to/validate-traces.md says.
+ * A tracer for Ionian. Copy this file into your Raft, and call it where docs/how-to/test-another-system.md says.
  *
  * <p>It writes the trace of all nodes of a process. Its methods are synchronized only for the file: add no lock to your Raft for it.
  */

@@ -1,4 +1,4 @@
-"""A tracer to copy into your Raft. docs/how-to/validate-traces.md says where to call it.
+"""A tracer to copy into your Raft. docs/how-to/test-another-system.md says where to call it.
 
 A state is a dictionary with term, voted_for, role, last_log_index, last_log_term and commit_index,
 and snapshot_index if there is a snapshot. A message is one with kind, from, to, term, and the

@@ -70,7 +70,7 @@ def validate(
     """Check whether each FILE shows a valid run of Raft. `-` is standard input.
 
     For an invalid trace, the report shows the first invalid line, what the node did wrong, and the
-    rule of Raft that it broke. Files may be compressed (.gz). docs/reference/trace-format.md
+    rule of Raft that it broke. Files may be compressed (.gz). docs/reference/file-formats.md
     describes the format.
 
     \b

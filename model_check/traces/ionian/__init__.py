@@ -1,6 +1,6 @@
 """Ionian's own trace format, one JSON object a line, checked against `any_raft.py`.
 
-`docs/reference/trace-format.md` describes the format.
+`docs/reference/file-formats.md` describes the format.
 
 **One line for each atomic step, at its end, with the node's whole small state.** Others who
 validate traces have learned this. Lines at the end of a critical section agree with the steps of a

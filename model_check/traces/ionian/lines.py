@@ -2,7 +2,7 @@
 
 An error names the line and the field.
 
-`docs/reference/trace-format.md` describes the format.
+`docs/reference/file-formats.md` describes the format.
 """
 
 from __future__ import annotations

@@ -70,7 +70,7 @@ def test_the_shipped_ones_are_what_their_names_say(
 @pytest.mark.parametrize(
     ("keys", "message"),
     [
-        ({"regions": None}, "x.toml: regions: missing; see docs/how-to/estimate-latency.md"),
+        ({"regions": None}, "x.toml: regions: missing; see docs/how-to/simulate-a-cluster.md"),
         ({"round_trip_ms": None}, "x.toml: round_trip_ms: missing"),
         (
             {"latency": "1"},

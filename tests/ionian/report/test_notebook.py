@@ -155,7 +155,7 @@ def test_the_trace_of_an_implementation(steps):
 def test_a_history(tmp_path):
     file, model = tmp_path / "history.ndjson", MODELS["register"]
     file.write_text(
-        re.findall(r"```json\n([^`]*)", (DOCS / "how-to/check-linearizability.md").read_text())[0]
+        re.findall(r"```json\n([^`]*)", (DOCS / "how-to/test-another-system.md").read_text())[0]
     )
     result = check_history(read_history(str(file), None, model), model)
     for shown in (words(result), str(result)):

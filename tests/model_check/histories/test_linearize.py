@@ -185,7 +185,7 @@ def test_an_operation_with_another_name_is_translated(tmp_path, capsys) -> None:
     assert linearize(str(path)) == 2
     assert (
         'unknown operation "acquire"; the register model has read, write, cas. '
-        "Record it as cas(null, owner) (docs/how-to/check-linearizability.md)"
+        "Record it as cas(null, owner) (docs/how-to/test-another-system.md)"
         in capsys.readouterr().err
     )
 
