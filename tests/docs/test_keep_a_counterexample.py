@@ -1,4 +1,4 @@
-"""The section "Keep a counterexample" of docs/how-to/check-a-spec.md, followed from top to bottom."""
+"""Follows the section "Keep a counterexample" of docs/how-to/check-a-spec.md."""
 
 import re
 import shlex

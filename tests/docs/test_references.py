@@ -78,7 +78,7 @@ def test_the_paired_options_and_keywords_exist():
         name, *keywords = re.findall(r"\w+", call)
         known = set(inspect.signature(functions.get(name) or getattr(ionian, name)).parameters)
         if name == "Replica":  # it takes `**options`
-            known |= set(re.findall(r"`(\w+)", text_of("reference/replica.md")))
+            known |= set(re.findall(r"`(\w+)", text_of("reference/service.md")))
         assert set(keywords) <= known, call
 
 

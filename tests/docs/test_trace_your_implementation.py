@@ -23,7 +23,9 @@ ROOT = Path(__file__).parents[2]
 DOCUMENT = section("how-to/test-another-system.md", "Validate traces")
 FORMAT = section("reference/file-formats.md", "Traces")
 TOY = (ROOT / "examples" / "tracers" / "python" / "toy_raft.py").read_text(encoding="utf-8")
-GOOD, BAD, _ = (shown for _, shown in transcripts("how-to/test-another-system.md", "Validate traces"))
+GOOD, BAD, _ = (
+    shown for _, shown in transcripts("how-to/test-another-system.md", "Validate traces")
+)
 
 
 def _without_times(text: str) -> str:

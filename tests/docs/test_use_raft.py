@@ -19,20 +19,23 @@ import pytest
 
 import ionian
 from ionian import objects
+from ionian.service.replica.network.discovery import Discovery
 from ionian.service.replica.replica.settings import Options, Settings
 from ionian.service.replica.testing.ports import reserve_address
-from tests.docs.pages import text_of
+from tests.docs.pages import outside, section, text_of
+from tests.docs.test_references import table
 from tests.service.replica.clusters import PATIENCE
 from tests.service.replica.testing.test_mutants import BUGS
 
 ROOT = Path(__file__).parents[2]
-PAGE = text_of(
-    "how-to/run-replicas.md",
-    "how-to/operate-replicas.md",
-    "how-to/upgrade-replicated-code.md",
-    "reference/replica.md",
+WITH_CLIENTS = "how-to/run-replicas.md", "Use clients, locks and queues"
+REPAIR = "how-to/operate-replicas.md", "Repair a replica that differs"
+PAGE = (
+    outside(*WITH_CLIENTS)
+    + outside(*REPAIR)
+    + outside("reference/service.md", "etcd compatibility")
 )
-OBJECTS = text_of("how-to/use-clients-and-objects.md", "reference/clients-and-objects.md")
+OBJECTS = section(*WITH_CLIENTS)
 
 
 def blocks(language, page=PAGE):
@@ -148,7 +151,7 @@ def test_the_programs(tmp_path, monkeypatch):
 @pytest.mark.slow
 def test_the_comparison_of_states(tmp_path, monkeypatch, capsys):
     monkeypatch.chdir(tmp_path)
-    program = "\n".join(blocks("python", text_of("how-to/compare-replicas.md")))
+    program = "\n".join(blocks("python", section(*REPAIR)))
     exec(on_free_ports(program), {"__name__": "page"})
     assert re.search(r"node 1 versus node 2\n.*-\{'report'", capsys.readouterr().out, re.DOTALL)
 
@@ -198,6 +201,12 @@ def test_the_job_queue_loses_no_job_in_a_kill(tmp_path):
         time.sleep(0.2)  # each worker has a job now
         nodes[0].kill()
         assert [ask(f"{urls[1]}/{job}") for job in ids] == ["A", "B", "C", "D"]
+
+
+def test_the_fields_that_discover_returns_are_described():
+    rows = table(section("reference/service.md", "Discovery"), "field")
+    described = [name for names, _ in rows for name in names]
+    assert described == [field.name for field in dataclasses.fields(Discovery)]
 
 
 def test_all_options_methods_and_names_are_described():

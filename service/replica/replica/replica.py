@@ -62,7 +62,7 @@ class Replica(Generic[M]):
         id: This node's number. An id belongs to one folder forever.
         members: The addresses by id. At the first start, these nodes are the voters; later, the log
             says who votes. Without members, the node is alone and opens no port.
-        options: See `docs/reference/replica.md`, or `Settings`.
+        options: See `docs/reference/service.md`, or `Settings`.
     """
 
     def __init__(

@@ -13,7 +13,7 @@ from typing import Literal
 
 from ionian.service.replica.network.frames import Hashed
 
-ADVICE = "to find and repair the difference, see docs/how-to/compare-replicas.md"
+ADVICE = "to find and repair the difference, see docs/how-to/operate-replicas.md"
 
 # Why a member was not compared.
 UNREACHABLE = "it is unreachable"

@@ -1,4 +1,4 @@
-"""Random sequences of releases, as docs/how-to/upgrade-replicated-code.md allows them.
+"""Random sequences of releases, as docs/how-to/operate-replicas.md allows them.
 
 Each release changes one thing. It may first run on some canaries, which are then rolled back or
 replaced. No node may stop, every command must succeed, and the nodes must report a difference
