@@ -180,7 +180,7 @@ def measure(quick: bool) -> tuple[str, bool]:
 
     rows = [
         row("Raft, under load: a follower lacks {} entries of 64 KiB", _reads_to_catch_up, 4000),
-        row("Raft, under load: a follower lacks {} entries of 1 MB", _reads_of_large_ones, 100),
+        row("Raft, under load: a follower lacks {} entries of 1 MB", _reads_of_large_ones, 300),
         row("Raft: {} reads while the former leader is down", _reads_after_a_failover, 1000),
         row("Raft: {} such reads after a compaction", _reads_after_a_compaction, 1000),
         row("Raft, under load with 2 ms of jitter: a follower lacks {} MB", _reordering, 30),

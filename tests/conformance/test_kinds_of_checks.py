@@ -147,7 +147,10 @@ def test_a_broken_promise_hides_no_unsafe_step_later_in_its_run():
     def both(c):
         overfills_the_window(c)
         with TOO_FEW_COPIES.in_place():
-            c.submit(1)
+            c.propose(1)
+            c.begin(1)
+            c.answer(1, 2)
+            c.finish(1)
             c.work(1)
 
     with NO_WINDOW.in_place():
@@ -365,7 +368,7 @@ def test_only_the_verdict_comes_before_the_run_is_shortened(monkeypatch):
     monkeypatch.setattr("ionian.conformance.campaign.shorten", shorten)
     with TOO_FEW_COPIES.in_place():
         finished(scripted("raft", replicates))
-    assert said == [("diverges", "impl/raft (seed 0)")]
+    assert said == [("diverges", "safety: impl/raft (seed 0)")]
 
 
 def test_nothing_says_that_the_runs_continue_after_a_failure():

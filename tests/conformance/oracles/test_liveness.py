@@ -111,7 +111,7 @@ def own_write_commits_nothing(monkeypatch):
     monkeypatch.setattr(
         core,
         "replication",
-        SimpleNamespace(**{**vars(replication), "advance_commit": lambda node: None}),
+        SimpleNamespace(**{**vars(replication), "count_own_write": lambda node: None}),
     )
 
 
