@@ -53,9 +53,9 @@ SHOWN = {
     "AppendReply leaves before the entries are on disk": Shows(0, "handle_append_entries", "send"),
     "AppendReply acknowledges one entry too many": Shows(0, "handle_append_entries", "send"),
     "a leader commits an entry of an earlier term by counting its copies": Shows(
-        3, "advance_commit", "receive"
+        13, "advance_commit", "receive"
     ),
-    "a leader commits with one copy too few": Shows(0, "advance_commit", "step"),
+    "a leader commits with one copy too few": Shows(0, "advance_commit", "receive"),
     "a leader counts its own copy before it is on disk": Shows(50, "lose_unwritten", "start"),
     "a follower commits entries that AppendEntries did not cover": Shows(
         2, "handle_append_entries", "receive"
