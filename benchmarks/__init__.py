@@ -1,6 +1,7 @@
 """Measures the speed of Ionian and of its peers.
 
-With `--write`, these programs replace their sections of docs/reference/performance.md:
+With `--write`, these programs replace their sections of docs/reference/performance.md, or of
+this folder's README.md for the figures under stress:
 
 - `__main__.py`, `explorers.py`: exploring with Ionian and Spin.
 - `against_tlc.py`: whole checks with Ionian and TLC.

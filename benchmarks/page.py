@@ -1,6 +1,7 @@
 """What the benchmarks share.
 
-They run programs, describe the machine, and write their sections of docs/reference/performance.md.
+They run programs, describe the machine, and write their sections of docs/reference/performance.md
+and benchmarks/README.md.
 """
 
 from __future__ import annotations
@@ -27,6 +28,7 @@ from ionian.platforms.resources import usable_cores
 
 ROOT = Path(__file__).parents[1]
 PERFORMANCE = ROOT / "docs" / "reference" / "performance.md"
+UNDER_STRESS = ROOT / "benchmarks" / "README.md"
 LOAD = os.getloadavg()[0] if hasattr(os, "getloadavg") else None
 """The average number of runnable programs in the minute before the first measurement.
 

@@ -12,7 +12,7 @@ from math import inf
 from random import Random
 
 from benchmarks import recovery_comparison
-from benchmarks.page import PERFORMANCE, BenchmarkError, publish, table
+from benchmarks.page import UNDER_STRESS, BenchmarkError, publish, table
 from ionian.conformance.multi_paxos import MultiPaxosCluster
 from ionian.conformance.oracles.liveness_adapter import leader_of
 from ionian.conformance.raft import RaftCluster
@@ -31,7 +31,7 @@ in a second.
 {rows}
 
 With `--against COMMIT...`, the command compares both cores with those of earlier commits, in
-[further scenarios](../../benchmarks/recovery_comparison.py) with losses, reordering, mixed sizes,
+[further scenarios](recovery_comparison.py) with losses, reordering, mixed sizes,
 slow disks, and links on which small messages overtake large ones. It marks each time that
 exceeds 1.2 times the best earlier one.
 """
@@ -193,4 +193,4 @@ def measure(quick: bool) -> tuple[str, bool]:
 if __name__ == "__main__":
     if any(word.startswith("--against") for word in sys.argv):
         sys.exit(recovery_comparison.main(sys.argv[1:]))
-    sys.exit(publish(PERFORMANCE, measure))
+    sys.exit(publish(UNDER_STRESS, measure))

@@ -24,6 +24,7 @@ from benchmarks import pysyncobj_peer
 from benchmarks.archives import RELEASE
 from benchmarks.page import (
     PERFORMANCE,
+    UNDER_STRESS,
     BenchmarkError,
     Figures,
     Row,
@@ -67,6 +68,7 @@ _SECTIONS = {
     _PAGE: ("rate", "latency", "waiters"),
     _STRESS: ("failover", "growth", "snapshot", "dicts", "link"),
 }
+_FILES = {_PAGE: PERFORMANCE, _STRESS: UNDER_STRESS}
 
 
 @dataclass
@@ -328,7 +330,8 @@ def main(words: Sequence[str]) -> int:
             print(f"error: --write replaces a section; name {' '.join(rows)}", file=sys.stderr)
             return 2
         if chosen:
-            status = max(status, publish(PERFORMANCE, partial(_page, template, chosen), options))
+            measure = partial(_page, template, chosen)
+            status = max(status, publish(_FILES[template], measure, options))
     return status
 
 

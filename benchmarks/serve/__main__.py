@@ -42,7 +42,7 @@ A member of Ionian can use little more than one core; etcd can use all.
 """
 _STRESS = """## Serving under stress
 
-`python -m benchmarks.serve stress`: the same clusters lose their leaders, and take many keys.
+`python -m benchmarks.serve stress`: clusters of three members lose their leaders, and take many keys.
 
 {table}
 
@@ -235,10 +235,10 @@ def stress(quick: bool) -> tuple[str, bool]:
 
 def main(words: Sequence[str]) -> int:
     """Measure the sections that are named, or both."""
-    sections = {"rates": rates, "stress": stress}
+    sections = {"rates": (page.PERFORMANCE, rates), "stress": (page.UNDER_STRESS, stress)}
     names = [word for word in words if word in sections] or list(sections)
     options = [word for word in words if word not in sections]
-    return max(page.publish(page.PERFORMANCE, sections[name], options) for name in names)
+    return max(page.publish(*sections[name], options) for name in names)
 
 
 if __name__ == "__main__":

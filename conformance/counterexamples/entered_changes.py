@@ -6,7 +6,8 @@ and its function ran. The order merely decides which ones fit on a small screen.
 
 Suppose that the report names `_answer`, which has made a wrong answer to a read. Then changes in
 `_answer` come first, then those in its callers, and then those in the functions that ran closest to
-that call. A stuck cluster has no such line. There, deletions come first.
+that call. A stuck cluster has no such line. There, deletions come first. Functions with only
+repeated replacements or moved lines come last.
 """
 
 from __future__ import annotations

@@ -27,6 +27,12 @@ _BLOCK = re.compile(r"(<!-- from the source: ([\w ]+) -->).*?(<!-- end -->)", re
 _CONTRACT = "#the-callers-contract"
 _IN_THE_PACKAGE_DOCSTRING = {"loop": "    while True:", "contract": "1. "}
 """How the paragraph of each of these parts begins."""
+_LIKE: dict[type, type] = {
+    raft.MemoryStorage: raft.Storage,
+    paxos.Acceptor: paxos.Proposer,
+    paxos.Learner: paxos.Proposer,
+}
+"""For a class, an earlier one on its page whose methods of the same name mean the same."""
 
 
 def current(page: str, core: ModuleType) -> str:
@@ -54,6 +60,8 @@ def _part(part: str, core: ModuleType, named: set[str]) -> list[str]:
         return [table(["message", "other fields", "meaning"], map(_message_row, messages))]
     if part == "others":
         left = [n for n, v in exported.items() if n not in named and v not in (*errors, *messages)]
+        if core is multi_paxos:  # its page links to the names that it takes from Paxos
+            left = [name for name in left if exported[name] is not getattr(paxos, name, None)]
         return [text for name in left for text in _section(name, exported[name])]
     return _section(part, exported[part])
 
@@ -61,7 +69,8 @@ def _part(part: str, core: ModuleType, named: set[str]) -> list[str]:
 def _section(name: str, value: object) -> list[str]:
     if inspect.isclass(value):
         # Raft's contract forbids the methods that a node inherits.
-        return [f"### `{name}`", *describe_class(value, hidden_bases=raft.Raft.__bases__)]
+        paragraphs = describe_class(value, hidden_bases=raft.Raft.__bases__, like=_LIKE.get(value))
+        return [f"### `{name}`", *paragraphs]
     if inspect.isfunction(value):
         return [f"### `{name}`", *describe_function(value)]
     return []  # the page's own text explains constants and type aliases

@@ -28,8 +28,13 @@ class Field:
     meaning: str
 
 
-def describe_class(cls: type, hidden_bases: Sequence[type] = ()) -> Iterator[str]:
-    """The paragraphs about a class: its constructor or its fields, and its public members."""
+def describe_class(
+    cls: type, hidden_bases: Sequence[type] = (), like: type | None = None
+) -> Iterator[str]:
+    """The paragraphs about a class: its constructor or its fields, and its public members.
+
+    `like` is a class that the page has already described. Methods of both are only named.
+    """
     owners = [base for base in cls.__mro__ if base.__module__.startswith("ionian.")]
     declared = fields_of(cls)
     constructors = [f for owner in owners for f in _methods(owner) if f.name == "__init__"]
@@ -45,8 +50,12 @@ def describe_class(cls: type, hidden_bases: Sequence[type] = ()) -> Iterator[str
         yield table(["field", "type", "default", "meaning"], rows)
     methods = [f for owner in owners if owner not in hidden_bases for f in _methods(owner)]
     yield table(["attribute", "meaning"], _attribute_rows(methods))
-    for method in methods:
-        if not method.name.startswith("_") and not _is_property(method):
+    public = [f for f in methods if not f.name.startswith("_") and not _is_property(f)]
+    shared = [f.name for f in public if like and hasattr(like, f.name)]
+    if like:
+        yield f"See `{like.__name__}` for {', '.join(map(code, shared))}."
+    for method in public:
+        if method.name not in shared:
             yield f"#### `{cls.__name__}.{method.name}`"
             yield _signature(method.name, method)
             yield prose(ast.get_docstring(method))

@@ -1,4 +1,4 @@
-"""docs/reference/performance.md has the words of the programs that write it."""
+"""The pages with benchmarks have the words of the programs that write them."""
 
 import pkgutil
 import string
@@ -14,15 +14,15 @@ TEMPLATES = [
     "commands:_CHECKS",
     "commands:_PROOFS",
     "implementation:_PAGE",
-    "recovery:_PAGE",
     "runtime:_PAGE",
-    "runtime:_STRESS",
 ]
+UNDER_STRESS = ["recovery:_PAGE", "runtime:_STRESS"]
 
 
-@pytest.mark.parametrize("name", TEMPLATES)
+@pytest.mark.parametrize("name", [*TEMPLATES, *UNDER_STRESS])
 def test_a_section_follows_its_template(name):
     heading, _, template = pkgutil.resolve_name(f"benchmarks.{name}").partition("\n")
-    text = section("reference/performance.md", heading.removeprefix("## ")) + "\n"
+    page = "../benchmarks/README.md" if name in UNDER_STRESS else "reference/performance.md"
+    text = section(page, heading.removeprefix("## ")) + "\n"
     for words, *_ in string.Formatter().parse(template):
         assert words in text

@@ -6,6 +6,8 @@ import pytest
 
 from tests.docs.pages import outside, section
 
+GUIDE = "how-to/embed-the-raft-core.md"
+
 
 def names_after(text):
     names = {}
@@ -15,13 +17,11 @@ def names_after(text):
 
 
 def test_a_membership_change():
-    page = outside("how-to/embed-the-raft-core.md", "Test your storage")
-    names = names_after(
-        page.replace(section("how-to/embed-the-raft-core.md", "Test on a faulty cluster"), "")
-    )
+    page = outside(GUIDE, "Use lease reads", "Test your storage", "Test on a faulty cluster")
+    names = names_after(page)
     assert names["members"].voters == (2, 3, 4)
 
 
 @pytest.mark.needs("unix clocks")
 def test_a_host_with_a_lease_ticks():
-    assert names_after(section("how-to/use-leases.md", "Raft"))["host"].node.election_elapsed == 1
+    assert names_after(section(GUIDE, "Use lease reads"))["host"].node.election_elapsed == 1

@@ -211,7 +211,7 @@ def test_no_clock_is_taken_for_exact():
 
 
 def test_the_node_of_the_manual_asks_for_a_lease():
-    page = section("how-to/use-leases.md", "Multi-Paxos")
+    page = section("reference/multi-paxos-core.md", "Leases")
     names = {}
     exec(page.partition("```python")[2].partition("```")[0], names)
     n = names["node"]
