@@ -42,7 +42,7 @@ A member of Ionian can use little more than one core; etcd can use all.
 """
 _STRESS = """## Serving under stress
 
-`python -m benchmarks.serve stress`: clusters of three members lose their leaders, and take many keys.
+`python -m benchmarks.serve stress`: three members lose their leader, and take many keys.
 
 {table}
 

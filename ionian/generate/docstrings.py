@@ -53,7 +53,9 @@ def describe_class(
     public = [f for f in methods if not f.name.startswith("_") and not _is_property(f)]
     shared = [f.name for f in public if like and hasattr(like, f.name)]
     if like:
-        yield f"See `{like.__name__}` for {', '.join(map(code, shared))}."
+        *others, last = map(code, shared)
+        names = f"{', '.join(others)} and {last}" if others else last
+        yield f"See `{like.__name__}` for {names}."
     for method in public:
         if method.name not in shared:
             yield f"#### `{cls.__name__}.{method.name}`"
