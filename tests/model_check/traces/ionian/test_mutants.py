@@ -29,7 +29,7 @@ class Shows:
 
 
 SHOWN = {
-    "a node votes twice in one term": Shows(2, "handle_request_vote", "receive"),
+    "a node votes twice in one term": Shows(3, "handle_request_vote", "receive"),
     "a node votes for a candidate whose log is behind": Shows(16, "handle_request_vote", "receive"),
     "a node votes in an election of an earlier term": Shows(
         10, "handle_request_vote", "receive", long=True
@@ -63,7 +63,7 @@ SHOWN = {
     "compaction drops one entry too many": Shows(94, "restart", "start", long=True),
     "half of the nodes count as a majority": Shows(0, "become_leader", "receive"),
     "the match indices are sorted the wrong way round": Shows(0, "advance_commit", "receive"),
-    "the commit index can decrease": Shows(2, "handle_append_entries", "receive"),
+    "the commit index can decrease": Shows(3, "handle_append_entries", "receive"),
     "pre-votes count as votes": Shows(35, "become_leader", "receive"),
     "a granted vote is not remembered": Shows(0, "handle_request_vote", "send"),
     "a candidate does not step down for the leader of its term": Shows(
