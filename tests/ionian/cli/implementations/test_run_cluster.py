@@ -116,7 +116,7 @@ def test_a_bug_that_clients_see(monkeypatch, capsys):
         re.MULTILINE,
     )
     assert re.search(
-        r"^read\(\) -> null \(client \d, line \d+\) does not fit: the value was 87\.$",
+        r"^read\(\) -> 60 \(client \d, line \d+\) does not fit: the value was 76\.$",
         out,
         re.MULTILINE,
     )
