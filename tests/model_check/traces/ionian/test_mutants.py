@@ -29,7 +29,7 @@ class Shows:
 
 
 SHOWN = {
-    "a node votes twice in one term": Shows(2, "handle_request_vote", "receive"),
+    "a node votes twice in one term": Shows(3, "handle_request_vote", "receive"),
     "a node votes for a candidate whose log is behind": Shows(16, "handle_request_vote", "receive"),
     "a node votes in an election of an earlier term": Shows(
         10, "handle_request_vote", "receive", long=True
@@ -53,9 +53,9 @@ SHOWN = {
     "AppendReply leaves before the entries are on disk": Shows(0, "handle_append_entries", "send"),
     "AppendReply acknowledges one entry too many": Shows(0, "handle_append_entries", "send"),
     "a leader commits an entry of an earlier term by counting its copies": Shows(
-        3, "advance_commit", "receive"
+        13, "advance_commit", "receive"
     ),
-    "a leader commits with one copy too few": Shows(0, "advance_commit", "step"),
+    "a leader commits with one copy too few": Shows(0, "advance_commit", "receive"),
     "a leader counts its own copy before it is on disk": Shows(50, "lose_unwritten", "start"),
     "a follower commits entries that AppendEntries did not cover": Shows(
         2, "handle_append_entries", "receive"
@@ -63,7 +63,7 @@ SHOWN = {
     "compaction drops one entry too many": Shows(94, "restart", "start", long=True),
     "half of the nodes count as a majority": Shows(0, "become_leader", "receive"),
     "the match indices are sorted the wrong way round": Shows(0, "advance_commit", "receive"),
-    "the commit index can decrease": Shows(2, "handle_append_entries", "receive"),
+    "the commit index can decrease": Shows(3, "handle_append_entries", "receive"),
     "pre-votes count as votes": Shows(35, "become_leader", "receive"),
     "a granted vote is not remembered": Shows(0, "handle_request_vote", "send"),
     "a candidate does not step down for the leader of its term": Shows(
