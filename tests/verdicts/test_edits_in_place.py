@@ -46,8 +46,8 @@ def assertion():
     return {"status": 0, "warnings": result.warnings, "caveats": list(map(str, result.caveats))}
 
 spec, of_check, of_break, sizes = sys.argv[1:]
-# A copy has no proof.
-print(json.dumps([command("check", of_check + " --no-proof"), command("break", of_break), assertion()]))
+checked = command("check", of_check + " --no-proof")  # a copy has no proof
+print(json.dumps([checked, command("break", of_break), assertion()]))
 """
 
 

@@ -130,7 +130,8 @@ class Variant(Raft):
     def few_commits(self) -> bool:
         return self.committed.last < Index({bound})
 """).Variant
-    assert ScopeList.of(variant).further_scopes(variant.default_scope)[0] == expected
+    further = ScopeList.of(variant).further_scopes(variant.default_scope)
+    assert [scope for scope in further if scope.sizes["term"] == 4] == [expected]
 
 
 @pytest.mark.slow
