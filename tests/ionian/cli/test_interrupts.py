@@ -237,7 +237,11 @@ ionian.main()
 @pytest.mark.parametrize(
     ("command", "begun", "covered"),
     [
-        (["check", "raft", "--engine", "interpreter"], "distinct of", "distinct_states"),
+        (
+            ["check", "raft", "--nodes", "3", "--engine", "interpreter"],
+            "distinct of",
+            "distinct_states",
+        ),
         (
             ["refine", "impl", "paxos", "--nodes", "2", "--seeds", "1000000"],
             "events checked",

@@ -52,4 +52,5 @@ def test_a_command_gives_a_verdict(command, capsys):
 def test_only_the_cache_asks_for_the_user():
     asks = re.compile(r"\.home\(|expanduser|getuser|getpwuid|getlogin|\"HOME\"")
     files = (file for name in (*FOLDERS, "ionian") for file in (ROOT / name).rglob("*.py"))
-    assert {f.name for f in files if asks.search(f.read_text("utf-8"))} == {"cache_folder.py"}
+    found = {f.name for f in files if asks.search(f.read_text("utf-8"))}
+    assert found == {"cache_folder.py", "sandbox.py"}  # the sandbox only sets a temporary home
