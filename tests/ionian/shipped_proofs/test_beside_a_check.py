@@ -149,11 +149,11 @@ def test_the_list_says_where_to_walk_even_without_a_proof(ionian_check):
 
 
 def test_a_spec_that_the_prover_cannot_take_gets_one_line_and_walks(ionian_check):
-    square = "require(len(self.waiting) * len(self.waiting) < 99)"
-    text = WRONG_FOR_THREE.replace("self.waiting |= {n}", f"{square}; self.waiting |= {{n}}")
+    guard = "require(any(n in some for some in subsets(Node)))"
+    text = WRONG_FOR_THREE.replace("self.waiting |= {n}", f"{guard}; self.waiting |= {{n}}")
     status, _, found = ionian_check(text)
     assert status == 1
-    assert "cannot translate" in found["proof"]["refusal"]
+    assert "subsets" in found["proof"]["refusal"]
     assert "\n" not in found["proof"]["refusal"]
 
 
