@@ -211,6 +211,7 @@ DELETING = {
     "service/etcd/start/server.py": "two files that a start writes",
     "ionian/platforms/cache.py": "test_trimming_the_cache",
     "model_check/explore/common/chunks.py": "the file that the same call writes",
+    "model_check/prove/smt_lib/folder.py": "tests/model_check/prove/smt_lib/test_query_files.py",
     "website/output.py": "test_building_the_site",
 }
 
