@@ -54,7 +54,7 @@ GROUPS = {
         on-difference accept-replay
         """,
     "Addresses": """
-        advertise-client-urls listen-client-http-urls listen-metrics-urls
+        host advertise-client-urls listen-client-http-urls listen-metrics-urls
         listen-peer-urls initial-advertise-peer-urls
         """,
     "TLS": """

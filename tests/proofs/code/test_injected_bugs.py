@@ -31,7 +31,8 @@ _CUT = "if log.unchanged < index:"
 DEFECTS = [
     Bug(
         "a write whose end was replaced counts for nothing",
-        Edit("raft.core", _CUT, "if False:"),
+        # With a new snapshot, another claim may fail first.
+        Edit("raft.core", _CUT, "if log.unchanged < index and log.snapshot is not None:"),
         "advance, not leading",
         "a write leaves unchanged entries alone",
     ),
