@@ -37,7 +37,7 @@ HALF_CALLS = (
     ),
 )
 STOPS_EARLY = Replacement(
-    "a node may stop before its removal is committed", "removal._latest_is_committed", lambda *_: 1
+    "a node may stop before its removal is committed", "removal._latest_is_confirmed", lambda *_: 1
 )
 STOPS_BEFORE_IT_JOINS = Replacement(
     "a node that has yet to join may stop",
