@@ -58,7 +58,8 @@ def finding_for(mutant: SpecMutant, spec: str, seconds: float) -> Finding:
         if found is None:
             return Finding(Fate.REJECTED)
         if found["verdict"] == "violated":
-            return Finding(Fate.WALKED if found.get("proof") else Fate.SEARCHED, _scope_of(found))
+            fate = Fate.WALKED if found.get("walked_scopes") else Fate.SEARCHED
+            return Finding(fate, _scope_of(found))
         if found["verdict"] == "inconclusive":
             return Finding(Fate.VACUOUS)
         if found["proof"]["verdict"] == "proved":
