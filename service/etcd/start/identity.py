@@ -73,17 +73,17 @@ def check_restart(config: Config, identity: Identity) -> None:
     _check_restore(config, identity)
     peers = config.peers
     token = identity.token
-    strangers = {
+    unknown_members = {
         name: address
         for name, address in peers.cluster.items()
         if name != config.name and _id_of(token, name) not in identity.members
     }
-    if not strangers:
+    if not unknown_members:
         return
     known = peers_of_lone_voter(config.data_dir / RAFT, is_founded_alone=len(identity.members) < 2)
     if known is None:  # it commits nothing without the others
         return
-    for name, address in strangers.items():
+    for name, address in unknown_members.items():
         if address not in known:
             found = f"{config.data_dir} belongs to a cluster of one, which has never had {name!r}"
             keep = "To keep its data, leave out --initial-cluster, and run `etcdctl member add`"
