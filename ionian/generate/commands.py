@@ -5,7 +5,6 @@ from __future__ import annotations
 import inspect
 import pkgutil
 import re
-import textwrap
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from pathlib import Path
@@ -18,7 +17,7 @@ from ionian.generate.clone import require_clone
 
 PAGE = Path(__file__).parents[2] / "docs" / "reference" / "cli.md"
 MARK = "<!-- `python -m ionian.generate` writes the rest of this page from the commands. -->"
-_ARGUMENT_OR_EXAMPLE = re.compile(r"^(?:SPEC|FILE|NAME|PROTOCOL|Examples?:|ionian) ")
+_ARGUMENTS = ("SPEC ", "FILE ", "NAME ", "PROTOCOL ")
 
 
 @dataclass(frozen=True, order=True)
@@ -72,13 +71,13 @@ def _list(rows: Iterable[Row]) -> str:
 
 
 def _description(command: click.Command) -> Iterator[str]:
-    """The summary, and what help says of arguments and examples. Other pages explain the rest."""
+    """The summary, and what help says of the arguments. The guides have examples and the rest."""
     summary, *paragraphs = inspect.cleandoc(command.help or "").split("\n\n")
     yield summary
     for paragraph in paragraphs:
-        lines = paragraph.removeprefix("\b\n")
-        if _ARGUMENT_OR_EXAMPLE.search(lines):
-            yield lines if lines == paragraph else textwrap.indent(lines, "    ")
+        if paragraph.startswith(_ARGUMENTS):
+            # A last sentence that ends in a colon introduces examples.
+            yield re.sub(r"(?<=\.)\s+[^.]*:$", "", paragraph)
 
 
 def _section(name: str, command: click.Command, shared: Mapping[str, Row]) -> Iterator[str]:

@@ -51,6 +51,8 @@ def _part(part: str, core: ModuleType, named: set[str]) -> list[str]:
         (text,) = (p for p in (inspect.getdoc(core) or "").split("\n\n") if p.startswith(start))
         return [f"```python\n{textwrap.dedent(text)}\n```" if part == "loop" else text]
     exported = {name: getattr(core, name) for name in core.__all__}
+    if core is multi_paxos:  # its page links to the names that it takes from Paxos
+        exported = {n: v for n, v in exported.items() if v is not getattr(paxos, n, None)}
     errors = [e for e in exported.values() if inspect.isclass(e) and issubclass(e, Exception)]
     messages = get_args(importlib.import_module(f"{core.__name__}.messages").Message)
     if part == "errors":
@@ -60,8 +62,6 @@ def _part(part: str, core: ModuleType, named: set[str]) -> list[str]:
         return [table(["message", "other fields", "meaning"], map(_message_row, messages))]
     if part == "others":
         left = [n for n, v in exported.items() if n not in named and v not in (*errors, *messages)]
-        if core is multi_paxos:  # its page links to the names that it takes from Paxos
-            left = [name for name in left if exported[name] is not getattr(paxos, name, None)]
         return [text for name in left for text in _section(name, exported[name])]
     return _section(part, exported[part])
 
@@ -78,7 +78,9 @@ def _section(name: str, value: object) -> list[str]:
 
 def _message_row(message: type) -> list[str]:
     names = [code(f.name) for f in fields_of(message) if f.name not in ("sender", "receiver")]
-    return [code(message.__name__), ", ".join(names), message.__doc__ or ""]
+    # The rest of a docstring is about the protocol, which a caller need not know.
+    summary = (inspect.getdoc(message) or "").partition("\n\n")[0]
+    return [code(message.__name__), ", ".join(names), summary]
 
 
 def _for_a_reader(text: str) -> str:

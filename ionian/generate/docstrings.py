@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import ast
 import inspect
+import math
 import re
 import textwrap
 from collections.abc import Callable, Iterable, Iterator, Sequence
@@ -38,14 +39,19 @@ def describe_class(
     owners = [base for base in cls.__mro__ if base.__module__.startswith("ionian.")]
     declared = fields_of(cls)
     constructors = [f for owner in owners for f in _methods(owner) if f.name == "__init__"]
+    is_enum = issubclass(cls, Enum)
+    # A table would say no more about these fields than a signature does.
+    is_plain_record = bool(declared) and not is_enum and not any(f.meaning for f in declared)
     if constructors:
         yield _signature(cls.__name__, constructors[0])
+    elif is_plain_record:
+        yield _block(f"{cls.__name__}({', '.join(map(_as_parameter, declared))})")
     yield prose(ast.get_docstring(_class_tree(cls)))
     if constructors:
         yield prose(ast.get_docstring(constructors[0]))
-    if issubclass(cls, Enum):
+    if is_enum:
         yield "\n".join(f"- `{f.name}`: {f.meaning}".removesuffix(": ") for f in declared)
-    else:
+    elif not is_plain_record:
         rows = [[code(f.name), code(f.type), code(f.default), f.meaning] for f in declared]
         yield table(["field", "type", "default", "meaning"], rows)
     methods = [f for owner in owners if owner not in hidden_bases for f in _methods(owner)]
@@ -56,11 +62,23 @@ def describe_class(
         *others, last = map(code, shared)
         names = f"{', '.join(others)} and {last}" if others else last
         yield f"See `{like.__name__}` for {names}."
-    for method in public:
-        if method.name not in shared:
+    yield from _describe_methods(cls, [f for f in public if f.name not in shared])
+
+
+def _describe_methods(cls: type, methods: Sequence[ast.FunctionDef]) -> Iterator[str]:
+    """A section for each method, or one list if no docstring has a list of its own."""
+    docstrings = {method: ast.get_docstring(method) or "" for method in methods}
+    if any(title in text for text in docstrings.values() for title in _SECTIONS):
+        for method, text in docstrings.items():
             yield f"#### `{cls.__name__}.{method.name}`"
             yield _signature(method.name, method)
-            yield prose(ast.get_docstring(method))
+            yield prose(text)
+    else:
+        items = [
+            f"- {code(_call(method.name, method))}: {' '.join(text.split())}"
+            for method, text in docstrings.items()
+        ]
+        yield "\n".join(items)
 
 
 def describe_function(function: Callable[..., object]) -> list[str]:
@@ -159,9 +177,22 @@ def _default(value: ast.expr | None) -> str | None:
     return re.sub(r"^1 << (?=\d+$)", "2**", given.get("default", ""))
 
 
+def _as_parameter(field: Field) -> str:
+    return f"{field.name}: {field.type} = {field.default}".removesuffix(" = ")
+
+
 def _signature(name: str, function: ast.FunctionDef) -> str:
+    return _block(_call(name, function, _SIGNATURE_WIDTH))
+
+
+def _block(python: str) -> str:
+    return f"```python\n{python}\n```"
+
+
+def _call(name: str, function: ast.FunctionDef, width: float = math.inf) -> str:
+    """A signature, with one line for each parameter if it exceeds the width."""
     parameters = re.sub(r"^self(, )?", "", ast.unparse(function.args)).replace("=", " = ")
     result = f" -> {ast.unparse(function.returns)}" if function.returns else ""
-    if len(name + parameters + result) > _SIGNATURE_WIDTH:
+    if len(name + parameters + result) > width:
         parameters = re.sub(r"(^|(?<=,) )(?=\w+:)", "\n    ", parameters) + ",\n"
-    return f"```python\n{name}({parameters}){result.removesuffix(' -> None')}\n```"
+    return f"{name}({parameters}){result.removesuffix(' -> None')}"
