@@ -1,4 +1,4 @@
-"""Runs the commands that the pages name without output, unless the test of their page does."""
+"""Runs the commands that pages and help name without output, unless a page's own test does."""
 
 import re
 import shlex
@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
+from ionian.generate.commands import commands
 from tests.docs import test_evidence, test_readme
 from tests.docs.pages import DOCS, section
 from tests.needs import link_or_copy
@@ -72,6 +73,7 @@ def shown():
             texts.append(page.read_text(encoding="utf-8"))
     for text in texts:
         yield from re.findall(r"`(ionian \w+ [^`\n]+)`", text)
+    for text in (*texts, *(command.help for _, command in commands())):
         # In help, a remark follows three spaces.
         yield from re.findall(
             r"^ *(?:Example: )?(ionian \w+ .+?)(?:   .*)?$", text, flags=re.MULTILINE

@@ -17,7 +17,7 @@ from tests.service.etcd.clients import etcdctl, needs_etcd
 pytestmark = pytest.mark.needs("replicas")
 
 PAGE = (DOCS / "how-to/serve-etcd-api.md").read_text(encoding="utf-8")
-FIRST_STEPS, REAL_MEMBER, BACKUP = re.findall(r"```sh\n(.*?)```", PAGE, flags=re.DOTALL)
+_, FIRST_STEPS, REAL_MEMBER, BACKUP = re.findall(r"```sh\n(.*?)```", PAGE, flags=re.DOTALL)
 
 
 @needs_etcd
