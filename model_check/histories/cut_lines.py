@@ -17,7 +17,7 @@ from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 
-from ionian.model_check.histories.history import History, LostUpdate, Operation
+from ionian.model_check.histories.history import History, LostUpdate, Operation, shown
 from ionian.model_check.histories.models import Model
 from ionian.model_check.histories.times import exact_number, read_time
 from ionian.model_check.histories.values import KeyNames, read_value
@@ -43,7 +43,8 @@ def lost_update(line: int, text: str, model: Model, key_field: str) -> LostUpdat
             invoked = -math.inf
             if "invoked" in fields:
                 invoked = read_time(line, "invoked", fields["invoked"])
-            update = Operation("", function, None, arguments, "unknown", None, invoked, None, line)
+            who = shown(fields["client"]) if type(fields.get("client")) in (int, str) else "unknown"
+            update = Operation(who, function, None, arguments, "unknown", None, invoked, None, line)
             lost = replace(lost, operation=None if model.fault(update) else update)
     return lost
 

@@ -35,7 +35,7 @@ _LOGGED_REMAINS = re.compile(
 )
 _BEGUN = re.compile(rf"(?:^|{_LOGGER}|\s(?=\d+\s+:))\d+(?:\s+:[\w-]*){{0,2}}$")
 _ANALYSIS = re.compile(r":valid\?|\bAnaly[sz]")
-_QUOTED_PROCESS = re.compile(r":process (\d+)")
+_QUOTED_PROCESS = re.compile(r":process\s+(?!:nemesis\b)([^\s,}]+)")
 _MAP = re.compile(r"(?:#[\w./]{1,80}\s*)?\{\s*:")
 _COLLECTION = re.compile(r"[\[(](?>(?:\s|;.*)*)[{#\])]")
 _MAP_REMAINS = re.compile(r":(?:process|type|f|value|time|index)\b|^\{|^[^{]*\}")

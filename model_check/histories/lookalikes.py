@@ -1,13 +1,22 @@
 """Recognizes a line that may be an operation, although the history's format cannot read it.
 
 One lost write can reverse a verdict, so such a line is an error. But a history may be part of a
-log whose other lines mention reads and clients too. A line therefore counts only if it has several
-parts of an operation. The parts are a function, data, a client, two times and an outcome. They may
-be named fields in any common notation, or the columns of a row:
+log whose other lines mention reads and clients too. The rule is:
+
+    A line may be an operation if it has three field names of Ionian's format, or four points: two
+    each for a function and a value, and one each for a client, a start, an end, an outcome and a
+    function that is only a word in a sentence.
+
+The parts may be named fields in any common notation, the columns of a row, or a call in prose:
 
     level=INFO client=3 op=write value=2
     {"ClientId": 3, "Input": [1, 2], "Call": 2, "Return": 3}
     3,write,2,2,3,ok
+    client 3 wrote 2
+
+No rule can tell every operation from other output. This one misses a line in which it knows
+neither the function nor enough names, such as `{"c": 3, "o": "w", "v": 2}`. So a verdict also says
+how many lines were skipped.
 """
 
 from __future__ import annotations
@@ -19,16 +28,20 @@ from typing import NamedTuple
 
 
 class _Part(Enum):
+    CALL = auto()
+    MENTION = auto()
     CLIENT = auto()
-    DATA = auto()
+    VALUE = auto()
     START = auto()
     END = auto()
     OUTCOME = auto()
 
 
+_POINTS = dict.fromkeys(_Part, 1) | {_Part.CALL: 2, _Part.VALUE: 2}
+_ENOUGH = 4
 _NAMES = {
     _Part.CLIENT: "client process proc session worker",
-    _Part.DATA: "arguments args arg params value val input output result ret response",
+    _Part.VALUE: "arguments args arg params value val input output result ret response",
     _Part.START: "invoked invoke invocation call called start started begin began t0",
     _Part.END: "returned return end ended finish finished complete completed t1",
 }
@@ -38,8 +51,18 @@ _OF_FUNCTIONS = frozenset(("operation", "op", "f"))
 _OUTCOMES = frozenset(("ok", "fail", "unknown", "invoke", "success"))
 _FILLERS = frozenset(("from", "to", "at", "key", "outcome", "status", *_OF_FUNCTIONS, *_PART_OF))
 
-_FUNCTION = re.compile(r"read|write|cas|get|put|append|set|delete|acquire|release")
+_FUNCTION = re.compile(r"read|write|wrote|cas|get|put|append|set|delete|acquire|release")
 _MENTION = re.compile(rf"(?<![\w./-])(?:{_FUNCTION.pattern})(?![\w./-])")
+_WITH_A_VALUE = re.compile(
+    rf"""{_MENTION.pattern}
+    (?: \(\) | [ (] (?:key[ ])? [a-z]\d* \)? [=,]? )?   # no argument, or a key such as x
+    (?: \( ["'] | (?:[ (\[]|[-=]>|(?<=[ ])=|returned){{0,6}} (?<!\w)
+        (?: -?\d+ | nil | null )
+        (?! [\w.:%/-] | [ ]+ (?!ok\b|fail\b|unknown\b|by\b) [a-z] )   # not as in `read 5 entries`
+    )""",
+    re.VERBOSE,
+)
+"""`write 2`, `write(x, 2)`, `put("x", "a")` or `read x -> 2`."""
 _OF_HTTP = re.compile(r"""\b(?:get|put|delete)["']? +["']?/|\b(?:path|url|uri)["']?\s*[:=]""")
 _FIELD = re.compile(
     r"""(?:(?<![\w:]):([\w-]{1,40})\s+|(?<![\w-])([\w-]{1,40})["']?\s*[:=]\s*)"""
@@ -81,14 +104,9 @@ def may_be_an_operation(line: str) -> bool:
     if len(_OWN_NAMES.intersection(field.name for field in fields)) >= 3:
         return True
     parts = {part for field in fields if (part := _part(field))}
-    if len(parts) >= 4:
-        return True
-    if not _MENTION.search(text):
-        return False
-    if len(parts) >= (2 if _Part.DATA in parts else 3):
-        return True
-    # A log of HTTP requests has the function `GET` in each line.
-    return not _OF_HTTP.search(text) and (_is_a_call(fields, parts) or _is_a_row(text))
+    if _MENTION.search(text):
+        parts |= _parts_of_the_call(text, fields, has_outcome=_Part.OUTCOME in parts)
+    return sum(_POINTS[part] for part in parts) >= _ENOUGH
 
 
 def _part(field: _Field) -> _Part | None:
@@ -97,16 +115,19 @@ def _part(field: _Field) -> _Part | None:
     return _PART_OF.get(_AFFIX.sub("", field.name))
 
 
-def _is_a_call(fields: Sequence[_Field], parts: set[_Part]) -> bool:
-    """Whether a field holds just a function, and the others can be the rest of an operation."""
+def _parts_of_the_call(text: str, fields: Sequence[_Field], *, has_outcome: bool) -> set[_Part]:
+    """What a line with a function shows, beyond its fields with known names."""
+    if _OF_HTTP.search(text):  # a log of requests has the function `GET` in each line
+        return {_Part.MENTION}
+    is_only_function = len(set(_MENTION.findall(text))) == 1  # a summary counts several
+    if _is_a_row(text) or (is_only_function and _WITH_A_VALUE.search(text)):
+        return {_Part.CALL, _Part.VALUE}
     if not any(_FUNCTION.fullmatch(field.value) for field in fields):
-        return False
-    if _Part.DATA in parts or len(parts) >= 2:
-        return True
+        return {_Part.MENTION}
     # The names are unknown. A client, a value and two times would be four numbers.
     values = [field.value for field in fields if not _MEASURE.fullmatch(field.name)]
     numbers = sum(_NUMBER.fullmatch(value.strip("[]")) is not None for value in values)
-    return numbers >= (2 if _Part.OUTCOME in parts else 4)
+    return {_Part.CALL, _Part.VALUE} if numbers >= (2 if has_outcome else 4) else {_Part.CALL}
 
 
 def _is_a_row(text: str) -> bool:

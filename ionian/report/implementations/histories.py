@@ -41,7 +41,7 @@ def print_verdict(out: Console, result: Result, *, with_coverage: bool = False) 
     if result.verdict == "linearizable":
         where = f"{name}: clients saw one consistent {result.model.title}"
     elif result.has_doubtful_violation and caveats[0].kind == "skipped":
-        where = f"{name}: a violation depends on the last line alone"
+        where = f"{name}: the last line may undo a violation"
     elif result.has_doubtful_violation:
         where = f"{name}: a violation depends on which field is the key"
     elif result.objection and caveats[0].kind == "assumed":

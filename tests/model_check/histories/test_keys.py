@@ -219,7 +219,7 @@ def test_a_whole_last_line_is_checked_without_a_line_break(text, tmp_path):
 def test_a_number_at_the_very_end_may_be_cut_off(value, tmp_path):
     answer = linearize(tmp_path, WRITTEN + f"0 :ok :read {value}")
     assert answer.status == 3
-    assert "a violation depends on the last line alone" in answer.said
+    assert "the last line may undo a violation" in answer.said
     assert "line 4 has no line end" in answer.said
     assert linearize(tmp_path, WRITTEN + f"0 :ok :read {value}\n").status == 1
 

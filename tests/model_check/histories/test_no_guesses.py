@@ -51,6 +51,14 @@ OPERATIONS = [
     '[3, "write", [2], 2, 3]',
     "kv_test.go:41: client 3: write(2) from 2 to 3",
     "3 invoke read nil",
+    "c3 write 2 ok",
+    "client 3 wrote 2",
+    "the third client: write(x, 2)",
+    'INFO kv_test: put("x", "hello") succeeded',
+    "client c3 has read x -> 2",
+    "c3: read() returned nil",
+    "client=3 key=x value=2 status=ok",
+    '{:process "c3", :type :ok, :f :write, :value 2}',
     "{:process 3, :type :ok, :f :write, :value 2}",
     '{"process": 3, "type": "ok", "f": "write", "value": 2}',
     json.dumps(op(3, "write", [2], 2)),
@@ -70,6 +78,13 @@ NOISE = [
     "op=write count=100 p50=3 p99=10 max=20",
     "read: 10 write: 5 cas: 3",
     "read ok=10 fail=2 unknown=1",
+    "read 60, write 40",
+    "wrote 4096 bytes",
+    "cannot read 10.0.0.2:2379",
+    "progress: read 50%",
+    'failed to read "cluster.yaml"',
+    'level=info msg="delete range" start=1 end=100',
+    'level=info msg="set the log level" value=debug',
 ]
 
 
@@ -199,6 +214,14 @@ def test_an_array_without_its_end_may_lack_the_write(tmp_path):
 )
 def test_a_violation_remains_if_the_cut_line_cannot_undo_it(last, status, tmp_path):
     assert linearize(tmp_path, text_of(UNEXPLAINED) + json.dumps(last)[:-12]).status == status
+
+
+def test_the_shown_violation_is_one_that_the_cut_line_cannot_undo(tmp_path):
+    lines = [*UNEXPLAINED, op(2, "read", [], 8, key="x", result=1)]
+    answer = linearize(tmp_path, text_of(lines) + json.dumps(op(3, "write", [2], 2, 6))[:-12])
+    assert answer.status == 1
+    assert "write(2) -> unknown (client 3, line 4)" in answer.said
+    assert "read() -> 1 (client 2, line 3) does not fit" in answer.said
 
 
 def test_one_cut_line_cannot_undo_violations_on_two_keys(tmp_path):
