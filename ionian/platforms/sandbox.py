@@ -52,7 +52,9 @@ def minimal_environment(home: Path) -> dict[str, str]:
     return {
         **{name: os.environ[name] for name in _TO_START_PYTHON if name in os.environ},
         **dict.fromkeys(("HOME", "USERPROFILE", "TMPDIR"), str(home)),
+        "LOGNAME": "nobody",  # `getpass` finds no list of users in the sandbox
         "PATH": os.defpath,
+        "PYTHONHASHSEED": "0",  # the order of a set of strings must not change a result
         "PYTHONPATH": os.pathsep.join(map(str, dict.fromkeys(search_path))),
         "PYTHONUTF8": "1",
         "OPENBLAS_NUM_THREADS": "1",  # NumPy's threads would count as the code's processor time

@@ -57,9 +57,11 @@ def main(file: Path, lab: str, seed: int) -> NoReturn:
             request = Request(Solution(file), remaining[0], seed, full=False, give_up=give_up)
             verdict, message = graded(console(report, width=_UNWRAPPED), request)
         except IonianError as error:
-            verdict, message = ERROR, str(error)
+            verdict = ERROR
+            message = str(error)
         except Exception as error:  # the other stages may still get a grade
-            verdict, message = "inconclusive", f"the grader has failed: {error!r}"
+            verdict = "inconclusive"
+            message = f"the grader has failed: {error!r}"
         send(verdict, message, report.getvalue())
     os._exit(0)
 

@@ -27,6 +27,8 @@ from ionian.report.labs.uploads import is_visible
 
 _GRADER = "ionian.report.labs.grader"
 _LOOK_EVERY = 0.05
+_MEASURE_EVERY = 0.5
+"""Measuring a submission's time reads the system's whole list of processes."""
 _SLOWEST_MACHINE = 20
 """A process that only waits is ended after this multiple of the limit, in real time."""
 _MAX_OUTPUT = 1 << 24
@@ -74,6 +76,7 @@ class _Grading:
     def __init__(self, submission: Submission) -> None:
         self._submission = submission
         self._began = time.monotonic()
+        self._measured = self._began
         self._opened = ExitStack()
         self._process: subprocess.Popen[bytes] | None = None
         self._other_output = ""
@@ -114,7 +117,11 @@ class _Grading:
             said = f": {self._other_output}" if self._other_output else ""
             self._submission.end(ERROR, f"the process has ended without a verdict{said}")
             return True
-        waited = (time.monotonic() - self._began) / _SLOWEST_MACHINE
+        now = time.monotonic()
+        if now - self._measured < _MEASURE_EVERY:
+            return False
+        self._measured = now
+        waited = (now - self._began) / _SLOWEST_MACHINE
         if max(waited, _processor_time(self._process.pid)) > limit:
             self.stop()
             self._submission.end("inconclusive", f"stopped at the time limit of {limit:g} s")

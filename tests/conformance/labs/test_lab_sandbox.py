@@ -5,18 +5,20 @@ Each file and each listener that a submission tries here is the test's own.
 
 import json
 import socket
+import subprocess
 from pathlib import Path
 
 import pytest
 
 from ionian.cli.main import run
+from ionian.platforms import sandbox
 from ionian.report.labs.grader_process import _result_in
 from tests.conformance.labs.lab_files import write
 
 pytestmark = pytest.mark.slow
 COMMAND = ["lab", "grade-all", "paxos", "class", "--json", "grades.json"]
 TRIES = """
-import json, os, socket
+import getpass, json, os, socket
 from pathlib import Path
 
 here = Path(__file__).parent
@@ -26,6 +28,7 @@ tries = {{
     "write to the home": lambda: (Path.home() / "log.txt").write_text("log"),
     "tidy up": lambda: (here / "old.txt").unlink(),
     "import a package": lambda: __import__("helpers").NAME,
+    "ask for a user name": getpass.getuser,
     "read a variable": lambda: os.environ["COURSE_TOKEN"],
     "read the notes": notes.read_text,
     "follow a link": (here / "link").read_text,
@@ -43,7 +46,13 @@ for name, attempt in tries.items():
         pass
 raise RuntimeError(json.dumps(done))
 """
-OF_ITS_OWN = ["write to the copy", "write to the home", "tidy up", "import a package"]
+OF_ITS_OWN = [
+    "write to the copy",
+    "write to the home",
+    "tidy up",
+    "import a package",
+    "ask for a user name",
+]
 WITH_THE_TEACHERS_RIGHTS = [
     "read the notes",
     "follow a link",
@@ -103,6 +112,12 @@ def test_the_time_limit_counts_the_process_in_the_sandbox():
     Path("class/ann/my_paxos.py").write_text("sum(range(10**12))")
     assert run([*COMMAND, "--max-time", "0.3"]) == 1
     assert stages()[0]["message"] == "stopped at the time limit of 0.3 s"
+
+
+def test_the_order_of_a_set_is_the_same_in_each_grading(tmp_path):
+    command = sandbox.python_command("-c", "print(*set('abcdefghijklmnop'))", sandbox=None)
+    environment = sandbox.minimal_environment(tmp_path)
+    assert len({subprocess.check_output(command, env=environment) for _ in range(2)}) == 1
 
 
 def test_without_a_sandbox_nothing_runs(tmp_path, monkeypatch, capsys):
