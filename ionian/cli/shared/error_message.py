@@ -26,7 +26,7 @@ def report_error(message: str) -> int:
     from ionian.report.shared.terminal import visible  # noqa: PLC0415  # `--help` does not wait for rich
 
     lines = f"error: {with_installed_files(visible(message))}".split("\n")
-    if sys.stderr.isatty():
+    if sys.stderr is not None and sys.stderr.isatty():
         wrapper = textwrap.TextWrapper(
             shutil.get_terminal_size().columns,
             subsequent_indent="  ",

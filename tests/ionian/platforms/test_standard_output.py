@@ -79,6 +79,11 @@ def test_on_windows_a_closed_pipe_is_an_invalid_argument(monkeypatch, system, is
         assert not is_closed_pipe(OSError(errno.EINVAL, "Invalid argument", "another file"))
 
 
+def test_bad_input_keeps_its_status_without_standard_error(monkeypatch):
+    monkeypatch.setattr("sys.stderr", None)  # as after `2>&-`
+    assert main.run(["no-such-command"]) == 2
+
+
 def test_another_closed_pipe_does_not_look_like_a_violation(monkeypatch, capsys):
     def write_to_a_named_pipe(**_):
         raise BrokenPipeError(errno.EPIPE, "Broken pipe")
