@@ -22,7 +22,6 @@ FOR_THE_RANDOM_RUNS = {
     *("package", "play", "reconfigure", "report_late", "report_losses", "stage", "subject"),
     *("hold_early_batches", "next_context", "transfer_to_next", "with_ids"),
 }
-FORMER_NAMES = {"hand_over", "stand"}
 LEARNS = """
 from ionian import *
 from ionian.proofs.raft.deployed.proof import DeployedRaftProof
@@ -100,7 +99,7 @@ def test_the_methods_of_a_scripted_run_are_listed():
     rows = table(section("reference/python-api.md", "Scripted runs"), "methods of `RaftCluster`")
     listed = {name: rest for row in rows for c in row[0] for name, *rest in [re.findall(r"\w+", c)]}
     public = {n for n, _ in inspect.getmembers(RaftCluster, inspect.isroutine) if n[0] != "_"}
-    assert listed.keys() == public - FOR_THE_RANDOM_RUNS - FORMER_NAMES
+    assert listed.keys() == public - FOR_THE_RANDOM_RUNS
     for name, shown in listed.items():
         _, *parameters = inspect.signature(getattr(RaftCluster, name)).parameters.values()
         assert shown == [each.name for each in parameters[: len(shown)]], name

@@ -81,10 +81,7 @@ def place_of(entry):
 
 
 def is_locked(function):
-    """The alias of a former name may be wrapped around the lock."""
-    if function.__code__ is engine_lock.exclusive(print).__code__:
-        return True
-    return hasattr(function, "__wrapped__") and is_locked(function.__wrapped__)
+    return function.__code__ is engine_lock.exclusive(print).__code__
 
 
 @cache

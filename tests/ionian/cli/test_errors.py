@@ -216,11 +216,3 @@ def test_a_terminal_gets_errors_wrapped_between_words(
     wrapped = capsys.readouterr().err
     assert wrapped.split() == whole.split()
     assert max(map(len, wrapped.splitlines())) <= 60 < len(whole)
-
-
-def test_no_former_option_is_suggested(capsys):
-    assert run(["run", "raft", "--seeds", "2"]) == 2
-    advice = capsys.readouterr().err.partition("Did you mean")[2]
-    assert "--seed" in advice
-    assert "--seconds" not in advice
-    assert "--servers" not in advice

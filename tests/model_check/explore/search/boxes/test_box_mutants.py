@@ -95,7 +95,6 @@ ADDING = {
 
 
 def mutate(monkeypatch, function, right, wrong):
-    function = inspect.unwrap(function)  # a former name may have wrapped it
     text, names = textwrap.dedent(inspect.getsource(function)), {}
     assert right in text
     exec(text.replace(right, wrong), function.__globals__, names)
