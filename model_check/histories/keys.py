@@ -33,13 +33,13 @@ NO_KEY = "none"
 """As the name of the key's field: the history has one object."""
 
 _OF_CLOCKS = re.compile(
-    r"(?:.*[._@-])?(?:"
-    r"ts|time|timestamp|datetime|date|at|ms|us|ns|millis|micros|nanos|seconds"
+    r".*[._@-]ns|(?:.*[._@-])?(?:"
+    r"ts|time|timestamp|datetime|date|at|ms|us|millis|micros|nanos|seconds"
     r"|latency|duration|elapsed|took|asctime|created|msecs"
     r")",
     re.IGNORECASE,
 )
-"""Fields that say when an operation ran."""
+"""Fields that say when an operation ran. `ns` alone may also be a namespace."""
 _OF_LOGGERS = re.compile(
     r"(?:.*[._@-])?(?:"
     r"level|lvl|severity|levelname|levelno"
@@ -53,7 +53,7 @@ _OF_LOGGERS = re.compile(
 """Fields that say how an operation ran."""
 _RARELY_KEYS = re.compile(
     r"(?:.*[._@-])?(?:"
-    r"line|term|version|status|code|(?:node|server|leader)(?:.?id)?|host|hostname|endpoint"
+    r"line|term|version|status|code|(?:node|server|leader)(?:.?id)?|host|hostname|endpoint|ns"
     r")",
     re.IGNORECASE,
 )

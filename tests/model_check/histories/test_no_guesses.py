@@ -251,7 +251,9 @@ def test_a_field_that_never_repeats_may_be_the_key(result, status, tmp_path):
     assert linearize(tmp_path, lines, key="none").status == 1
 
 
-@pytest.mark.parametrize(("field", "result"), [("id", 3), ("request_id", None), ("ts", None)])
+@pytest.mark.parametrize(
+    ("field", "result"), [("id", 3), ("ns", 3), ("request_id", None), ("ts", None)]
+)
 def test_a_serial_number_does_not_excuse_a_stale_read(field, result, tmp_path):
     assert linearize(tmp_path, each_its_own(field, result)).status == 1
 
@@ -264,7 +266,7 @@ def in_two_places(field, seen, **more):
     ]
 
 
-@pytest.mark.parametrize("field", ["host", "line", "code"])
+@pytest.mark.parametrize("field", ["host", "line", "code", "ns"])
 def test_a_field_that_is_rarely_a_key_is_tried_before_a_refutation(field, tmp_path):
     assert linearize(tmp_path, in_two_places(field, 1)).status == 3
     assert linearize(tmp_path, in_two_places(field, 1), key=field).status == 0
