@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import hashlib
 import inspect
+import sys
 import time
 from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager, suppress
@@ -25,6 +26,7 @@ from ionian.model_check.explore.common.contract import Options, end_after
 from ionian.model_check.explore.saved.spec_digest import spec_digest
 from ionian.model_check.shared.loading.specs import find_protocol, proof_beside
 from ionian.model_check.shared.running.trace import shipped_name, spec_reference
+from ionian.model_check.shared.verdicts.redefined import redefinitions
 from ionian.platforms import cache
 from ionian.platforms.idle_time import IdleWork
 from ionian.platforms.resources import SOLVER_BYTES, default_workers
@@ -43,10 +45,28 @@ _SOURCES = (
 """The files that decide the outcome of a proof, besides the user's own."""
 
 
+def proof_in_file(spec: type[Protocol]) -> type[Protocol]:
+    """The class in a spec's file that adds lemmas and changes nothing. Else the spec itself."""
+    if (proof := proof_beside(spec)) is not spec:
+        return proof
+    members = vars(sys.modules.get(spec.__module__, object)).values()
+    subclasses = {each for each in members if isinstance(each, type) and issubclass(each, spec)}
+    proofs = [each for each in subclasses if _only_adds_lemmas(each, spec)]
+    return proofs[0] if len(proofs) == 1 else spec
+
+
+def _only_adds_lemmas(proof: type[Protocol], spec: type[Protocol]) -> bool:
+    with suppress(SpecError):  # another class of the file may be unfinished
+        added = (each for each in proof.ir.properties if each not in spec.ir.properties)
+        changed = redefinitions(proof)
+        return any(each.topic for each in added) and changed == redefinitions(spec)
+    return False
+
+
 def has_proof(spec: type[Protocol]) -> bool:
     """Whether a spec has lemmas, inherits them, or has a proof in its file."""
     inherits = any(shipped_name(base) in SHIPPED for base in spec.__mro__)
-    return inherits or any(claim.topic for claim in proof_beside(spec).ir.properties)
+    return inherits or any(claim.topic for claim in proof_in_file(spec).ir.properties)
 
 
 @dataclass(frozen=True)
@@ -65,7 +85,7 @@ class _Lemmas:
     def _proof(self) -> type[Protocol]:
         from ionian.shipped_proofs.inherited import with_inherited  # noqa: PLC0415  # imports Z3
 
-        own = proof_beside(self.spec)
+        own = proof_in_file(self.spec)
         try:
             if (name := shipped_name(own)) in SHIPPED:
                 return shipped_proof(name)
@@ -131,7 +151,7 @@ class _Work:
         if Caching.for_user(fresh=False) is Caching.OFF:
             return ""
         spec = self.lemmas.spec
-        own = proof_beside(spec)
+        own = proof_in_file(spec)
         texts = hashlib.sha256()
         for file in (each for top, pattern in _SOURCES for each in _files(top, pattern)):
             texts.update(file.read_bytes())

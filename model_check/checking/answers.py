@@ -13,6 +13,7 @@ from typing import Any
 from ionian.language import ir
 from ionian.model_check.checking.check import check
 from ionian.model_check.checking.default_check import DefaultCheckResult
+from ionian.model_check.checking.several_scopes import NOT_MEANT
 from ionian.model_check.checking.thorough import EXPECTS_A_VIOLATION, ThoroughResult
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.shared.explaining.explain import Explanation, explain_value
@@ -108,6 +109,8 @@ class Answer(BaseResult, Shown):
         for caveat in self.checked.caveats:
             if caveat.what == UNASKED:
                 kept += not_covered("skipped", "the spec's other properties")
+            elif self.witness and NOT_MEANT in caveat.what:
+                continue  # the run is what the user has asked for
             elif not _is_about_rules(caveat):
                 kept.append(caveat)
         return (*self.idle_variables, *kept)

@@ -112,6 +112,8 @@ class DefaultCheckResult(SeveralScopes):
         """What was shown before a limit or Ctrl-C."""
         nothing = nothing_found(self.origin.protocol)
         scopes = counted(len(self.plan.scopes), "scope")
+        if not self.passed:
+            return f"{nothing} so far, but no scope is finished"
         if self.cut_short or len(self.results) + len(self.errors) < len(self.plan.scopes):
             return f"{nothing} in {len(self.passed)} of {scopes}; the rest is not decided"
         return f"{nothing} in {scopes}, but {self.what_follows()} did not finish"

@@ -1,7 +1,8 @@
 """Looks for a violation in larger scopes, if a spec holds in the listed ones but is not proved.
 
 The spec's list says where to walk. Without such entries, each size is raised by one, and the walks
-get as much effort as the searches have had. Walks that find nothing prove nothing, and are cached.
+get as much effort as the searches have had. The same goes for a size that no entry raises, such as
+a variant's new sort. Walks that find nothing prove nothing, and are cached.
 """
 
 from __future__ import annotations
@@ -63,6 +64,11 @@ class FurtherWalks:
     walked: list[Walked] = field(default_factory=list)
     """It is also complete after Ctrl-C or a limit."""
 
+    @property
+    def has_scopes(self) -> bool:
+        """False if `init` allows no scope that has not been searched."""
+        return any(self._chosen())
+
     def run(self, show: Callable[[float], None] = lambda _: None) -> Result | None:
         """The result of a scope in which a walk finds a violation. Raises Stopped at a limit."""
         from ionian.model_check.explore.search.walks import on_their_own  # noqa: PLC0415  # it loads LLVM
@@ -121,15 +127,22 @@ class FurtherWalks:
 
     def _entries(self, first: Protocol) -> list[tuple[ThoroughScope, float]]:
         scope_list = ScopeList.of(type(first))
-        if listed := scope_list.to_walk(type(first)().scope):
-            return [
-                (each, (each.seconds or DEFAULT_SECONDS) * EFFORT_PER_SECOND) for each in listed
-            ]
+        listed = scope_list.to_walk(type(first)().scope)
+        entries = [(each, (each.seconds or DEFAULT_SECONDS) * EFFORT_PER_SECOND) for each in listed]
+        covered = [each.scope for each in listed]
+        if listed:
+            covered += [each.origin.scope for each in self.searches]
+        raised = [
+            name
+            for name, size in first.scope.sizes.items()
+            if any(scope.sizes.get(name, 0) > size for scope in covered)
+        ]
         states = sum(result.distinct_states for result in self.searches)
         searched = states * price_of_state(first, Options()) / effort.SECOND
         least, most = _UNLISTED_EFFORT
         nominal = min(max(least, searched), most)
-        return [(ThoroughScope(each), nominal) for each in scope_list.one_size_larger(first.scope)]
+        larger = scope_list.one_size_larger(first.scope, skipped=raised)
+        return [*entries, *((ThoroughScope(each), nominal) for each in larger)]
 
     def _result_of(self, run: Trace, seconds: float) -> Result:
         protocol = run.origin.protocol

@@ -16,6 +16,8 @@ UNREACHED = ("never taken", "never reached", "never possible in this scope")
 
 def untested_in_all(scope_list: ScopeList, passed: Sequence[Result]) -> tuple[str, ...]:
     """The rules for which none of some passing results has evidence."""
+    if not scope_list.speaks_of_rules:
+        return ()
     tested = {rule for result in passed for rule in result.tested_rules}
     return tuple(rule for rule, _ in scope_list.spec.ir.rules if rule not in tested)
 

@@ -68,7 +68,7 @@ def with_rule_evidence(request: Request, result: Result) -> Result:
     protocol = request.protocol
     scope_list = ScopeList.of(type(protocol), protocol.scope)
     rules = tuple(rule for rule, _ in scope_list.spec.ir.rules)
-    if not (scope_list.entries or scope_list.unfit) or result.trace is not None:
+    if not scope_list.speaks_of_rules or result.trace is not None:
         return result
     if not result:
         return replace(result, untested_rules=rules)

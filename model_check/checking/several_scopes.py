@@ -29,6 +29,7 @@ CONTRADICTION = (
     "internal error: Z3 has proved the property that this run violates. The run is right, "
     "because CPython has replayed it; please report this bug of Ionian"
 )
+NOT_MEANT = "is not meant for this scope"
 
 
 @dataclass(kw_only=True, repr=False)
@@ -161,7 +162,7 @@ def way_out(protocol: Protocol) -> tuple[Caveat, ...]:
         return ()
     # A larger size comes first, and a number of members before a bound.
     guard = guards[min(guards)]
-    what = f"if {spec.ir.name} is not meant for this scope, add to `init`: require({guard})"
+    what = f"if {spec.ir.name} {NOT_MEANT}, add to `init`: require({guard})"
     return (Caveat("assumed", what, routine=True),)
 
 
@@ -180,7 +181,9 @@ def needs_walks(found: SeveralScopes) -> bool:
     """Whether passing searches leave larger scopes to walks. A spec without a proof must ask."""
     if not found or found.is_proved:
         return False
-    return found.proof is not None or bool(found.scope_list.to_walk(found.scope_list.spec().scope))
+    if found.proof is None and not found.scope_list.to_walk(found.scope_list.spec().scope):
+        return False
+    return FurtherWalks(found.results, Options()).has_scopes
 
 
 @exclusive

@@ -17,7 +17,6 @@ from ionian.model_check.explore.common.method import Method
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.shared.loading.conditions import Claim
-from ionian.model_check.shared.loading.specs import proof_beside
 from ionian.model_check.shared.running.trace import spec_reference
 from ionian.platforms.reasons import MemoryLimit
 from ionian.platforms.shell import joined, quoted
@@ -25,6 +24,7 @@ from ionian.proofs import SHIPPED
 from ionian.report.model_checking.search_progress import expectation
 from ionian.report.shared.printing import next_why
 from ionian.report.shared.property_names import in_order
+from ionian.shipped_proofs.beside_a_check import proof_in_file
 
 _OVER_SETS = (Method.DIAGRAMS, Method.BOXES, Method.ROUNDS)
 _WORTH_SAVING = 100_000
@@ -88,7 +88,7 @@ def _after_one_scope(result: Result) -> str:
 
 def _after_several_scopes(found: SeveralScopes) -> str:
     proof = found.proof
-    lemmas = proof_beside(found.scope_list.spec)
+    lemmas = proof_in_file(found.scope_list.spec)
     if proof is not None and proof.is_proved:
         first = in_order(lemmas, proof.properties)[:1]
         return "".join(next_why(spec_reference(lemmas), each.name) for each in first)

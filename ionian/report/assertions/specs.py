@@ -21,6 +21,7 @@ from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.explore.saved.spec_digest import added_by_releases
 from ionian.model_check.prove.on_demand import prover
 from ionian.model_check.shared.loading.scope_limits import searchable
+from ionian.model_check.shared.words.caveats import Caveat
 from ionian.platforms.engine_lock import exclusive
 from ionian.report.model_checking.any_check import print_check
 from ionian.report.model_checking.several_scopes import Shown
@@ -30,6 +31,7 @@ from ionian.spec.language import Protocol, Scope
 
 _OF_ONE_SEARCH = ("save", "start", "on")
 _FOR_ALL_PARTS = ("workers", "max_time", "max_memory", "max_depth", "properties", "constraints")
+_STRICTER = Caveat("never_reached", "an assertion allows nothing unreached", effect="not_green")
 
 
 @exclusive
@@ -77,6 +79,8 @@ def assert_holds(
     if found and missed:
         misses = "found no run to" if searches[0].rounds else "never reached"
         fix = f"Raise the scope, or allow it: unreached={missed}"
+        if judged:
+            judged = replace(judged, objections=(*judged.objections, _STRICTER))
         raise _error(judged, f"{misses} {', '.join(missed)}. {fix}")
     if not judged:
         raise _error(judged, _failure(judged))

@@ -111,7 +111,8 @@ def print_proved(out: Console, found: SeveralScopes) -> None:
 
 
 def _meaning(found: DefaultCheckResult) -> str:
-    passed, rules = found.passed, found.scope_list.spec.ir.rules
+    passed = found.passed
+    rules = found.scope_list.spec.ir.rules if found.scope_list.speaks_of_rules else ()
     meaning = holds_in(passed, counted(len(passed), "scope") if passed[1:] else "this scope")
     if len(passed) > 1 and len(rules) > 1 and not found.untested_rules:
         meaning += f"\ntogether, these scopes test all {len(rules)} rules"

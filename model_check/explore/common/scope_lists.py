@@ -16,6 +16,7 @@ import sys
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
+from itertools import product
 
 from ionian.language.declarations.optional_parts import not_taken_over
 from ionian.language.declarations.scope_lists import declares_scopes
@@ -30,6 +31,7 @@ from ionian.spec.language import IonianError, Protocol, Scope, ScopeError, SpecE
 EXAMPLE = 'thorough_scopes = (ThoroughScope(Scope(node=3), shows=("a rule",)),)'
 NOT_SHOWN = "no evidence that the check exercises"
 _MAX_NAMED = 10
+_MAX_STEP = 3
 
 
 @dataclass(frozen=True)
@@ -144,21 +146,36 @@ class ScopeList:
                 return walks
         return ()
 
-    def one_size_larger(self, scope: Scope) -> Iterator[Scope]:
-        """A scope with each of its sorts raised by one in turn, as far as the spec allows that."""
+    def one_size_larger(self, scope: Scope, skipped: Collection[str] = ()) -> list[Scope]:
+        """For each sort of a scope, the next larger scope that the spec allows, if it has one."""
+        sorts = (name for name in scope.sizes if name in self.spec.sort_names())
+        raised = (self._with_more(name, scope) for name in sorts if name not in skipped)
+        return list(dict.fromkeys(filter(None, raised)))
+
+    def _with_more(self, sort: str, scope: Scope) -> Scope | None:
+        """`init` may demand an odd cluster, or tie two sizes, as in `len(Node) == 3 * f + 1`."""
         kinds = kind_names(self.spec.ir)
-        for name in filter(self.spec.sort_names().__contains__, scope.sizes):
-            # The size of a quorum is for one number of nodes.
-            stale = {each for each, kind in kinds.items() if sort_option(kind.sort.name) == name}
-            sizes = {each: size for each, size in scope.sizes.items() if each not in stale}
-            larger = _first_accepted(self.spec, [Scope(**sizes | {name: sizes[name] + 1})])
+        # The size of a quorum is for one number of nodes.
+        stale = {each for each, kind in kinds.items() if sort_option(kind.sort.name) == sort}
+        sizes = {name: size for name, size in scope.sizes.items() if name not in stale}
+        numbers = {*self.spec.sort_names(), *dict(self.spec.ir.constants)} - {sort}
+        tied = [{name: size + 1} for name, size in sizes.items() if name in numbers]
+        for step, other in product(range(1, _MAX_STEP + 1), [{}, *tied]):
+            raised = Scope(**sizes | other | {sort: sizes[sort] + step})
+            larger = _first_accepted(self.spec, [raised])
             if larger and can_begin(self.spec, larger):
-                yield larger
+                return larger
+        return None
 
     @property
     def author(self) -> type:
         """The class that declares the list: the spec itself, or one of its bases."""
         return next(_owners(self.spec), self.spec)
+
+    @property
+    def speaks_of_rules(self) -> bool:
+        """Whether a check looks for evidence that it tests each rule. That needs a list."""
+        return bool(self.entries or self.unfit)
 
     @property
     def has_known_costs(self) -> bool:
@@ -231,24 +248,29 @@ class ScopeList:
         fix = f"try {options}" if options else ""
         return Caveat("never_reached", f"{NOT_SHOWN} {which}", (), fix, routine=True)
 
-    def _scope_to_try(self, rule: str, checked: Sequence[Scope]) -> Scope:
-        """The first listed scope that expects a rule and has more runs; else a larger one."""
+    def _scope_to_try(self, rule: str, checked: Sequence[Scope]) -> Scope | None:
+        """The first scope that may test a rule, and that `init` allows."""
+        scopes = self._scopes_for(rule, checked)
+        return next((scope for scope in scopes if can_begin(self.spec, scope)), None)
+
+    def _scopes_for(self, rule: str, checked: Sequence[Scope]) -> Iterator[Scope]:
+        """The listed scopes that expect a rule and have more runs, and then a larger one."""
         # A scope that only widens a plain check may be smaller in the size that the rule needs.
         for entry in (each for each in self.entries if each.shows or not each.by_default):
             is_new = not any(self.includes(scope, entry.scope) for scope in checked)
             if is_new and rule in self.expected_in(entry.scope):
-                return entry.scope
+                yield entry.scope
         showing = self.showing([rule])
         # An unedited spec is searched for evidence only in its listed scopes, so more may not help.
         if showing and showing.scope not in checked and is_unedited(self.spec.ir.place.file):
-            return showing.scope
+            yield showing.scope
         start = checked[-1] if showing is None else showing.scope
         larger = {
             name: max(scope.sizes.get(name, 0) for scope in checked) + 1
             for name in self.spec.sort_names()
             if name in start.sizes
         }
-        return start.replace(**larger)
+        yield start.replace(**larger)
 
     @property
     def rules_without_scope(self) -> tuple[str, ...]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any
 
 from ionian.language.declarations.scope_sizes import sort_option
@@ -290,7 +290,10 @@ def unreached(result: Result) -> Iterator[Caveat]:
 
 def is_restricted(result: Result) -> bool:
     """Whether an option explains why a search misses a witness."""
-    return bool(result.bounds or result.origin.without or result.origin.quorums)
+    bounds = result.bounds
+    if bounds.max_depth is not None and result.depth < bounds.max_depth:
+        bounds = replace(bounds, max_depth=None)  # it has cut off no run
+    return bool(bounds or result.origin.without or result.origin.quorums)
 
 
 def lost_witnesses(result: Result) -> list[str]:

@@ -64,6 +64,7 @@ class Lock(Protocol):
     def inside_holds(self) -> bool:
         return all(self.holder == n for n in self.inside)
 """
+INIT = "def init(self) -> None:\n        "
 FREE = "return self.holder is None"
 THIRD_WAITS = "n != self.holder and any(p != n and p != self.holder for p in self.waiting)"
 WRONG_FOR_THREE = LOCK.replace(FREE, f"{FREE} or ({THIRD_WAITS})")
@@ -146,6 +147,52 @@ def test_the_list_says_where_to_walk_even_without_a_proof(ionian_check):
     assert ionian_check(text)[0] == 0
     status, _, found = ionian_check(text + WALKS)
     assert (status, found["scope"], found["proof"]) == (1, {"node": 4}, None)
+
+
+@pytest.mark.parametrize(
+    ("guard", "scope"),
+    [
+        ("len(Node) % 2 == 0", {"node": 4, "f": 1}),
+        ("len(Node) == 2 * self.f", {"node": 4, "f": 2}),
+    ],
+)
+def test_walks_take_the_next_scope_that_init_allows(guard, scope, ionian_check):
+    text = WRONG_FOR_THREE.replace("Scope(node=2)", "Scope(node=2, f=1)\n    f: Constant")
+    status, _, found = ionian_check(text.replace(INIT, f"{INIT}require({guard}); "))
+    assert (status, found["scope"]) == (1, scope)
+
+
+def test_no_walks_are_announced_if_init_allows_no_further_scope(ionian_check):
+    status, report, _ = ionian_check(WEAK_LEMMA.replace(INIT, f"{INIT}require(len(Node) == 2); "))
+    assert (status, "not proved" in report, "random walks" in report) == (0, True, False)
+
+
+def test_a_size_that_no_entry_raises_is_walked_too(ionian_check):
+    text = WRONG_FOR_THREE.replace("Scope(node=2)", "Scope(node=2, f=1)\n    f: Constant")
+    status, _, found = ionian_check(text + WALKS.replace("node=4", "f=2"))
+    assert (status, found["scope"]) == (1, {"node": 3, "f": 1})
+
+
+@pytest.mark.parametrize(
+    ("members", "is_proved"),
+    [("", True), ("    def is_free(self, n: Node) -> bool:\n        return False\n\n", False)],
+)
+def test_a_subclass_that_only_adds_lemmas_is_the_proof(members, is_proved, load_spec, capsys):
+    text = LOCK.replace("    @lemma", f"class Proof(Lock):\n{members}    @lemma")
+    assert run(["check", f"{load_spec(text).__file__}:Lock", "--engine", "interpreter"]) == 0
+    report = capsys.readouterr().out
+    assert ("PROVED" in report, "random walks" in report) == (is_proved, False)
+
+
+def test_a_spec_without_a_list_says_nothing_about_its_rules(ionian_check):
+    text = LOCK.replace("require(self.is_free(n))", 'require(self.is_free(n), rule="wait")')
+    _, report, found = ionian_check(text)
+    assert ("rule" in report.partition("HOLDS")[2], found["untested_in_all_scopes"]) == (False, [])
+
+
+def test_a_reached_witness_gets_no_advice_to_exclude_its_scope(ionian_check):
+    status, report, _ = ionian_check(LOCK, "--witness", "len(self.waiting) == 3")
+    assert (status, "require(" in report) == (0, False)
 
 
 def test_a_spec_that_the_prover_cannot_take_gets_one_line_and_walks(ionian_check):

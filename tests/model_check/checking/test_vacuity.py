@@ -76,7 +76,8 @@ def ionian_check(load_spec, capsys, monkeypatch):
         ("--engine interpreter --invariant is_counted", 3),
         ("--engine interpreter --witness somebody_wins", 1),
         ("--engine interpreter --nodes 1", 3),
-        ("--engine interpreter --max-depth 3", 0),
+        ("--engine interpreter --max-depth 0", 0),
+        ("--engine interpreter --max-depth 3", 3),
         ("--engine interpreter --nodes 1 --strict", 3),
     ],
 )
@@ -163,11 +164,23 @@ def test_a_lost_witness_is_no_pass_until_it_is_dropped(text, options, parent, io
     assert (status, "never reached" in report, "dropped witnesses" in report) == (0, False, True)
 
 
-@pytest.mark.parametrize("option", ["--max-depth 30", "--without keep", "--quorums weighted:2,1"])
+@pytest.mark.parametrize("option", ["--max-depth 8", "--without keep", "--quorums weighted:2,1"])
 def test_a_loss_that_an_option_explains_is_only_reported(option, ionian_check):
     text = NEVER_ADOPTS.replace("return not any(", "return b == 0 and not any(")
     status, report = ionian_check(text, *TINY, *option.split())
     assert (status, "never reached: a_vote_is_adopted" in report) == (0, True)
+
+
+@pytest.mark.parametrize("engine", ["interpreter", "native"])
+def test_a_depth_that_no_run_has_reached_explains_no_loss(engine, ionian_check):
+    options = (*TINY[2:], "--engine", engine, "--max-depth", "30")
+    assert ionian_check(NEVER_ADOPTS, *options)[0] == 3
+
+
+def test_a_failed_assertion_reports_no_pass(load_spec):
+    with pytest.raises(AssertionError, match="never reached somebody_wins") as error:
+        assert_holds(load_spec(DEAD + OTHER_WITNESS).Vote, engine="interpreter")
+    assert ("INCONCLUSIVE" in str(error.value), "HOLDS" in str(error.value)) == (True, False)
 
 
 def test_a_witness_that_the_parent_misses_too_is_not_lost(ionian_check):
