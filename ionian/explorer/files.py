@@ -24,20 +24,16 @@ from ionian.model_check.shared.explaining.deadlock import is_deadlock
 from ionian.model_check.shared.inputs.detection import Format, detect
 from ionian.model_check.shared.inputs.file import InputFile
 from ionian.model_check.shared.inputs.input_lines import at_its_place
+from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running import itf
 from ionian.model_check.shared.running.evaluation import DEADLOCK
-from ionian.model_check.shared.running.trace import Trace, spec_reference
+from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.traces.validate import check_trace
 from ionian.protocols import read_quorums
 from ionian.report.counterexamples.page import write_page, write_recording
 from ionian.report.counterexamples.recording import SHOWN_STEPS, Recording
 from ionian.report.implementations.traces import recording_of
 from ionian.spec.language import IonianError, Protocol
-from ionian.spec.paxos import Paxos
-from ionian.spec.paxos_family.multi_paxos import MultiPaxos
-from ionian.spec.raft_family.any_raft import AnyRaft
-from ionian.spec.raft_family.deployed_raft import DeployedRaft
-from ionian.spec.raft_family.etcd_raft.protocol import EtcdRaft
 
 LARGEST_FILE = 1 << 26
 """The maximum size in bytes of an opened file, after decompression."""
@@ -47,11 +43,11 @@ TOO_LARGE = (
 )
 _SECONDS_FOR_A_HISTORY = 60
 _MAX_SLOTS = 1 << 16
-_RECORDED = {
-    spec_reference(spec): spec for spec in (AnyRaft, DeployedRaft, EtcdRaft, Paxos, MultiPaxos)
-}
+_RECORDED = ("any-raft", "deployed-raft", "etcd-raft", "paxos", "multi-paxos")
 """The specs that implementations are compared with.
-A file can name no other, so it cannot make the server load code.
+
+A file can name no other, so it cannot make the server load a user's code. They are loaded on
+demand, because reading them all would delay each reload after an edit by seconds.
 """
 
 Opened: TypeAlias = RecordedBehaviours | Result | Runs
@@ -136,9 +132,9 @@ def _recording(document: itf.Document, about: Any) -> Recording:
         raise IonianError(
             f"the spec of a recorded run must be one of {', '.join(_RECORDED)}; got {origin.spec}"
         )
-    spec = _RECORDED[origin.spec]
+    spec = find_protocol(origin.spec)
     if max(sizes.get("node", 0), sizes.get("acceptor", 0)) > LISTED or (
-        spec is MultiPaxos and sizes.get("slot", 0) > _MAX_SLOTS
+        origin.spec == "multi-paxos" and sizes.get("slot", 0) > _MAX_SLOTS
     ):
         raise IonianError(
             f"the run is too large; a page shows up to {LISTED} nodes and {_MAX_SLOTS:,} slots"
