@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 
 from ionian.explorer.game import dead_ends, goals
 from ionian.spec.language import Scope, State, Step
@@ -285,6 +286,17 @@ _V1_IS_PROPOSED = (*_promised(0, "a1", "a2"), "ballot 0 proposes v1")
 _V1_HAS_A_VOTE = (*_V1_IS_PROPOSED, "a1 votes for v1 in ballot 0")
 _V1_IS_CHOSEN = (*_V1_HAS_A_VOTE, "a2 votes for v1 in ballot 0")
 
+_overrule_v1 = partial(
+    Level,
+    task="Try to get v2 chosen in ballot 1.",
+    goal=goals.ballot_1_chooses_v2,
+    scope=_TWO_BALLOTS,
+    breaks="agreement",
+    start=(*_V1_IS_CHOSEN, *_promised(1)),
+    dead_end=dead_ends.proposes_v1_again,
+)
+"""Three levels have this task, because three rules keep a later ballot from changing the value."""
+
 _PAXOS = (
     Level(
         "One ballot, two values",
@@ -301,50 +313,34 @@ _PAXOS = (
         rule="one value per ballot",
         breaks="agreement",
     ),
-    Level(
+    _overrule_v1(
         "Why ask first?",
         "a1 and a2 have voted for v1, so v1 is chosen. But b0 may have crashed, so b1 takes over "
         "with ballot 1. It knows nothing of v1, and it is in a hurry.",
-        "Try to get v2 chosen in ballot 1.",
-        goals.ballot_1_chooses_v2,
-        _TWO_BALLOTS,
-        "Two majorities always share an acceptor. So a leader that waits for the promises of a "
-        "majority hears from one that has voted for the chosen value.",
+        learned="Two majorities always share an acceptor. So a leader that waits for the promises "
+        "of a majority hears from one that has voted for the chosen value.",
         hint="What if b1 does not wait for promises?",
         rule="promises from a quorum",
-        breaks="agreement",
         start=_V1_IS_CHOSEN,
         dead_end=dead_ends.knows_of_v1,
     ),
-    Level(
+    _overrule_v1(
         "A stubborn leader",
         "v1 is chosen. This time, b1 has asked for promises. Each promise reports the acceptor's "
         "highest vote (“max vote”). b1 would still prefer v2.",
-        "Try to get v2 chosen in ballot 1.",
-        goals.ballot_1_chooses_v2,
-        _TWO_BALLOTS,
-        "A leader cannot tell whether a reported value is chosen. It may be, so the leader "
-        "proposes the value of the highest reported vote instead of its own.",
+        learned="A leader cannot tell whether a reported value is chosen. It may be, so the "
+        "leader proposes the value of the highest reported vote instead of its own.",
         hint="Deliver two promises, and read what they report to b1.",
         rule="adopt the value of the highest vote",
-        breaks="agreement",
-        start=(*_V1_IS_CHOSEN, *_promised(1)),
-        dead_end=dead_ends.proposes_v1_again,
     ),
-    Level(
+    _overrule_v1(
         "A silent acceptor",
         "v1 is chosen, and b1 has asked for promises. It will adopt any vote that it hears of. "
         "But it knows only what the promises say.",
-        "Try to get v2 chosen in ballot 1.",
-        goals.ballot_1_chooses_v2,
-        _TWO_BALLOTS,
-        "The promises are a leader's only way to learn of earlier ballots. "
+        learned="The promises are a leader's only way to learn of earlier ballots. "
         "If they report no vote, the leader believes that nothing can be chosen yet.",
         hint="Watch the promises that b1 gets.",
         rule="report the highest vote",
-        breaks="agreement",
-        start=(*_V1_IS_CHOSEN, *_promised(1)),
-        dead_end=dead_ends.proposes_v1_again,
     ),
     Level(
         "A broken promise",
