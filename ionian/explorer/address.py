@@ -11,7 +11,8 @@ from __future__ import annotations
 import hashlib
 import json
 import re
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import lru_cache
 from string import ascii_lowercase, ascii_uppercase
@@ -19,7 +20,7 @@ from urllib.parse import urlencode
 
 from ionian.language.declarations.scope_sizes import kind_names
 from ionian.model_check.shared.running import itf
-from ionian.protocols import largest_sizes
+from ionian.protocols import largest_sizes, read_quorums
 from ionian.spec.language import IonianError, Protocol, Scope, ScopeError, Step
 
 MAX_STEPS = 2000
@@ -31,6 +32,7 @@ _LETTERS = [first + second for first in ("", *ascii_lowercase) for second in asc
 _TAG_LENGTH = 5
 """Two steps get the same tag with a chance of one in twelve million."""
 _MOVE = re.compile(rf"([a-z]{{1,2}})([0-9]{{1,6}})([A-Z]{{{_TAG_LENGTH}}})?")
+_QUORUMS = re.compile(r"\w+=explicit:[0-9,/]+")
 
 
 @dataclass(frozen=True)
@@ -81,6 +83,8 @@ class Address:
             they return if the reader undoes a change of the settings or of the spec.
         taken_with: The query with the settings under which those steps were taken, if it is known.
         file: The digest of the open file that has this run.
+        quorums: The quorums of a run from a file, such as `node=explicit:1/2,3`. For other sorts,
+            those of the command line count.
     """
 
     sizes: tuple[tuple[str, int], ...]
@@ -94,6 +98,12 @@ class Address:
     left_out: tuple[Move, ...] = ()
     taken_with: str = ""
     file: str = ""
+    quorums: tuple[str, ...] = ()
+
+    @property
+    def settings(self) -> Address:
+        """The address with only the parts that choose the protocol."""
+        return Address(self.sizes, self.without, quorums=self.quorums)
 
     @property
     def length(self) -> int:
@@ -109,7 +119,9 @@ class Address:
         """The address of the state after a step, without the later steps."""
         recorded = min(self.recorded, at)
         path = self.path[: at - recorded]
-        return Address(self.sizes, self.without, self.start, path, at, recorded, show=self.show)
+        return replace(
+            self.settings, start=self.start, path=path, at=at, recorded=recorded, show=self.show
+        )
 
     def take(self, move: Move) -> Address:
         """The address after one more step. It replaces the later steps."""
@@ -134,6 +146,8 @@ class Address:
             *self.sizes,
             *(("without", rule) for rule in self.without),
         ]
+        if self.quorums:
+            found.append(("with-quorums", " ".join(self.quorums)))
         if self.start:
             found.append(("start", self.start))
         if self.recorded or not self.sizes:
@@ -161,7 +175,7 @@ def read_address(
     switches = {name: 0 for name, _ in usual.ir.switches}
     positive = dict.fromkeys([*usual.sort_names(), *kind_names(usual.ir)], 1)
     least = usual.scope_names() | positive | switches
-    others = {*least, "without", "start", "loop", "show", "taken-with", "of-file"}
+    others = {*least, "without", "start", "loop", "show", "taken-with", "of-file", "with-quorums"}
     steps = _read_steps(fields, 0, others)
     known = dict(usual.scope.sizes)
     known |= {name: least[name] for name in least if name in fields and name not in known}
@@ -181,7 +195,25 @@ def read_address(
         show=() if "show" in least else _read_columns(show),
         taken_with=fields.get("taken-with", ""),
         file=fields.get("of-file", ""),
+        quorums=_read_quorums(fields.get("with-quorums", "")),
     )
+
+
+def readable_part(usual: Protocol, fields: Iterable[tuple[str, str]]) -> Address | None:
+    """The steps of a refused address, with those of its other fields that the spec accepts.
+
+    An edit may have renamed a rule or a sort. None if there are no steps, or if they lack the tags
+    that would recognize them.
+    """
+    found = Address.of(usual)
+    kept: list[tuple[str, str]] = []
+    for field in fields:
+        tried = [*kept, field]
+        without = [value for name, value in tried if name == "without"]
+        with suppress(IonianError):
+            found = read_address(usual, dict(tried), without)
+            kept = tried
+    return found if found.path and all(move.tag for move in found.path) else None
 
 
 @lru_cache(maxsize=32)
@@ -214,9 +246,12 @@ def _read_steps(fields: Mapping[str, str], recorded: int, others: Collection[str
 
 
 def protocol_at(usual: Protocol, address: Address) -> Protocol:
-    """The protocol that an address names. It has the quorums of the usual one."""
+    """The protocol that an address names. Unless that has quorums, it has the usual ones."""
     sizes = dict(address.sizes)
-    for sort, system in usual.quorum_systems.items():
+    scope = Scope(**sizes)
+    own = read_quorums(type(usual), address.quorums, scope) if address.quorums else {}
+    systems = {**usual.quorum_systems, **own}
+    for sort, system in systems.items():
         try:
             system(sizes[sort])
         except ScopeError:
@@ -224,12 +259,18 @@ def protocol_at(usual: Protocol, address: Address) -> Protocol:
                 f"the explorer was started with quorums that do not fit `{sort}` {sizes[sort]}; "
                 f"keep it at {usual.scope.sizes[sort]}, or start the explorer with other quorums"
             ) from None
-    return type(usual)(Scope(**sizes), without=address.without, quorums=usual.quorum_systems)
+    return type(usual)(scope, without=address.without, quorums=systems)
 
 
 def read_recorded(fields: Mapping[str, str], recorded: int, show: Sequence[str] = ()) -> Address:
     """The address in a recording of that many steps."""
     return replace(_read_steps(fields, recorded, {"show"}), show=_read_columns(show))
+
+
+def _read_quorums(text: str) -> tuple[str, ...]:
+    if not all(map(_QUORUMS.fullmatch, text.split())):
+        raise IonianError("`with-quorums` must be like node=explicit:1/2,3; copy the whole address")
+    return tuple(text.split())
 
 
 def _read_columns(texts: Sequence[str]) -> tuple[str, ...]:

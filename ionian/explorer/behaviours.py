@@ -42,7 +42,7 @@ class Behaviours:
 
     def protocol(self, address: Address) -> Protocol:
         """The protocol of an address."""
-        return self._protocol(Address(address.sizes, address.without))
+        return self._protocol(address.settings)
 
     def beginning(self, address: Address) -> Trace:
         """What comes before the path of an address: an initial state."""
@@ -127,7 +127,7 @@ class Behaviours:
                 break
             path.append(Move.of(number, choices.index(step), step))
             state = after
-        return Address(root.sizes, root.without, start, tuple(path), len(path), show=root.show)
+        return replace(root.settings, start=start, path=tuple(path), at=len(path), show=root.show)
 
     def _try(self, protocol: Protocol, state: State, move: Move) -> Tried | None:
         for action, choice, step in self._candidates(protocol, state, move):

@@ -49,7 +49,7 @@ class RuleCards:
     def address(self, run: Trace | None) -> Address | None:
         """Where the explorer shows a stored run. None if its protocol cannot take the steps."""
         usual = self._behaviours.usual
-        # An address cannot name other quorums, and a run may break nothing with those of the user.
+        # A run may break nothing with other quorums than its own.
         if run is None or run.origin.quorums or quorum_texts(usual):
             return None
         sizes = {**usual.scope.sizes, **run.origin.scope.sizes}

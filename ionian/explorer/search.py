@@ -34,6 +34,10 @@ from ionian.protocols import rebuild
 from ionian.spec import rules
 from ionian.spec.language import IonianError, Protocol, State, Step
 
+MAX_SECONDS = 300.0
+"""The time limit of a search. Most states of a safe Raft have too many successors for any search,
+which would keep all cores busy long after its page was closed.
+"""
 _WITHOUT_COMPILER = 3.0
 """The seconds of processor time for which CPython searches before the checker is compiled,
 which takes about as long.
@@ -64,6 +68,7 @@ class Search:
 
     `progress` has its latest figures, None while the checker is being compiled. `ended` has its
     result. Without a `level`, the goal is to break any property. `sources` are those of `protocol`.
+    It ends by itself after `limit` seconds.
     """
 
     def __init__(
@@ -72,15 +77,17 @@ class Search:
         address: Address,
         level: Level | None = None,
         sources: Sources | None = None,
+        limit: float = MAX_SECONDS,
     ) -> None:
         self.address = address
+        self.limit = limit
         self.progress: Progress | None = None
         self.ended: Ended | None = None
         self._created = time.monotonic()
         self._child: Child | None = None
         # A protocol cannot be sent to a process, but it can be built again there.
         origin = replace(Origin.of(protocol), protocol=None)
-        self._work = partial(_search, origin, address, level, sources)
+        self._work = partial(_search, origin, address, level, sources, limit)
 
     @property
     def has_begun(self) -> bool:
@@ -140,11 +147,46 @@ def missing_sizes(protocol: Protocol) -> dict[str, int]:
     return {name: size for name, size in sizes.items() if size > protocol.scope.sizes.get(name, 0)}
 
 
+@dataclass(frozen=True)
+class _Checker:
+    """Runs the checks of one search, sends their figures, and ends them all by one deadline."""
+
+    pipe: Connection
+    deadline: float
+
+    @property
+    def is_late(self) -> bool:
+        """Whether the deadline has passed."""
+        return time.monotonic() >= self.deadline
+
+    def run(self, search: Callable[..., Result]) -> Result:
+        """Search with CPython for some seconds, because it starts at once.
+
+        If that is not enough, compile the checker.
+        """
+        began = time.process_time()
+
+        def send(now: Progress) -> None:
+            self.pipe.send(now)
+            if time.process_time() - began > _WITHOUT_COMPILER:
+                raise KeyboardInterrupt  # which ends a search cleanly
+
+        found = search(engine="interpreter", progress=send, max_time=self._seconds_left())
+        if found.stopped != "interrupted" or self.is_late:
+            return found
+        self.pipe.send(None)
+        return search(engine="native", progress=self.pipe.send, max_time=self._seconds_left())
+
+    def _seconds_left(self) -> float:
+        return max(self.deadline - time.monotonic(), 0.01)  # the checker needs a positive limit
+
+
 def _search(
     origin: Origin,
     address: Address,
     level: Level | None,
     sources: Sources | None,
+    limit: float,
     pipe: Connection,
 ) -> None:
     """The process: search, and send figures, then the end."""
@@ -153,27 +195,30 @@ def _search(
             behaviours = Behaviours(rebuild(origin))
             if sources is not None and not sources.are_current():
                 raise IonianError("the spec was edited while the search began")
+            checker = _Checker(pipe, time.monotonic() + limit)
             if level is None:
-                pipe.send(_to_a_violation(behaviours, address, pipe))
+                pipe.send(_to_a_violation(behaviours, address, checker))
             else:
-                pipe.send(_to_the_goal(behaviours, address, level, pipe))
+                pipe.send(_to_the_goal(behaviours, address, level, checker))
         except IonianError as error:
             pipe.send(Ended(Ending.FAILED, str(error)))
 
 
-def _to_a_violation(behaviours: Behaviours, address: Address, pipe: Connection) -> Ended:
-    result = _checked(behaviours, address, None, pipe)
+def _to_a_violation(behaviours: Behaviours, address: Address, checker: _Checker) -> Ended:
+    result = _checked(behaviours, address, None, checker)
     if result.trace is None:
-        return _without_a_run(result, "No safety property can break from here.")
+        return _without_a_run(result, checker, "No safety property can break from here.")
     return _found(behaviours, address, result.trace)
 
 
-def _to_the_goal(behaviours: Behaviours, address: Address, level: Level, pipe: Connection) -> Ended:
+def _to_the_goal(
+    behaviours: Behaviours, address: Address, level: Level, checker: _Checker
+) -> Ended:
     run = behaviours.trace(address).until(address.at)
     if not (level.finish and level.finish.has_begun(run.states[-1])):
-        result = _checked(behaviours, address, (level.breaks,), pipe)
+        result = _checked(behaviours, address, (level.breaks,), checker)
         if result.trace is None:
-            return _without_a_run(result, "The task cannot be done from here.")
+            return _without_a_run(result, checker, "The task cannot be done from here.")
         run = result.trace
     if won := play_on(behaviours.protocol(address), run, level):
         return _found(behaviours, address, won)
@@ -181,7 +226,7 @@ def _to_the_goal(behaviours: Behaviours, address: Address, level: Level, pipe: C
 
 
 def _checked(
-    behaviours: Behaviours, address: Address, properties: tuple[str, ...] | None, pipe: Connection
+    behaviours: Behaviours, address: Address, properties: tuple[str, ...] | None, checker: _Checker
 ) -> Result:
     """Search from a state.
 
@@ -209,13 +254,13 @@ def _checked(
             symmetry=not (has_start or quorum_texts(protocol)),
             cover=known.cover and not has_start,
         )
-        if (result := _soon(bounded, pipe)).trace is not None:
+        if (result := checker.run(bounded)).trace is not None:
             return result
     elif known and known.properties and not properties:
-        result = _soon(partial(search, protocol, properties=known.properties), pipe)
+        result = checker.run(partial(search, protocol, properties=known.properties))
         if result.trace is not None:
             return result
-    return _soon(partial(search, protocol), pipe)
+    return checker.run(partial(search, protocol))
 
 
 def play_on(protocol: Protocol, trace: Trace, level: Level) -> Trace | None:
@@ -234,28 +279,11 @@ def play_on(protocol: Protocol, trace: Trace, level: Level) -> Trace | None:
     return None
 
 
-def _soon(search: Callable[..., Result], pipe: Connection) -> Result:
-    """Search with CPython for some seconds, because it starts at once.
-
-    If that is not enough, compile the checker.
-    """
-    began = time.process_time()
-
-    def send(now: Progress) -> None:
-        pipe.send(now)
-        if time.process_time() - began > _WITHOUT_COMPILER:
-            raise KeyboardInterrupt  # which ends a search cleanly
-
-    found = search(engine="interpreter", progress=send)
-    if found.stopped != "interrupted":
-        return found
-    pipe.send(None)
-    return search(engine="native", progress=pipe.send)
-
-
-def _without_a_run(result: Result, conclusion: str) -> Ended:
+def _without_a_run(result: Result, checker: _Checker, conclusion: str) -> Ended:
     if result.stopped:
-        return Ended(Ending.UNDECIDED, f"The search has stopped: {result.stopped}.")
+        cause = "it has reached its time limit" if checker.is_late else result.stopped
+        advice = "It has ruled nothing out. Choose smaller sizes, or search from a later step."
+        return Ended(Ending.UNDECIDED, f"The search has stopped: {cause}. {advice}")
     if result.hidden:
         return Ended(Ending.UNDECIDED, f"The search is inconclusive: {result.hidden}.")
     # With reductions, the checker's count is not that of the states which the pages show.

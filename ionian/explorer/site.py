@@ -13,7 +13,13 @@ from starlette.responses import RedirectResponse, Response
 from starlette.routing import Route
 from starlette.types import Message
 
-from ionian.explorer.address import Address, read_address, read_recorded, size_limits
+from ionian.explorer.address import (
+    Address,
+    read_address,
+    read_recorded,
+    readable_part,
+    size_limits,
+)
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.files import TOO_LARGE, Opened, is_small_enough, open_file, save_run
 from ionian.explorer.game.play import Game, Task
@@ -213,7 +219,7 @@ class Site:
             sizes=new.sizes,
             without=new.without,
             start=new.start,
-            taken_with=old.taken_with or Address(old.sizes, old.without, old.start).query(),
+            taken_with=old.taken_with or replace(old.settings, start=old.start).query(),
             file="",
         )
         return run.lead(run.behaviours.fitted(kept))
@@ -359,6 +365,8 @@ class Site:
             steps = captions(run.behaviours.trace(run.address))
             contents |= {"here": run.here, "address": run.address, "captions": steps}
             contents["is_of_the_state"] = request.url.path == run.here
+        else:
+            contents["same_steps"] = self._same_steps(request)
         return self.page("error.html", 400, **contents)
 
     async def lost(self, request: Request, error: Exception | None) -> Response:
@@ -367,4 +375,18 @@ class Site:
             f"This server shows {self.protocol.ir.name}. To explore another protocol, "
             "start another one: ionian explore SPEC"
         )
-        return self.page("error.html", 404, title="There is no such page", message=message)
+        return self.page(
+            "error.html",
+            404,
+            title="There is no such page",
+            message=message,
+            same_steps=self._same_steps(request),
+        )
+
+    def _same_steps(self, request: Request) -> Address | None:
+        """What is left of a link after an edit has renamed its protocol, a rule or a sort."""
+        if request.url.path.startswith("/file/"):
+            return None
+        fields = request.query_params
+        query = QueryParams(fields["of"]) if "of" in fields else fields
+        return readable_part(self.protocol, query.multi_items())

@@ -11,16 +11,17 @@ from typing import Any
 from ionian.explorer.address import MAX_STEPS, Address, read_address
 from ionian.explorer.behaviours import Behaviours
 from ionian.language import ir
-from ionian.language.values import rule_id
 from ionian.model_check.shared.loading.specs import SHIPPED
 from ionian.model_check.shared.running import itf
-from ionian.model_check.shared.running.trace import Origin
+from ionian.model_check.shared.running.trace import Origin, quorum_texts
 from ionian.model_check.shared.verdicts.verdict import violation
 from ionian.platforms.shell import joined, quoted
 from ionian.spec.language import IonianError, Protocol
-from ionian.spec.rules import BY_SPEC
+from ionian.spec.rules import BY_SPEC, Rule
 
 _REFERENCE = re.compile(r"(?:.*[/\\])?(?P<file>[^/\\]*\.py)(?::(?P<name>\w+))?(?P<base>@[\w-]+)?")
+_LONGEST_QUORUMS = 2000
+"""The most characters of a run's quorums. Each link of its pages repeats them."""
 
 
 @dataclass(frozen=True)
@@ -56,7 +57,7 @@ class Runs:
 def read_runs(behaviours: Behaviours, data: Any) -> Address | Runs:
     """The runs in the JSON of a file. Raises IonianError if none can be shown."""
     runs = []
-    for title, document in _documents(data):
+    for title, document in _documents(behaviours.usual, data):
         try:
             runs.append(_run(behaviours, title, itf.parse(json.dumps(document))))
         except IonianError as error:
@@ -72,7 +73,7 @@ def read_runs(behaviours: Behaviours, data: Any) -> Address | Runs:
     return found.first if len(runs) == 1 and runs[0].is_confirmed else found
 
 
-def _documents(data: Any) -> Iterator[tuple[str, Any]]:
+def _documents(usual: Protocol, data: Any) -> Iterator[tuple[str, Any]]:
     """Each run with its title, in the form of ITF. `ionian break` has a result for each rule."""
     if not isinstance(data, dict) or "#meta" in data:
         yield "", data
@@ -81,7 +82,7 @@ def _documents(data: Any) -> Iterator[tuple[str, Any]]:
     for result in (data, data.get("with_all_rules"), *rules):
         if isinstance(result, dict) and _is_trace(result.get("trace")):
             title = f"without “{result['rule']}”" if "rule" in result else "with all rules"
-            yield title if rules else "", _as_itf(data, result)
+            yield title if rules else "", _as_itf(usual, data, result)
 
 
 def _is_trace(steps: Any) -> bool:
@@ -90,7 +91,7 @@ def _is_trace(steps: Any) -> bool:
     )
 
 
-def _as_itf(whole: dict[str, Any], result: dict[str, Any]) -> dict[str, Any]:
+def _as_itf(usual: Protocol, whole: dict[str, Any], result: dict[str, Any]) -> dict[str, Any]:
     steps = result["trace"]
     header = {
         "spec": whole.get("spec"),
@@ -99,6 +100,12 @@ def _as_itf(whole: dict[str, Any], result: dict[str, Any]) -> dict[str, Any]:
         "quorums": result.get("quorums", {}),
         "property": result.get("property") or "",
     }
+    rules = BY_SPEC.get(usual.ir.name, ())
+    if rule := next((each for each in rules if each.name == result.get("rule")), None):
+        if rule.is_assumption:  # it has no guard, so `break` chooses other quorums instead
+            header["without"] = []
+        if "quorums" not in result:
+            header["quorums"] = _recorded_quorums(usual, rule, result.get("scope"))
     states = [
         {
             **step["state"],
@@ -108,6 +115,14 @@ def _as_itf(whole: dict[str, Any], result: dict[str, Any]) -> dict[str, Any]:
     ]
     loop = next((before for before, step in enumerate(steps[1:]) if step.get("repeats")), None)
     return {"#meta": {"ionian": header}, "states": states, "loop": loop}
+
+
+def _recorded_quorums(usual: Protocol, rule: Rule, scope: Any) -> dict[str, str]:
+    """The quorums of a rule's recorded search. Up to 0.12.0, `break --json` left them out."""
+    search = rule.breaks_at
+    if search is None or not search.quorums or scope != dict(search.scope.sizes):
+        return {}
+    return dict(quorum_texts(type(usual)(search.scope, quorums=search.quorums)))
 
 
 def _run(behaviours: Behaviours, title: str, document: itf.Document) -> StoredRun:
@@ -148,13 +163,14 @@ def _root(behaviours: Behaviours, origin: Origin) -> Address:
             f"the file has a run of {origin.spec}{where}, and this server shows {own}; "
             f"start another one: ionian explore {quoted(origin.spec)}"
         )
-    if any(_is_about_quorums(usual, rule) for rule in origin.without):
-        raise IonianError("the run needs quorums that do not intersect, and the file lacks them")
     off = {name: 0 for name, _ in usual.ir.switches if name in usual.scope.sizes}
     sizes = {name: str(size) for name, size in (off | dict(origin.scope.sizes)).items()}
+    quorums = " ".join(f"{sort}={system}" for sort, system in origin.quorums)
+    if not usual.quorum_systems and len(quorums) <= _LONGEST_QUORUMS:
+        return read_address(usual, {**sizes, "with-quorums": quorums}, origin.without)
     root = read_address(usual, sizes, origin.without)
     try:
-        has_its_quorums = origin.quorums == Origin.of(behaviours.protocol(root)).quorums
+        has_its_quorums = origin.quorums == quorum_texts(behaviours.protocol(root))
     except IonianError:
         if not usual.quorum_systems:
             raise
@@ -178,12 +194,3 @@ def _may_be_the_same(given: str, own: str) -> bool:
         return given.replace("_", "-") == own
     is_same_file = theirs["file"] == ours["file"] and theirs["base"] == ours["base"]
     return is_same_file and theirs["name"] in (None, ours["name"])
-
-
-def _is_about_quorums(protocol: Protocol, name: str) -> bool:
-    """Whether `break` removes a rule by choosing other quorums."""
-    return any(
-        rule_id(rule.name) == rule_id(name) and rule.breaks_at and rule.breaks_at.quorums
-        for rule in BY_SPEC.get(protocol.ir.name, ())
-        if rule_id(rule.name) not in dict(protocol.ir.rules)
-    )

@@ -85,6 +85,7 @@ class RemovalResult:
             "constraints": self.experiment.constraints,
         }
         asked |= {"actions": self.experiment.actions} if self.experiment.actions else {}
+        asked["quorums"] = dict(self.result.origin.quorums)
         shown = self.result.trace.origin.scope.sizes if self.result.trace is not None else None
         return {
             **as_json({**asked, **figures, "trace_scope": shown}),

@@ -1,4 +1,4 @@
-"""People keep the explorer's links in notes and handouts."""
+"""People keep the explorer's links, and the files that it opens, in notes and handouts."""
 
 import json
 from pathlib import Path
@@ -8,7 +8,9 @@ import pytest
 
 from ionian.explorer.address import read_address
 from ionian.explorer.behaviours import Behaviours
+from ionian.explorer.files import open_file
 from ionian.explorer.game.play import Game
+from ionian.explorer.view import view
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft
 
@@ -35,6 +37,13 @@ def test_a_link_of_0_12_0_shows_the_same_steps(stored):
     assert bool(address.show) == ("show=" in query)
     if "/play/" in page:
         assert Game(Raft()).task(8).includes(address)
+
+
+def test_a_run_of_break_from_0_12_0_opens_although_it_lacks_its_quorums():
+    behaviours = Behaviours(Paxos())
+    address = open_file(behaviours, "run", FILE.with_name("break-quorums.json.gz").read_bytes())
+    assert (address.quorums, address.length) == (("acceptor=explicit:1/2,3",), 9)
+    assert view(behaviours, address)["ends"].name == "agreement"
 
 
 def test_the_tags_of_steps_do_not_change():

@@ -19,6 +19,7 @@ pytestmark = pytest.mark.long
 TOO_WIDE = """() => [...document.querySelectorAll("html, pre, .table-wrapper, td, th, td code")]
     .filter((each) => each.clientWidth && each.scrollWidth > each.clientWidth + 1)
     .filter((each) => !each.matches(".from-left, .from-right"))  // the tip of an arrow
+    .filter((each) => innerWidth > 600 || !each.matches(".text-picture pre"))  // it scrolls
     .map((each) => each.tagName + ": " + each.textContent.trim().slice(0, 40))"""
 
 
@@ -81,7 +82,9 @@ def test_a_picture_of_characters_keeps_its_lines_on_a_phone(page):
     page.goto("/proofs/chapters/3-leader-completeness.html")
     picture = page.locator("pre", has_text="never again choosable")
     assert picture.evaluate("pre => getComputedStyle(pre).whiteSpace") == "pre"
-    assert picture.evaluate("pre => pre.scrollWidth <= pre.clientWidth")
+    assert picture.evaluate("pre => parseFloat(getComputedStyle(pre).fontSize)") >= 11
+    assert picture.evaluate("pre => (pre.scrollLeft = 20, pre.scrollLeft)") == 20
+    assert page.evaluate("document.documentElement.scrollWidth") == 375
 
 
 def test_a_lemma_leads_to_its_source_in_the_chosen_theme(page):

@@ -33,9 +33,10 @@ class Task:
     rule: str
 
     def includes(self, address: Address) -> bool:
-        """Whether a run is one of this level: it has its sizes, its rules and its set-up."""
+        """Whether a run is one of this level: it has its settings and its set-up."""
         return (
             address.sizes == self.start.sizes
+            and not address.quorums
             and set(address.without) <= {self.rule}
             and address.path[: self.start.length] == self.start.path
         )

@@ -2,7 +2,6 @@
 
 import html
 import re
-from pathlib import Path
 from urllib.parse import parse_qsl
 
 import pytest
@@ -13,6 +12,7 @@ from ionian.explorer.notices import notices
 from ionian.explorer.sources import Sources
 from ionian.spec.raft import Raft
 from tests.ionian.explorer.browser import choose, fetched, follow, look, rows
+from tests.ionian.explorer.test_stored_runs import TWO_TABLES
 
 MUTEX = '''
 from ionian import *
@@ -59,8 +59,10 @@ def test_a_reload_shows_the_edited_spec_everywhere(explore, page, tmp_path):
     rule = tmp_path / "rule.py"
     spec.write_text(MUTEX, encoding="utf-8")
     rule.write_text(RULE.format(1), encoding="utf-8")
-    trace = Path("tests/data/consul/stale-commit.ndjson.gz").absolute()
-    opened = explore("explore", str(spec), "--open", str(trace))
+    history = tmp_path / "history.edn"
+    history.write_text(TWO_TABLES, encoding="utf-8")
+    opened = explore("explore", str(spec), "--open", str(history), "--key", "table")
+    assert "<h2>LINEARIZABLE" in fetched(opened)[1]
     server = opened.partition("/file/")[0]
     page.goto(server)
     choose(page, "n1 enters", "n2 enters")
@@ -86,7 +88,7 @@ def test_a_reload_shows_the_edited_spec_everywhere(explore, page, tmp_path):
     follow(page.get_by_role("button", name="Find the shortest way"))
     page.get_by_text("The checker has covered all 3 states").wait_for()
     search = page.url
-    assert "INVALID at line 123" in fetched(opened)[1]
+    assert "<h2>LINEARIZABLE" in fetched(opened)[1]
 
     page.expects_refusals = True
     spec.write_text(edited.replace("self.inside -= {n}", "self.inside -= {n"), encoding="utf-8")

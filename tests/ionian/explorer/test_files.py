@@ -57,8 +57,8 @@ def test_what_is_no_run_of_this_protocol_is_refused(tmp_path: Path) -> None:
         ('{"rules": 1}', "no counterexample"),
         ('{"format": "ionian"}', "run:1: version is missing"),
         (
-            text.replace('"quorums": {}', '"quorums": {"acceptor": "explicit:1"}'),
-            "--quorums acceptor=explicit:1",
+            text.replace('"quorums": {}', '"quorums": {"acceptor": "explicit:9"}'),
+            "each quorum must name one or more of the members 1 to 3",
         ),
         ("[]", "not a trace"),
         ("{}", "no counterexample"),

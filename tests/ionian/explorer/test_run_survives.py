@@ -5,8 +5,8 @@ import json
 import pytest
 
 from ionian.explorer import searches
-from ionian.explorer.address import Address
-from ionian.explorer.search import Ended, Ending, Search, missing_sizes
+from ionian.explorer.address import Address, read_address
+from ionian.explorer.search import MAX_SECONDS, Ended, Ending, Search, missing_sizes
 from ionian.spec.language import Scope
 from ionian.spec.quorums import weighted
 from ionian.spec.raft import Raft
@@ -49,7 +49,7 @@ def test_each_tab_returns_to_its_run(raft, page):
     page.goto(f"{raft}/Raft/play/3")
     choose(page, "n2 starts an election in term 1")
     level = page.url
-    page.goto(f"{raft}/Raft?without=vote-once-per-term")
+    page.goto(f"{raft}/Raft?node=2&term=1&without=vote-once-per-term")
     choose(page, "n1 starts an election in term 1")
     state = page.url
     for tabs in (["Lemmas"], ["Rules", "Graph"], ["Open a file", "Play"]):
@@ -74,8 +74,8 @@ def test_two_visitors_get_their_own_searches(raft, page):
         assert window.locator(".level.done").is_visible()
 
 
-def ended(protocol):
-    found = Search(protocol, Address.of(protocol))
+def ended(protocol, path="", limit=MAX_SECONDS):
+    found = Search(protocol, read_address(protocol, {"path": path}, protocol.without), limit=limit)
     try:
         while found.ended is None:
             found.update()
@@ -92,6 +92,12 @@ def test_the_search_has_the_users_sizes_and_quorums():
     scope = Scope(node=2, term=1, index=1, value=1)
     heavy = Raft(scope, without=("vote once per term",), quorums={"node": weighted([1, 3])})
     assert len(ended(heavy).found.path) == 6
+
+
+def test_a_search_ends_at_its_time_limit_and_rules_nothing_out():
+    found = ended(Raft(), "a0b1c0d0", limit=0.3)
+    assert found.ending is Ending.UNDECIDED
+    assert "has reached its time limit. It has ruled nothing out." in found.message
 
 
 def test_a_scope_that_is_too_small_for_the_rule_is_not_replaced(raft, page):
@@ -203,11 +209,3 @@ def test_columns_add_up_and_a_mistyped_one_is_not_saved(raft, page):
     assert page.locator("th.answer").all_inner_texts() == ["voted_for[n2]"]
     status, text = fetched(f"{raft}/Raft/run.html?{ELECTION}&show=nothing")
     assert (status, "n1 WINS the election" in text) == (400, True)
-
-
-def test_the_pages_show_the_quorums_and_the_levels_ignore_them(explore):
-    server = explore("explore", "paxos", "--quorums", "weighted:1,1,3")
-    assert "Quorums of acceptor: {3}." in fetched(server)[1]
-    assert "keep it at 3" in fetched(f"{server}Paxos/change?acceptor=5")[1]
-    assert fetched(f"{server}Paxos/play/2")[0] == 200
-    assert fetched(f"{server}Paxos/rules")[0] == 200

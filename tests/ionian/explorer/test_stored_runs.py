@@ -1,6 +1,5 @@
 """A file opens as the command line has reported it."""
 
-import html
 import json
 import shutil
 from pathlib import Path
@@ -14,10 +13,17 @@ from ionian.explorer.uploads import Upload, with_upload
 from ionian.explorer.view import view
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.spec.language import IonianError
-from tests.ionian.explorer.browser import fetched, follow, look, rows
+from tests.ionian.explorer.browser import follow, look, rows
 
 LOCK = Path("docs/lock_service.py").absolute()
 QUICK = ["--engine", "interpreter", "--workers", "1"]
+TWO_TABLES = "".join(
+    f'{{:process 0, :type :{kind}, :f :{f}, :value {value}, :table "{table}"}}\n'
+    for f in ("write", "read")
+    for table, value in (("a", 1), ("b", 2))
+    for kind in ("invoke", "ok")
+)
+"""A history that is linearizable only with the key `table`."""
 
 
 @pytest.mark.parametrize("option", ["--json", "--itf"])
@@ -59,15 +65,9 @@ def test_each_run_of_break_can_be_chosen(explore, page, tmp_path):
 
 
 @pytest.mark.slow
-def test_a_history_that_needs_a_key(explore, raft, page, tmp_path):
-    events = [("write", "a", 1), ("write", "b", 2), ("read", "a", 1), ("read", "b", 2)]
+def test_a_history_that_needs_a_key(raft, page, tmp_path):
     file = tmp_path / "history.edn"
-    lines = (
-        f'{{:process 0, :type :{kind}, :f :{f}, :value {value}, :table "{table}"}}\n'
-        for f, table, value in events
-        for kind in ("invoke", "ok")
-    )
-    file.write_text("".join(lines), encoding="utf-8")
+    file.write_text(TWO_TABLES, encoding="utf-8")
     page.expects_refusals = True
     page.goto(f"{raft}/open")
     for key in ("", "table"):
@@ -77,8 +77,6 @@ def test_a_history_that_needs_a_key(explore, raft, page, tmp_path):
         assert ("Add --key table" in page.inner_text("main")) is not bool(key)
         look(page)
     assert page.inner_text("main h2").startswith("LINEARIZABLE")
-    opened = explore("explore", "consensus", "--open", str(file), "--key", "table")
-    assert "<h2>LINEARIZABLE" in html.unescape(fetched(opened)[1])
 
 
 def test_the_file_of_the_command_line_stays_open():
