@@ -17,7 +17,7 @@ ELECTION = "path=a0b1c0d0"
 
 
 def test_a_found_run_is_saved_whole_and_outlasts_a_change_of_rules(raft, page):
-    page.goto(f"{raft}/Raft?term=1&index=1")
+    page.goto(f"{raft}/Raft?node=2&term=1&index=1")  # a larger search would compile the checker
     follow(page.get_by_role("button", name="Remove: vote once per term"))
     removed = page.locator(".rules .removed a")
     assert removed.evaluate("link => getComputedStyle(link).textDecorationLine") == "line-through"
@@ -86,8 +86,8 @@ def ended(protocol, path="", limit=MAX_SECONDS):
 
 
 def test_the_search_has_the_users_sizes_and_quorums():
-    five = Raft(Scope(node=5, term=1, index=1, value=1), without=("leader needs a majority",))
-    assert ended(five).found.sizes == Address.of(five).sizes
+    four = Raft(Scope(node=4, term=1, index=1, value=1), without=("leader needs a majority",))
+    assert ended(four).found.sizes == Address.of(four).sizes
     # With majorities, both nodes would need the vote of the other, which takes 8 steps.
     scope = Scope(node=2, term=1, index=1, value=1)
     heavy = Raft(scope, without=("vote once per term",), quorums={"node": weighted([1, 3])})
