@@ -18,6 +18,7 @@ from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.game.levels import Level
 from ionian.explorer.recorded import LISTED, RecordedBehaviours
 from ionian.explorer.stored_runs import Runs, read_runs
+from ionian.explorer.uploads import Keys
 from ionian.explorer.view import broken_by_loop, truths_at
 from ionian.model_check.histories import MODELS, Result, check_history, read_history
 from ionian.model_check.shared.explaining.deadlock import is_deadlock
@@ -59,19 +60,18 @@ def is_small_enough(content_length: str) -> bool:
 
 
 def open_file(
-    behaviours: Behaviours, name: str, data: bytes, key: str | None = None
+    behaviours: Behaviours, name: str, data: bytes, keys: Keys | None = None
 ) -> Address | Opened:
     """What a file holds: a run of the protocol, a run of an implementation, or a history.
 
-    Its contents decide. `key` is the field with the keys of a history. Raises IonianError for any
-    other file.
+    Its contents decide. `keys` are for a history. Raises IonianError for any other file.
     """
     with tempfile.TemporaryDirectory() as folder:
         copy = Path(folder, "file")
         try:
             copy.write_bytes(_decompressed(data))
             with at_its_place(copy):
-                return _opened(behaviours, copy, InputFile(copy).text(), key)
+                return _opened(behaviours, copy, InputFile(copy).text(), keys or Keys())
         except IonianError as error:
             raise IonianError(
                 str(error).replace(str(copy), name)
@@ -99,22 +99,24 @@ def _decompressed(data: bytes) -> bytes:
     return bytes(parts or data)
 
 
-def _opened(behaviours: Behaviours, file: Path, text: str, key: str | None) -> Address | Opened:
+def _opened(behaviours: Behaviours, file: Path, text: str, keys: Keys) -> Address | Opened:
     is_result = re.match(r'\s*\{\s*"(spec|implementation|version)"\s*:\s*"', text)
     form = None if is_result else detect(InputFile(file))
     if form is not None and form.is_history:
         of_kv = r'(?i)(:(f|invoke)\s+:|"(operation|f)\\*"\s*:\s*\\*":?)(get|put|append)\b'
         model = MODELS["kv" if re.search(of_kv, text) else "register"]
-        history = read_history(file, None, model, key_field=key)
+        history = read_history(file, None, model, key_field=keys.field, missing_key=keys.missing)
         return check_history(history, model, _SECONDS_FOR_A_HISTORY, existing_data=None)
     if form in (Format.TRACE, Format.ETCD) or re.match(r'\s*\{"(format|event)"', text):
         return RecordedBehaviours(recording_of(check_trace(file, most_steps=SHOWN_STEPS)))
     try:
         data = json.loads(text)
-    except (ValueError, RecursionError):
+    except (ValueError, RecursionError) as error:
+        is_located = isinstance(error, json.JSONDecodeError) and error.pos > 0
+        place = f" ({error})" if is_located else ""
         raise IonianError(
-            "the file is not JSON; open a trace, a history, or a file that `--itf` or `--json` "
-            "has written"
+            f"the file is not JSON{place}; open a trace, a history, or a file that `--itf` or "
+            "`--json` has written"
         ) from None
     match data:
         case {"#meta": {"recording": about, **others}}:

@@ -34,7 +34,7 @@ from ionian.explorer.searches import Searches
 from ionian.explorer.sources import Sources
 from ionian.explorer.stored_runs import Runs
 from ionian.explorer.templates import Templates
-from ionian.explorer.uploads import Upload, Uploads, with_upload
+from ionian.explorer.uploads import Keys, Upload, Uploads, with_upload
 from ionian.explorer.versions import Answer, Asked, Outdated
 from ionian.explorer.view import proof_view, recorded_view, view
 from ionian.model_check.shared.running.trace import quorum_texts
@@ -295,7 +295,7 @@ class Site:
 
     def open(self, upload: Upload) -> str:
         """Open a file, and return the path of its page."""
-        found = open_file(self.behaviours, upload.name, upload.data, upload.key)
+        found = open_file(self.behaviours, upload.name, upload.data, upload.keys)
         if isinstance(found, Address):
             return f"{self.home}?{found.query()}"
         digest = upload.digest
@@ -310,11 +310,14 @@ class Site:
             return self.page("open.html", uploads=self.uploads, problem="")
         if not is_small_enough(request.headers.get("content-length", "")):
             raise IonianError(TOO_LARGE)
-        async with request.form(max_files=1, max_fields=1) as form:
+        async with request.form(max_files=1, max_fields=2) as form:
             if not isinstance(file := form.get("file"), UploadFile):
                 raise IonianError("no file was sent; choose one")
-            key = str(form.get("key", "")).strip() or None
-            upload = Upload(file.filename or "file", await file.read(), key)
+            keys = Keys(
+                field=str(form.get("key", "")).strip() or None,
+                missing=str(form.get("missing-key", "")).strip() or None,
+            )
+            upload = Upload(file.filename or "file", await file.read(), keys)
         return RedirectResponse(self.open(upload), 303)
 
     def _file(self, digest: str) -> tuple[str, Address | Opened]:
@@ -326,7 +329,7 @@ class Site:
             )
         upload = self.uploads[digest]
         if digest not in self._opened:  # it was opened before an edit of the spec
-            self._opened[digest] = open_file(self.behaviours, upload.name, upload.data, upload.key)
+            self._opened[digest] = open_file(self.behaviours, upload.name, upload.data, upload.keys)
         return upload.name, self._opened[digest]
 
     def _recorded_run(self, request: Request, opened: RecordedBehaviours) -> _Run:

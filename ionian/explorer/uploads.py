@@ -9,23 +9,32 @@ _KEPT = 8
 
 
 @dataclass(frozen=True)
+class Keys:
+    """Where the keys of a history are: the values of `--key` and `--missing-key`."""
+
+    field: str | None = None
+    missing: str | None = None
+
+
+@dataclass(frozen=True)
 class Upload:
     """A file.
 
     Attributes:
-        key: The field with the keys, if the file is a history that needs one.
+        keys: How to read the file, if it is a history.
         is_pinned: Whether the command line has named it. It then stays open.
     """
 
     name: str
     data: bytes
-    key: str | None = None
+    keys: Keys = Keys()
     is_pinned: bool = False
 
     @property
     def digest(self) -> str:
         """Its name in an address. Others who open the same file get the same links."""
-        return hashlib.sha256(self.data + (self.key or "").encode()).hexdigest()[:16]
+        options = filter(None, (self.keys.field, self.keys.missing))
+        return hashlib.sha256(self.data + " ".join(options).encode()).hexdigest()[:16]
 
 
 Uploads = dict[str, Upload]

@@ -12,6 +12,7 @@ import click
 
 from ionian.cli.shared.command_kinds import SpecCommand
 from ionian.cli.shared.option_groups import GroupedCommand
+from ionian.explorer.uploads import Keys, Upload
 from ionian.platforms.extras import install_command
 from ionian.platforms.progress import live_line
 from ionian.protocols import build
@@ -67,6 +68,11 @@ class _ReloadingCommand(SpecCommand):
     metavar="FIELD",
     help="For a history: the field that identifies the object.",
 )
+@click.option(
+    "--missing-key",
+    metavar="KEY",
+    help="For a history: the key of operations that lack one.",
+)
 @host_option
 @port_option
 def explore(
@@ -75,6 +81,7 @@ def explore(
     load: Callable[[], Protocol],
     file: BinaryIO | None,
     key_field: str | None,
+    missing_key: str | None,
     host: str,
     port: int | None,
 ) -> int:
@@ -83,9 +90,10 @@ def explore(
     You decide which node acts next and which message arrives. Each page says what is possible and
     what is not, and why. Every state has its own URL. After an edit of the spec, reload the page.
     """
-    if key_field is not None and file is None:
-        raise IonianError("--key: there is no history to read; name one with --open")
-    return _serve(protocol, load, host, port, "/", file, key_field)
+    if file is None and (key_field, missing_key) != (None, None):
+        option = "--missing-key" if key_field is None else "--key"
+        raise IonianError(f"{option}: there is no history to read; name one with --open")
+    return _serve(protocol, load, host, port, "/", file, Keys(key_field, missing_key))
 
 
 @click.command(cls=GroupedCommand)
@@ -121,16 +129,16 @@ def _serve(
     port: int | None,
     page: str,
     file: BinaryIO | None = None,
-    key_field: str | None = None,
+    keys: Keys | None = None,
 ) -> int:
     """Serve the pages until Ctrl-C, and print the URL of the first."""
     with _needing_the_extra():
-        from ionian.explorer import files, server, site, uploads  # noqa: PLC0415  # an extra
+        from ionian.explorer import files, server, site  # noqa: PLC0415  # an extra
     pages = site.Site(protocol)
     if file is not None:
         with live_line(console(stderr=True), f"opening {file.name}"):
             data = file.read(files.LARGEST_FILE + 1)
-            page = pages.open(uploads.Upload(file.name, data, key_field, is_pinned=True))
+            page = pages.open(Upload(file.name, data, keys or Keys(), is_pinned=True))
     listening = server.listen(host, (port,) if port else (_PORT, 0))
     name = f"[{host}]" if ":" in host else host
     click.echo(

@@ -53,7 +53,7 @@ def test_what_is_no_run_of_this_protocol_is_refused(tmp_path: Path) -> None:
     changed["states"][1], changed["states"][2] = changed["states"][2], changed["states"][1]
     changed["#meta"]["ionian"]["without"] = []
     for wrong, message in (
-        ("{", "not JSON"),
+        ("{", "not JSON .*line 1 column 2"),
         ('{"rules": 1}', "no counterexample"),
         ('{"format": "ionian"}', "run:1: version is missing"),
         (

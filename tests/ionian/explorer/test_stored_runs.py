@@ -77,6 +77,13 @@ def test_a_history_that_needs_a_key(raft, page, tmp_path):
         assert ("Add --key table" in page.inner_text("main")) is not bool(key)
         look(page)
     assert page.inner_text("main h2").startswith("LINEARIZABLE")
+    file.write_text(TWO_TABLES.replace(', :table "a"', ""), encoding="utf-8")
+    page.goto(f"{raft}/open")
+    page.get_by_label("File").set_input_files(file)
+    page.get_by_label("--key").fill("table")
+    page.get_by_label("--missing-key").fill("a")
+    follow(page.get_by_role("button", name="Open"))
+    assert page.inner_text("main h2").startswith("LINEARIZABLE")
 
 
 def test_the_file_of_the_command_line_stays_open():
