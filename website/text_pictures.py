@@ -1,7 +1,7 @@
 """Keeps the lines of a picture that is made of characters, which would fall apart if they wrapped.
 
-`static/site.css` shrinks its font instead, until its longest line fits. On a phone, the font stays
-readable, and a picture that is still too wide scrolls.
+`static/site.css` shrinks its font instead, until its longest line fits. If that would make it
+unreadable, the picture scrolls.
 """
 
 from __future__ import annotations

@@ -19,7 +19,7 @@ pytestmark = pytest.mark.long
 TOO_WIDE = """() => [...document.querySelectorAll("html, pre, .table-wrapper, td, th, td code")]
     .filter((each) => each.clientWidth && each.scrollWidth > each.clientWidth + 1)
     .filter((each) => !each.matches(".from-left, .from-right"))  // the tip of an arrow
-    .filter((each) => innerWidth > 600 || !each.matches(".text-picture pre"))  // it scrolls
+    .filter((each) => !each.matches(".text-picture pre"))  // it may scroll
     .map((each) => each.tagName + ": " + each.textContent.trim().slice(0, 40))"""
 
 
