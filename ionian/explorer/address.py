@@ -11,7 +11,7 @@ from __future__ import annotations
 import hashlib
 import json
 import re
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import lru_cache
@@ -27,6 +27,8 @@ MAX_STEPS = 2000
 """The longest path that an address may have."""
 MAX_COLUMNS = 6
 """The most expressions that an address may show."""
+_MAX_FIELDS = 100
+"""More than any link of a page has."""
 _LETTERS = [first + second for first in ("", *ascii_lowercase) for second in ascii_lowercase]
 """The names of actions in a path: a, b, ..., z, aa, ab, ..."""
 _TAG_LENGTH = 5
@@ -199,7 +201,7 @@ def read_address(
     )
 
 
-def readable_part(usual: Protocol, fields: Iterable[tuple[str, str]]) -> Address | None:
+def readable_part(usual: Protocol, fields: Sequence[tuple[str, str]]) -> Address | None:
     """The steps of a refused address, with those of its other fields that the spec accepts.
 
     An edit may have renamed a rule or a sort. None if there are no steps, or if they lack the tags
@@ -207,11 +209,12 @@ def readable_part(usual: Protocol, fields: Iterable[tuple[str, str]]) -> Address
     """
     found = Address.of(usual)
     kept: list[tuple[str, str]] = []
-    for field in fields:
+    for field in fields[:_MAX_FIELDS]:
         tried = [*kept, field]
         without = [value for name, value in tried if name == "without"]
+        show = [value for name, value in tried if name == "show"]
         with suppress(IonianError):
-            found = read_address(usual, dict(tried), without)
+            found = read_address(usual, dict(tried), without, show)
             kept = tried
     return found if found.path and all(move.tag for move in found.path) else None
 
