@@ -29,15 +29,17 @@ from ionian.model_check.shared.running.evaluation import outcome
 from ionian.model_check.shared.running.trace import Origin, Trace, quorum_texts
 from ionian.model_check.shared.words.wording import counted
 from ionian.platforms.children import Child, StartMethod
-from ionian.platforms.resources import default_workers
+from ionian.platforms.resources import default_workers, usable_memory
 from ionian.protocols import rebuild
 from ionian.spec import rules
 from ionian.spec.language import IonianError, Protocol, State, Step
 
 MAX_SECONDS = 300.0
-"""The time limit of a search. Most states of a safe Raft have too many successors for any search,
-which would keep all cores busy long after its page was closed.
+"""The time limit of a search. Too many states follow most states of a safe Raft, so a search from
+there would keep all cores busy long after its page was closed.
 """
+_SHARE_OF_MEMORY = 1 / 4
+"""Three searches may run at once, and the browser is often on the same machine."""
 _WITHOUT_COMPILER = 3.0
 """The seconds of processor time for which CPython searches before the checker is compiled,
 which takes about as long.
@@ -235,10 +237,12 @@ def _checked(
     """
     protocol = behaviours.protocol(address)
     has_start = bool(address.at or address.start)
+    memory = int(usable_memory() * _SHARE_OF_MEMORY)
     search = partial(
         check,
         start=behaviours.trace(address).until(address.at) if has_start else None,
-        workers=default_workers(),
+        workers=default_workers(max_memory=memory),
+        max_memory=memory,
         properties=properties,
         rule_evidence=False,
         needs_witnesses=False,

@@ -126,7 +126,7 @@ def test_a_search_can_be_cancelled(raft: str, page: Any) -> None:
     page.goto(f"{raft}/Raft?term=3")
     follow(page.get_by_role("button", name="Find the shortest way"))
     page.get_by_text("states so far").wait_for()
-    assert "A search stops after 5 minutes." in page.inner_text("main")
+    assert "A search stops after 5 minutes" in page.inner_text("main")
     follow(page.get_by_role("button", name="Cancel"))
     assert page.inner_text("main h2") == "The search was cancelled"
     follow(page.get_by_role("link", name="Back to the state"))

@@ -1,12 +1,23 @@
 """The run and its settings survive saving, searching, changes, other tabs and other readers."""
 
 import json
+import time
+from unittest.mock import Mock
 
 import pytest
 
 from ionian.explorer import searches
 from ionian.explorer.address import Address, read_address
-from ionian.explorer.search import MAX_SECONDS, Ended, Ending, Search, missing_sizes
+from ionian.explorer.behaviours import Behaviours
+from ionian.explorer.search import (
+    MAX_SECONDS,
+    Ended,
+    Ending,
+    Search,
+    _Checker,
+    _to_a_violation,
+    missing_sizes,
+)
 from ionian.spec.language import Scope
 from ionian.spec.quorums import weighted
 from ionian.spec.raft import Raft
@@ -98,6 +109,14 @@ def test_a_search_ends_at_its_time_limit_and_rules_nothing_out():
     found = ended(Raft(), "a0b1c0d0", limit=0.3)
     assert found.ending is Ending.UNDECIDED
     assert "has reached its time limit. It has ruled nothing out." in found.message
+
+
+def test_a_search_ends_at_its_share_of_the_memory(monkeypatch):
+    monkeypatch.setattr("ionian.explorer.search.usable_memory", lambda: 4 << 20)
+    checker = _Checker(Mock(), time.monotonic() + MAX_SECONDS)
+    found = _to_a_violation(Behaviours(Raft()), Address.of(Raft()), checker)
+    assert found.ending is Ending.UNDECIDED
+    assert "memory" in found.message
 
 
 def test_a_scope_that_is_too_small_for_the_rule_is_not_replaced(raft, page):
