@@ -1,6 +1,7 @@
 """Keeps the lines of a picture that is made of characters, which would fall apart if they wrapped.
 
-`static/site.css` shrinks its font instead, until its longest line fits.
+`static/site.css` shrinks its font instead, until its longest line fits. If that would make it
+unreadable, the picture scrolls.
 """
 
 from __future__ import annotations

@@ -13,7 +13,13 @@ from starlette.responses import RedirectResponse, Response
 from starlette.routing import Route
 from starlette.types import Message
 
-from ionian.explorer.address import Address, read_address, read_recorded, size_limits
+from ionian.explorer.address import (
+    Address,
+    read_address,
+    read_recorded,
+    readable_part,
+    size_limits,
+)
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.files import TOO_LARGE, Opened, is_small_enough, open_file, save_run
 from ionian.explorer.game.play import Game, Task
@@ -28,7 +34,7 @@ from ionian.explorer.searches import Searches
 from ionian.explorer.sources import Sources
 from ionian.explorer.stored_runs import Runs
 from ionian.explorer.templates import Templates
-from ionian.explorer.uploads import Upload, Uploads, with_upload
+from ionian.explorer.uploads import Keys, Upload, Uploads, with_upload
 from ionian.explorer.versions import Answer, Asked, Outdated
 from ionian.explorer.view import proof_view, recorded_view, view
 from ionian.model_check.shared.running.trace import quorum_texts
@@ -213,7 +219,7 @@ class Site:
             sizes=new.sizes,
             without=new.without,
             start=new.start,
-            taken_with=old.taken_with or Address(old.sizes, old.without, old.start).query(),
+            taken_with=old.taken_with or replace(old.settings, start=old.start).query(),
             file="",
         )
         return run.lead(run.behaviours.fitted(kept))
@@ -289,7 +295,7 @@ class Site:
 
     def open(self, upload: Upload) -> str:
         """Open a file, and return the path of its page."""
-        found = open_file(self.behaviours, upload.name, upload.data, upload.key)
+        found = open_file(self.behaviours, upload.name, upload.data, upload.keys)
         if isinstance(found, Address):
             return f"{self.home}?{found.query()}"
         digest = upload.digest
@@ -304,11 +310,14 @@ class Site:
             return self.page("open.html", uploads=self.uploads, problem="")
         if not is_small_enough(request.headers.get("content-length", "")):
             raise IonianError(TOO_LARGE)
-        async with request.form(max_files=1, max_fields=1) as form:
+        async with request.form(max_files=1, max_fields=2) as form:
             if not isinstance(file := form.get("file"), UploadFile):
                 raise IonianError("no file was sent; choose one")
-            key = str(form.get("key", "")).strip() or None
-            upload = Upload(file.filename or "file", await file.read(), key)
+            keys = Keys(
+                field=str(form.get("key", "")).strip() or None,
+                missing=str(form.get("missing-key", "")).strip() or None,
+            )
+            upload = Upload(file.filename or "file", await file.read(), keys)
         return RedirectResponse(self.open(upload), 303)
 
     def _file(self, digest: str) -> tuple[str, Address | Opened]:
@@ -320,7 +329,7 @@ class Site:
             )
         upload = self.uploads[digest]
         if digest not in self._opened:  # it was opened before an edit of the spec
-            self._opened[digest] = open_file(self.behaviours, upload.name, upload.data, upload.key)
+            self._opened[digest] = open_file(self.behaviours, upload.name, upload.data, upload.keys)
         return upload.name, self._opened[digest]
 
     def _recorded_run(self, request: Request, opened: RecordedBehaviours) -> _Run:
@@ -359,6 +368,8 @@ class Site:
             steps = captions(run.behaviours.trace(run.address))
             contents |= {"here": run.here, "address": run.address, "captions": steps}
             contents["is_of_the_state"] = request.url.path == run.here
+        else:
+            contents["same_steps"] = self._same_steps(request)
         return self.page("error.html", 400, **contents)
 
     async def lost(self, request: Request, error: Exception | None) -> Response:
@@ -367,4 +378,18 @@ class Site:
             f"This server shows {self.protocol.ir.name}. To explore another protocol, "
             "start another one: ionian explore SPEC"
         )
-        return self.page("error.html", 404, title="There is no such page", message=message)
+        return self.page(
+            "error.html",
+            404,
+            title="There is no such page",
+            message=message,
+            same_steps=self._same_steps(request),
+        )
+
+    def _same_steps(self, request: Request) -> Address | None:
+        """What is left of a link after an edit has renamed its protocol, a rule or a sort."""
+        if request.url.path.startswith("/file/"):
+            return None
+        fields = request.query_params
+        query = QueryParams(fields["of"]) if "of" in fields else fields
+        return readable_part(self.protocol, query.multi_items())

@@ -53,12 +53,12 @@ def test_what_is_no_run_of_this_protocol_is_refused(tmp_path: Path) -> None:
     changed["states"][1], changed["states"][2] = changed["states"][2], changed["states"][1]
     changed["#meta"]["ionian"]["without"] = []
     for wrong, message in (
-        ("{", "not JSON"),
+        ("{", "not JSON .*line 1 column 2"),
         ('{"rules": 1}', "no counterexample"),
         ('{"format": "ionian"}', "run:1: version is missing"),
         (
-            text.replace('"quorums": {}', '"quorums": {"acceptor": "explicit:1"}'),
-            "--quorums acceptor=explicit:1",
+            text.replace('"quorums": {}', '"quorums": {"acceptor": "explicit:9"}'),
+            "each quorum must name one or more of the members 1 to 3",
         ),
         ("[]", "not a trace"),
         ("{}", "no counterexample"),
