@@ -35,6 +35,7 @@ from ionian.service.replica.replica.divergence.recorder import Recorded, read_re
 from ionian.service.replica.replica.divergence.state_comparison import StateComparison
 from ionian.service.replica.replica.node.driver import Driver
 from ionian.service.replica.replica.node.startup import open_log, open_markers
+from ionian.service.replica.replica.node.state_guard import AtStart
 from ionian.service.replica.replica.operations import membership, submit
 from ionian.service.replica.replica.operations.backups import back_up, backup_path
 from ionian.service.replica.replica.operations.client_port import ClientPort
@@ -127,9 +128,8 @@ class Replica(Generic[M]):
             recorded = await in_thread(partial(self._begin_recording, log, markers, opened))
             if not compares_snapshot(self._machine) and METHOD not in markers.slow_methods:
                 initial = await in_thread(partial(examine, METHOD))
-            driver = Driver(
-                self._machine, self._settings, log, markers, recorded, opened, initial, visitors
-            )
+            found = AtStart(markers, recorded, initial)
+            driver = Driver(self._machine, self._settings, log, found, opened, visitors)
             self._driver = driver
         except BaseException:
             await in_thread(opened.close)

@@ -3,6 +3,7 @@
 - `startup.py`: starts from a folder, from a backup, or by joining a running cluster.
 - `origin.py`: refuses another backup, and has the first leader after a restore log a base.
 - `driver.py`: creates the host's events, and orders writing, sending and applying.
+- `clock.py`: its ticks. `state_guard.py`: its checks of results and states.
 - `outbox.py`: sends Raft's messages. `inbox.py`: dispatches incoming frames that are not Raft's.
 - `leader_requests.py`: the leader's check before it removes a voter or transfers leadership.
 - `proposal_queue.py`: the proposals that wait for room at a leader.

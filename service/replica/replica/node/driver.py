@@ -17,14 +17,7 @@ from msgspec import DecodeError
 
 from ionian.impl.host import RaftHost, events
 from ionian.impl.raft import LostLog, MessageError, ProposalRefused, Role, UsageError
-from ionian.impl.raft.messages import (
-    AppendEntries,
-    AppendReply,
-    InstallSnapshot,
-    Message,
-    Proposal,
-    ReadRequest,
-)
+from ionian.impl.raft.messages import AppendEntries, AppendReply, Message, Proposal, ReadRequest
 from ionian.service.replica.disk.log import Log
 from ionian.service.replica.disk.writer import Writer
 from ionian.service.replica.errors import (
@@ -38,7 +31,6 @@ from ionian.service.replica.errors import (
 )
 from ionian.service.replica.formats import THIRD
 from ionian.service.replica.machine.applier import Applier
-from ionian.service.replica.machine.compared_state import ComparedState, InitialState
 from ionian.service.replica.machine.entries import decode_batch
 from ionian.service.replica.machine.sessions import Sessions, StateMachine
 from ionian.service.replica.network import frames
@@ -48,30 +40,14 @@ from ionian.service.replica.network.peers import Handlers, Peers, Visitors
 from ionian.service.replica.replica.client_requests.commands import Commands
 from ionian.service.replica.replica.client_requests.lost_proposals import LostProposals
 from ionian.service.replica.replica.client_requests.reads import Reads
-from ionian.service.replica.replica.divergence import state_check
-from ionian.service.replica.replica.divergence.audit import Audit
-from ionian.service.replica.replica.divergence.comparison import Comparison
-from ionian.service.replica.replica.divergence.handover import Handover
-from ionian.service.replica.replica.divergence.marker_file import (
-    Markers,
-    remove_verdict,
-    write_verdict,
-)
-from ionian.service.replica.replica.divergence.quarantine import (
-    OUTVOTED,
-    QUARANTINED,
-    WAY_OUT,
-    WAY_OUT_AFTER_RESULTS,
-    Quarantine,
-    stuck_problem,
-)
-from ionian.service.replica.replica.divergence.recorder import Recorded, Recorder
-from ionian.service.replica.replica.divergence.slow_marker import SlowMarker
+from ionian.service.replica.replica.divergence.quarantine import Quarantine
+from ionian.service.replica.replica.node.clock import keep_time
 from ionian.service.replica.replica.node.inbox import Inbox
 from ionian.service.replica.replica.node.leader_requests import Requests
 from ionian.service.replica.replica.node.origin import base_entry
 from ionian.service.replica.replica.node.outbox import Outbox
 from ionian.service.replica.replica.node.proposal_queue import ProposalQueue
+from ionian.service.replica.replica.node.state_guard import AtStart, StateGuard, Surroundings
 from ionian.service.replica.replica.node.tracing import Recording
 from ionian.service.replica.replica.node.unavailability import explain_unavailability
 from ionian.service.replica.replica.peer_health import PeerHealth
@@ -79,18 +55,13 @@ from ionian.service.replica.replica.rolling_upgrades.after_restart import Upgrad
 from ionian.service.replica.replica.rolling_upgrades.compatibility import Readers
 from ionian.service.replica.replica.rolling_upgrades.removed_fields import check_new_fields
 from ionian.service.replica.replica.rolling_upgrades.versions import Versions
-from ionian.service.replica.replica.settings import (
-    ELECTION_TICKS,
-    HEARTBEAT_TICKS,
-    LEASE_UNITS,
-    Settings,
-)
+from ionian.service.replica.replica.settings import LEASE_UNITS, Settings
 from ionian.service.replica.replica.snapshots.compaction import Hooks, SnapshotMachine
 from ionian.service.replica.replica.snapshots.staggering import Turn, Turns
 from ionian.service.replica.replica.snapshots.transfers import Transfers
 from ionian.service.replica.roster import Roster
 from ionian.service.replica.system.current import system
-from ionian.service.replica.tasks import Tasks, in_thread, logger
+from ionian.service.replica.tasks import Tasks, logger
 
 _MAX_UNAPPLIED = 256 << 20
 """The apply backlog, in bytes, beyond which a node accepts no entries or proposals from peers."""
@@ -106,10 +77,8 @@ class Driver:
         machine: StateMachine,
         settings: Settings,
         log: Log,
-        markers: Markers,
-        recorded: Recorded,
+        found: AtStart,
         opened: ExitStack,
-        initial: InitialState,
         visitors: Visitors,
     ) -> None:
         roster = log.roster
@@ -125,24 +94,33 @@ class Driver:
         self._opened = opened
         self._loop = asyncio.get_running_loop()
         self._is_awake = False
-        self._has_trouble = self._has_connected = False
+        self._has_trouble = False
+        self._has_connected = False
         self._leader: int | None = None
         self._term = 0
         self._forwards = settings.forwards_commands
         self._stored_at_start = log.storage.last_index()
         self.tasks = Tasks(self.stop)
+        self._prepare_object(machine, roster, found)
+        self._prepare_host(roster)
+        self._prepare_network(roster, visitors)
+        self._prepare_upgrades()
+        self._prepare_checks(roster, found)
+        self._prepare_calls(roster)
+        self.writer = Writer(log, partial(self._work, written=True), self.stop)
+
+    def _prepare_object(self, machine: StateMachine, roster: Roster, found: AtStart) -> None:
+        settings = self.settings
+        markers = found.markers
         self.quarantine = Quarantine(
             self.id,
-            log.folder,
+            self.log.folder,
             markers.quarantined_at,
             markers.is_releasable,
             self.tasks,
             self._quarantine_changed,
         )
-        replay = recorded.replay
-        self._recorder = Recorder(recorded, self._undoubted_index, self._recorded)
-        self._is_replayed = asyncio.Event()
-        """Set once the replay has repeated all recorded results, or the node has stopped."""
+        replay = found.recorded.replay
         sessions = Sessions(
             machine, self.id, roster.life, self._answer, markers.verdict, settings.skip, replay
         )
@@ -152,23 +130,6 @@ class Driver:
         self._defaults = sessions.reading.defaults
         self._is_opened = asyncio.Event()
         """Set once the snapshot is restored, or needs a default that only the peers can decide."""
-        self._prepare_host(roster)
-        self._prepare_network(roster, visitors)
-        hooks = state_check.Hooks(
-            self._propose,
-            self.peer_health.problem,
-            self.wake,
-            self._turn,
-            self.quarantine,
-            self.snapshot_machine.demand,
-        )
-        compared = ComparedState(sessions, initial, markers.slow_methods)
-        self._slow_marker = SlowMarker(log.folder, markers.slow_methods, self.tasks)
-        self.state_check = state_check.StateCheck(
-            self.node, settings, compared, self.applier, self.peers, self.tasks, hooks
-        )
-        self._prepare_calls(roster)
-        self.writer = Writer(log, partial(self._work, written=True), self.stop)
 
     def _prepare_host(self, roster: Roster) -> None:
         settings = self.settings
@@ -224,27 +185,14 @@ class Driver:
         )
         self.peers: Peers = Peers(dialing, self.admission, self.tasks, handlers)
         self.peer_health = PeerHealth(self.node, self.peers, self._deliver_again)
-        self._handover = Handover(self.node, self.peer_health.problem, self._happen)
         self._outbox = Outbox(self.peers, self._transfers)
 
-    def _prepare_calls(self, roster: Roster) -> None:
+    def _prepare_upgrades(self) -> None:
         node = self.node
         sessions = self.applier.sessions
         election_timeout = self.settings.election_timeout
-        limits = (self.settings.max_pending, election_timeout)
-        self.comparison = Comparison(
-            node,
-            roster.life,
-            sessions,
-            self.peers.send,
-            self.snapshot_machine.demand,
-            self._acquit,
-            Audit(self.id, self.applier, self.peers.send, self._propose, self.peer_health.problem),
-            self._repeat_reads,
-            self.quarantine,
-        )
         self.versions = Versions(node, sessions, self.admission.met, self.peers.problem)
-        readers = self._readers = Readers(
+        self._readers = Readers(
             node, self.admission, sessions.reading, self.peer_health.problem, election_timeout
         )
         self.upgrade = Upgrade(
@@ -252,11 +200,40 @@ class Driver:
             self.applier,
             self.admission,
             self.peer_health,
-            readers,
+            self._readers,
             self.tasks,
             self._propose,
             self.wake,
         )
+
+    def _prepare_checks(self, roster: Roster, found: AtStart) -> None:
+        rest = Surroundings(
+            node=self.node,
+            log=self.log,
+            applier=self.applier,
+            peers=self.peers,
+            peer_health=self.peer_health,
+            upgrade=self.upgrade,
+            quarantine=self.quarantine,
+            turn=self._turn,
+            tasks=self.tasks,
+            propose=self._propose,
+            happen=self._happen,
+            wake=self.wake,
+            demand_snapshot=self.snapshot_machine.demand,
+            repeat_reads=self._repeat_reads,
+            recorded=self._recorded,
+        )
+        self._guard = StateGuard(self.settings, roster.life, found, rest)
+        self._recorder = self._guard.recorder
+        self.comparison = self._guard.comparison
+        self.state_check = self._guard.state_check
+
+    def _prepare_calls(self, roster: Roster) -> None:
+        node = self.node
+        readers = self._readers
+        election_timeout = self.settings.election_timeout
+        limits = (self.settings.max_pending, election_timeout)
         self.commands = Commands(
             self.comparison, self._recorder, self.versions, readers, self.id, roster.life, *limits
         )
@@ -294,10 +271,13 @@ class Driver:
         self.check_running()
         if self.node.voters.nodes == (self.id,):  # there is no other leader to wait for
             while self.node.role is Role.FOLLOWER:
-                self._happen(events.Tick(self.id))
-        self.tasks.spawn(self._keep_time())
+                self._tick()
+        timeout = self.settings.election_timeout
+        self.tasks.spawn(
+            keep_time(timeout, beat=self._beat, tick=self._tick, after_ticks=self._tick_parts)
+        )
         if self.node.members.nodes == (self.id,):
-            await self._is_replayed.wait()
+            await self._guard.is_replayed.wait()
             self.check_running()
 
     async def _wait_for_objections(self) -> None:
@@ -313,7 +293,7 @@ class Driver:
         self.error = error
         self.ending = self._loop.create_task(self._release())
         self._is_opened.set()
-        self._is_replayed.set()
+        self._guard.is_replayed.set()
         if error is None:
             self._outbox.flush()
         else:
@@ -336,13 +316,9 @@ class Driver:
 
     def _close_files(self, record_results: Callable[[], None]) -> None:
         with self._opened, suppress(DiskError):  # the peers tell a lost verdict again
-            if self.comparison.is_acquitted:  # its task may not have begun
-                remove_verdict(self.log.folder)
+            self._guard.store_markers(has_failed=self.error is not None)
             if self.error is None:
-                self._slow_marker.store(self.state_check.hasher.slow_methods())
                 self.log.trim()
-            elif self.comparison.verdict is not None:
-                write_verdict(self.log.folder, self.comparison.verdict)
             record_results()
 
     def check_running(self) -> None:
@@ -364,22 +340,11 @@ class Driver:
 
     def announced_trouble(self) -> str:
         """Why peers and clients must not count on this node; empty if they can."""
-        if not self.quarantine.is_active:
-            return self.trouble()
-        if self._handover.is_stuck:
-            return self.trouble() or stuck_problem(self._handover.complete_learner())
-        return self.trouble() or QUARANTINED
+        return self.trouble() or self._guard.problem()
 
     def explained_trouble(self) -> str:
         """The same with its remedy, for this node's own errors and status."""
-        trouble = self.announced_trouble()
-        if trouble != QUARANTINED:
-            return trouble
-        if self.quarantine.is_releasable:
-            return OUTVOTED
-        if self.comparison.tally.has_other_results(self.node.voters):
-            return f"{trouble}; {WAY_OUT_AFTER_RESULTS}"
-        return f"{trouble}; {WAY_OUT}"
+        return self.trouble() or self._guard.explained_problem()
 
     def obstacle(self) -> str:
         """Why calls may get no answer."""
@@ -389,54 +354,31 @@ class Driver:
 
     # --- Events
 
-    async def _keep_time(self) -> None:
-        tick = self.settings.election_timeout / ELECTION_TICKS
-        due = self._loop.time() + tick
-        ticks = 0
-        while True:
-            await asyncio.sleep(due - self._loop.time())
-            # A busy node makes up for late ticks, but only for a few: after a pause, it should
-            # read its messages before it suspects anyone.
-            now = self._loop.time()
-            due = max(due, now - HEARTBEAT_TICKS * tick)
-            while due <= now:
-                due += tick
-                ticks += 1
-                if ticks % HEARTBEAT_TICKS == 0:
-                    self._beat()
-                self._happen(events.Tick(self.id))
-            self._lost_proposals.tick()
-            self.upgrade.tick()
-            self.commands.tick(self.obstacle)
-            self.reads.tick(self.obstacle)
-            self.peers.want(self.node.members.nodes)
-            self._tick_comparison()
-            if self.ending is None:
-                self._recorder.tick(self.writer)
+    def _tick(self) -> None:
+        self._happen(events.Tick(self.id))
+
+    def _tick_parts(self) -> None:
+        self._lost_proposals.tick()
+        self.upgrade.tick()
+        self.commands.tick(self.obstacle)
+        self.reads.tick(self.obstacle)
+        self.peers.want(self.node.members.nodes)
+        if self.ending is not None:
+            return
+        try:
+            self._guard.tick(self.writer)
+        except Diverged as error:  # as the error of a task, it would stop the node one turn later
+            self.stop(error)
 
     def _beat(self) -> None:
         self.peer_health.beat()
-        self._handover.beat(self.quarantine.is_active)
-        self._recorder.beat(self.log.snapshot_index)
+        self._guard.beat()
         trouble = self.trouble()
         if not trouble:  # else its turn expires
             self._turn.beat()
         elif not self._has_trouble:
             logger.warning("node %d: %s", self.id, trouble)
         self._has_trouble = bool(trouble)
-        self._slow_marker.update(self.state_check.hasher.slow_methods())
-
-    def _tick_comparison(self) -> None:
-        if self.ending is not None:
-            return
-        try:
-            self.comparison.tick()
-            self.state_check.tick(self.upgrade.is_confirmed)
-            compacted = self.log.storage.first_index() - 1  # it may not be durable yet
-            if self.comparison.tally.is_undisputed(compacted):
-                self.quarantine.proceed(self.log.snapshot_index)
-        except Diverged as error:  # as the error of a task, it would stop the node one turn later
-            self.stop(error)
 
     def _quarantine_changed(self) -> None:
         self.comparison.report_anew()
@@ -547,9 +489,6 @@ class Driver:
         if self.ending is None:
             self.comparison.connected(peer)
 
-    def _acquit(self) -> None:
-        self.tasks.spawn(in_thread(partial(remove_verdict, self.log.folder)))
-
     def _propose(self, entry: bytes) -> bool:
         with suppress(ProposalRefused):
             if self.reaches_leader():
@@ -561,10 +500,7 @@ class Driver:
         self.reads.repeat_held()
 
     def _confirms(self, index: int) -> bool:
-        return self._is_replayed.is_set() and self.comparison.confirms_snapshot(index)
-
-    def _undoubted_index(self) -> int:
-        return self.comparison.undoubted_index(self.upgrade.caught_up_at)
+        return self._guard.confirms_snapshot(index)
 
     def _recorded(self) -> None:
         if self.ending is None:
@@ -643,17 +579,7 @@ class Driver:
             self.reads.release()
         if tally.trusted > trusted and self.snapshot_machine.waits:
             self.wake()
-        self._record_results()
-
-    def _record_results(self) -> None:
-        replay = self._recorder.replay
-        dissents = self.comparison.tally.dissents
-        while dissents:
-            replay.note_dissent(dissents.pop())
-        self._recorder.proceed(self.writer)
-        if not self._is_replayed.is_set() and self.applier.applied_index >= replay.last_index:
-            self._is_replayed.set()
-            self.wake()  # a snapshot may wait for this
+        self._guard.record_results(self.writer)
 
     def _write(self) -> None:
         host = self.host
@@ -691,9 +617,7 @@ class Driver:
         if self._recording is not None:
             self._recording.flush()
         if self.quarantine.is_active:
-            for offer in (message for message in messages if type(message) is InstallSnapshot):
-                self._loop.call_soon(self._handover.withhold_snapshot, offer.receiver)
-            messages = [message for message in messages if type(message) is not InstallSnapshot]
+            messages = self._guard.without_snapshots(messages)
         if messages:
             self._outbox.send(messages)
 
