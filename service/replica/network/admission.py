@@ -10,7 +10,7 @@ from ionian.impl.raft import Raft
 from ionian.service.replica.errors import REPLACE_IT, WrongFolder
 from ionian.service.replica.network.connection import MAX_HANDSHAKE, BadPeer
 from ionian.service.replica.network.frames import Handshake
-from ionian.service.replica.roster import Roster
+from ionian.service.replica.roster import LEVEL_WITH_BASE, Roster
 
 
 class Admission:
@@ -77,11 +77,20 @@ class Admission:
         if objection := self.roster.objection(handshake.roster):
             self._check_lone_founder(handshake)
             raise BadPeer(objection)
+        if objection := self._objection_to_release(handshake.roster):
+            raise BadPeer(objection)
         self.update(self.roster.merged(handshake.roster))
         theirs = handshake.roster
         if theirs.life >= self.met.get(theirs.node, theirs).life:
             self.met[theirs.node] = theirs
         self._met(theirs)
+
+    def _objection_to_release(self, theirs: Roster) -> str:
+        """See `replica/node/restore_base.py`."""
+        if not self.roster.awaits_base or theirs.level >= LEVEL_WITH_BASE:
+            return ""
+        found = f"node {theirs.node} runs Ionian 0.12.0, whose restores repeat fencing tokens"
+        return f"{found}; a majority must restore with a later release, into new folders"
 
     def _check_lone_founder(self, handshake: Handshake) -> None:
         """A cluster may have grown from this node before its folder was wiped.
@@ -113,6 +122,7 @@ class Admission:
             raise BadPeer(f"node {handshake.roster.node} answers there; check the addresses")
         self._refusing.discard(peer)
         objection = self.roster.objection(handshake.roster)
+        objection = objection or self._objection_to_release(handshake.roster)
         is_empty = self.is_empty()
         if objection and (is_empty or handshake.has_log):
             self._refusing.add(peer)

@@ -25,6 +25,7 @@ from ionian.service.replica.errors import (
 )
 from ionian.service.replica.machine import class_schemas, entries, single_use, values
 from ionian.service.replica.machine.compared_state import METHOD, InitialState, compares_snapshot
+from ionian.service.replica.machine.counters import has_counters
 from ionian.service.replica.machine.long_work import LongWork
 from ionian.service.replica.machine.sessions import StateMachine, version_of
 from ionian.service.replica.network.peers import Visitors
@@ -123,7 +124,13 @@ class Replica(Generic[M]):
         visitors = Visitors(self._describe, lambda asked: answer_visitor(self._started(), asked))
         opened = ExitStack()
         try:
-            log = await open_log(self._settings, self._version, announced, opened)
+            log = await open_log(
+                self._settings,
+                self._version,
+                announced,
+                opened,
+                has_counters=has_counters(self._machine),
+            )
             markers = await in_thread(partial(open_markers, self._settings, log))
             recorded = await in_thread(partial(self._begin_recording, log, markers, opened))
             if not compares_snapshot(self._machine) and METHOD not in markers.slow_methods:

@@ -44,9 +44,9 @@ from ionian.service.replica.replica.divergence.quarantine import Quarantine
 from ionian.service.replica.replica.node.clock import keep_time
 from ionian.service.replica.replica.node.inbox import Inbox
 from ionian.service.replica.replica.node.leader_requests import Requests
-from ionian.service.replica.replica.node.origin import base_entry
 from ionian.service.replica.replica.node.outbox import Outbox
 from ionian.service.replica.replica.node.proposal_queue import ProposalQueue
+from ionian.service.replica.replica.node.restore_base import base_entry, end_wait_for_base
 from ionian.service.replica.replica.node.state_guard import AtStart, StateGuard, Surroundings
 from ionian.service.replica.replica.node.tracing import Recording
 from ionian.service.replica.replica.node.unavailability import explain_unavailability
@@ -373,6 +373,7 @@ class Driver:
     def _beat(self) -> None:
         self.peer_health.beat()
         self._guard.beat()
+        end_wait_for_base(self.node, self.admission, self.applier.sessions)
         trouble = self.trouble()
         if not trouble:  # else its turn expires
             self._turn.beat()
@@ -664,8 +665,7 @@ class Driver:
 
     def _propose_base(self) -> None:
         """No follower knows this leader yet, so no command can come before this entry."""
-        peers = self.admission.met.values()
-        if entry := base_entry(self.node, self.admission.roster, self.applier.sessions, peers):
+        if entry := base_entry(self.node, self.admission, self.applier.sessions):
             self._happen(events.Propose(self.id, entry))
 
     def _notice_leader(self) -> None:

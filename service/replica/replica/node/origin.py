@@ -1,4 +1,4 @@
-"""The backup from which a cluster began, and what its first leader must log.
+"""The backup from which a cluster began.
 
 A command line may keep `from_backup`, while the next backup replaces that file. So a restart with
 the first path reads nothing. Any other path must hold the same backup, or else someone has meant to
@@ -9,20 +9,14 @@ from __future__ import annotations
 
 import hashlib
 import os
-from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path
 from typing import Protocol, runtime_checkable
 
-from ionian.impl.raft import Raft
 from ionian.service.replica.disk import markers, snapshots
 from ionian.service.replica.disk.files import Folder
 from ionian.service.replica.errors import DamagedFile, WrongFolder
-from ionian.service.replica.machine import counters, entries
-from ionian.service.replica.machine.sessions import Sessions
 from ionian.service.replica.replica.settings import AnyPath
-from ionian.service.replica.roster import LEVEL_WITH_BASE, Roster
-from ionian.service.replica.tasks import logger
 
 NAME = "raft-origin"
 
@@ -75,25 +69,3 @@ def _first_path(folder: Folder) -> list[bytes]:
         return markers.read(folder, NAME, list[bytes]) or []
     except DamagedFile:  # the data does not depend on it
         return []
-
-
-def base_entry(node: Raft, own: Roster, sessions: Sessions, peers: Iterable[Roster]) -> bytes:
-    """What a new leader must propose before all else; empty if there is nothing.
-
-    That is the base of `machine/counters.py`, if nothing has happened since the restore. So each
-    log has at most one, before its first command. A cluster that is in use keeps its counters.
-    """
-    if not (own.origin and counters.has_counters(sessions.machine) and sessions.is_unused):
-        return b""
-    log = node.log
-    first = sessions.digests.last.index + 1
-    if first < log.first_index():  # a snapshot is not restored yet, and it may be of a later time
-        return b""
-    unapplied = range(first, log.last_index + 1)
-    if any(log.entries(index, index, 1).commands[0] for index in unapplied):
-        return b""
-    if old := [peer.node for peer in peers if peer.level < LEVEL_WITH_BASE]:
-        risk = "so this restore issues the fencing tokens and revisions after its backup again"
-        logger.warning("node %d: node %d runs Ionian 0.12.0, %s", node.id, min(old), risk)
-        return b""
-    return entries.with_base(counters.new_base())

@@ -29,10 +29,12 @@ from ionian.service.replica.system.current import system
 from ionian.service.replica.tasks import in_thread, logger
 
 
-async def open_log(settings: Settings, version: int, shapes: bytes, opened: ExitStack) -> Log:
+async def open_log(
+    settings: Settings, version: int, shapes: bytes, opened: ExitStack, *, has_counters: bool
+) -> Log:
     """Lock and check the folder, and begin a new incarnation in it.
 
-    `opened` gets what must be closed.
+    `opened` gets what must be closed. `has_counters` says whether a restore needs a base.
     """
     log = await in_thread(lambda: read_folder(Path(settings.folder), opened))
     roster = log.roster
@@ -48,6 +50,7 @@ async def open_log(settings: Settings, version: int, shapes: bytes, opened: Exit
         roster = _first_roster(settings, roster, hashed)
         if backup is not None:
             await in_thread(partial(origin.remember_path, log.folder, backup))
+            roster = replace(roster, awaits_base=has_counters)
         if settings.join:
             roster = await _join(settings, roster)
     roster = roster.with_life(system().microseconds(), shapes)

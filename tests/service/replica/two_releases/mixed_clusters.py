@@ -52,8 +52,9 @@ async def assert_equal_states(cluster):
 class Mixed:
     """A cluster whose nodes run either release, all with `on_difference="stop"`."""
 
-    def __init__(self, cluster):
+    def __init__(self, cluster, program=NODE):
         self.cluster = cluster
+        self.program = program
         self.released = {}
         cluster.options |= {"on_difference": "stop", "election_timeout": 1}
         unpack(RELEASE_ARCHIVE, cluster.folder("release"))
@@ -75,7 +76,7 @@ class Mixed:
         options = cluster.options | usual | further
         code = str(cluster.folder("release").resolve())
         environment = os.environ | {"PYTHONPATH": code}
-        command = [sys.executable, "-P", "-c", NODE, repr(options), code]
+        command = [sys.executable, "-P", "-c", self.program, repr(options), code]
         pipes = {"stdin": PIPE, "stdout": PIPE}
         self.released[n] = await asyncio.create_subprocess_exec(*command, env=environment, **pipes)
 

@@ -13,13 +13,9 @@ from ionian.objects import Lock, Objects
 from ionian.service.replica.disk import markers
 from ionian.service.replica.disk.files import Folder
 from ionian.service.replica.replica.divergence import quarantine
-from ionian.service.replica.replica.node import startup
-from ionian.service.replica.roster import LEVEL_OF_0_12
 from tests.service.replica.clusters import until, with_cluster
 from tests.service.replica.replica.test_changing_classes import Old
-from tests.service.replica.replica.test_restores import restore, save, token
 from tests.service.replica.two_releases.mixed_clusters import ALL, Mixed, differences_in
-from tests.service.replica.worlds import in_virtual_time
 
 pytestmark = pytest.mark.slow
 
@@ -145,13 +141,3 @@ async def test_a_restored_node_returns_with_its_tokens_once_it_has_its_snapshot(
     assert await token_of_release() == issued + 1
     node = await cluster.start(2, machine=Objects, **options)
     assert await Lock(node, "job", seconds=1).acquire() == issued + 2
-
-
-@in_virtual_time
-async def test_a_restore_beside_a_member_of_0_12_0_logs_no_base(virtual, monkeypatch):
-    await virtual.found(machine=Objects)
-    backup = await save(virtual)
-    monkeypatch.setattr(startup, "LEVEL", LEVEL_OF_0_12)
-    await restore(virtual, backup, 1, 2, 3)
-    assert await token(virtual) == 1
-    assert "runs Ionian 0.12.0, so this restore issues" in "".join(virtual.world.story)
