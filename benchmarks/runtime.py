@@ -69,6 +69,8 @@ _SECTIONS = {
     _STRESS: ("failover", "growth", "snapshot", "dicts", "link"),
 }
 _FILES = {_PAGE: PERFORMANCE, _STRESS: UNDER_STRESS}
+_MIN_SHARE = 0.95
+"""The share of the release's rate that replicas must keep."""
 
 
 @dataclass
@@ -106,6 +108,11 @@ class _Load:
     def rate(self) -> float:
         return self.commands / self.seconds
 
+    @property
+    def cost(self) -> float:
+        """The processor seconds of a command. Other programs disturb this less than the rate."""
+        return self.processor_seconds / self.commands
+
 
 def rate(found: Found) -> None:
     """Commands a second, in turns with the release, and beside PySyncObj."""
@@ -116,11 +123,15 @@ def rate(found: Found) -> None:
             for _ in range(turns):
                 ours.add(cluster, window, seconds)
                 released.add(release, window, seconds)
-        cost = ours.processor_seconds / ours.commands * 1e6
+        cost = ours.cost * 1e6
         figure = f"{ours.rate:,.0f} commands/s; {cost:.0f} µs of processor time each, on all nodes"
         found.rows.append((f"{window:,} outstanding", figure))
-        speed, memory = ours.rate / released.rate, ours.memory / released.memory
-        found.aim(f"{window} outstanding: 0.9 of the rate of {RELEASE}", speed, speed >= 0.9)
+        speed = ours.rate / released.rate
+        efficiency = released.cost / ours.cost
+        memory = ours.memory / released.memory
+        aim = f"{window} outstanding: {_MIN_SHARE} of the rate of {RELEASE}"
+        found.aim(aim, speed, speed >= _MIN_SHARE)
+        found.aim(f"{aim}, by processor time", efficiency, efficiency >= _MIN_SHARE)
         found.aim(f"{window} outstanding: at most 1.2 times its memory", memory, memory <= 1.2)
         peer = partial(_peer, found, window, min(5, turns * seconds), ours.rate)
         found.attempt("PySyncObj", peer, pysyncobj_peer.missing())
