@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
+from collections import OrderedDict
 from collections.abc import Collection, Mapping
 from contextlib import suppress
 from copy import deepcopy
@@ -17,8 +18,11 @@ from ionian.service.replica.machine.values import SCALARS
 
 _ATOMS = SCALARS | {object, date, datetime, time, timedelta, Decimal, UUID}
 """Immutable types. A bare `object` is a sentinel, which is known by its identity."""
-_EMPTY: dict[object, object] = {}
-_VIEWS = {type(getattr(_EMPTY, name)()): name for name in ("keys", "values", "items")}
+_VIEWS = {
+    type(getattr(kind(), name)()): name
+    for kind in (dict, OrderedDict)
+    for name in ("keys", "values", "items")
+}
 
 
 def copied(value: object) -> object:

@@ -41,6 +41,7 @@ QUERIES = {
     "in a frozen dataclass": (Frozen, lambda answer: answer.part[0]),
     "in a deque": (deque, lambda answer: answer[0]),
     "in a view": (lambda rows: {1: rows}.values(), lambda answer: next(iter(answer))[0]),
+    "in an ordered view": (lambda rows: OrderedDict(a=rows).values(), lambda view: min(view)[0]),
     "in a proxy": (lambda rows: MappingProxyType({1: rows}), lambda answer: answer[1][0]),
     "from a generator": (lambda rows: (row for row in rows), next),
     "from an iterator": (iter, next),
