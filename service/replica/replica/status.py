@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 
 from ionian.impl.raft import membership
 from ionian.service.replica.errors import described
-from ionian.service.replica.replica.divergence.quarantine import is_stuck
+from ionian.service.replica.replica.divergence.quarantine import is_stuck, of_peer
 from ionian.service.replica.replica.divergence.state_comparison import StateComparison
 from ionian.service.replica.replica.node.driver import Driver
 
@@ -84,7 +84,7 @@ def status_of(driver: Driver) -> Status:
         members={member: driver.admission.roster.announced(member) for member in members},
         voters=voters,
         learners=tuple(member for member in members if member not in voters),
-        unreachable={peer: problem for peer, problem in problems.items() if problem},
+        unreachable={peer: of_peer(problem) for peer, problem in problems.items() if problem},
         last_index=node.log.last_index,
         commit_index=node.commit_index,
         applied_index=driver.applier.applied_index,

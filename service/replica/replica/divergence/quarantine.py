@@ -71,6 +71,11 @@ def is_quarantined(problem: str) -> bool:
     return problem.startswith(QUARANTINED)
 
 
+def of_peer(problem: str) -> str:
+    """A peer's problem for the user. By default, a quarantined node was never stopped."""
+    return "it is quarantined" if problem == QUARANTINED else problem
+
+
 def read_quarantine(folder: Folder) -> int | None:
     """The index at which the node's state differed; None unless the node is quarantined."""
     return markers.read(folder, NAME, int)

@@ -5,6 +5,7 @@ from __future__ import annotations
 from ionian.impl.raft import Raft
 from ionian.service.replica.network.peers import Peers
 from ionian.service.replica.replica.divergence.comparison import Comparison
+from ionian.service.replica.replica.divergence.quarantine import QUARANTINED
 from ionian.service.replica.replica.peer_health import PeerHealth
 
 
@@ -20,7 +21,10 @@ def explain_unavailability(
     leader = "has no leader" if node.leader is None else f"has node {node.leader} as leader"
     facts = [f"node {node.id} {leader}"]
     for peer in node.members.nodes:
-        if problem := peer_health.problem(peer):
+        problem = peer_health.problem(peer)
+        if problem == QUARANTINED:
+            facts.append(f"node {peer} is quarantined")
+        elif problem:
             facts.append(f"cannot reach node {peer} ({problem})")
     if len(facts) < len(node.members.nodes) and not peers.is_dialed():
         facts.append("no peer has dialed it; if its address is new, call move_member")

@@ -13,7 +13,7 @@ from ionian.service.replica.disk.files import Folder
 from ionian.service.replica.disk.log import NAME, Log
 from ionian.service.replica.errors import DamagedFile, DiskError
 from ionian.service.replica.replica.divergence.marker_file import pending_verdict
-from ionian.service.replica.replica.divergence.quarantine import read_quarantine
+from ionian.service.replica.replica.divergence.quarantine import is_releasable, read_quarantine
 from ionian.service.replica.replica.node.startup import check_files
 
 _LOOKS = 5
@@ -46,6 +46,8 @@ class Contents:
     notes: list[str] = field(default_factory=list)
     diverged_at: int | None = None
     """The index at which the node has diverged from others, until it is repaired."""
+    is_releasable: bool = False
+    """Whether that has quarantined it under the default policy."""
 
 
 def inspect_folder(path: Path) -> Contents:
@@ -89,6 +91,7 @@ def _look(folder: Folder) -> Contents:
         check_files(log)
         verdict = pending_verdict(log)
         contents.diverged_at = read_quarantine(folder) if verdict is None else verdict.index
+        contents.is_releasable = verdict is None and is_releasable(folder)
     except DamagedFile as error:
         contents.damage.append(str(error))
     return contents

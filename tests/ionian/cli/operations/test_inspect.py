@@ -52,6 +52,17 @@ async def test_a_folder_of_a_running_or_damaged_node(cluster, capsys):
     assert "is missing" in (await inspect(capsys, folder))[1]
 
 
+@with_cluster
+async def test_the_folder_of_a_quarantined_node(cluster, capsys):
+    replica = await cluster.start(1, members=None)
+    await replica.submit(1)
+    replica._driver.quarantine.impose(2, is_releasable=True)
+    await cluster.kill(1)
+    status, text = await inspect(capsys, cluster.folder(1))
+    assert status == 1
+    assert "quarantined: its state differed from the majority's at index 2 next: " in text
+
+
 @pytest.mark.parametrize("with_tls", [False, True])
 @with_cluster
 async def test_a_running_node(cluster, capsys, with_tls):

@@ -68,6 +68,7 @@ async def test_it_answers_only_stale_reads_and_keeps_voting(virtual, restarts):
     with pytest.raises(NotApplied):
         await virtual.client(3).submit("refused", timeout=3)
     assert RELEASE in virtual.status(3).error
+    assert virtual.status(1).unreachable == {3: "it is quarantined"}
     virtual.kill(2)
     await virtual[1].submit(1)
     await asyncio.sleep(0.5)

@@ -83,7 +83,7 @@ async def test_it_leads_only_to_pass_its_log_on(virtual):
     virtual.kill(2)
     await restart(virtual, Right, 3)
     await virtual[1].submit(1)
-    with pytest.raises(NotApplied, match="stopped for its state"):
+    with pytest.raises(NotApplied, match="node 3 is quarantined"):
         await virtual[1].transfer_leadership(3, timeout=2)
     virtual.kill(1)
     await restart(virtual, Right, 2)  # its log is shorter, so only node 3 can win
