@@ -233,8 +233,11 @@ class Commands:
             self._record(number, held.results, held.index)
 
     def _record(self, number: int, results: list[object], index: int) -> None:
-        self._unrecorded[number] = _Unrecorded(results, self._recorder.request(index))
-        self.deliver_recorded()
+        awaited_index = self._recorder.request(index)
+        if self._unrecorded or awaited_index > self._recorder.written_index:
+            self._unrecorded[number] = _Unrecorded(results, awaited_index)
+        else:
+            self._deliver(number, results)
 
     def deliver_recorded(self) -> None:
         """Deliver the results whose checksums are written by now, in their order."""

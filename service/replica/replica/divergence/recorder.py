@@ -1,9 +1,10 @@
 """Stores the checksums of results, so that the next start can check its replay.
 
 A result waits until the operating system has its checksum, so that a kill hides nothing that was
-acknowledged here. But each such write is a trip to the log's thread, which would cost a stream of
-commands a tenth of its rate. So these trips use up a *credit*, which returns slowly. Without
-it, results do not wait. Their checksums then go with a write of the log, or within a heartbeat.
+acknowledged here. But each such write is a trip to the log's thread, since even an unsynced write
+can hang, and must not block the event loop. That would cost a stream of commands up to a quarter of
+its rate. So these trips use up a *credit*, which returns slowly. Without it, results do not wait.
+Their checksums then go with a write of the log, or within a heartbeat.
 
 Only results that count are stored. Otherwise a node that has briefly computed a wrong one, which
 nobody saw, could not return to the right one. `Comparison.undoubted_index` decides that.
@@ -69,7 +70,8 @@ class Recorder:
         self._file = recorded.file
         self._limit = limit
         self._written = written
-        self._credit = _MAX_CREDIT
+        self.credit = _MAX_CREDIT
+        """Without any, no caller waits for a write that has not begun, so `proceed` has no work."""
         self._shown = 0
         """The index of the last result for a caller."""
         self._awaited = self._begun = 0
@@ -83,14 +85,14 @@ class Recorder:
     def request(self, index: int) -> int:
         """A caller is to get an entry's results. Returns what `written_index` must reach first."""
         self._shown = max(self._shown, index)
-        if self._credit:
+        if self.credit:
             self._awaited = self._shown
         return self._awaited
 
     def beat(self, snapshot_index: int) -> None:
         """A heartbeat interval has passed."""
         if not self._is_streaming:
-            self._credit = min(self._credit + 1, _MAX_CREDIT)
+            self.credit = min(self.credit + 1, _MAX_CREDIT)
         self._is_streaming = False
         if snapshot_index > self._snapshot_index:
             self._snapshot_index = snapshot_index
@@ -105,9 +107,9 @@ class Recorder:
 
     def proceed(self, writer: Writer) -> None:
         """Begin a write of its own, if a caller waits for one or there is credit."""
-        if self._awaited > self._begun or (self._credit and self._has_news()):
+        if self._awaited > self._begun or (self.credit and self._has_news()):
             self._write(writer)
-            self._credit = max(self._credit - 1, 0)
+            self.credit = max(self.credit - 1, 0)
 
     def take_along(self) -> Callable[[], None]:
         """The work that goes with a write of the log. Once per tick is enough."""
@@ -118,7 +120,7 @@ class Recorder:
         if not self._has_news():
             return _nothing
         self._ticks_since_write = 0
-        self._is_streaming = self._is_streaming or not self._credit
+        self._is_streaming = self._is_streaming or not self.credit
         up_to = max(self._shown, self._limit())
         part = self.replay.take(up_to)
         if not self._must_compact:

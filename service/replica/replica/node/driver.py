@@ -277,7 +277,7 @@ class Driver:
             keep_time(timeout, beat=self._beat, tick=self._tick, after_ticks=self._tick_parts)
         )
         if self.node.members.nodes == (self.id,):
-            await self._guard.is_replayed.wait()
+            await self._guard.replay_ended.wait()
             self.check_running()
 
     async def _wait_for_objections(self) -> None:
@@ -293,7 +293,7 @@ class Driver:
         self.error = error
         self.ending = self._loop.create_task(self._release())
         self._is_opened.set()
-        self._guard.is_replayed.set()
+        self._guard.replay_ended.set()
         if error is None:
             self._outbox.flush()
         else:
@@ -580,7 +580,8 @@ class Driver:
             self.reads.release()
         if tally.trusted > trusted and self.snapshot_machine.waits:
             self.wake()
-        self._guard.record_results(self.writer)
+        if self._recorder.credit or tally.dissents or self._guard.is_replaying:
+            self._guard.record_results(self.writer)
 
     def _write(self) -> None:
         host = self.host
@@ -595,7 +596,8 @@ class Driver:
                 return
             self._send(self._handle(events.BeginWrite(self.id)))
             if host.must_sync():
-                self._recorder.proceed(self.writer)  # a result must not wait for this sync
+                if self._recorder.credit:  # a result must not wait for this sync
+                    self._recorder.proceed(self.writer)
                 self.writer.flush(self._recorder.take_along())
             else:
                 self._finish_write()

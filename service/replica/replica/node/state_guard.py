@@ -90,8 +90,10 @@ class StateGuard:
         self._handover = Handover(node, problem, rest.happen)
         self._slow_marker = SlowMarker(rest.log.folder, slow_methods, rest.tasks)
         self.recorder = Recorder(found.recorded, self._undoubted_index, rest.recorded)
-        self.is_replayed = asyncio.Event()
-        """Set once the replay has repeated all recorded results, or the node has stopped."""
+        self.is_replaying = True
+        """Whether the replay has yet to repeat some recorded results."""
+        self.replay_ended = asyncio.Event()
+        """Set once it has repeated them all, or the node has stopped."""
         hooks = state_check.Hooks(
             rest.propose, problem, rest.wake, rest.turn, rest.quarantine, rest.demand_snapshot
         )
@@ -115,7 +117,7 @@ class StateGuard:
 
     def confirms_snapshot(self, index: int) -> bool:
         """Whether the state at an index may replace the log."""
-        return self.is_replayed.is_set() and self.comparison.confirms_snapshot(index)
+        return not self.is_replaying and self.comparison.confirms_snapshot(index)
 
     def without_snapshots(self, messages: list[Message]) -> list[Message]:
         """The messages that a quarantined node may send."""
@@ -168,8 +170,9 @@ class StateGuard:
         while dissents:
             replay.note_dissent(dissents.pop())
         self.recorder.proceed(writer)
-        if not self.is_replayed.is_set() and self._rest.applier.applied_index >= replay.last_index:
-            self.is_replayed.set()
+        if self.is_replaying and self._rest.applier.applied_index >= replay.last_index:
+            self.is_replaying = False
+            self.replay_ended.set()
             self._rest.wake()  # a snapshot may wait for this
 
     def store_markers(self, *, has_failed: bool) -> None:
