@@ -82,8 +82,6 @@ class Roster(Struct, frozen=True, omit_defaults=True):
     """When the cluster began from its backup, by the clock of `life`; else 0."""
     shapes: bytes = b""
     """This incarnation's class schemas. They enter `readers` once the node has confirmed them."""
-    awaits_base: bool = False
-    """Whether the node is restored, and its snapshot does not have the raised counters yet."""
 
     @property
     def own_folder(self) -> str:

@@ -16,7 +16,8 @@ from ionian.service.replica.roster import LEVEL_WITH_BASE, Roster
 class Admission:
     """Holds the current roster. `changed` must persist it with the next Ready, and send it out.
 
-    `met` gets the roster of each accepted handshake.
+    `met` gets the roster of each accepted handshake. While `awaits_base`, peers of 0.12.0 are
+    refused; `replica/node/restore_base.py` says why.
     """
 
     def __init__(
@@ -26,6 +27,7 @@ class Admission:
         place: str,
         changed: Callable[[], None],
         met: Callable[[Roster], None],
+        awaits_base: Callable[[], bool],
     ) -> None:
         self.roster = roster
         self.met: dict[int, Roster] = {}
@@ -34,6 +36,7 @@ class Admission:
         self._place = place
         self._changed = changed
         self._met = met
+        self._awaits_base = awaits_base
         self._refusing: set[int] = set()
         self._disowning: set[int] = set()
         """The peers that have dialed this lone founder, and know it with another folder."""
@@ -86,8 +89,7 @@ class Admission:
         self._met(theirs)
 
     def _objection_to_release(self, theirs: Roster) -> str:
-        """See `replica/node/restore_base.py`."""
-        if not self.roster.awaits_base or theirs.level >= LEVEL_WITH_BASE:
+        if theirs.level >= LEVEL_WITH_BASE or not self._awaits_base():
             return ""
         found = f"node {theirs.node} runs Ionian 0.12.0, whose restores repeat fencing tokens"
         return f"{found}; a majority must restore with a later release, into new folders"

@@ -25,7 +25,6 @@ from ionian.service.replica.errors import (
 )
 from ionian.service.replica.machine import class_schemas, entries, single_use, values
 from ionian.service.replica.machine.compared_state import METHOD, InitialState, compares_snapshot
-from ionian.service.replica.machine.counters import has_counters
 from ionian.service.replica.machine.long_work import LongWork
 from ionian.service.replica.machine.sessions import StateMachine, version_of
 from ionian.service.replica.network.peers import Visitors
@@ -34,9 +33,9 @@ from ionian.service.replica.replica.client_requests.reads import Kind
 from ionian.service.replica.replica.divergence.marker_file import Markers
 from ionian.service.replica.replica.divergence.recorder import Recorded, read_replay_check
 from ionian.service.replica.replica.divergence.state_comparison import StateComparison
+from ionian.service.replica.replica.node import origin
 from ionian.service.replica.replica.node.driver import Driver
-from ionian.service.replica.replica.node.startup import open_log, open_markers
-from ionian.service.replica.replica.node.state_guard import AtStart
+from ionian.service.replica.replica.node.startup import AtStart, open_log, open_markers
 from ionian.service.replica.replica.operations import membership, submit
 from ionian.service.replica.replica.operations.backups import back_up, backup_path
 from ionian.service.replica.replica.operations.client_port import ClientPort
@@ -124,18 +123,13 @@ class Replica(Generic[M]):
         visitors = Visitors(self._describe, lambda asked: answer_visitor(self._started(), asked))
         opened = ExitStack()
         try:
-            log = await open_log(
-                self._settings,
-                self._version,
-                announced,
-                opened,
-                has_counters=has_counters(self._machine),
-            )
+            log = await open_log(self._settings, self._version, announced, opened)
             markers = await in_thread(partial(open_markers, self._settings, log))
             recorded = await in_thread(partial(self._begin_recording, log, markers, opened))
             if not compares_snapshot(self._machine) and METHOD not in markers.slow_methods:
                 initial = await in_thread(partial(examine, METHOD))
-            found = AtStart(markers, recorded, initial)
+            needs_base = await in_thread(partial(origin.needs_base, log.folder))
+            found = AtStart(markers, recorded, initial, needs_base)
             driver = Driver(self._machine, self._settings, log, found, opened, visitors)
             self._driver = driver
         except BaseException:

@@ -46,8 +46,9 @@ from ionian.service.replica.replica.node.inbox import Inbox
 from ionian.service.replica.replica.node.leader_requests import Requests
 from ionian.service.replica.replica.node.outbox import Outbox
 from ionian.service.replica.replica.node.proposal_queue import ProposalQueue
-from ionian.service.replica.replica.node.restore_base import base_entry, end_wait_for_base
-from ionian.service.replica.replica.node.state_guard import AtStart, StateGuard, Surroundings
+from ionian.service.replica.replica.node.restore_base import awaits_base, base_entry
+from ionian.service.replica.replica.node.startup import AtStart
+from ionian.service.replica.replica.node.state_guard import StateGuard, Surroundings
 from ionian.service.replica.replica.node.tracing import Recording
 from ionian.service.replica.replica.node.unavailability import explain_unavailability
 from ionian.service.replica.replica.peer_health import PeerHealth
@@ -99,6 +100,7 @@ class Driver:
         self._leader: int | None = None
         self._term = 0
         self._forwards = settings.forwards_commands
+        self._needs_base = found.needs_base
         self._stored_at_start = log.storage.last_index()
         self.tasks = Tasks(self.stop)
         self._prepare_object(machine, roster, found)
@@ -169,7 +171,9 @@ class Driver:
     def _prepare_network(self, roster: Roster, visitors: Visitors) -> None:
         dialing = self.settings.dialing
         place = str(self.settings.folder)
-        self.admission = Admission(roster, self.node, place, self._roster_changed, self._meet)
+        self.admission = Admission(
+            roster, self.node, place, self._roster_changed, self._meet, self._awaits_base
+        )
         self._transfers = Transfers(
             self.id,
             self.log,
@@ -373,7 +377,6 @@ class Driver:
     def _beat(self) -> None:
         self.peer_health.beat()
         self._guard.beat()
-        end_wait_for_base(self.node, self.admission, self.applier.sessions)
         trouble = self.trouble()
         if not trouble:  # else its turn expires
             self._turn.beat()
@@ -665,9 +668,14 @@ class Driver:
         behind = [p.id for p in self.node.followers if p.match_index < index]
         return not all(map(self.peer_health.problem, behind))
 
+    def _awaits_base(self) -> bool:
+        roster = self.admission.roster
+        return self._needs_base and awaits_base(self.node, roster, self.applier.sessions)
+
     def _propose_base(self) -> None:
         """No follower knows this leader yet, so no command can come before this entry."""
-        if entry := base_entry(self.node, self.admission, self.applier.sessions):
+        peers = self.admission.met.values()
+        if entry := base_entry(self.node, self.admission.roster, self.applier.sessions, peers):
             self._happen(events.Propose(self.id, entry))
 
     def _notice_leader(self) -> None:

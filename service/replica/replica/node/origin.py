@@ -13,12 +13,20 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Protocol, runtime_checkable
 
+from msgspec import Struct
+
 from ionian.service.replica.disk import markers, snapshots
 from ionian.service.replica.disk.files import Folder
 from ionian.service.replica.errors import DamagedFile, WrongFolder
 from ionian.service.replica.replica.settings import AnyPath
 
 NAME = "raft-origin"
+
+
+class _Origin(Struct):
+    paths: list[bytes] = []
+    needs_base: bool = False
+    """False if release 0.12.0 has restored the folder."""
 
 
 @runtime_checkable
@@ -36,17 +44,22 @@ def hash_of(backup: AnyPath) -> str:
     return digest.hexdigest()
 
 
-def remember_path(folder: Folder, backup: AnyPath) -> None:
-    """Store the path durably."""
-    markers.write(folder, NAME, _spellings(backup))
+def remember_restore(folder: Folder, backup: AnyPath) -> None:
+    """Store durably that this release restores the folder, and from which path."""
+    markers.write(folder, NAME, _Origin(_spellings(backup), needs_base=True))
+
+
+def needs_base(folder: Folder) -> bool:
+    """Whether the folder was restored by a release that raises the counters."""
+    return _read(folder).needs_base
 
 
 def check_backup(folder: Folder, origin: str, backup: AnyPath) -> None:
     """Raise WrongFolder if a restored folder gets another backup than its own."""
-    first = _first_path(folder)
+    first = _read(folder).paths
     given = _spellings(backup)
     if not first:  # release 0.12.0 has restored it, and its command line must still work
-        remember_path(folder, backup)
+        markers.write(folder, NAME, _Origin(given))
         return
     if set(first) & set(given):
         return
@@ -64,8 +77,8 @@ def _spellings(backup: AnyPath) -> list[bytes]:
     return [os.fsencode(path), os.fsencode(os.path.abspath(path))]
 
 
-def _first_path(folder: Folder) -> list[bytes]:
+def _read(folder: Folder) -> _Origin:
     try:
-        return markers.read(folder, NAME, list[bytes]) or []
+        return markers.read(folder, NAME, _Origin) or _Origin()
     except DamagedFile:  # the data does not depend on it
-        return []
+        return _Origin()

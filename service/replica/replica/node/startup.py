@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from contextlib import ExitStack, closing
+from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
@@ -15,6 +16,7 @@ from ionian.service.replica.disk import snapshots
 from ionian.service.replica.disk.files import UNFINISHED, Folder
 from ionian.service.replica.disk.log import NAME, Log
 from ionian.service.replica.errors import REPLACE_IT, DamagedFile, NotApplied, WrongFolder
+from ionian.service.replica.machine.compared_state import InitialState
 from ionian.service.replica.network.frames import Handshake
 from ionian.service.replica.replica.divergence.marker_file import Markers, read_verdict
 from ionian.service.replica.replica.divergence.quarantine import (
@@ -22,6 +24,7 @@ from ionian.service.replica.replica.divergence.quarantine import (
     read_quarantine,
     remove_quarantine,
 )
+from ionian.service.replica.replica.divergence.recorder import Recorded
 from ionian.service.replica.replica.node import origin
 from ionian.service.replica.replica.settings import AnyPath, Settings
 from ionian.service.replica.roster import LEVEL, Roster
@@ -29,12 +32,21 @@ from ionian.service.replica.system.current import system
 from ionian.service.replica.tasks import in_thread, logger
 
 
-async def open_log(
-    settings: Settings, version: int, shapes: bytes, opened: ExitStack, *, has_counters: bool
-) -> Log:
+@dataclass(frozen=True)
+class AtStart:
+    """What a start has found beside the log, in the folder and in the new object."""
+
+    markers: Markers
+    recorded: Recorded
+    initial: InitialState
+    needs_base: bool
+    """Whether the folder was restored by a release that raises the counters."""
+
+
+async def open_log(settings: Settings, version: int, shapes: bytes, opened: ExitStack) -> Log:
     """Lock and check the folder, and begin a new incarnation in it.
 
-    `opened` gets what must be closed. `has_counters` says whether a restore needs a base.
+    `opened` gets what must be closed.
     """
     log = await in_thread(lambda: read_folder(Path(settings.folder), opened))
     roster = log.roster
@@ -49,8 +61,7 @@ async def open_log(
         hashed = "" if backup is None else await in_thread(partial(origin.hash_of, backup))
         roster = _first_roster(settings, roster, hashed)
         if backup is not None:
-            await in_thread(partial(origin.remember_path, log.folder, backup))
-            roster = replace(roster, awaits_base=has_counters)
+            await in_thread(partial(origin.remember_restore, log.folder, backup))
         if settings.join:
             roster = await _join(settings, roster)
     roster = roster.with_life(system().microseconds(), shapes)

@@ -17,17 +17,13 @@ from ionian.impl.raft.messages import InstallSnapshot, Message
 from ionian.service.replica.disk.log import Log
 from ionian.service.replica.disk.writer import Writer
 from ionian.service.replica.machine.applier import Applier
-from ionian.service.replica.machine.compared_state import ComparedState, InitialState
+from ionian.service.replica.machine.compared_state import ComparedState
 from ionian.service.replica.network.peers import Peers
 from ionian.service.replica.replica.divergence import state_check
 from ionian.service.replica.replica.divergence.audit import Audit
 from ionian.service.replica.replica.divergence.comparison import Comparison
 from ionian.service.replica.replica.divergence.handover import Handover
-from ionian.service.replica.replica.divergence.marker_file import (
-    Markers,
-    remove_verdict,
-    write_verdict,
-)
+from ionian.service.replica.replica.divergence.marker_file import remove_verdict, write_verdict
 from ionian.service.replica.replica.divergence.quarantine import (
     OUTVOTED,
     QUARANTINED,
@@ -36,22 +32,14 @@ from ionian.service.replica.replica.divergence.quarantine import (
     Quarantine,
     stuck_problem,
 )
-from ionian.service.replica.replica.divergence.recorder import Recorded, Recorder
+from ionian.service.replica.replica.divergence.recorder import Recorder
 from ionian.service.replica.replica.divergence.slow_marker import SlowMarker
+from ionian.service.replica.replica.node.startup import AtStart
 from ionian.service.replica.replica.peer_health import PeerHealth
 from ionian.service.replica.replica.rolling_upgrades.after_restart import Upgrade
 from ionian.service.replica.replica.settings import Settings
 from ionian.service.replica.replica.snapshots.staggering import Turn
 from ionian.service.replica.tasks import Tasks, in_thread
-
-
-@dataclass(frozen=True)
-class AtStart:
-    """What a start has found for these checks, in the folder and in the new object."""
-
-    markers: Markers
-    recorded: Recorded
-    initial: InitialState
 
 
 @dataclass(frozen=True, kw_only=True)
