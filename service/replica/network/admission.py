@@ -10,13 +10,14 @@ from ionian.impl.raft import Raft
 from ionian.service.replica.errors import REPLACE_IT, WrongFolder
 from ionian.service.replica.network.connection import MAX_HANDSHAKE, BadPeer
 from ionian.service.replica.network.frames import Handshake
-from ionian.service.replica.roster import Roster
+from ionian.service.replica.roster import LEVEL_WITH_BASE, Roster
 
 
 class Admission:
     """Holds the current roster. `changed` must persist it with the next Ready, and send it out.
 
-    `met` gets the roster of each accepted handshake.
+    `met` gets the roster of each accepted handshake. While `awaits_base`, peers of 0.12.0 are
+    refused; `replica/node/restore_base.py` says why.
     """
 
     def __init__(
@@ -26,6 +27,7 @@ class Admission:
         place: str,
         changed: Callable[[], None],
         met: Callable[[Roster], None],
+        awaits_base: Callable[[], bool],
     ) -> None:
         self.roster = roster
         self.met: dict[int, Roster] = {}
@@ -34,6 +36,7 @@ class Admission:
         self._place = place
         self._changed = changed
         self._met = met
+        self._awaits_base = awaits_base
         self._refusing: set[int] = set()
         self._disowning: set[int] = set()
         """The peers that have dialed this lone founder, and know it with another folder."""
@@ -77,11 +80,19 @@ class Admission:
         if objection := self.roster.objection(handshake.roster):
             self._check_lone_founder(handshake)
             raise BadPeer(objection)
+        if objection := self._objection_to_release(handshake.roster):
+            raise BadPeer(objection)
         self.update(self.roster.merged(handshake.roster))
         theirs = handshake.roster
         if theirs.life >= self.met.get(theirs.node, theirs).life:
             self.met[theirs.node] = theirs
         self._met(theirs)
+
+    def _objection_to_release(self, theirs: Roster) -> str:
+        if theirs.level >= LEVEL_WITH_BASE or not self._awaits_base():
+            return ""
+        found = f"node {theirs.node} runs Ionian 0.12.0, whose restores repeat fencing tokens"
+        return f"{found}; a majority must restore with a later release, into new folders"
 
     def _check_lone_founder(self, handshake: Handshake) -> None:
         """A cluster may have grown from this node before its folder was wiped.
@@ -113,6 +124,7 @@ class Admission:
             raise BadPeer(f"node {handshake.roster.node} answers there; check the addresses")
         self._refusing.discard(peer)
         objection = self.roster.objection(handshake.roster)
+        objection = objection or self._objection_to_release(handshake.roster)
         is_empty = self.is_empty()
         if objection and (is_empty or handshake.has_log):
             self._refusing.add(peer)

@@ -33,8 +33,9 @@ from ionian.service.replica.replica.client_requests.reads import Kind
 from ionian.service.replica.replica.divergence.marker_file import Markers
 from ionian.service.replica.replica.divergence.recorder import Recorded, read_replay_check
 from ionian.service.replica.replica.divergence.state_comparison import StateComparison
+from ionian.service.replica.replica.node import origin
 from ionian.service.replica.replica.node.driver import Driver
-from ionian.service.replica.replica.node.startup import open_log, open_markers
+from ionian.service.replica.replica.node.startup import AtStart, open_log, open_markers
 from ionian.service.replica.replica.operations import membership, submit
 from ionian.service.replica.replica.operations.backups import back_up, backup_path
 from ionian.service.replica.replica.operations.client_port import ClientPort
@@ -127,9 +128,9 @@ class Replica(Generic[M]):
             recorded = await in_thread(partial(self._begin_recording, log, markers, opened))
             if not compares_snapshot(self._machine) and METHOD not in markers.slow_methods:
                 initial = await in_thread(partial(examine, METHOD))
-            driver = Driver(
-                self._machine, self._settings, log, markers, recorded, opened, initial, visitors
-            )
+            needs_base = await in_thread(partial(origin.needs_base, log.folder))
+            found = AtStart(markers, recorded, initial, needs_base)
+            driver = Driver(self._machine, self._settings, log, found, opened, visitors)
             self._driver = driver
         except BaseException:
             await in_thread(opened.close)

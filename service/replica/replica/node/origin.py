@@ -1,4 +1,4 @@
-"""The backup from which a cluster began, and what its first leader must log.
+"""The backup from which a cluster began.
 
 A command line may keep `from_backup`, while the next backup replaces that file. So a restart with
 the first path reads nothing. Any other path must hold the same backup, or else someone has meant to
@@ -9,22 +9,24 @@ from __future__ import annotations
 
 import hashlib
 import os
-from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path
 from typing import Protocol, runtime_checkable
 
-from ionian.impl.raft import Raft
+from msgspec import Struct
+
 from ionian.service.replica.disk import markers, snapshots
 from ionian.service.replica.disk.files import Folder
 from ionian.service.replica.errors import DamagedFile, WrongFolder
-from ionian.service.replica.machine import counters, entries
-from ionian.service.replica.machine.sessions import Sessions
 from ionian.service.replica.replica.settings import AnyPath
-from ionian.service.replica.roster import LEVEL_WITH_BASE, Roster
-from ionian.service.replica.tasks import logger
 
 NAME = "raft-origin"
+
+
+class _Origin(Struct):
+    paths: list[bytes] = []
+    needs_base: bool = False
+    """False if release 0.12.0 has restored the folder."""
 
 
 @runtime_checkable
@@ -42,17 +44,22 @@ def hash_of(backup: AnyPath) -> str:
     return digest.hexdigest()
 
 
-def remember_path(folder: Folder, backup: AnyPath) -> None:
-    """Store the path durably."""
-    markers.write(folder, NAME, _spellings(backup))
+def remember_restore(folder: Folder, backup: AnyPath) -> None:
+    """Store durably that this release restores the folder, and from which path."""
+    markers.write(folder, NAME, _Origin(_spellings(backup), needs_base=True))
+
+
+def needs_base(folder: Folder) -> bool:
+    """Whether the folder was restored by a release that raises the counters."""
+    return _read(folder).needs_base
 
 
 def check_backup(folder: Folder, origin: str, backup: AnyPath) -> None:
     """Raise WrongFolder if a restored folder gets another backup than its own."""
-    first = _first_path(folder)
+    first = _read(folder).paths
     given = _spellings(backup)
     if not first:  # release 0.12.0 has restored it, and its command line must still work
-        remember_path(folder, backup)
+        markers.write(folder, NAME, _Origin(given))
         return
     if set(first) & set(given):
         return
@@ -70,30 +77,8 @@ def _spellings(backup: AnyPath) -> list[bytes]:
     return [os.fsencode(path), os.fsencode(os.path.abspath(path))]
 
 
-def _first_path(folder: Folder) -> list[bytes]:
+def _read(folder: Folder) -> _Origin:
     try:
-        return markers.read(folder, NAME, list[bytes]) or []
+        return markers.read(folder, NAME, _Origin) or _Origin()
     except DamagedFile:  # the data does not depend on it
-        return []
-
-
-def base_entry(node: Raft, own: Roster, sessions: Sessions, peers: Iterable[Roster]) -> bytes:
-    """What a new leader must propose before all else; empty if there is nothing.
-
-    That is the base of `machine/counters.py`, if nothing has happened since the restore. So each
-    log has at most one, before its first command. A cluster that is in use keeps its counters.
-    """
-    if not (own.origin and counters.has_counters(sessions.machine) and sessions.is_unused):
-        return b""
-    log = node.log
-    first = sessions.digests.last.index + 1
-    if first < log.first_index():  # a snapshot is not restored yet, and it may be of a later time
-        return b""
-    unapplied = range(first, log.last_index + 1)
-    if any(log.entries(index, index, 1).commands[0] for index in unapplied):
-        return b""
-    if old := [peer.node for peer in peers if peer.level < LEVEL_WITH_BASE]:
-        risk = "so this restore issues the fencing tokens and revisions after its backup again"
-        logger.warning("node %d: node %d runs Ionian 0.12.0, %s", node.id, min(old), risk)
-        return b""
-    return entries.with_base(counters.new_base())
+        return _Origin()
