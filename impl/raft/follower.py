@@ -24,7 +24,9 @@ def handle_append_entries(node: State, m: AppendEntries) -> None:
     if node.leader != m.sender:
         # A candidate of this term has lost (section 5.2).
         node.become_follower(term, m.sender)
-    log, prev_log_index, entries = node.log, m.prev_log_index, m.entries
+    log = node.log
+    prev_log_index = m.prev_log_index
+    entries = m.entries
     # Rule: AppendEntries consistency check.
     # Equal terms at one index mean equal logs up to it. So the reply can vouch for the whole log.
     follows_on = log.term(prev_log_index) == m.prev_log_term
@@ -63,18 +65,8 @@ def _acknowledgement(
 def _refuse_with_hint(node: State, m: AppendEntries) -> None:
     """Refuse entries that do not follow on this log, and say where the logs may agree."""
     hint_index = node.log.last_match_candidate(m.prev_log_index, m.prev_log_term)
-    refusal = AppendReply(
-        node.current_term,
-        node.id,
-        m.sender,
-        success=False,
-        match_index=0,
-        read_round=m.read_round,
-        prev_log_index=m.prev_log_index,
-        hint_index=hint_index,
-        hint_term=node.log.term(hint_index) or 0,
-    )
-    node.send_after_write(refusal)
+    hint_term = node.log.term(hint_index) or 0
+    _refuse(node, m.sender, m.read_round, m.prev_log_index, hint_index, hint_term)
 
 
 def _refuse_earlier_term(node: State, m: AppendEntries | InstallSnapshot) -> None:
@@ -82,16 +74,22 @@ def _refuse_earlier_term(node: State, m: AppendEntries | InstallSnapshot) -> Non
     # Rule: confirm no earlier term.
     # When the reply arrives, its receiver may lead the present term. If the reply repeated the
     # old request's round or index, it would then confirm a read, or lower next_index.
+    _refuse(node, m.sender, read_round=0, prev_log_index=0, hint_index=0, hint_term=0)
+
+
+def _refuse(
+    node: State, leader: int, read_round: int, prev_log_index: int, hint_index: int, hint_term: int
+) -> None:
     refusal = AppendReply(
         node.current_term,
         node.id,
-        m.sender,
+        leader,
         success=False,
         match_index=0,
-        read_round=0,
-        prev_log_index=0,
-        hint_index=0,
-        hint_term=0,
+        read_round=read_round,
+        prev_log_index=prev_log_index,
+        hint_index=hint_index,
+        hint_term=hint_term,
     )
     node.send_after_write(refusal)
 
@@ -106,7 +104,8 @@ def handle_install_snapshot(node: State, m: InstallSnapshot) -> None:
         return
     if node.leader != m.sender:
         node.become_follower(node.current_term, m.sender)
-    snapshot, match_index = m.snapshot, m.snapshot.last_index
+    snapshot = m.snapshot
+    match_index = snapshot.last_index
     if match_index <= node.commit_index:
         # The snapshot is old, and would set the state machine back. All committed entries agree
         # with the leader's, so the reply can acknowledge them.
