@@ -9,11 +9,7 @@ never drain. So, like TCP, a leader acts on two signs of a loss:
 - **Silence.** The follower has not voted for a while. Its link may just be slow, so the leader
   repeats a single Accept, and waits twice as long before the next one.
 
-Both signs can be wrong again and again. If each message is a request of its own, every small Accept
-overtakes a large one, and each copy slows the original further. So a run is repeated at once only
-until its copies exceed 256 KiB. Then the leader backs off: it waits one heartbeat after copies of
-up to a full batch, four after two batches, and so on, up to an election timeout. Small runs must
-not wait, because each repeated loss would then stall all commits.
+Both signs can be wrong again and again, so `backoff.py` limits the copies of large commands.
 
 A wrong guess costs a copy or some time. Safety does not depend on it.
 """
@@ -21,15 +17,10 @@ A wrong guess costs a copy or some time. Safety does not depend on it.
 from __future__ import annotations
 
 from bisect import bisect_right
-from math import ceil
 from operator import attrgetter
 from typing import NamedTuple
 
 from ionian.impl.multi_paxos.config import Config
-from ionian.impl.multi_paxos.log import Run
-
-_REPEATED_AT_ONCE = 1 << 18
-"""Bytes."""
 
 
 class Batch(NamedTuple):
@@ -49,20 +40,11 @@ class Copy(NamedTuple):
     """The first slot that was proposed after this copy was sent."""
 
 
-class Repeated(NamedTuple):
-    """The copies of one run or batch that a follower was sent."""
-
-    total_bytes: int
-    next_at: int
-    """The earliest tick for another copy."""
-
-
 class Progress:
     """The votes of one follower, and what was repeated to it. Times are the leader's ticks."""
 
     __slots__ = (
         "_config",
-        "_repeated",
         "_timeout",
         "batch",
         "copies",
@@ -74,8 +56,6 @@ class Progress:
     def __init__(self, config: Config) -> None:
         self._config = config
         self._timeout = config.heartbeat_ticks
-        self._repeated: dict[int, Repeated] = {}
-        """By first slot. Once a run is chosen, a batch that begins with it is a further copy."""
         self.voted_at = 0
         self.voted_slot = 0
         """The highest slot of its votes since `repeated_at`. Earlier open runs have a copy."""
@@ -92,25 +72,6 @@ class Progress:
         first_slots = [copy.first_slot for copy in self.copies[:count]]
         del self.copies[:count]
         return first_slots
-
-    def must_wait(self, first_slot: int, now: int) -> bool:
-        """Whether it is too early for another copy of the commands from a slot on."""
-        return first_slot in self._repeated and now < self._repeated[first_slot].next_at
-
-    def count_copy(self, run: Run, now: int) -> None:
-        """The follower is sent commands that have been proposed before."""
-        total = sum(map(len, run.commands))
-        if run.first_slot in self._repeated:
-            total += self._repeated[run.first_slot].total_bytes
-        batches = total / self._config.max_batch_bytes
-        heartbeats = ceil(batches**2) if total > _REPEATED_AT_ONCE else 0
-        wait = min(heartbeats * self._config.heartbeat_ticks, self._config.election_ticks)
-        self._repeated[run.first_slot] = Repeated(total, now + wait)
-
-    def forget_old_copies(self, now: int) -> None:
-        """Whatever a follower still lacks is repeated within this time."""
-        oldest = now - 2 * self._config.election_ticks
-        self._repeated = {slot: r for slot, r in self._repeated.items() if r.next_at >= oldest}
 
     def times_out(self, sent_at: int, now: int) -> bool:
         """Whether the follower has been silent for too long. If so, the timeout doubles."""

@@ -37,8 +37,7 @@ def test_it_notices_entries_that_are_not_applied(core: Core, monkeypatch: Any) -
 @EACH_CORE
 def test_memory_is_that_of_the_entries(core: Core) -> None:
     assert 49 < cores.bytes_per_entry(core, 6_400) < 100
-    table_of_copies = 0 if core is cores.RAFT else sys.getsizeof({})
-    assert 100 < cores.bytes_per_follower(core) - table_of_copies < 400
+    assert 100 < cores.bytes_per_follower(core) < 400
 
 
 @EACH_CORE

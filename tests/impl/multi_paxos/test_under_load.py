@@ -126,11 +126,28 @@ def overtaken(n, voters):
 
 @pytest.mark.parametrize(
     ("size", "ticks"),
-    [(400_000, [0, 2, 4, 8, 14, 22]), (1_000_000, [0, 2, 10, 20]), (4_000_000, [0, 10, 20])],
+    [(400_000, [0, 2, 10, 14, 20, 28]), (1_000_000, [0, 2, 10, 20]), (4_000_000, [0, 10, 20])],
 )
 def test_a_large_run_is_repeated_at_growing_intervals_until_it_is_chosen(size, ticks):
     n = with_a_large_slot(size)
     assert [tick for tick in range(30) for slot in overtaken(n, [3]) if slot == 1] == ticks
+
+
+@pytest.mark.parametrize("size", [2**18 + 1, 520_000, 700_000, 2**20, 2**20 + 1])
+@pytest.mark.parametrize("max_batch_bytes", [2**16, 2**20, 2**26])
+def test_a_large_run_is_repeated_at_most_twice_in_an_election_timeout(size, max_batch_bytes):
+    n = leader(check_quorum=False, max_batch_bytes=max_batch_bytes)
+    n.propose(bytes(size))
+    done(n)
+    copies = [overtaken(n, [3]).count(1) for _ in range(2 * n.config.election_ticks)]
+    assert 1 <= sum(copies[: n.config.election_ticks]) <= 2
+    assert sum(copies[n.config.election_ticks :]) >= 1
+
+
+def test_the_copies_for_one_follower_do_not_delay_those_for_another():
+    n = with_a_large_slot(4_000_000)
+    assert overtaken(n, [2]).count(1) == 0
+    assert overtaken(n, [3]).count(1) == 1
 
 
 def test_a_small_run_is_repeated_at_each_sign_of_a_loss():
