@@ -8,7 +8,7 @@ docs/reference/specs.md#beyond-figure-2 lists the action for each feature.
 - `refinement/` has the mapping and the checker, and explains why they miss no bug.
 - `cluster.py` is the cluster with its liveness adapter, and `clocks.py` its drifting clocks.
 - `scenarios.py` configures the runs, with `actions/`, `scripted_runs/` and `model_based_runs/`.
-- `log_driver.py` tests the log of one node against a plain list, `plain_log.py`.
+- `log_driver/` tests the log of one node against a plain list, `plain_log.py`.
 - `storage.py` tests a user's storage, with `storage_tests/`.
 """
 

@@ -1,6 +1,6 @@
 """What each method of Raft's log must return, computed from plain lists.
 
-`log_driver.py` finds the lists, and compares. Most methods here have the name and the parameters of
+`log_driver/` finds the lists, and compares. Most methods here have the name and the parameters of
 the log's own. They raise `NotAsked` for arguments that the log may assume never to get.
 """
 

@@ -225,7 +225,7 @@ def test_each_method_and_limit_is_compared(edit):
 
 def test_the_drivers_know_each_method_of_their_logs():
     from ionian.conformance.multi_paxos.log_driver import _PlainLog
-    from ionian.conformance.raft.log_driver import QUESTIONS
+    from ionian.conformance.raft.log_driver.reads import QUESTIONS
     from ionian.impl.raft.log import Log
 
     def methods(cls):
@@ -307,7 +307,8 @@ def test_the_short_test_reports_the_sequence(monkeypatch, capsys, tmp_path):
 
 @pytest.mark.usefixtures("only_the_log")
 def test_other_fields_of_a_message_turn_it_off_and_say_so(monkeypatch):
-    monkeypatch.setattr("ionian.conformance.raft.log_driver.VoteReply", lambda term: None)
+    messages = "ionian.conformance.raft.log_driver.peer_messages"
+    monkeypatch.setattr(f"{messages}.VoteReply", lambda term: None)
     campaign = Campaign(RAFT, quick=True)
     campaign.go([0])
     assert any("the log by itself" in check for check in campaign.checks_off)
