@@ -103,6 +103,14 @@ class DrivenCluster:
         self.requests += count
         return host.proposed_index if self._accepts(events.ProposeBatch(n, commands)) else None
 
+    def propose_together(self, n: int, commands: list[bytes]) -> bool:
+        """These commands arrive as one batch. Returns whether the node accepts them."""
+        if self.hosts[n].node is None:
+            return False
+        self._note("propose_together", n, commands)
+        self.requests += len(commands)
+        return self._accepts(events.ProposeBatch(n, list(commands)))
+
     def read(self, n: int, context: bytes | None = None) -> bool:
         """A client's read arrives. Returns whether the node accepts it."""
         return self._request("read", n, context, self.next_context(n), events.Read)

@@ -38,12 +38,23 @@ LONG = 60
 """Ticks: three of the longest election timeouts, with the default settings."""
 _WORK = ("committed", "read_states", "messages", "messages_after_write", "soft_state")
 """The fields of a Ready for which a client or another node waits."""
+_IRREGULAR_BATCHES = (
+    (b"\0",),
+    (b"\xff",),
+    (b"\xff",),
+    (b" \x80\0",),
+    (b"mm", b"\0Z \r", b"mm", b"mm", b"\xff", b" a\0"),
+    (b"b", b"a"),
+    (b"b", b"a"),
+)
+"""Other runs number their commands, so that a batch is sorted and has no command twice."""
 
 ELECTS = time_bound(
     "election-time", "Election timeouts are random, so split votes end (Raft, section 5.2)."
 )
 _LAST_INDEX = safety("returned-index", "A leader returns the index of the last command.")
 _IN_ORDER = safety("whole-batches", "A node accepts a whole batch, in order.")
+_ANY_COMMANDS = safety("any-commands", "Commands are any bytes and may repeat.")
 _BATCH_SIZE = promise("max-batch-bytes", "Only a single command may exceed the limit.")
 _HAS_READY = promise("has-ready", "A caller asks for a Ready only if there is work.")
 READ_ENDS = time_bound("read-time", "A read ends if the leader stays and no message is lost.")
@@ -86,7 +97,10 @@ def stabilized(c: ScriptedCluster) -> Sequence[int]:
 
 @with_settings()
 def batches_keep_their_order(c: ScriptedCluster) -> None:
-    """Two batches arrive at the leader before its next Ready. Then one arrives at a follower."""
+    """Two batches arrive at the leader before its next Ready. Then one arrives at a follower.
+
+    A second cluster gets batches whose commands are binary, unsorted and repeated.
+    """
     leader, follower, _ = stabilized(c)
     host = c.hosts[leader]
     assert isinstance(host, LogHost), "only a replicated log takes batches"
@@ -108,14 +122,57 @@ def batches_keep_their_order(c: ScriptedCluster) -> None:
     if applied == sent[: len(applied)]:
         c.demand_by_now(lambda: host.machine.commands[known:][8:], wrong, Command.bound, tick)
     c.demand(host.machine.commands[known:] == sent, wrong, _IN_ORDER)
+    other = c.with_ids(tuple(c.ids))
+    leader = elected(c, other)
+    for n in (leader, other.others(leader)[0]):
+        demand_any_commands(c, other, n)
+
+
+def demand_any_commands(c: ScriptedCluster, other: ScriptedCluster, n: int) -> None:
+    """A node of a second cluster applies the commands that it gets, whatever their bytes."""
+    host = other.hosts[n]
+    tick = partial(other.pass_time, other.ids, 1)
+    probe = b"command at n%d" % n
+
+    def is_served() -> bool:
+        return probe in host.machine.commands
+
+    def submit() -> None:
+        other.propose(n, probe)
+        other.pass_time(other.ids, 4)
+
+    # An ordinary command comes first, so that a slow node is not blamed on the bytes.
+    submit()
+    late = f"n{n} has not applied a command within 4 ticks"
+    c.demand_by_now(is_served, late, Command.bound, submit)
+    known = len(host.machine.commands)
+    sent: list[bytes] = []
+
+    def applied() -> list[bytes]:
+        return [command for command in host.machine.commands[known:] if command != probe]
+
+    for batch in _IRREGULAR_BATCHES:
+        if batch[1:]:
+            other.propose_together(n, list(batch))
+        else:
+            other.propose(n, batch[0])
+        sent += batch
+    other.pass_time(other.ids, 4)
+    wrong = f"n{n} got {sent}, but applied {applied()}"
+    if applied() == sent[: len(applied())]:
+        c.demand_by_now(lambda: len(applied()) >= len(sent), wrong, Command.bound, tick)
+    c.demand(applied() == sent, wrong, _ANY_COMMANDS)
 
 
 @with_settings(max_batch_bytes=20)
 def messages_are_limited(c: ScriptedCluster) -> None:
-    """More commands arrive than fit into a message."""
+    """More commands arrive than fit into a message, at last by a single byte."""
     leader, follower, _ = stabilized(c)
     c.propose_batch(leader, 6)
     c.talk([leader])
+    for batch in ([b"a" * 10, b"b" * 11], [b"c" * 10, b"d" * 11, b"e" * 10]):
+        c.propose_together(leader, batch)
+        c.talk([leader])
     size = max((sum(map(len, commands_in(m))) for m in c.links[leader, follower]), default=0)
     c.demand(
         size <= 20,

@@ -16,7 +16,6 @@ from ionian.conformance.oracles.checks import (
     time_bound,
 )
 from ionian.conformance.oracles.liveness import World, leadership
-from ionian.conformance.oracles.steady_load.requests import Command
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.raft.refinement.rules.peer_state import OWN_COPY
 from ionian.conformance.raft.scripted_runs.failing_calls import storage_or_clock_fails
@@ -24,6 +23,7 @@ from ionian.conformance.scenarios.contract import CONTRACT_RUNS as OF_LOGS
 from ionian.conformance.scenarios.contract import (
     LONG,
     commands_in,
+    demand_any_commands,
     demand_backpressure,
     demand_deaf_leader_is_replaced,
     demand_no_hidden_work,
@@ -75,7 +75,6 @@ _REPAIRS = time_bound(
 _APPLIED_ONCE = safety(
     "applied-once", "Each entry is applied once (requirement 3 of the caller's contract)."
 )
-_ANY_COMMANDS = safety("any-commands", "Commands are any bytes and may repeat.")
 _ANY_IDS = liveness("any-ids", "Members have any ids that Config accepts.")
 _NEEDS_SNAPSHOT = safety(
     "applied-once", "A node starts from a compacted log only with its snapshot."
@@ -361,40 +360,9 @@ def values_of_a_replica(c: RaftCluster) -> None:
     leader = elected(c, other)
     other.change_members(leader, ids[:-1], ids[-1:])
     other.pass_time(ids, 6)
-    commands = [b"\0", b"\xff" * 4, b"\xff" * 4, b" \x80\0"]
     for n in (leader, ids[-1]):
-        _demand_applied(c, other, n, commands)
+        demand_any_commands(c, other, n)
     demand_recovery(c, other, World(brief=True), _ANY_IDS)
-
-
-def _demand_applied(c: RaftCluster, other: RaftCluster, n: int, commands: list[bytes]) -> None:
-    """A node of a second cluster applies the commands that it gets, whatever their bytes."""
-    host, tick = other.hosts[n], partial(other.pass_time, other.ids, 1)
-    probe = b"command at n%d" % n
-
-    def is_served() -> bool:
-        return probe in host.machine.commands
-
-    def submit() -> None:
-        other.propose(n, probe)
-        other.pass_time(other.ids, 4)
-
-    # An ordinary command comes first, so that a slow node is not blamed on the bytes.
-    submit()
-    late = f"n{n} has not applied a command within 4 ticks"
-    c.demand_by_now(is_served, late, Command.bound, submit)
-    known = len(host.machine.commands)
-
-    def applied() -> list[bytes]:
-        return [command for command in host.machine.commands[known:] if command != probe]
-
-    for command in commands:
-        other.propose(n, command)
-    other.pass_time(other.ids, 4)
-    wrong = f"n{n} got {commands}, but applied {applied()}"
-    if applied() == commands[: len(applied())]:
-        c.demand_by_now(lambda: len(applied()) >= len(commands), wrong, Command.bound, tick)
-    c.demand(applied() == commands, wrong, _ANY_COMMANDS)
 
 
 CONTRACT_RUNS = {

@@ -1,5 +1,7 @@
 """A leader appends only its clients' commands, with each batch whole and in order."""
 
+from dataclasses import replace
+
 import pytest
 
 from ionian.conformance.campaign import IMPLEMENTATIONS
@@ -8,7 +10,11 @@ from ionian.conformance.oracles.batches import Batches
 from ionian.conformance.oracles.failed_check import check_of
 from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.raft import RaftCluster
-from ionian.conformance.scenarios.contract import followers_name_the_leader
+from ionian.conformance.scenarios.contract import (
+    batches_keep_their_order,
+    followers_name_the_leader,
+    messages_are_limited,
+)
 from ionian.impl.host import events
 from ionian.impl.options import options_of
 from ionian.impl.simulation.cluster import CONFIGS
@@ -82,6 +88,38 @@ def test_a_core_that_breaks_a_batch_is_unsafe(bug):
         run()
     check = check_of(raised.value)
     assert (check.name, check.kind) == ("client-commands", "safety")
+
+
+PLACES = {
+    "raft": Edit("raft.core", "self.append(commands)", "self.append($)"),
+    "raft, forwarding": Edit("raft.core", FORWARDS, "self.leader, $)"),
+    "multi_paxos": Edit("multi_paxos.leadership", "self.queue += commands", "self.queue += $"),
+    "multi_paxos, forwarding": Edit("multi_paxos.node", FORWARDS, "self.leader, $)"),
+}
+
+
+@pytest.mark.parametrize("place", PLACES.values(), ids=PLACES)
+@pytest.mark.parametrize(
+    "changed",
+    [
+        "list(dict.fromkeys(commands))",
+        "sorted(commands, key=len)",
+        "[c.strip() for c in commands]",
+        "[c.lower() for c in commands]",
+    ],
+)
+def test_a_change_that_spares_numbered_commands_is_unsafe(place, changed):
+    runs = IMPLEMENTATIONS[place.module.partition(".")[0]]
+    with edited(replace(place, new=place.new.replace("$", changed))):
+        check = runs.scenario(batches_keep_their_order, 3).failure.check
+    assert (check.name, check.kind) == ("any-commands", "safety")
+
+
+@pytest.mark.parametrize("limit", ["commands)) <= max_bytes", "end - begun > max_bytes"])
+def test_a_message_with_one_byte_too_many_breaks_a_promise(limit):
+    with edited(Edit("multi_paxos.leadership", limit, f"{limit} + 1")):
+        failure = IMPLEMENTATIONS["multi_paxos"].scenario(messages_are_limited, 3).failure
+    assert failure.check.name == "max-batch-bytes"
 
 
 @pytest.mark.parametrize("core", ["raft", "multi_paxos"])
