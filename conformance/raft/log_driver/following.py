@@ -8,23 +8,13 @@ from typing import Any, NamedTuple
 from ionian.conformance.oracles.checker import Unreadable
 from ionian.conformance.oracles.describe import describe_members
 from ionian.conformance.raft.cluster import RaftCluster
-from ionian.conformance.raft.log_driver.peer_messages import (
-    NODE,
-    PEER,
-    VOTERS,
-)
-from ionian.conformance.raft.plain_log import (
-    last_term,
-    latest_members,
-)
+from ionian.conformance.raft.log_driver.peer_messages import NODE, PEER, VOTERS
+from ionian.conformance.raft.plain_log import last_term, latest_members
 from ionian.conformance.raft.refinement.mapping import RaftNode, members_of, view_of
 from ionian.conformance.scenarios.log_driver import LogDriver
 from ionian.impl.host import events
 from ionian.impl.raft import Entries, Entry, Members, members_in
-from ionian.impl.raft.messages import (
-    AppendEntries,
-    AppendReply,
-)
+from ionian.impl.raft.messages import AppendEntries, AppendReply
 from ionian.platforms.engine_lock import exclusive_methods
 
 

@@ -14,17 +14,10 @@ from ionian.conformance.raft.log_driver.peer_messages import (
     install_snapshot,
     vote,
 )
-from ionian.conformance.raft.plain_log import (
-    common_length,
-    last_term,
-    snapshot_of,
-)
+from ionian.conformance.raft.plain_log import common_length, last_term, snapshot_of
 from ionian.impl.host import events
 from ionian.impl.raft import Entry, Members
-from ionian.impl.raft.messages import (
-    AppendEntries,
-    RequestVote,
-)
+from ionian.impl.raft.messages import AppendEntries, RequestVote
 from ionian.platforms.engine_lock import exclusive_methods
 
 

@@ -4,17 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from ionian.conformance.raft.plain_log import (
-    last_term,
-    run_of,
-)
+from ionian.conformance.raft.plain_log import last_term, run_of
 from ionian.impl.raft import Entry, Snapshot
-from ionian.impl.raft.messages import (
-    AppendEntries,
-    AppendReply,
-    InstallSnapshot,
-    VoteReply,
-)
+from ionian.impl.raft.messages import AppendEntries, AppendReply, InstallSnapshot, VoteReply
 
 NODE = 1
 PEER = 2

@@ -10,17 +10,8 @@ from typing import Any, NamedTuple
 
 from ionian.conformance.oracles.checks import promise
 from ionian.conformance.raft.log_driver.following import FollowedNode, entries_text
-from ionian.conformance.raft.log_driver.peer_messages import (
-    NODE,
-    PEER,
-)
-from ionian.conformance.raft.plain_log import (
-    NotAsked,
-    PlainLog,
-    common_length,
-    last_term,
-    run_of,
-)
+from ionian.conformance.raft.log_driver.peer_messages import NODE, PEER
+from ionian.conformance.raft.plain_log import NotAsked, PlainLog, common_length, last_term, run_of
 from ionian.impl.raft import Entries, HardState
 from ionian.platforms.engine_lock import exclusive_methods
 
