@@ -20,7 +20,7 @@ FOR_THE_RANDOM_RUNS = {
     *("demand", "demand_by_now", "demand_election", "disturb_clock", "events_for", "hurrying"),
     *("limit", "longest_timeout", "message_of", "offer_any", "optional_events", "overwrites"),
     *("package", "play", "reconfigure", "report_late", "report_losses", "stage", "subject"),
-    *("hold_early_batches", "next_context", "transfer_to_next", "with_ids"),
+    *("hold_early_batches", "next_context", "propose_together", "transfer_to_next", "with_ids"),
 }
 LEARNS = """
 from ionian import *
