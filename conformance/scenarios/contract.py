@@ -40,8 +40,8 @@ _WORK = ("committed", "read_states", "messages", "messages_after_write", "soft_s
 """The fields of a Ready for which a client or another node waits."""
 _IRREGULAR_BATCHES = (
     (b"\0",),
-    (b"\xff",),
-    (b"\xff",),
+    (b"\xff" * 4,),  # it sorts after the mark of Raft's configurations
+    (b"\xff" * 4,),
     (b" \x80\0",),
     (b"mm", b"\0Z \r", b"mm", b"mm", b"\xff", b" a\0"),
     (b"b", b"a"),

@@ -19,6 +19,7 @@ from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.paxos.scenarios import restart_changes_options
 from ionian.conformance.raft.scripted_runs.contract import old_acknowledgement
 from ionian.conformance.raft.scripted_runs.stale_state import clocks_begin_below_zero
+from ionian.conformance.scenarios.contract import messages_are_limited
 from ionian.conformance.scenarios.freedoms import limits_differ_between_nodes
 from ionian.conformance.scenarios.limits import limits_restored
 from ionian.conformance.scenarios.outcome import Failure
@@ -77,11 +78,12 @@ def test_every_event_of_a_cluster_is_steps_of_the_spec_or_none(name, budget):
         pytest.fail(text(failure), pytrace=False)
 
 
-SCRIPTED_EVENTS = {"configure", "start_clock", "hold_early_batches"}
+SCRIPTED_EVENTS = {"configure", "start_clock", "hold_early_batches", "propose_together"}
+OF_LOGS = (limits_differ_between_nodes, messages_are_limited)
 SCRIPTS = {
-    "raft": (limits_differ_between_nodes, clocks_begin_below_zero, old_acknowledgement),
+    "raft": (*OF_LOGS, clocks_begin_below_zero, old_acknowledgement),
     "paxos": (restart_changes_options,),
-    "multi_paxos": (limits_differ_between_nodes,),
+    "multi_paxos": OF_LOGS,
 }
 """The table has no action for those events, so these runs cause them."""
 
@@ -94,7 +96,7 @@ def test_the_table_of_actions_causes_each_event_of_a_cluster(runs):
     events -= {"recover", "demand_election"}
     assert {"tick", "propose", "crash", "limit"} <= events
     if runs.name == "paxos":
-        events -= {"propose_batch", "limit"}  # it has no log
+        events -= {"propose_batch", "propose_together", "limit"}  # it has no log
     for random in map(Random, range(12)):
         start = runs.draw_start(random, 3, Focus("propose", 1, features=0.7))
         with runs.cluster.hurrying(), limits_restored():
