@@ -1,7 +1,8 @@
 """Finds the proof of a spec that is being checked, runs it beside the searches, and caches it.
 
-While the searches run, one process proves in idle time, and fills the cache of obligations. If it
-has not finished when they end, all workers do the rest. Z3 is imported only for that.
+One process proves in idle time, and fills the cache of obligations. Even that slows a search, so it
+begins after the first scope, which has most violations. If it has not finished when the searches
+end, all workers do the rest. Z3 is imported only for that.
 """
 
 from __future__ import annotations
@@ -174,6 +175,9 @@ def _in_one_line(error: SpecError) -> str:
 class _NoProof:
     """The attempt for a spec without lemmas."""
 
+    def use_idle_time(self) -> None:
+        pass
+
     def finish(self) -> None:
         return None
 
@@ -189,10 +193,14 @@ class _Attempt:
         self._options = options
         self._show = show
         self._idle: IdleWork[ProofOutcome] | None = None
+
+    def use_idle_time(self) -> None:
+        """Begin to prove in another process, if there is room for one."""
         # A limit of memory is for one process.
-        if work.jobs and options.workers > 1 and options.max_memory is None:
+        has_room = self._options.workers > 1 and self._options.max_memory is None
+        if has_room and self._work.jobs and self._idle is None:
             with suppress(IonianError):  # the system refuses another process
-                self._idle = IdleWork(replace(work, jobs=0))
+                self._idle = IdleWork(replace(self._work, jobs=0))
 
     def finish(self) -> ProofOutcome:
         """The outcome. Raises Stopped at the user's time limit."""

@@ -61,6 +61,9 @@ class ProofOutcome:
 class ProofAttempt(typing.Protocol):
     """A proof that may already be running."""
 
+    def use_idle_time(self) -> None:
+        """A further search begins, beside which the proof may run."""
+
     def finish(self) -> ProofOutcome | None:
         """The outcome; None for a spec without a proof. Raises Stopped at the user's limit."""
 

@@ -56,6 +56,7 @@ class Searches:
         self._settings = settings
         self._line = SearchLine()
         self._results: list[Result] = []
+        self._attempt: ProofAttempt | None = None
         self._is_witness = any(claim.condition.kind == "witness" for claim in claims)
         # For a witness, an early VIOLATED would mean yes.
         self._display = partial(
@@ -95,6 +96,7 @@ class Searches:
         asked = Options(**{name: self._settings[name] for name in _FOR_ALL_PARTS})
         options = request_for(protocol, replace(asked, deadlock=True)).options
         with self._proving(protocol, options, proves) as attempt:
+            self._attempt = attempt
             found = self._thorough(protocol) if thorough else self._planned(protocol, options)
             if attempt is not None:
                 with self._display(continues=True):
@@ -167,6 +169,8 @@ class Searches:
         position = len(self._results) + 1
         self._line.enter_scope(position, max(count, position), passed)  # a fallback adds a search
         begin_part()
+        if self._attempt is not None and self._results:
+            self._attempt.use_idle_time()
         with naming_native_options():
             result = check(
                 sized,
