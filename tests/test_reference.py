@@ -5,7 +5,7 @@ tests compare the implementations with them. Each method also gets a fault that 
 """
 
 from dataclasses import dataclass, replace
-from functools import cache
+from functools import cache, partial
 from unittest.mock import patch
 
 import pytest
@@ -38,7 +38,7 @@ CLAIMS = [
 each_claim = pytest.mark.parametrize("claim", CLAIMS, ids=lambda claim: claim.name)
 
 # One search, and one proof, covers all claims of a protocol.
-checked = cache(assert_holds)
+checked = cache(partial(assert_holds, proof=False))
 proved = cache(assert_proved)
 
 

@@ -138,8 +138,10 @@ def test_what_fails_is_told_and_ends_with_status_1(monkeypatch: Any, capsys: Any
 @pytest.mark.slow
 @pytest.mark.inside
 @pytest.mark.skipif(bool(compiled.missing()), reason=compiled.missing())
-def test_the_compiled_core_passes_the_tests_of_the_core(tmp_path: Path) -> None:
+@pytest.mark.parametrize("level", ["0", pytest.param("3", marks=pytest.mark.long)])
+def test_the_compiled_core_passes_the_tests_of_the_core(level, tmp_path, monkeypatch):
     """Except where the manual says that it differs, with a TypeError."""
+    monkeypatch.setenv("MYPYC_OPT_LEVEL", level)  # the C compiler's optimizer takes a minute
     compiled.build(tmp_path)
     folder = Path("tests", "impl", "raft")
     shutil.copytree(

@@ -34,6 +34,13 @@ async def answer_to(address, data, ssl=None):
     return b""
 
 
+@pytest.fixture
+def _no_wait_for_objections(monkeypatch):
+    """A lone node with a long election timeout would begin with a pause of seconds."""
+    monkeypatch.setattr("ionian.service.replica.replica.node.driver._MAX_OBJECTION_WAIT", 0)
+
+
+@pytest.mark.usefixtures("_no_wait_for_objections")
 @with_cluster
 async def test_bad_bytes_close_their_connection_and_nothing_else(cluster):
     # No timeout helps.
@@ -76,6 +83,7 @@ async def test_bad_bytes_close_their_connection_and_nothing_else(cluster):
 
 
 @pytest.mark.parametrize("with_tls", [False, True])
+@pytest.mark.usefixtures("_no_wait_for_objections")
 @with_cluster
 async def test_silent_connections_keep_no_member_out(cluster, with_tls):
     if with_tls:
