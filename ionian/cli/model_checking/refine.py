@@ -77,6 +77,17 @@ class RefineCommand(SpecCommand):
                 f"missing ABSTRACT, the simpler protocol that {spec} refines{write}", ctx
             ) from None
 
+    def _instead_of(self, unknown: str, ctx: click.Context) -> str:
+        """If only `refine impl` has the option, the user has probably left out `impl`."""
+        from ionian.cli.implementations.refine_impl import refine_impl  # noqa: PLC0415  # as above
+        from ionian.conformance.campaign import IMPLEMENTATIONS  # noqa: PLC0415  # as above
+
+        spec = "".join(ctx.meta["spec_named"])
+        is_of_impl = any(unknown in each.opts for each in refine_impl.params)
+        if is_of_impl and unknown != "--nodes" and spec.replace("-", "_") in IMPLEMENTATIONS:
+            return f"; to test the code, write `ionian refine impl {spec}` with this option"
+        return super()._instead_of(unknown, ctx)
+
 
 @click.command(cls=RefineCommand)
 @click.argument("abstract")

@@ -211,6 +211,12 @@ class TestMemoryStorage:
         with pytest.raises(StorageError, match="cannot be compacted"):
             filled().compact(index, b"")
 
+    def test_a_second_compaction_at_one_entry_is_told_the_limits(self):
+        storage = filled()
+        storage.compact(5, b"")
+        with pytest.raises(StorageError, match=r"after the last compacted entry \(5\), up to"):
+            storage.compact(5, b"")
+
     @pytest.mark.parametrize("first", [0, 7])
     def test_entries_must_join_what_is_held(self, first):
         with pytest.raises(StorageError, match=r"are not contiguous with 1\.\.5"):

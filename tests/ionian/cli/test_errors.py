@@ -47,6 +47,8 @@ REFUSALS = [
     (["why", "split brain", "--spec", "raft"], ["raft has no lemma or safety property"]),
     (["why", "split brain", "--liveness"], ["no shipped liveness proof has the name"]),
     (["refine", "impl", "paxos", "--acceptors", "3"], ["Did you mean", "--nodes"]),
+    (["refine", "raft", "--quick"], ["unknown option --quick", "`ionian refine impl raft`"]),
+    (["refine", "paxos", "voting", "--nodes", "3"], ["did you mean `--acceptors`?"]),
     (["prove", "paxos", "--nodes", "3"], ["the proof covers every size"]),
     (["why", "agreement", "--nodes", "3"], ["This command has no such size."]),
     (["help", "ckeck"], ["no such command: ckeck; did you mean `check`?"]),

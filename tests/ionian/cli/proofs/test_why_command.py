@@ -45,6 +45,7 @@ def test_every_answer_fits_and_only_source_code_is_cut(why, spec):
     ("words", "part"),
     [
         (["Leader", "Completeness"], "spec/raft.py:"),
+        (["log", "match"], "Log Matching (Raft"),
         (["agreement"], "spec/paxos.py:"),
         ([], "election_safety"),
         (["paxos"], "next: ionian why agreement --spec paxos"),
