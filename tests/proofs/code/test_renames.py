@@ -31,7 +31,7 @@ OTHERS = {
     "become_follower": "follow", r"(?<=[.\"])latest": "current", r"(?<=[.\"])majority": "needed",
 }  # fmt: skip
 MODULES = {
-    "progress": "follower", "quorum": "electorate", "lease": "read_lease", "members": "encoding",
+    "progress": "peer", "quorum": "electorate", "lease": "read_lease", "members": "encoding",
     "configurations": "history", "trace_lines": "json_trace", "core": "node",
 }  # fmt: skip
 
@@ -108,8 +108,8 @@ PUBLIC = {
 @pytest.mark.long
 def test_raft_may_keep_old_names_as_aliases_and_old_modules_as_shims(tmp_path):
     aliases = [*PUBLIC["raft"].split(), "AppendEntries"]
-    rename(tmp_path, "raft", {"Progress": "Follower"}, {"progress": "follower"}, aliases)
-    append(tmp_path, "impl/raft/progress.py", "from .follower import Follower as Progress\n")
+    rename(tmp_path, "raft", {"Progress": "Follower"}, {"progress": "peer"}, aliases)
+    append(tmp_path, "impl/raft/progress.py", "from .peer import Follower as Progress\n")
     calls = "interface", "configurations", "InstallSnapshot, leading", "NewAppendEntries, leading"
     report = report_after(tmp_path, [], "raft", *calls, nodes=0)
     assert report.startswith("proved"), report
