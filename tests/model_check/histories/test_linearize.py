@@ -136,10 +136,11 @@ def test_a_good_verdict_says_what_it_covers(tmp_path, capsys) -> None:
     path = tmp_path / "history"
     path.write_text(WRITES + line(2, "write", [3], 5).replace('"ok"', '"unknown"'))
     assert linearize(str(path)) == 0
-    assert (
-        "checked: 3 operations in 0.00 s\n"
-        "1 had no reply, so both cases were allowed: effect or no effect\n"
-    ) in capsys.readouterr().out
+    assert re.search(
+        r"checked: 3 operations in \d+\.\d\d s\n"
+        "1 had no reply, so both cases were allowed: effect or no effect\n",
+        capsys.readouterr().out,
+    )
 
 
 def test_a_key_with_data_from_before_the_history(tmp_path, capsys) -> None:

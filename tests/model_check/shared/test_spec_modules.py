@@ -155,6 +155,7 @@ def test_the_first_spec_of_a_process_may_import_from_the_standard_library(tmp_pa
     program = (
         f"import importlib, pathlib, sys, {spec_modules.__name__} as modules\n"
         "importlib.invalidate_caches()\n"  # later Pythons import modules for this
+        "importlib.util.decode_source(b'')\n"  # and for this, which precedes the finder
         "before = set(sys.modules)\n"
         "own = modules.import_file(pathlib.Path(sys.argv[1]))\n"
         "print(*(name for name in sys.modules.keys() - before if sys.modules[name] is not own))"
