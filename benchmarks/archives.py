@@ -15,5 +15,4 @@ RELEASE_ARCHIVE = STORED / RELEASE / "impl.tar.xz"
 def unpack(file: Path, folder: Path) -> None:
     """Extract one of the archives in `tests/data/stored`."""
     with tarfile.open(file) as archive:
-        archive.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
-        archive.extractall(folder)
+        archive.extractall(folder, filter="data")

@@ -209,7 +209,7 @@ class Cluster(ExitStack):
             for node in nodes:
                 self._pipes[node].send((method, arguments))
             return [self._pipes[node].recv() for node in nodes]
-        except (EOFError, OSError):
+        except EOFError, OSError:
             from benchmarks.page import BenchmarkError  # noqa: PLC0415  # only for the parent
 
             raise BenchmarkError("a node has ended") from None

@@ -15,7 +15,7 @@ from collections.abc import Callable, Collection, Generator, Iterable, Iterator,
 from contextlib import closing
 from dataclasses import dataclass, field, replace
 from functools import cached_property
-from typing import Final, NamedTuple, TypeVar
+from typing import Final, NamedTuple
 
 from ionian.conformance.cores import variant_for
 from ionian.conformance.counterexamples.entered_changes import entered_changes
@@ -58,8 +58,6 @@ from ionian.platforms.engine_lock import exclusive
 from ionian.platforms.progress import doing, verdict_is_known
 from ionian.platforms.shell import quoted
 from ionian.platforms.workers import WorkerDied, in_order
-
-T = TypeVar("T")
 
 IMPLEMENTATIONS: Final = RunsByCore()
 """The implementations that can be checked, by their names on the command line."""
@@ -440,9 +438,7 @@ class Campaign(BaseResult):
             prepare_limits(self.system.cluster.package())
             self.system.cluster.checker_class.prepare()
 
-    def in_workers(
-        self, work: Callable[[int], T], seeds: Sequence[int]
-    ) -> Generator[T, None, None]:
+    def in_workers[T](self, work: Callable[[int], T], seeds: Sequence[int]) -> Generator[T]:
         """The result of each seed, in order. If a seed's worker keeps dying, the campaign stops."""
         if seeds:
             self.prepare()

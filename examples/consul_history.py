@@ -106,7 +106,7 @@ class Cluster:
                 named = {ask(n, "GET", "status/leader") for n in SERVERS}
                 if len(named) == 1 and "" not in named:
                     return int(named.pop().rpartition(":")[2]) - 8300
-            except (Refused, Unanswered):
+            except Refused, Unanswered:
                 pass
             time.sleep(0.1)
         sys.exit(

@@ -25,7 +25,7 @@ class System:
     platform: str
     machine: str
     tags: tuple[str, ...]
-    pythons: tuple[str, ...] = ("3.11", "3.15")
+    pythons: tuple[str, ...] = ("3.14", "3.15")
     """The oldest version and the newest."""
 
 
@@ -38,7 +38,6 @@ SYSTEMS = [
     System("Linux on x86-64", "linux", "x86_64", _glibc(28, "x86_64")),
     System("Linux on ARM", "linux", "aarch64", _glibc(34, "aarch64")),
     System("macOS on ARM", "darwin", "arm64", ("macosx_14_0_arm64",)),
-    System("macOS on x86-64", "darwin", "x86_64", ("macosx_14_0_x86_64",), ("3.11", "3.13")),
     System("Windows on x86-64", "win32", "AMD64", ("win_amd64",)),
 ]
 

@@ -10,10 +10,12 @@ jobs:
         with:
           python-version: | # the last one is the default; .ci/newest-python finds the other
             3.x
-            3.11
+            3.14
           check-latest: true
-      # The oldest supported Python. Without the variable, .ci/run would take the system's.
-      - run: sudo --preserve-env=PATH CI_PYTHON="$(command -v python3.11)" CI_REPORTS=build/reports .ci/run
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+      - run: sudo --preserve-env=PATH CI_REPORTS=build/reports .ci/run
       - uses: actions/upload-artifact@v7
         if: always()
         with:
@@ -27,7 +29,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.11"
+          python-version-file: .python-version
       - run: python3 -m venv .venv && .venv/bin/pip install -q --prefer-binary -e . && .venv/bin/ionian check raft
       - run: python3 -m venv .venv && .venv/bin/pip install -q --prefer-binary -e '.[test]' && .venv/bin/pytest
   windows:
@@ -38,6 +40,9 @@ jobs:
         shell: powershell # 5.1, which every Windows has
     steps:
       - uses: actions/checkout@v6
+      - uses: actions/setup-python@v6
+        with:
+          python-version-file: .python-version
       - run: py -m venv .venv; .venv\Scripts\pip install -q --prefer-binary -e .; .venv\Scripts\ionian check raft
       - run: py -m venv .venv; .venv\Scripts\pip install -q --prefer-binary -e ".[test]"; .venv\Scripts\pytest
   # The newest Python has other stubs, and gets newer packages.

@@ -17,7 +17,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.11"
+          python-version-file: .python-version
       - run: python3 -m venv .venv && .venv/bin/pip install -q --prefer-binary -e '.[test]'
       # The last lines of its output are the commands that repeat the failures.
       - run: .ci/long --minutes 300

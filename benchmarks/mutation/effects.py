@@ -13,11 +13,8 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from copy import deepcopy
 from types import FunctionType
-from typing import TypeVar
 
 from benchmarks.mutation.deletions import Deletion, Place
-
-T = TypeVar("T")
 
 _PROBES = "_probes_"
 _PURE_CALLS = ("type", "len", "isinstance", "min", "max")
@@ -57,14 +54,16 @@ class Probes:
         """The code calls something."""
         self.effects.setdefault(number, 0)
 
-    def assigns(self, number: int, value: T, owner: object, name: str) -> T:
+    def assigns[T](self, number: int, value: T, owner: object, name: str) -> T:
         """An attribute gets a value."""
         old = getattr(owner, name, _MISSING)
         if old is not value and not (type(old) is type(value) is int and old == value):
             self.effects[number] += 1
         return value
 
-    def operand(self, number: int, value: T, neutral: bool, rest: Callable[[], object] | None) -> T:
+    def operand[T](
+        self, number: int, value: T, neutral: bool, rest: Callable[[], object] | None
+    ) -> T:
         """An operand has a value. `rest` evaluates the later ones, if that has no side effect."""
         if bool(value) is neutral:
             return value

@@ -12,13 +12,11 @@ from collections.abc import Callable, Sequence
 from contextlib import ExitStack
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, Self, TypeVar
+from typing import Any, Self
 
 from prometheus_client.parser import text_string_to_metric_families
 
 from ionian.service.replica.testing.ports import reserve_address
-
-T = TypeVar("T")
 
 IONIAN = (sys.executable, "-m", "ionian", "serve")
 ETCD = ("etcd",)
@@ -40,7 +38,7 @@ def environment() -> dict[str, str]:
     return kept | {"PYTHONPATH": str(_ROOT), "ETCDCTL_API": "3"}
 
 
-def until(condition: Callable[[], T]) -> T:
+def until[T](condition: Callable[[], T]) -> T:
     """The first true result. An OSError counts as false."""
     deadline = time.monotonic() + PATIENCE
     while True:

@@ -4,14 +4,12 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Hashable, Sequence
-from typing import TypeVar
 
-T = TypeVar("T")
 _CHUNKS = 12
 """A quick search tries no chunks that are smaller than this share of the run."""
 
 
-def shrink(
+def shrink[T](
     moves: list[T],
     failing: Callable[[list[T]], list[T] | None],
     kinds: Sequence[Callable[[T], Hashable]] = (),
@@ -58,7 +56,7 @@ def shrink(
     return moves
 
 
-def _sweep(present: Callable[[], list[T]], attempt: Callable[[list[T]], bool]) -> None:
+def _sweep[T](present: Callable[[], list[T]], attempt: Callable[[list[T]], bool]) -> None:
     """Go from the end of a run to its start, with chunks that grow while they can be left out."""
     end, size = len(present()), 2
     while end > 0:

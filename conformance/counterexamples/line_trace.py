@@ -116,7 +116,7 @@ class LineTrace:
         if frame is None:
             return None
         code = frame.f_code
-        # Before Python 3.12, a comprehension is a function of its own.
+        # A generator expression or a lambda is a function of its own.
         function = code.co_qualname.partition(".<locals>.<")[0]
         number = frame.f_lineno or code.co_firstlineno
         return Line(code.co_filename, number, function, self._line(frame.f_back))

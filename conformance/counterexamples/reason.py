@@ -139,5 +139,5 @@ def _sentence(r: Refusal, words: Mapping[str, str]) -> str:
 
     try:
         return name_nodes(re.sub(r"\{([\w.]+)\}", value_of, SENTENCES.get(key, "")), words)
-    except (KeyError, AttributeError):  # the guard is that of another action
+    except KeyError, AttributeError:  # the guard is that of another action
         return ""

@@ -79,7 +79,7 @@ def _mistakes_reported(solution: Solution) -> Iterator[None]:
     """A student's mistake can also fail between runs, for example when a report repeats one."""
     try:
         yield
-    except (IonianError, SystemExit, KeyboardInterrupt):
+    except IonianError, SystemExit, KeyboardInterrupt:
         raise
     except BaseException as error:
         if shared := solution.shared_state():

@@ -9,9 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import cache, partial
 from importlib import import_module
-from typing import Any, TypeVar
-
-T = TypeVar("T")
+from typing import Any
 
 
 @cache
@@ -29,7 +27,7 @@ def abstract(node: object, trusts_guesses: bool = True) -> Any:
     return _reader(module.partition(".")[0])(node, trusts_guesses) if package == "ionian." else node
 
 
-def read(node: Any, fields: Callable[[Any], T], trusts_guesses: bool = True) -> T:
+def read[T](node: Any, fields: Callable[[Any], T], trusts_guesses: bool = True) -> T:
     """A function of a node, or else of its abstract node. Raises AttributeError.
 
     A check that can fail a run does not trust a guessed rename, which may have another meaning.

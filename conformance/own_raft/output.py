@@ -123,5 +123,5 @@ def output_kept() -> Iterator[None]:
 def _text_of(record: logging.LogRecord) -> str:
     try:
         return logging.Formatter().format(record)
-    except (TypeError, ValueError, KeyError):  # a malformed log call does not stop a node
+    except TypeError, ValueError, KeyError:  # a malformed log call does not stop a node
         return str(record.msg)

@@ -79,7 +79,7 @@ def runs_of(make_node: str, liveness: bool = False) -> Runs:
 def _try_a_node(make_node: str) -> None:
     try:
         OwnRaftCluster(1, make_node=make_node)
-    except (IonianError, SyntaxError):
+    except IonianError, SyntaxError:
         raise
     except Exception as error:
         place, _, what = described(error).partition(": ")

@@ -135,7 +135,7 @@ class Reader:
         must = f'{what} must be a list of (term, "command") pairs'
         try:
             entries = [(term, "" if command is None else command) for term, command in given]
-        except (TypeError, ValueError):
+        except TypeError, ValueError:
             raise IonianError(f"{must}; got {given!r:.80}") from None
         if entries == checked:
             return checked

@@ -85,7 +85,7 @@ class OldProof:
         self._process.wait()
         try:
             result = msgspec.json.decode(self._result.read_bytes(), type=_Result)
-        except (OSError, msgspec.DecodeError):
+        except OSError, msgspec.DecodeError:
             return OldStatus.UNKNOWN
         if result.verdict == "proved":
             return OldStatus.PROVED

@@ -42,7 +42,7 @@ def _have_one_tree(old: bytes | None, new: bytes | None) -> bool:
         return False
     try:
         return old == new or ast.dump(plain_tree(old)) == ast.dump(plain_tree(new))
-    except (SyntaxError, ValueError):
+    except SyntaxError, ValueError:
         return False
 
 

@@ -137,7 +137,7 @@ def _difference(name: str, found: object, expected: object, again: Callable[[], 
 def _are_equal(one: object, other: object) -> bool:
     try:
         return bool(one == other)
-    except (TypeError, ValueError):  # `==` of arrays gives an array
+    except TypeError, ValueError:  # `==` of arrays gives an array
         return False
 
 

@@ -25,7 +25,7 @@ def has_edited_log(package: str) -> bool:
     try:
         shipped: str = json.loads(RECORD.read_bytes())[package]
         return shipped != digest_of_log(package)
-    except (OSError, ValueError, KeyError):
+    except OSError, ValueError, KeyError:
         return True
 
 

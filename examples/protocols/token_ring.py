@@ -62,7 +62,7 @@ class TokenRing(Protocol):
         return self.tokens() >= 1
 
     @action_property
-    def no_new_token(self, after: "TokenRing") -> bool:
+    def no_new_token(self, after: TokenRing) -> bool:
         """No step adds a token."""
         return after.tokens() <= self.tokens()
 

@@ -3,10 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sized
-from typing import Generic, Protocol, TypeVar
+from typing import Protocol, TypeVar
 
-Storage = TypeVar("Storage")
-Write = TypeVar("Write")
 Storage_co = TypeVar("Storage_co", covariant=True)
 Write_contra = TypeVar("Write_contra", contravariant=True)
 
@@ -37,7 +35,7 @@ class Disk(Protocol[Storage_co, Write_contra]):
         """Drop the queue. A simulated disk first finishes this many parts of it."""
 
 
-class MemoryDisk(Generic[Storage, Write]):
+class MemoryDisk[Storage, Write]:
     """Stable storage with a queue of writes.
 
     Args:

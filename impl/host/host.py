@@ -12,7 +12,7 @@ from bisect import bisect_right, insort
 from collections.abc import Callable
 from functools import partial
 from operator import attrgetter
-from typing import Any, ClassVar, Protocol, TypeVar
+from typing import Any, ClassVar, Protocol
 
 from ionian.impl.host import events
 from ionian.impl.host.clock import EventClock
@@ -27,7 +27,6 @@ from ionian.impl.host.events import (
     Tick,
 )
 
-T = TypeVar("T")
 _READ_INDEX = attrgetter("read_index")
 
 
@@ -191,7 +190,7 @@ class Host(ABC):
     def _make_node(self) -> Any:
         """Create the node from the disk."""
 
-    def _for_node(self, callback: Callable[..., T]) -> Callable[..., T]:
+    def _for_node[T](self, callback: Callable[..., T]) -> Callable[..., T]:
         """Wrap a function that the node calls, so that its errors never look like refusals."""
         return partial(_call_back, callback, self._refusals)
 
@@ -273,7 +272,7 @@ class Host(ABC):
         if not isinstance(error, self._refusals):
             self._fail()
 
-    def _call_node(self, method: Callable[..., T], *arguments: object) -> T:
+    def _call_node[T](self, method: Callable[..., T], *arguments: object) -> T:
         try:
             return method(*arguments)
         except BaseException as error:
@@ -375,7 +374,7 @@ class LogHost(Host):
         return messages
 
 
-def _call_back(
+def _call_back[T](
     callback: Callable[..., T], refusals: tuple[type[Exception], ...], *arguments: object
 ) -> T:
     try:

@@ -113,7 +113,7 @@ class Search:
                     self._end(news)
                 else:
                     self.progress = news
-        except (EOFError, ConnectionError):
+        except EOFError, ConnectionError:
             cause = "Its process has ended. It may have run out of memory: choose smaller sizes."
             self._end(Ended(Ending.FAILED, cause))
 

@@ -97,7 +97,7 @@ class Versions:
             if reply is None:
                 self._later.pipe.send(asked)
                 reply = self._later.pipe.recv()
-        except (EOFError, ConnectionError):
+        except EOFError, ConnectionError:
             return Unusable("the process that runs the spec has ended")
         assert reply is not None, "a process that has loaded the spec answers"
         return reply

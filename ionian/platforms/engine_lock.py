@@ -29,12 +29,7 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from typing import ParamSpec, TypeVar, cast
-
-P = ParamSpec("P")
-R = TypeVar("R")
-F = TypeVar("F", bound=Callable[..., object])
-C = TypeVar("C", bound=type)
+from typing import cast
 
 BLOCKED_AFTER = 1.0
 """A callback that has run for this many seconds may be waiting for another thread."""
@@ -134,7 +129,7 @@ def held() -> Iterator[None]:
         _lock.give_back(turn)
 
 
-def exclusive(entry: F) -> F:
+def exclusive[F: Callable[..., object]](entry: F) -> F:
     """Let a function hold the lock. Its time limit begins once it has the lock."""
     assert not inspect.isgeneratorfunction(entry), "its body would run after the call"
 
@@ -149,7 +144,7 @@ def exclusive(entry: F) -> F:
     return cast(F, with_lock)
 
 
-def exclusive_methods(cls: C) -> C:
+def exclusive_methods[C: type](cls: C) -> C:
     """Make the constructor and the public methods that a class defines `@exclusive`."""
     for name, member in list(vars(cls).items()):
         if inspect.isfunction(member) and (name == "__init__" or not name.startswith("_")):
@@ -157,7 +152,7 @@ def exclusive_methods(cls: C) -> C:
     return cls
 
 
-def in_this_turn(work: Callable[P, R]) -> Callable[P, R]:
+def in_this_turn[**P, R](work: Callable[P, R]) -> Callable[P, R]:
     """The same function for a thread of Ionian's own, which then shares the caller's turn."""
     turn = _thread.turn
 
@@ -168,7 +163,7 @@ def in_this_turn(work: Callable[P, R]) -> Callable[P, R]:
     return shared
 
 
-def may_wait(callback: Callable[P, None]) -> Callable[P, None]:
+def may_wait[**P](callback: Callable[P, None]) -> Callable[P, None]:
     """The same callback of a user, which may now wait for a thread that needs the lock.
 
     Once it seems blocked, another thread gets a turn, as if the callback itself had made that

@@ -8,14 +8,11 @@ from contextlib import suppress
 from contextvars import Context
 from functools import partial
 from multiprocessing.connection import Connection
-from typing import Generic, TypeVar
 
 from ionian.platforms.children import Child, start_method
 
-T = TypeVar("T")
 
-
-class IdleWork(Child, Generic[T]):
+class IdleWork[T](Child):
     """On a busy machine it may never end, so nobody waits for it. `work` must be picklable."""
 
     def __init__(self, work: Callable[[], T]) -> None:
@@ -30,7 +27,7 @@ class IdleWork(Child, Generic[T]):
         return found
 
 
-def _send(work: Callable[[], T], pipe: Connection) -> None:
+def _send[T](work: Callable[[], T], pipe: Connection) -> None:
     import psutil  # noqa: PLC0415  # the command line loads without it
 
     # The caller repeats failed work, and then gets its error.

@@ -16,7 +16,7 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, ExitStack, contextmanager
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 from ionian.platforms import threads
 from ionian.platforms.forks import allow_forks_beside
@@ -44,8 +44,6 @@ started = time.monotonic()
 _tasks: list[tuple[str, float]] = []
 drawing = threading.Lock()
 """Held while the line is drawn, which imports modules and locks a stream. A fork waits for it."""
-
-T = TypeVar("T")
 
 
 @dataclass
@@ -151,7 +149,7 @@ def aside(task: str) -> Iterator[None]:
 
 
 @contextmanager
-def live(
+def live[T](
     out: Console, shown: Callable[[T], Text], task: str = "starting", *, with_verdict: bool = True
 ) -> Iterator[Callable[[T], None]]:
     """Show the progress of the body, after its first second.

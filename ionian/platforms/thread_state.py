@@ -4,10 +4,6 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Callable
-from typing import ParamSpec, TypeVar
-
-P = ParamSpec("P")
-R = TypeVar("R")
 
 _passed_on: list[tuple[threading.local, str]] = []
 
@@ -17,7 +13,7 @@ def pass_on_to_own_threads(state: threading.local, attribute: str) -> None:
     _passed_on.append((state, attribute))
 
 
-def with_this_state(work: Callable[P, R]) -> Callable[P, R]:
+def with_this_state[**P, R](work: Callable[P, R]) -> Callable[P, R]:
     """The same function for another thread, which then has the caller's present values."""
     values = [(state, name, getattr(state, name)) for state, name in _passed_on]
 

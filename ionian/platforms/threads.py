@@ -11,14 +11,10 @@ from __future__ import annotations
 import threading
 from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor
-from typing import ParamSpec, TypeVar
 
 from ionian.platforms.engine_lock import in_this_turn
 from ionian.platforms.resources import address_limit
 from ionian.platforms.thread_state import with_this_state
-
-P = ParamSpec("P")
-R = TypeVar("R")
 
 
 class ThreadRefused(MemoryError):
@@ -47,7 +43,7 @@ class ThreadPool(ThreadPoolExecutor):
     `submit` raises ThreadRefused if the pool gets no thread at all.
     """
 
-    def submit(self, fn: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
+    def submit[**P, R](self, fn: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
         """Queue a job, which runs with the caller's turn and with its context of a spec."""
         return super().submit(in_this_turn(with_this_state(fn)), *args, **kwargs)
 

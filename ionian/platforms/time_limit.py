@@ -21,12 +21,9 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import Future, wait
 from contextlib import contextmanager, nullcontext
 from contextvars import ContextVar
-from typing import TypeVar
 
 from ionian.platforms import threads
 from ionian.platforms.forks import allow_forks_beside
-
-T = TypeVar("T")
 
 LEAST_PREPARATION = 1.0
 """In seconds. Below this, an interrupt would save nothing."""
@@ -207,7 +204,7 @@ def poll() -> None:
         limit._poll()
 
 
-def wait_for(future: Future[T]) -> T:
+def wait_for[T](future: Future[T]) -> T:
     """The result of another thread. This one polls meanwhile."""
     while not wait([future], _LOOK_EVERY).done:
         poll()
@@ -257,7 +254,7 @@ def stop_with(stop: Callable[[], None]) -> None:
         limit._stoppers.append(stop)
 
 
-def in_time(seconds: float | None, work: Callable[[], T]) -> T | None:
+def in_time[T](seconds: float | None, work: Callable[[], T]) -> T | None:
     """The result of some work on a violation; None if the time limit ends it first."""
     if seconds is None:
         return work()

@@ -14,7 +14,7 @@ from contextlib import closing, suppress
 from contextvars import Context, copy_context
 from functools import partial
 from multiprocessing.connection import Connection, wait
-from typing import Generic, TypeVar, cast
+from typing import TypeVar, cast
 
 from ionian.errors import InternalError, IonianError
 from ionian.platforms.children import (
@@ -34,7 +34,7 @@ MEMORY_ADVICE = "allow more memory (--max-memory), or use fewer --workers"
 _POLL_SECONDS = 0.1
 
 
-def _serve(begin: Callable[[], Callable[[Job], Result]], pipe: Connection) -> None:
+def _serve[Job, Result](begin: Callable[[], Callable[[Job], Result]], pipe: Connection) -> None:
     """The worker process. It sends a result for each job, or one error."""
     context = Context()  # a fork would otherwise have the time limits of its parent
     try:
@@ -43,7 +43,7 @@ def _serve(begin: Callable[[], Callable[[Job], Result]], pipe: Connection) -> No
             pipe.send(context.run(work, pipe.recv()))
     except IonianError as error:
         pipe.send(error)
-    except (EOFError, ConnectionError):
+    except EOFError, ConnectionError:
         pass
     except MemoryError:
         raise  # the parent counts the job as lost
@@ -55,7 +55,7 @@ def _serve(begin: Callable[[], Callable[[Job], Result]], pipe: Connection) -> No
         pipe.send(as_internal_error(error))
 
 
-class Worker(Child, Generic[Job, Result]):
+class Worker[Job, Result](Child):
     """A worker process and its current job.
 
     Args:
@@ -93,7 +93,7 @@ class Worker(Child, Generic[Job, Result]):
         job, self.job = self.job, None
         try:
             found = self.pipe.recv()
-        except (EOFError, OSError):  # the second one if it has died within a long result
+        except EOFError, OSError:  # the second one if it has died within a long result
             wait_for(self.process)
             reason = f"the solver's process ended ({_ending(self.process.exitcode)})"
             return self._lost(job, LackOfMemory(reason), time.perf_counter() - self._began)
@@ -113,13 +113,13 @@ def _ending(status: int | None) -> str:
     return f"{signal.Signals(-status).name}; out of memory?"
 
 
-def share(
+def share[Job, Result](
     jobs: Sequence[Job],
     new_worker: Callable[[], Worker[Job, Result]],
     count: int,
     poll: Callable[[], None] = lambda: None,
     own_job: Callable[[], None] = lambda: None,
-) -> Generator[Result, None, None]:
+) -> Generator[Result]:
     """The results as they come, from at most `count` workers. Close it to end the processes.
 
     `poll` is called often while they work, and may raise. The caller may append to `jobs` whenever
@@ -174,9 +174,9 @@ class _Fork(Worker[Job, Result]):
         return result
 
 
-def in_order(
+def in_order[Job, Result](
     work: Callable[[Job], Result], jobs: Sequence[Job], workers: int | None
-) -> Generator[Result, None, None]:
+) -> Generator[Result]:
     """The result of each job. Close the generator to end the processes.
 
     Every job starts from the same memory, so no result depends on the workers or on earlier jobs.

@@ -7,19 +7,17 @@ and what it knows about quorums is proved by counting
 
 from __future__ import annotations
 
-from typing import TypeVar, dataclass_transform
+from typing import dataclass_transform
 from weakref import WeakSet
 
 from ionian.language.types import RecordType, Type
 from ionian.language.values import record
 
-T = TypeVar("T")
-
 _declared: WeakSet[type] = WeakSet()
 
 
 @dataclass_transform(frozen_default=True)
-def configuration(cls: type[T]) -> type[T]:
+def configuration[T](cls: type[T]) -> type[T]:
     """Declare a record whose fields are sets of one sort, such as voters and old voters."""
     made = record(cls)
     _declared.add(made)

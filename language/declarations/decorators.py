@@ -4,25 +4,23 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from types import FunctionType
-from typing import TYPE_CHECKING, Any, TypeVar, cast, overload
+from typing import TYPE_CHECKING, Any, cast, overload
 
 from ionian.language.introspection.marks import Mark
 
 if TYPE_CHECKING:
     from ionian.language.protocol import Protocol
 
-F = TypeVar("F", bound=Callable[..., Any])
+
+@overload
+def action[F: Callable[..., Any]](method: F, /) -> F: ...
 
 
 @overload
-def action(method: F, /) -> F: ...
+def action[F: Callable[..., Any]](caption: str, /) -> Callable[[F], F]: ...
 
 
-@overload
-def action(caption: str, /) -> Callable[[F], F]: ...
-
-
-def action(method: F | str, /) -> F | Callable[[F], F]:
+def action[F: Callable[..., Any]](method: F | str, /) -> F | Callable[[F], F]:
     """An atomic step; its parameters are the nondeterministic choice, `require` its guard.
 
     `@action("{n} times out")` gives it a caption for counterexamples (`captions.py`).
@@ -32,14 +30,16 @@ def action(method: F | str, /) -> F | Callable[[F], F]:
 
 
 @overload
-def inline(method: F, /) -> F: ...
+def inline[F: Callable[..., Any]](method: F, /) -> F: ...
 
 
 @overload
-def inline(*, uses: tuple[str, ...]) -> Callable[[F], F]: ...
+def inline[F: Callable[..., Any]](*, uses: tuple[str, ...]) -> Callable[[F], F]: ...
 
 
-def inline(method: F | None = None, /, *, uses: tuple[str, ...] = ()) -> F | Callable[[F], F]:
+def inline[F: Callable[..., Any]](
+    method: F | None = None, /, *, uses: tuple[str, ...] = ()
+) -> F | Callable[[F], F]:
     """Mark a helper that is a part of the actions that call it.
 
     The parser reads its body in place of each call, so moving lines into such a helper changes
@@ -50,7 +50,7 @@ def inline(method: F | None = None, /, *, uses: tuple[str, ...] = ()) -> F | Cal
     return Mark("inline", uses=uses) if method is None else Mark("inline")(method)
 
 
-def column(method: F) -> F:
+def column[F: Callable[..., Any]](method: F) -> F:
     """Mark a plain Python method that summarizes one node's state in a few characters.
 
     A counterexample has a column for each node, and shows this string in its cells. A second
@@ -59,17 +59,17 @@ def column(method: F) -> F:
     return Mark("column")(method)
 
 
-def invariant(method: F) -> F:
+def invariant[F: Callable[..., Any]](method: F) -> F:
     """A state predicate that must hold in every reachable state."""
     return Mark("invariant")(method)
 
 
-def action_property(method: F) -> F:
+def action_property[F: Callable[..., Any]](method: F) -> F:
     """A predicate of a state and the one after it that must hold for every step."""
     return Mark("action_property")(method)
 
 
-def witness(method: F) -> F:
+def witness[F: Callable[..., Any]](method: F) -> F:
     """Mark a predicate that must be true in some state, or for some step.
 
     It guards against a vacuous verdict.
@@ -77,12 +77,12 @@ def witness(method: F) -> F:
     return Mark("witness")(method)
 
 
-def constraint(method: F) -> F:
+def constraint[F: Callable[..., Any]](method: F) -> F:
     """A state predicate that bounds a search when named: states that fail it are not expanded."""
     return Mark("constraint")(method)
 
 
-def may_end(method: F) -> F:
+def may_end[F: Callable[..., Any]](method: F) -> F:
     """A state predicate that says where the protocol may end.
 
     Any other state without a possible step is a deadlock.
@@ -90,22 +90,22 @@ def may_end(method: F) -> F:
     return Mark("may_end")(method)
 
 
-def infinitely_often(method: F) -> F:
+def infinitely_often[F: Callable[..., Any]](method: F) -> F:
     """A state predicate that every fair behaviour makes true infinitely often."""
     return Mark("infinitely_often")(method)
 
 
-def eventually_always(method: F) -> F:
+def eventually_always[F: Callable[..., Any]](method: F) -> F:
     """A state predicate that eventually stays true, in every fair behaviour."""
     return Mark("eventually_always")(method)
 
 
-def eventually(method: F) -> F:
+def eventually[F: Callable[..., Any]](method: F) -> F:
     """A state predicate that every fair behaviour eventually makes true."""
     return Mark("eventually")(method)
 
 
-def leads_to(method: F) -> F:
+def leads_to[F: Callable[..., Any]](method: F) -> F:
     """A pair of state predicates: `return self.waits[n], self.served[n]`.
 
     Whenever the first is true, the second is true then or later.
@@ -116,7 +116,7 @@ def leads_to(method: F) -> F:
     return Mark("leads_to")(method)
 
 
-def lemma(topic: str, *, uses: tuple[str, ...] = ()) -> Callable[[F], F]:
+def lemma[F: Callable[..., Any]](topic: str, *, uses: tuple[str, ...] = ()) -> Callable[[F], F]:
     """An invariant that a proof relies on, grouped by topic.
 
     The prover tries the lemmas in `uses` first.
@@ -124,12 +124,12 @@ def lemma(topic: str, *, uses: tuple[str, ...] = ()) -> Callable[[F], F]:
     return Mark("lemma", topic, uses) if uses else _with_argument("lemma", topic)
 
 
-def refines(abstract: type[Protocol]) -> Callable[[F], F]:
+def refines[F: Callable[..., Any]](abstract: type[Protocol]) -> Callable[[F], F]:
     """A refinement mapping: the state of the abstract protocol as a function of this one's."""
     return _with_argument("refines", abstract)
 
 
-def _with_argument(kind: str, argument: object) -> Callable[[F], F]:
+def _with_argument[F: Callable[..., Any]](kind: str, argument: object) -> Callable[[F], F]:
     """A decorator that takes one argument.
 
     If the spec omits the argument, Python passes the method instead, and the parser reports that.

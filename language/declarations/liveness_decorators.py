@@ -9,13 +9,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import Any, TypeAlias, TypeVar, overload
+from typing import Any, TypeAlias, overload
 
 from ionian.language.introspection.marks import Mark
 
 Method: TypeAlias = Callable[..., Any]
 Methods: TypeAlias = Method | tuple[Method, ...]
-F = TypeVar("F", bound=Method)
 
 
 @dataclass(frozen=True)
@@ -62,11 +61,11 @@ class StageMark:
 
 
 @overload
-def liveness(method: F, /) -> F: ...
+def liveness[F: Method](method: F, /) -> F: ...
 
 
 @overload
-def liveness(
+def liveness[F: Method](
     *,
     never: Methods = (),
     weakly_fair: Methods | None = None,
@@ -76,7 +75,7 @@ def liveness(
 ) -> Callable[[F], F]: ...
 
 
-def liveness(
+def liveness[F: Method](
     method: F | None = None,
     /,
     *,
@@ -101,7 +100,7 @@ def liveness(
     return mark if method is None else mark(method)
 
 
-def steps_of(action: Method, *, each: tuple[str, ...] = ()) -> Callable[[F], F]:
+def steps_of[F: Method](action: Method, *, each: tuple[str, ...] = ()) -> Callable[[F], F]:
     """A condition that selects some steps of an action, for an assumption of a theorem.
 
     Fairness of these steps applies separately to each value of the parameters in `each`.
@@ -109,7 +108,7 @@ def steps_of(action: Method, *, each: tuple[str, ...] = ()) -> Callable[[F], F]:
     return Mark("steps_of", StepsMark(action, each))
 
 
-def stage(
+def stage[F: Method](
     theorem: Method,
     *,
     by: Methods | Mapping[Method, Method | None] = (),
@@ -131,7 +130,7 @@ def stage(
     return Mark("stage", StageMark(theorem, by, rank, unless), uses)
 
 
-def meanwhile(theorem: Method) -> Callable[[F], F]:
+def meanwhile[F: Method](theorem: Method) -> Callable[[F], F]:
     """A condition that is true from the start of a theorem until its goal.
 
     Without one, the start itself must stay true.

@@ -140,7 +140,7 @@ def _method(function: FunctionType, gone: set[str], owner: type) -> FunctionType
             lines[first:end] = [f"{before}pass", *[""] * (end - first - 1)]
     text, file = "\n".join(lines), method.source.file
     codes = _codes_in(compile(text, file, "exec", dont_inherit=True))
-    # From Python 3.14 on, the code of the annotations begins in the same line.
+    # The code of the annotations begins in the same line.
     on_line = (code for code in codes if code.co_firstlineno == method.code.co_firstlineno)
     code = next(code for code in on_line if code.co_name != "__annotate__")
     cells = tuple(CellType(owner) for _ in code.co_freevars)  # for `super()`

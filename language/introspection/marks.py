@@ -7,11 +7,9 @@ from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from types import FunctionType
-from typing import TypeVar, cast
+from typing import cast
 
 from ionian.language import ir
-
-T = TypeVar("T")
 
 PROPERTY_KINDS = (
     "invariant",
@@ -44,7 +42,7 @@ class Mark:
     argument: object = None
     uses: tuple[str, ...] = ()
 
-    def __call__(self, method: T) -> T:
+    def __call__[T](self, method: T) -> T:
         """A marked copy of a function. The original may serve elsewhere, with another kind."""
         if not isinstance(method, FunctionType):
             return cast("T", NotAFunction(self, method))
@@ -103,7 +101,7 @@ def is_generated(member: object) -> bool:
     return "__generated__" in vars(function) or function.__name__ == "__annotate__"
 
 
-def generated(function: T) -> T:
+def generated[T](function: T) -> T:
     """Record that Ionian has written a function."""
     vars(function)["__generated__"] = True
     return function

@@ -6,7 +6,7 @@ import os
 import threading
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
-from typing import Any, TypeVar
+from typing import Any
 
 from ionian.language import ir
 from ionian.language.errors import SpecWarning
@@ -16,7 +16,6 @@ from ionian.language.ir import Helper, Procedure, Property
 from ionian.language.rewriting.conversions import forget_outdated_edits, install, written_code
 from ionian.language.types import Type
 
-F = TypeVar("F", bound=Callable[..., Any])
 _SETTINGS = ("ir", "default_scope", "order", "weakly_fair", "strongly_fair")
 
 parser_lock = threading.RLock()
@@ -102,7 +101,7 @@ def reading_of(cls: type) -> Reading:
 _caches: list[Any] = []
 
 
-def until_read_again(cached: F) -> F:
+def until_read_again[F: Callable[..., Any]](cached: F) -> F:
     """Clear a `functools` cache keyed by protocol classes whenever a class is read again."""
     _caches.append(cached)
     return cached

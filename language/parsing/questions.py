@@ -121,7 +121,7 @@ def _tree_of(text: str) -> ast.expr:
         raise QuestionError(text, f"{problem}; write a method of the spec, and call that")
     try:
         tree = ast.parse(text, mode="eval").body
-    except (SyntaxError, ValueError, MemoryError, RecursionError):
+    except SyntaxError, ValueError, MemoryError, RecursionError:
         instead = "write one as in the spec, with `==` to compare"
         raise QuestionError(text, f"it is not an expression; {instead}") from None
     for node in ast.walk(tree):

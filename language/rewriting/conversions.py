@@ -12,12 +12,10 @@ import ast
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from types import CodeType, FunctionType
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from ionian.language.errors import SpecError
 from ionian.language.rewriting.origins import copy_node, copy_tree, origin_of
-
-N = TypeVar("N", bound=ast.AST)
 
 
 class Site(NamedTuple):
@@ -118,7 +116,7 @@ def _code_of(tree: ast.FunctionDef, written: CodeType) -> CodeType:
     return code.replace(co_name=written.co_name, co_qualname=written.co_qualname)
 
 
-def converted(node: N, edits: Edits) -> N:
+def converted[N: ast.AST](node: N, edits: Edits) -> N:
     """A part of a function with the edits that apply to it. The given tree does not change."""
     if not edits:
         return node

@@ -8,10 +8,8 @@ from __future__ import annotations
 
 import ast
 import copy
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 from weakref import WeakKeyDictionary
-
-N = TypeVar("N", bound=ast.AST)
 
 
 class Origin(NamedTuple):
@@ -50,7 +48,7 @@ def origin_of(node: ast.AST) -> Origin:
     return ORIGINS.get(node, _WRITTEN)
 
 
-def copy_node(node: N) -> N:
+def copy_node[N: ast.AST](node: N) -> N:
     """A copy of a node that shares its children."""
     new = copy.copy(node)
     if node in ORIGINS:
@@ -58,7 +56,7 @@ def copy_node(node: N) -> N:
     return new
 
 
-def copy_tree(tree: N) -> N:
+def copy_tree[N: ast.AST](tree: N) -> N:
     """A copy of a tree. A part that a rewrite has used twice becomes two."""
     new = copy_node(tree)
     for name, part in ast.iter_fields(tree):

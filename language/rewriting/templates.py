@@ -4,11 +4,8 @@ from __future__ import annotations
 
 import ast
 import builtins
-from typing import TypeVar
 
 from ionian.language.rewriting.origins import ORIGINS, Origin, copy_tree, origin_of
-
-N = TypeVar("N", bound=ast.AST)
 
 
 def expression(at: ast.expr | ast.stmt, text: str, /, **parts: ast.expr) -> ast.expr:
@@ -26,7 +23,7 @@ def expression(at: ast.expr | ast.stmt, text: str, /, **parts: ast.expr) -> ast.
     return found
 
 
-def moved(tree: N, at: ast.expr | ast.stmt, purpose: str) -> N:
+def moved[N: ast.AST](tree: N, at: ast.expr | ast.stmt, purpose: str) -> N:
     """A copy of a tree at another place. Each of its nodes can have a conversion of its own."""
     tree = copy_tree(tree)
     for number, node in enumerate(ast.walk(tree)):

@@ -6,16 +6,15 @@ import functools
 import operator
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, fields, replace
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from ionian.language import ir
 from ionian.language.scope_bounds.conditions import TRUE, defined_if
 
-N = TypeVar("N")
 _PARTS = (ir.Expr, ir.Statement, ir.Binder, ir.Domain)
 
 
-def with_parts(node: N, change: Callable[[Any], Any]) -> N:
+def with_parts[N](node: N, change: Callable[[Any], Any]) -> N:
     """A node or a tuple with its direct parts changed, binders first.
 
     It is the same object if none differs.
@@ -88,7 +87,7 @@ class Inliner:
         self._taken.add(found)
         return found
 
-    def copy(self, node: N) -> N:
+    def copy[N](self, node: N) -> N:
         """An expression with new names for those that it binds."""
         bound = (n.name for n in ir.walk(node, False) if isinstance(n, ir.Binder | ir.LetIn))
         return cast(N, self._renamed(node, {name: self.fresh(name) for name in bound}, False))

@@ -11,7 +11,7 @@ import functools
 import itertools
 import math
 from collections.abc import Iterator, Mapping
-from typing import TYPE_CHECKING, Any, Generic, Self, TypeVar, cast, overload
+from typing import TYPE_CHECKING, Any, Self, TypeVar, cast, overload
 
 from ionian.language.element_names import initial_of, shown_prefix
 from ionian.language.errors import EmptyChannel
@@ -25,7 +25,6 @@ if TYPE_CHECKING:
     from ionian.language.values.static_types import PlainNumber, Set
 
 T = TypeVar("T")
-N = TypeVar("N", bound=Ordered)
 I = TypeVar("I", bound=Position)  # noqa: E741  # I for index, as in Seq[Index, Entry]
 K = TypeVar("K")
 V = TypeVar("V")
@@ -80,7 +79,7 @@ class Queues(Changeable):
         return message
 
 
-class Map(Queues, Generic[K, V]):
+class Map[K, V](Queues):
     """A total map; `self.x[k] = v` in an action assigns to one entry of the variable."""
 
     __slots__ = ("_data", "_frozen", "_hash")
@@ -110,7 +109,7 @@ class Map(Queues, Generic[K, V]):
             """For `dict(x)` and `{**x}`."""
 
     @staticmethod
-    def filled(keys: tuple[type[Sort | Ordered], ...], value: T) -> Map[Any, T]:
+    def filled[T](keys: tuple[type[Sort | Ordered], ...], value: T) -> Map[Any, T]:
         """The map with one value for all keys: `Map.filled((Term, Index), x)`.
 
         The sorts may be huge.
@@ -142,7 +141,7 @@ class Map(Queues, Generic[K, V]):
 
     # `require(x is not None)` narrows for Ionian, but not for a type checker. So None is hidden.
     @overload
-    def __getitem__(self: Map[K, T | None], key: K | PlainNumber) -> T | Any: ...
+    def __getitem__[T](self: Map[K, T | None], key: K | PlainNumber) -> T | Any: ...
 
     @overload
     def __getitem__(self, key: K | PlainNumber) -> V: ...
@@ -157,15 +156,19 @@ class Map(Queues, Generic[K, V]):
     def __setitem__(self, key: K | PlainNumber, value: V) -> None: ...
 
     @overload
-    def __setitem__(
+    def __setitem__[N: Ordered](
         self: Map[K, N] | Map[K, N | None], key: K | PlainNumber, value: PlainNumber
     ) -> None: ...
 
     @overload
-    def __setitem__(self: Map[K, Set[T]], key: K | PlainNumber, value: AbstractSet[T]) -> None: ...
+    def __setitem__[T](
+        self: Map[K, Set[T]], key: K | PlainNumber, value: AbstractSet[T]
+    ) -> None: ...
 
     @overload
-    def __setitem__(self: Map[K, Seq[I, T]], key: K | PlainNumber, value: list[T]) -> None: ...
+    def __setitem__[T, I: Position](
+        self: Map[K, Seq[I, T]], key: K | PlainNumber, value: list[T]
+    ) -> None: ...
 
     def __setitem__(self, key: Any, value: Any) -> None:
         if self._frozen:
@@ -194,7 +197,7 @@ class Map(Queues, Generic[K, V]):
         return "{" + ", ".join(f"{_key(k)}: {show(v)}" for k, v in self._data.items()) + "}"
 
 
-def _in_order_of_keys(data: Mapping[K, V]) -> dict[K, V]:
+def _in_order_of_keys[K, V](data: Mapping[K, V]) -> dict[K, V]:
     """A literal may list its keys in any order. Hashes, files and other engines need one order."""
     keys = tuple(data)
     if len(keys) < 2:
@@ -264,7 +267,7 @@ def _key(key: object) -> str:
     return ",".join(map(show, key)) if isinstance(key, tuple) else show(key)
 
 
-class _Positioned(Generic[I, T]):
+class _Positioned[I: Position, T]:
     """What sequences and windows share: entries at consecutive positions after+1..last."""
 
     __slots__ = ("after", "entries", "index")

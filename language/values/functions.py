@@ -6,7 +6,7 @@ import functools
 from collections.abc import Iterator
 from collections.abc import Set as AbstractSet
 from types import CellType, FunctionType, GeneratorType
-from typing import Any, TypeVar, cast, get_args, overload
+from typing import Any, cast, get_args, overload
 
 from ionian.language.errors import ForbiddenByRule, NotEnabled
 from ionian.language.values.aliases import Quorum, Set
@@ -14,17 +14,13 @@ from ionian.language.values.containers import sort_key
 from ionian.language.values.context import active
 from ionian.language.values.sorts import Ordered, Sort, elements
 
-T = TypeVar("T")
-S = TypeVar("S")
-R = TypeVar("R", bound=Ordered)
 
-
-def next_in_ring(element: R) -> R:
+def next_in_ring[R: Ordered](element: R) -> R:
     """The next element of an ordered sort. After the last one comes the first."""
     return type(element)((int(element) + 1) % len(type(element)))
 
 
-def previous_in_ring(element: R) -> R:
+def previous_in_ring[R: Ordered](element: R) -> R:
     """The previous element of an ordered sort. Before the first one comes the last."""
     return type(element)((int(element) - 1) % len(type(element)))
 
@@ -49,12 +45,12 @@ def rule_id(name: str) -> str:
     return "-".join("".join(c for c in name.lower() if c.isalnum() or c in " -").split())
 
 
-def first(candidates: Iterator[T]) -> T | None:
+def first[T](candidates: Iterator[T]) -> T | None:
     """The least of the given elements, None where there is none."""
     return next(_ascending(candidates), None)
 
 
-def _ascending(candidates: Iterator[T]) -> Iterator[T]:
+def _ascending[T](candidates: Iterator[T]) -> Iterator[T]:
     """A generator expression over a set, started again over the sorted members.
 
     Python visits a set in the order of its hash table. `min` would not do: the condition
@@ -91,11 +87,11 @@ def _voters(named: type) -> list[Any]:
 
 
 @overload
-def quorums(sort: type[frozenset[S]]) -> list[Quorum[S]]: ...
+def quorums[S](sort: type[frozenset[S]]) -> list[Quorum[S]]: ...
 
 
 @overload
-def quorums(sort: type[S]) -> list[Quorum[S]]: ...
+def quorums[S](sort: type[S]) -> list[Quorum[S]]: ...
 
 
 def quorums(sort: type) -> list[Any]:
@@ -104,7 +100,7 @@ def quorums(sort: type) -> list[Any]:
     return [context.set_class(members[i] for i in q) for q in context.quorums[sort](len(members))]
 
 
-def subsets(sort: type[S]) -> list[Set[S]]:
+def subsets[S](sort: type[S]) -> list[Set[S]]:
     """All subsets of a sort, in the order of their bit masks."""
     members = elements(sort, active().sizes[sort])
     return [
@@ -113,14 +109,14 @@ def subsets(sort: type[S]) -> list[Set[S]]:
     ]
 
 
-def is_quorum(members: AbstractSet[S], sort: type[S | frozenset[S]]) -> bool:
+def is_quorum[S](members: AbstractSet[S], sort: type[S | frozenset[S]]) -> bool:
     """Whether a set contains a quorum of the sort, or of a kind of quorum."""
     context, everyone = active(), _voters(sort)
     numbers = {number for number, element in enumerate(everyone) if element in members}
     return any(map(numbers.issuperset, context.quorums[sort](len(everyone))))
 
 
-def is_majority(members: AbstractSet[S], of: AbstractSet[S]) -> bool:
+def is_majority[S](members: AbstractSet[S], of: AbstractSet[S]) -> bool:
     """Whether more than half of `of` are members.
 
     `of` may be part of the state, such as a configuration. The empty set has no majority.

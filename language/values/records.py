@@ -5,12 +5,10 @@ from __future__ import annotations
 import dataclasses
 import itertools
 from collections.abc import Callable, Iterable
-from typing import Any, ClassVar, TypeVar, cast, dataclass_transform
+from typing import Any, ClassVar, cast, dataclass_transform
 
 from ionian.language.errors import running_line
 from ionian.language.values.containers import show
-
-T = TypeVar("T")
 
 
 class _Record:
@@ -40,7 +38,7 @@ class _Record:
 
 
 @dataclass_transform(frozen_default=True)
-def record(cls: type[T]) -> type[T]:
+def record[T](cls: type[T]) -> type[T]:
     """Class decorator: a record of the spec language, immutable, compared by its fields."""
     if issubclass(cls, _Record):
         raise TypeError(

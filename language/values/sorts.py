@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Any, ClassVar, Self, TypeVar
+from typing import TYPE_CHECKING, Any, ClassVar, Self
 
 from ionian.language.errors import ScopeError
 from ionian.language.values.context import active
@@ -14,13 +14,11 @@ if TYPE_CHECKING:
 MYPY = False
 """mypy takes this name to be true."""
 
-S = TypeVar("S")
-
 
 class _SortMeta(type):
     """Lets a spec write `for n in Node`: the elements of the sort in the active scope."""
 
-    def __iter__(cls: type[S]) -> Iterator[S]:
+    def __iter__[S](cls: type[S]) -> Iterator[S]:
         return iter(elements(cls, active().sizes[cls]))
 
     def __len__(cls) -> int:
@@ -44,7 +42,7 @@ class Unbounded(ScopeError):
 _interned: dict[tuple[type, int], Any] = {}
 
 
-def elements(cls: type[S], size: int) -> list[S]:
+def elements[S](cls: type[S], size: int) -> list[S]:
     """All elements of a sort whose scope size is `size`, in their order."""
     count = size + cls.beyond  # type: ignore[attr-defined]  # both kinds of sorts have it
     if count >= UNBOUNDED:

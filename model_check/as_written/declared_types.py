@@ -42,7 +42,7 @@ def type_of(annotation: object, names: dict[str, Any]) -> Type:
     if isinstance(annotation, str):
         try:
             return type_of(eval(annotation, names), names)
-        except (NameError, TypeError, AttributeError, SyntaxError):
+        except NameError, TypeError, AttributeError, SyntaxError:
             return UNCONVERTED  # it is only for a type checker, as that of `after` may be
     head = typing.get_origin(annotation) or annotation
     given = (part for part in typing.get_args(annotation) if part is not types.NoneType)

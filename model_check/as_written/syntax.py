@@ -29,7 +29,6 @@ class Hook(enum.StrEnum):
 
     SET = "new set"
     MAP = "new map"
-    TUPLE = "new tuple"
     MEMBER = "member of sequence"
     INLINE = "inline method"
     NAME = "name to change"
@@ -54,7 +53,6 @@ def _inline(owner: object, name: str) -> object:
 HOOKS: dict[str, Callable[..., object]] = {
     Hook.SET: PlainSet,
     Hook.MAP: PlainMap,
-    Hook.TUPLE: tuple,
     Hook.MEMBER: _member,
     Hook.INLINE: _inline,
     Hook.NAME: thawed,
@@ -148,10 +146,7 @@ class _Hooking(ast.NodeTransformer):
             case ast.Return(ast.expr() as value):
                 result = _hook(Hook.DECLARED, node, self.result, value)
                 node.value = _hook(Hook.RETURNED, node, result)
-            case ast.Assign(targets, value):
-                if isinstance(value, ast.Tuple):
-                    # Unless it must build the tuple, Python 3.11.2 gives x the a of `x, x = a, b`.
-                    node.value = _hook(Hook.TUPLE, value, value)
+            case ast.Assign(targets):
                 names = sorted(_assigned(*targets) & self.annotations.keys())
                 again = (_conversion(n, self.annotations[n], node, Hook.AGAIN) for n in names)
                 return [node, *again]

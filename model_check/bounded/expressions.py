@@ -10,7 +10,6 @@ from __future__ import annotations
 
 import operator
 from collections.abc import Callable, Iterator
-from typing import TypeVar
 
 from ionian.language import ir
 from ionian.language.scope_bounds.conditions import in_numbers
@@ -44,7 +43,6 @@ from ionian.model_check.bounded.values import (
 )
 from ionian.platforms.time_limit import poll
 
-V = TypeVar("V", bound=Value)
 OPERATIONS: dict[str, Callable[[int, int], int]] = {
     "+": operator.add,
     "-": operator.sub,
@@ -99,7 +97,7 @@ class Evaluator:
         """The value of a condition."""
         return self.value_as(Truth, e).literal
 
-    def value_as(self, kind: type[V], e: ir.Expr) -> V:
+    def value_as[V: Value](self, kind: type[V], e: ir.Expr) -> V:
         """The value of an expression whose type says which kind of value it is."""
         found = self.value(e)
         assert isinstance(found, kind)

@@ -3,17 +3,15 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TypeVar
 
 from ionian.model_check.explore.common.contract import Stopped
 from ionian.model_check.shared.verdicts.verdict import EngineResult
 from ionian.platforms.time_limit import TimeLimit
 
-R = TypeVar("R", bound=EngineResult)
 TIMEOUT = "timeout"
 
 
-def within(timeout: float | None, search: Callable[[], R], nothing: R) -> R:
+def within[R: EngineResult](timeout: float | None, search: Callable[[], R], nothing: R) -> R:
     """The result of a search, or `nothing` if it reaches a limit before the search starts."""
     limit, found = TimeLimit(timeout), nothing
     try:

@@ -9,7 +9,6 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 from dataclasses import replace
-from typing import TypeVar
 
 from ionian.model_check.as_written.sampling import Sample, compare_with_text
 from ionian.model_check.explore.common.contract import NotCompilable
@@ -30,10 +29,8 @@ from ionian.platforms.progress import announce
 from ionian.platforms.time_limit import one_clock
 from ionian.spec.language import IonianError, Protocol, SpecError
 
-R = TypeVar("R", bound=Result)
 
-
-def run_schedule(
+def run_schedule[R: Result](
     request: Request, search: Callable[[Request], R], *then: Callable[[Request, R], R]
 ) -> R:
     """The result of a search, which each further part completes. They share one clock."""
@@ -41,7 +38,7 @@ def run_schedule(
     if recomputation is None:
         try:
             return _run_parts(request, search, *then)
-        except (NotCompilable, SpecError):
+        except NotCompilable, SpecError:
             recomputation = recomputation_past_ties(request.protocol, request.options.save)
             if recomputation is None:
                 raise
@@ -51,7 +48,7 @@ def run_schedule(
     return replace(result, warnings=[recomputation.warning, *result.warnings])
 
 
-def _run_parts(
+def _run_parts[R: Result](
     request: Request, search: Callable[[Request], R], *then: Callable[[Request, R], R]
 ) -> R:
     began = time.perf_counter()
@@ -79,7 +76,7 @@ def _run_parts(
     return replace(result, other_seconds=max(0.0, rest), guided_runs=None)
 
 
-def _without_credit(result: R, corrected: list[str]) -> R:
+def _without_credit[R: Result](result: R, corrected: list[str]) -> R:
     """Withdraw what a resumed search has shown only for the former bodies of some properties.
 
     A corrected witness implies the former one, so one that was never reached stays so.

@@ -10,7 +10,6 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
-from typing import TypeVar
 
 from ionian.model_check.checking.lost_witnesses import Search, loss_among
 from ionian.model_check.checking.rule_coverage import distinguishing_options, reached_in
@@ -22,8 +21,6 @@ from ionian.model_check.shared.running.trace import scope_option
 from ionian.model_check.shared.verdicts.verdict import EngineResult
 from ionian.model_check.shared.words.caveats import Caveat
 from ionian.model_check.shared.words.wording import counted
-
-R = TypeVar("R", bound=EngineResult)
 
 
 @dataclass(frozen=True)
@@ -124,7 +121,9 @@ class Demands:
     """The witnesses that the user allows to be missed."""
 
 
-def unless_vacuous(found: R, searches: Sequence[Result], search: Search, demands: Demands) -> R:
+def unless_vacuous[R: EngineResult](
+    found: R, searches: Sequence[Result], search: Search, demands: Demands
+) -> R:
     """A result that no longer passes if its searches have reached too little.
 
     `search` finds out what a parent reaches.

@@ -15,7 +15,6 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace
-from typing import TypeVar
 
 from ionian.language import ir
 from ionian.language.types import BOOL
@@ -44,15 +43,13 @@ from ionian.platforms.progress import aside
 from ionian.platforms.time_limit import seconds_on_clock
 from ionian.spec.language import IonianError, Protocol, State
 
-R = TypeVar("R", bound=Result)
-
 MAX_STEPS = 40_000
 """The steps that the width search may try."""
 SECONDS_PER_SCOPE = 2.0
 """The nominal seconds of plain boxes."""
 
 
-def with_witness_runs(request: Request, result: R) -> R:
+def with_witness_runs[R: Result](request: Request, result: R) -> R:
     """A result with all that runs have reached. Raises AuditError if one has a violation."""
     if result.guided_runs is None or not result.found_nothing:
         return result
@@ -68,7 +65,7 @@ def with_witness_runs(request: Request, result: R) -> R:
                 runs.note(replay(request.protocol, steps))
     except KeyboardInterrupt:
         result = replace(result, stopped="interrupted")
-    except (Stopped, MemoryError):
+    except Stopped, MemoryError:
         pass  # the verdict is complete, and names what no run has reached
     return replace(result, witnesses=runs.depths, coverage=runs.coverage)
 

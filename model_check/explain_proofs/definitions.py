@@ -149,7 +149,7 @@ def defined_type(proof: type[Protocol], name: str) -> Defined:
 def _place_of(cls: type) -> str:
     try:
         return shown_place(inspect.getfile(cls), inspect.getsourcelines(cls)[1])
-    except (OSError, TypeError):  # the class was created dynamically
+    except OSError, TypeError:  # the class was created dynamically
         return "a type"
 
 

@@ -134,7 +134,7 @@ def _field_names(text: str) -> list[str]:
     """The fields of the first JSON object in a line."""
     try:
         found, _ = json.JSONDecoder().raw_decode(text, text.index("{"))
-    except (ValueError, RecursionError):
+    except ValueError, RecursionError:
         return []
     return list(found)
 

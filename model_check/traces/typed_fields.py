@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any, TypeVar
+from typing import Any
 
 from ionian.model_check.shared.inputs.input_lines import BadLine, quoted, strict_json
 from ionian.model_check.shared.inputs.log_lines import NO_OBJECT, why_unreadable
 
 GREATEST = (1 << 63) - 1
-
-T = TypeVar("T")
 
 
 def json_object(line: int, source: str) -> dict[str, Any]:
@@ -27,7 +25,7 @@ def json_object(line: int, source: str) -> dict[str, Any]:
     return found
 
 
-def field(line: int, found: Mapping[str, Any], name: str, kind: type[T], where: str = "") -> T:
+def field[T](line: int, found: Mapping[str, Any], name: str, kind: type[T], where: str = "") -> T:
     """A field of a given type.
 
     Raises BadLine if it is missing or has another type. For a list, null is the empty list, as Go

@@ -23,17 +23,15 @@ import textwrap
 from contextlib import nullcontext
 from functools import cache
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 
 from ionian.model_check.prove_code.code.allowed_classes import is_own
 from ionian.model_check.prove_code.proving.obligations import call
 from ionian.model_check.prove_code.values.run import now
 from ionian.model_check.prove_code.values.signals import Undecided
 
-T = TypeVar("T")
 
-
-def fill_caches(config: T) -> T:
+def fill_caches[T](config: T) -> T:
     """Call each method of the form above. A cache whose method raises stays empty for good."""
     cls: type = type(config)
     caches = caches_of(cls)

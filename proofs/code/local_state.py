@@ -13,14 +13,13 @@ from __future__ import annotations
 
 import copy
 from collections.abc import Callable
-from typing import Any, NoReturn, TypeVar
+from typing import Any, NoReturn
 
 from ionian.model_check.prove_code.spec.state import State
 from ionian.model_check.prove_code.values.run import Fact
 from ionian.model_check.prove_code.values.signals import Unanswered
 from ionian.model_check.prove_code.values.terms import implies
 
-W = TypeVar("W")
 _OF_ONE_NODE = ("commit_bound",)
 """The helpers that read only the entries of their argument."""
 _LASTING = (
@@ -46,7 +45,7 @@ class LocalState:
         self._has_entries = has_entries
         self._proposes = proposes
 
-    def within(self, world: W) -> W:
+    def within[W](self, world: W) -> W:
         """The same world, with this state."""
         limited = copy.copy(world)
         vars(limited)["spec"] = self

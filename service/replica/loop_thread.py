@@ -8,11 +8,8 @@ from collections.abc import Awaitable, Callable
 from concurrent.futures import Future
 from contextlib import closing, suppress
 from threading import Lock, Thread, current_thread
-from typing import TypeVar
 
 from ionian.service.replica.errors import Stopped
-
-T = TypeVar("T")
 
 
 class LoopThread:
@@ -57,7 +54,7 @@ class LoopThread:
         if self._thread is not None and self._thread.is_alive():
             self._thread.join()
 
-    def call(self, method: Callable[[], Awaitable[T]]) -> T:
+    def call[T](self, method: Callable[[], Awaitable[T]]) -> T:
         """Await a call in the loop."""
 
         async def call() -> T:

@@ -6,12 +6,9 @@ import asyncio
 import logging
 from collections.abc import AsyncIterator, Callable, Coroutine
 from contextlib import ExitStack, asynccontextmanager, suppress
-from typing import TypeVar
 
 from ionian.service.replica.system.current import system
 from ionian.service.replica.system.threads import last_work
-
-T = TypeVar("T")
 
 logger = logging.getLogger("ionian.replica")
 
@@ -25,7 +22,7 @@ class Tasks:
         """Not a set: in a simulation, the order of cancelling must repeat."""
         self.is_closed = False
 
-    def spawn(self, work: Coroutine[object, None, T], *, vital: bool = True) -> asyncio.Task[T]:
+    def spawn[T](self, work: Coroutine[object, None, T], *, vital: bool = True) -> asyncio.Task[T]:
         """Start a task. If it is not vital, the caller must await it and handle its errors."""
         task = asyncio.create_task(work)
         self._running[task] = None
@@ -36,7 +33,7 @@ class Tasks:
             task.cancel()
         return task
 
-    def _check(self, task: asyncio.Task[T]) -> None:
+    def _check[T](self, task: asyncio.Task[T]) -> None:
         error = None if task.cancelled() else task.exception()
         if error is not None:
             self.fail(error)
@@ -50,12 +47,12 @@ class Tasks:
             await asyncio.wait(self._running)
 
 
-def begin_in_thread(work: Callable[[], T]) -> asyncio.Future[T]:
+def begin_in_thread[T](work: Callable[[], T]) -> asyncio.Future[T]:
     """Begin blocking work in a new thread."""
     return last_work(system().worker("ionian-work"), work)
 
 
-async def shielded(future: asyncio.Future[T]) -> T:
+async def shielded[T](future: asyncio.Future[T]) -> T:
     """The result of a future, which continues if this call is cancelled.
 
     On Python 3.14, `asyncio.shield` reports a later error to the loop, even if the caller takes it.
@@ -64,7 +61,7 @@ async def shielded(future: asyncio.Future[T]) -> T:
     return future.result()
 
 
-async def in_thread(work: Callable[[], T]) -> T:
+async def in_thread[T](work: Callable[[], T]) -> T:
     """Do blocking work in a new thread.
 
     A cancelled call still waits for the work, so its caller can safely close what the work uses.

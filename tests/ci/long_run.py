@@ -54,7 +54,7 @@ def run_pytest(record, folder, seconds, arguments):
     process = subprocess.Popen(command, stdin=subprocess.DEVNULL, start_new_session=True)
     try:
         return process.wait(seconds)
-    except (subprocess.TimeoutExpired, KeyboardInterrupt):
+    except subprocess.TimeoutExpired, KeyboardInterrupt:
         # An engine catches the interrupt, and its test then fails. That must not count.
         in_time = record.ended()
         _stop(process)

@@ -232,7 +232,7 @@ class Watcher:
         self.batches.clear()
         try:
             sent = handle(host, event)
-        except (raft.ProposalRefused, multi_paxos.ProposalRefused):
+        except raft.ProposalRefused, multi_paxos.ProposalRefused:
             self.caller.repeats("refused", host.id)
             raise
         self.caller.after(host, event)

@@ -42,8 +42,7 @@ def lay_out(commit, folder, repository=ROOT):
     """The commit's tree with the present package. The pages in `proofs/` stay the earlier ones."""
     packed = git("archive", commit, repository=repository).stdout
     with tarfile.open(fileobj=io.BytesIO(packed)) as archive:
-        archive.extraction_filter = getattr(tarfile, "data_filter", None)  # since Python 3.11.4
-        archive.extractall(folder)
+        archive.extractall(folder, filter="data")
     for package in PACKAGES:
         for file in list((folder / package).rglob("*")):
             if file.is_file() and file.suffix != ".md":

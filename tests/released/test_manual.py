@@ -26,7 +26,7 @@ def resolves(module, name=""):
         owner = import_module(module)
         if first:
             owner = getattr(__import__(module, fromlist=[first]), first)
-    except (ImportError, AttributeError):
+    except ImportError, AttributeError:
         return False
     return not member or hasattr(owner, member) or member in fields_of(owner)
 
@@ -45,7 +45,7 @@ def fields_of(cls):
 def parameters_of(function):
     try:
         return inspect.signature(pkgutil.resolve_name(function)).parameters
-    except (ImportError, AttributeError):
+    except ImportError, AttributeError:
         return ()
 
 

@@ -46,8 +46,8 @@ def page(chromium, address):  # noqa: F811  # the imported fixture
 @pytest.mark.parametrize(
     ("query", "link", "excerpt"),
     [
-        ("install", "docs/how-to/install.html", "Python 3.11"),
-        ("getting started", "index.html#getting-started", "Python 3.11"),
+        ("install", "docs/how-to/install.html", "Python 3.14"),
+        ("getting started", "index.html#getting-started", "Python 3.14"),
         ("leader election", "1-inductive-invariants.html#rules-of-leader-election", "rule"),
         ("--without", "--without", "Remove a"),
     ],

@@ -101,7 +101,7 @@ class Fingerprints:
             if name not in self._left_out:
                 try:
                     fingerprints[name] = _frozen(value, 0)
-                except (_Unbounded, TypeError):  # or it does not show its state
+                except _Unbounded, TypeError:  # or it does not show its state
                     self._left_out.add(name)
         return fingerprints
 

@@ -13,7 +13,7 @@ from abc import ABC, abstractmethod
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from dataclasses import dataclass, field
 from enum import Enum, auto
-from typing import Any, Generic, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from ionian.conformance.labs.search.snapshots import Fingerprints, Snapshot
 from ionian.conformance.labs.stages import Stage
@@ -21,7 +21,6 @@ from ionian.conformance.own_raft.limits import limits_refused
 from ionian.conformance.own_raft.output import NodeOutput, Transcript
 
 NODES = (1, 2, 3)
-View = TypeVar("View", bound=Hashable)
 
 
 class Local(Enum):
@@ -32,7 +31,7 @@ class Local(Enum):
 
 
 @dataclass(eq=False, slots=True)
-class NodeState(Generic[View]):
+class NodeState[View: Hashable]:
     """A state of one node, with the steps that have been tried from it."""
 
     view: View
@@ -40,7 +39,7 @@ class NodeState(Generic[View]):
     steps: dict[Hashable, Step[View]] = field(default_factory=dict)
 
 
-class Step(NamedTuple, Generic[View]):
+class Step[View: Hashable](NamedTuple):
     """An event at a node, and its result. If the node raises an error, it keeps its state."""
 
     node: int
@@ -56,7 +55,7 @@ class Situation(NamedTuple):
     cut_off: int
 
 
-class Model(ABC, Generic[View]):
+class Model[View: Hashable](ABC):
     """What the search knows of a lab. Nodes with equal views count as the same."""
 
     def __init__(self, stage: Stage) -> None:
@@ -131,7 +130,7 @@ class Model(ABC, Generic[View]):
 
 
 @dataclass(slots=True)
-class Run(Generic[View]):
+class Run[View: Hashable]:
     """Some steps from the start, and the state after them. Each sent message can arrive again."""
 
     model: Model[View]

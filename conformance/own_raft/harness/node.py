@@ -312,7 +312,7 @@ class AsyncNode:
         try:
             term, voted_for, role, commit_index, log = found
             return State(term, voted_for, role, commit_index, list(log))
-        except (TypeError, ValueError):
+        except TypeError, ValueError:
             must = f"must return {', '.join(State._fields)}"
             raise IonianError(f"{type(self).__name__}.state {must}; got {found!r:.80}") from None
 

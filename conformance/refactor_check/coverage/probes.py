@@ -15,15 +15,13 @@ from contextlib import suppress
 from dataclasses import dataclass
 from functools import cache
 from types import CodeType, FunctionType, ModuleType
-from typing import Any, NamedTuple, TypeVar, cast
+from typing import Any, NamedTuple, cast
 
 from ionian.conformance.refactor_check.source_diff.changes import Target
 from ionian.conformance.refactor_check.source_diff.implicit_branches import Bound
 from ionian.conformance.refactor_check.source_diff.statements import Version
 from ionian.conformance.scenarios.large_numbers import value_of
 from ionian.conformance.scenarios.limits import Small, lowered_code, nested_code, small_limits
-
-T = TypeVar("T")
 
 _SELF = "\0the probes"
 """A placeholder for the probes until the code is compiled, so that a module needs no global."""
@@ -100,17 +98,17 @@ class Probes:
         """A statement or a lambda begins."""
         self._seen.add((number, None))
 
-    def decide(self, number: int, value: T) -> T:
+    def decide[T](self, number: int, value: T) -> T:
         """A condition has a value."""
         self._seen.add((number, bool(value)))
         return value
 
-    def hold(self, number: int, value: T) -> T:
+    def hold[T](self, number: int, value: T) -> T:
         """An operand of a bound has a value."""
         self._operands[number].append(value)
         return value
 
-    def weigh(self, number: int, value: T) -> T:
+    def weigh[T](self, number: int, value: T) -> T:
         """The last operand of a bound has a value."""
         bound, held = self._bounds[number], self._operands[number]
         # A probe must not make the code fail. A bound that it cannot evaluate stays unreached.

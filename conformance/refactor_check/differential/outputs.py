@@ -116,7 +116,7 @@ def _are_plainly_equal(old: Outputs, new: Outputs) -> bool:
     try:
         if _encode(old) != _encode(new):
             return False
-    except (OverflowError, TypeError):
+    except OverflowError, TypeError:
         return False
     # The encoding has no classes, and Accept has the same fields as Accepted.
     return _kinds(old) == _kinds(new)

@@ -7,7 +7,6 @@ from contextlib import AbstractContextManager
 from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import product
-from typing import TypeVar
 
 from ionian.conformance.oracles.describe import describe_event
 from ionian.conformance.oracles.violation import RefinementViolation
@@ -31,8 +30,6 @@ from ionian.impl.host.events import BeginWrite, Deliver, Event, FinishWrite, Tic
 from ionian.impl.host.host import Host
 from ionian.impl.options import options_of
 from ionian.impl.simulation.cluster import CONFIGS
-
-T = TypeVar("T")
 
 
 @dataclass(frozen=True)
@@ -175,10 +172,10 @@ class PairedHosts:
             return
         try:
             self._messages[id(message)] = message, self._old.rebuilt(message)
-        except (AttributeError, ImportError, TypeError):
+        except AttributeError, ImportError, TypeError:
             self._end(Obstacle(f"a {type(message).__name__} does not fit the old code"))
 
-    def follow(self, event: Event, handle: Callable[[Event], T]) -> T:
+    def follow[T](self, event: Event, handle: Callable[[Event], T]) -> T:
         """Let `handle` pass an event to its host. Then pass it to the old host, and compare."""
         if not self._old_hosts:
             return handle(event)
@@ -198,7 +195,7 @@ class PairedHosts:
     def _compare(self, event: Event, new: Outputs) -> None:
         try:
             translated = self._translated(event)
-        except (AttributeError, KeyError, TypeError):
+        except AttributeError, KeyError, TypeError:
             self._end(Obstacle(f"an event does not fit the old code: {type(event).__name__}"))
             return
         old_host = self._old_hosts[event.host]

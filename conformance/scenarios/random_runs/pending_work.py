@@ -17,12 +17,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from random import Random
-from typing import Any, Generic, NamedTuple, TypeAlias, TypeVar
+from typing import Any, NamedTuple, TypeAlias
 
 from ionian.conformance.oracles.liveness import leader_of
 from ionian.conformance.scenarios.log_cluster import LogCluster
 
-C = TypeVar("C", bound=LogCluster)
 Choices: TypeAlias = dict[Callable[[], object], float]
 """Steps with their weights."""
 
@@ -42,7 +41,7 @@ class _Late(NamedTuple):
     number: int
 
 
-class PendingWork(Generic[C]):
+class PendingWork[C: LogCluster]:
     """The episodes of one run of a replicated log. Raft's subclass has further steps."""
 
     def __init__(self, cluster: C, random: Random) -> None:

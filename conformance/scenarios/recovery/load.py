@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from itertools import cycle
 from math import ceil
 from random import Random
-from typing import TypeVar, cast
+from typing import cast
 
 from ionian.conformance.oracles.checks import promise, safety
 from ionian.conformance.oracles.liveness_adapter import leadership
@@ -20,8 +20,6 @@ from ionian.impl.host import LogHost
 from ionian.impl.liveness_oracle.adapter import Leadership
 from ionian.impl.liveness_oracle.guarantee import Link
 from ionian.model_check.shared.words.wording import counted
-
-T = TypeVar("T")
 
 BATCH_BYTES = 1000
 ELECTION_TICKS = 10
@@ -87,7 +85,7 @@ class Load:
         self._forgotten[n] += self._applied_bytes(n)
         self.cluster.reboot(n)
 
-    def draw(self, hardest: T, *others: T) -> T:
+    def draw[T](self, hardest: T, *others: T) -> T:
         """One of some values. The short test has only seed 0, so that gets the hardest."""
         return hardest if self._is_first_seed else self.random.choice([hardest, *others])
 

@@ -111,7 +111,7 @@ def _json_in(path: Path) -> object:
     """The one value in a file, or None. A formatter or a shell may have changed its layout."""
     try:
         return json.loads(read_text(path))
-    except (InputError, ValueError, RecursionError):
+    except InputError, ValueError, RecursionError:
         return None
 
 

@@ -9,7 +9,7 @@ import json
 import re
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass, fields, is_dataclass, replace
-from typing import Any, TypeVar
+from typing import Any
 
 from ionian.model_check.shared.running import itf
 from ionian.model_check.shared.running.trace import Trace
@@ -18,8 +18,6 @@ from ionian.spec.language import Protocol, Step
 SHOWN_STEPS = 500
 """A recording has at most this many steps: the last ones, because the divergence is there."""
 _LARGEST_ITF = 1 << 24
-
-T = TypeVar("T")
 
 
 @dataclass(frozen=True)
@@ -137,13 +135,13 @@ class Recording:
                 names,
                 divergence,
             )
-        except (KeyError, TypeError, ValueError, AttributeError):
+        except KeyError, TypeError, ValueError, AttributeError:
             raise itf.TraceError(
                 "`#meta`.`recording` is damaged; write the file again with --itf"
             ) from None
 
 
-def renamed(shown: T, names: Mapping[str, str]) -> T:
+def renamed[T](shown: T, names: Mapping[str, str]) -> T:
     """The contents of a page, with the implementation's names for nodes in all strings."""
 
     def rename(part: Any) -> Any:

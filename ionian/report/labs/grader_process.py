@@ -147,7 +147,7 @@ class _Grading:
 def _result_in(line: str) -> StageResult | None:
     try:
         result = StageResult(**json.loads(line))
-    except (TypeError, ValueError, RecursionError):
+    except TypeError, ValueError, RecursionError:
         return None
     is_text = all(isinstance(field, str) for field in vars(result).values())
     return result if is_text and result.verdict in (ERROR, *EXIT_STATUS) else None

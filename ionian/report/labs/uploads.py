@@ -121,7 +121,7 @@ def _parses(file: Path) -> bool:
     try:
         with warnings.catch_warnings(action="ignore"):
             ast.parse(_text_of(file))
-    except (SyntaxError, RecursionError, MemoryError):
+    except SyntaxError, RecursionError, MemoryError:
         return False
     return True
 

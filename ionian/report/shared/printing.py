@@ -82,7 +82,7 @@ def also_gets_stderr(out: Console) -> bool:
         return True
     try:
         return os.path.sameopenfile(out.file.fileno(), errors.file.fileno())
-    except (OSError, ValueError):  # a stream in memory has no descriptor
+    except OSError, ValueError:  # a stream in memory has no descriptor
         return False
 
 

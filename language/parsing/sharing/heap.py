@@ -6,7 +6,7 @@ import itertools
 from collections.abc import Hashable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 
 from ionian.language import ir
 from ionian.language.parsing.sharing.facts import NO_FACTS, Facts, Symbol, Symbols, equal
@@ -31,8 +31,6 @@ from ionian.language.parsing.sharing.notes import (
     has_inner_collection,
 )
 from ionian.language.types import closure
-
-H = TypeVar("H", bound=Hashable)
 
 
 @dataclass(frozen=True)
@@ -174,7 +172,9 @@ class Heap:
             self._update(self.names, mutation, effect.old)
             self._update(self.variables, mutation, None)
 
-    def _update(self, holders: dict[H, Holdings], mutation: Mutation, old: Symbol | None) -> None:
+    def _update[H: Hashable](
+        self, holders: dict[H, Holdings], mutation: Mutation, old: Symbol | None
+    ) -> None:
         for holder, held in holders.items():
             # A name that holds the very object has the value that the change began with.
             is_old = equal([old], [self.symbol_of[holder]]) if old else NO_FACTS

@@ -7,7 +7,6 @@ import copy
 import functools
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
-from typing import TypeVar
 
 from ionian.language import ir
 from ionian.language.rewriting.desugaring import written_out
@@ -15,8 +14,6 @@ from ionian.language.rewriting.origins import origin_of
 from ionian.language.rewriting.templates import rest_after
 from ionian.language.scope_bounds.inlining import NoteWithNames
 from ionian.language.types import MapType, SeqType, SetType, Type, closure, content_of
-
-N = TypeVar("N", ir.Expr, ir.Statement)
 
 COLLECTION = SetType | SeqType | MapType
 
@@ -160,7 +157,7 @@ def makes_collection(node: ast.expr, note: ir.Note | None) -> bool:
     return is_literal or isinstance(note, Copied | OneValue)
 
 
-def noted(node: N, note: ir.Note) -> N:
+def noted[N: (ir.Expr, ir.Statement)](node: N, note: ir.Note) -> N:
     """A node with one more note."""
     return replace(node, notes=(*node.notes, note))
 

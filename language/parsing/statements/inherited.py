@@ -8,7 +8,6 @@ either.
 from __future__ import annotations
 
 import ast
-import sys
 
 from ionian.language import ir
 from ionian.language.declarations.annotations import read_value_type
@@ -212,9 +211,7 @@ def _inner_scope_around(caller: Definition, proxy: ast.Call) -> str:
     place = caller.source.place
     for node in (node for line in caller.tree.body for node in ast.walk(line)):
         match node:
-            case ast.ListComp() if sys.version_info >= (3, 12):
-                continue
-            case ast.GeneratorExp() | ast.SetComp() | ast.DictComp() | ast.ListComp():
+            case ast.GeneratorExp() | ast.SetComp() | ast.DictComp():
                 # Python evaluates the first iterable outside.
                 inner = set(ast.walk(node)) - set(ast.walk(node.generators[0].iter))
                 scope = "a comprehension"

@@ -5,14 +5,13 @@ from __future__ import annotations
 import itertools
 from collections.abc import Mapping
 from dataclasses import replace
-from typing import Any, TypeVar
+from typing import Any
 
 from ionian.language import ir
 from ionian.language.scope_bounds.inlining import with_parts
 from ionian.model_check.shared.running.derived import instance_like
 from ionian.spec.language import Protocol
 
-T = TypeVar("T")
 _BINDING = (ir.Binder, ir.Let, ir.LetIn)
 
 
@@ -48,7 +47,7 @@ class Copier:
         """A new name."""
         return name + next(self._suffixes)
 
-    def copy(self, node: T) -> T:
+    def copy[T](self, node: T) -> T:
         """A node, or a tuple of nodes, with new names for all that it binds."""
         roots = node if isinstance(node, tuple) else (node,)
         items = (x for root in roots for x in ir.walk(root, into_helpers=False))
@@ -62,7 +61,7 @@ class Copier:
         found: T = renamed(node)
         return found
 
-    def substituted(self, node: T, values: Mapping[str, ir.Expr]) -> T:
+    def substituted[T](self, node: T, values: Mapping[str, ir.Expr]) -> T:
         """A node with a copy of a value in place of each of some names."""
 
         def change(part: Any) -> Any:
@@ -86,7 +85,7 @@ class Copier:
         locals_, body = self._called(call.procedure.parameters, call.arguments, call.procedure.body)
         return (*locals_, *body)
 
-    def _called(
+    def _called[T](
         self, parameters: tuple[tuple[str, object], ...], arguments: tuple[ir.Expr, ...], body: T
     ) -> tuple[list[ir.Let], T]:
         locals_, values = [], dict[str, ir.Expr]()

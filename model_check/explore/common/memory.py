@@ -8,7 +8,6 @@ import os
 import sys
 from collections.abc import Callable, Iterable
 from contextlib import suppress
-from typing import TypeVar
 
 import psutil
 
@@ -16,8 +15,6 @@ from ionian.model_check.explore.common.contract import Stopped
 from ionian.model_check.shared.words.wording import in_bytes
 from ionian.platforms.reasons import MemoryLimit
 from ionian.platforms.resources import usable_memory
-
-T = TypeVar("T")
 
 HEADROOM = 1 << 30
 """The bytes that a further worker must leave for the states, the compiler and Python."""
@@ -60,7 +57,7 @@ def limit_of(max_memory: int | None) -> int:
     return max_memory or int(usable_memory() * _SHARE)
 
 
-def as_many_as_fit(most: int, make: Callable[[], T]) -> list[T]:
+def as_many_as_fit[T](most: int, make: Callable[[], T]) -> list[T]:
     """The memory of at least one worker. Raises MemoryError if there is none for the first."""
     made = [make()]
     while len(made) < most and (further := if_it_fits(make)) is not None:
@@ -73,7 +70,7 @@ def workers_that_fit(most: int, bytes_each: int) -> int:
     return len(as_many_as_fit(most, lambda: committed(bytes_each)))
 
 
-def if_it_fits(make: Callable[[], T]) -> T | None:
+def if_it_fits[T](make: Callable[[], T]) -> T | None:
     """The memory of a further worker, or None if the system would then refuse `HEADROOM`."""
     try:
         made = make()

@@ -59,6 +59,6 @@ def read_checked(path: Path) -> dict[str, Any] | None:
     """A JSON file with a checksum; None if the file is missing or damaged."""
     try:
         value = dict(json.loads(path.read_bytes()))
-    except (FileNotFoundError, ValueError, TypeError):
+    except FileNotFoundError, ValueError, TypeError:
         return None
     return value if value.pop("crc", None) == zlib.crc32(json.dumps(value).encode()) else None

@@ -80,14 +80,14 @@ def for_a_quorum(member: ir.Name, body: ir.Expr, quorums: Quorums | None = None)
     return quantified("any", [some], quantified("all", [within], body))
 
 
-def rewritten(node: T, change: Callable[[ir.Expr], ir.Expr | None]) -> T:
+def rewritten[T](node: T, change: Callable[[ir.Expr], ir.Expr | None]) -> T:
     """The node with each expression that `change` replaces. Helpers are not entered."""
     if isinstance(node, ir.Expr) and (changed := change(node)) is not None:
         return cast(T, changed)
     return with_parts(node, lambda part: rewritten(part, change))
 
 
-def substituted(node: T, values: Mapping[str, ir.Expr]) -> T:
+def substituted[T](node: T, values: Mapping[str, ir.Expr]) -> T:
     """The node with values for names. The node must not bind these names itself."""
     return rewritten(node, lambda e: values.get(e.name) if isinstance(e, ir.Name) else None)
 

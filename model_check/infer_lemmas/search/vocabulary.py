@@ -41,7 +41,8 @@ class Vocabulary:
         if point.instance not in self._layouts:
             self._layouts[point.instance] = self._layout(point.instance)
         first, strides = self._layouts[point.instance]
-        return np.equal(point.facts[first + choices @ strides], self._positive)
+        facts: np.typing.NDArray[np.bool_] = point.facts[first + choices @ strides]
+        return np.equal(facts, self._positive)
 
     def _layout(self, instance: Instance) -> tuple[Numbers, Numbers]:
         """A literal's fact has the number `first`, plus a stride for each variable's element."""

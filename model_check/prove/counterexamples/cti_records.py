@@ -132,7 +132,7 @@ class Clusters:
             state = itf.decode_state(cluster, {**itf.encode_state(initial), **recorded.state})
             taken = {"action": question.obligation.action, "arguments": recorded.arguments}
             step = None if taken["action"] == IMPLICATION else itf.decode_step(cluster, taken)
-        except (IonianError, IndexError):
+        except IonianError, IndexError:
             return None
         return confirm(cluster, question, assumed, state, step)
 

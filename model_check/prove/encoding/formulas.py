@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import replace
-from typing import NoReturn, TypeVar
+from typing import NoReturn
 
 import z3
 
@@ -78,7 +78,6 @@ from ionian.model_check.prove.encoding.values import (
 from ionian.page_paths import with_paths
 from ionian.spec.language import SpecError
 
-V = TypeVar("V", bound=Value)
 Case = tuple[tuple[z3.ExprRef, ...], Callable[[bool, Ground | None], z3.BoolRef], Value]
 """One case of a domain: its variables, the condition that they are in the domain, and the value."""
 
@@ -428,7 +427,7 @@ class Formulas(Comparisons):
 
     # --- Values
 
-    def value_as(self, kind: type[V], expr: ir.Expr, frame: Frame, naming: Naming) -> V:
+    def value_as[V: Value](self, kind: type[V], expr: ir.Expr, frame: Frame, naming: Naming) -> V:
         """The value of an expression whose type says which kind of value it is."""
         found = self.value(expr, frame, naming)
         assert isinstance(found, kind)

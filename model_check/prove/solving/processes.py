@@ -144,7 +144,7 @@ def first_open(
 
 def _outcomes(
     task: Task, queue: list[_Job], jobs: int, poll: Callable[[], None] = lambda: None
-) -> Generator[_Outcome, None, None]:
+) -> Generator[_Outcome]:
     """The outcomes as they come. The caller may append to the queue after each."""
     if jobs != IN_THIS_PROCESS:
         return workers.share(queue, partial(Worker, task), jobs, poll)

@@ -36,7 +36,7 @@ def type_in(module: str, annotation: object) -> object:
     try:
         while isinstance(annotation, str):
             annotation = eval(_compiled(annotation), _names_in(module))
-    except (NameError, AttributeError, TypeError, SyntaxError):
+    except NameError, AttributeError, TypeError, SyntaxError:
         return None
     return annotation
 

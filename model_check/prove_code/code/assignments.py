@@ -151,7 +151,7 @@ def position_of_field(cls: type, field: str) -> tuple[str, int, int]:
     for base in reversed(cls.__mro__):
         try:
             lines, first = inspect.getsourcelines(base)
-        except (OSError, TypeError):
+        except OSError, TypeError:
             continue
         file = short_path(inspect.getfile(base))
         for number, line in enumerate(lines, first):

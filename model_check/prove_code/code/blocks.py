@@ -14,7 +14,7 @@ import copy
 from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import Enum
-from typing import NamedTuple, TypeVar
+from typing import NamedTuple
 from weakref import WeakKeyDictionary
 
 from ionian.model_check.prove_code.code.syntax import has
@@ -22,7 +22,6 @@ from ionian.model_check.prove_code.code.syntax import has
 _COMPOUND = (ast.If, ast.For, ast.While, ast.Try, ast.With, ast.Match)
 EXITS = (ast.Return, ast.Raise, ast.Break, ast.Continue)
 Definition = ast.FunctionDef | ast.Lambda
-N = TypeVar("N", bound=ast.AST)
 
 
 class Block(NamedTuple):
@@ -112,7 +111,7 @@ def mark_of(node: ast.AST) -> Mark | None:
     return MARKS.get(node)
 
 
-def copied(root: N) -> N:
+def copied[N: ast.AST](root: N) -> N:
     """A deep copy of a tree, with its marks."""
     new = copy.deepcopy(root)
     pairs = list(zip(ast.walk(root), ast.walk(new), strict=True))

@@ -107,7 +107,7 @@ class Restart:
             self._method()
         except _Arrives:
             return True
-        except (_Strays, Exception):
+        except _Strays, Exception:
             return False
         finally:
             path.search.joins, path.frame, writes.fence, writes.past_fence = before

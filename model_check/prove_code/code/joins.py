@@ -19,7 +19,6 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import reduce
 from types import CellType
-from typing import Generic, TypeVar
 
 from ionian.model_check.prove_code.code.joined_values import ValueJoiner
 from ionian.model_check.prove_code.paths.decisions import ALONE, Joined, Script, Steps, strayed
@@ -30,13 +29,12 @@ from ionian.model_check.prove_code.values.signals import Covered, Signal, Unlike
 from ionian.model_check.prove_code.values.terms import Bool, key_of, not_, variable
 from ionian.model_check.prove_code.values.writes import UNSET, Journal, Slot
 
-T = TypeVar("T")
 _MAX_BRANCHES = 200
 """The limit on the branches of one join. Each further branch becomes a path."""
 
 
 @dataclass(slots=True)
-class _Branch(Generic[T]):
+class _Branch[T]:
     """The effects of one or more branches."""
 
     scripts: tuple[Steps, ...]
@@ -56,7 +54,7 @@ class _Branch(Generic[T]):
         return [key_of(fact.formula) for fact in self.learnt.universals]
 
 
-def join(action: Callable[[], T], cells: Sequence[CellType] = ()) -> T:
+def join[T](action: Callable[[], T], cells: Sequence[CellType] = ()) -> T:
     """The result of an action. The cells are the caller's local names that it may assign."""
     if not now.is_symbolic:
         return action()
@@ -76,7 +74,7 @@ def join(action: Callable[[], T], cells: Sequence[CellType] = ()) -> T:
     return recorded_join.take(reduce(recorded_join.both, branches))
 
 
-class _Join(Generic[T]):
+class _Join[T]:
     """One join in progress. It remembers the state of the path from which each branch starts."""
 
     def __init__(self, path: Path, action: Callable[[], T], cells: Sequence[CellType]) -> None:
@@ -100,11 +98,11 @@ class _Join(Generic[T]):
             steps = later.pop()
             try:
                 branch = self.follow(Script(steps, later))
-            except (RecursionError, MemoryError):
+            except RecursionError, MemoryError:
                 raise  # a second run might not meet it at the same place
             except Covered:
                 covered.append(steps)
-            except (Exception, Signal):  # its own path meets the same again
+            except Exception, Signal:  # its own path meets the same again
                 alone.append(steps)
             else:
                 self._add(branch, groups)

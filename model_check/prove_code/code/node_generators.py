@@ -17,18 +17,17 @@ import sys
 from contextvars import ContextVar
 from operator import itemgetter
 from types import FrameType, GeneratorType
-from typing import TypeVar, cast
+from typing import cast
 
 from ionian.model_check.prove_code.values.choices import resolve, truth
 from ionian.model_check.prove_code.values.lists import Function
 from ionian.model_check.prove_code.values.per_node_containers import PerNodeContainer
 from ionian.model_check.prove_code.values.streams import Stream
 
-T = TypeVar("T")
 _asked: ContextVar[FrameType | None] = ContextVar("the generator that starts", default=None)
 
 
-def started(values: T) -> T:
+def started[T](values: T) -> T:
     """Call this just before reading the first item of any iterable."""
     stream: object = values
     if type(stream) is not Stream:

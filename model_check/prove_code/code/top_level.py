@@ -20,7 +20,7 @@ def digest_of_top_level(file: str) -> str:
     """Empty for a module without a readable source, whose functions the proof refuses."""
     try:
         return _digest_of(Path(file).read_bytes())
-    except (OSError, SyntaxError, ValueError):
+    except OSError, SyntaxError, ValueError:
         return ""
 
 

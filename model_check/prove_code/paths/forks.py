@@ -149,11 +149,11 @@ class WithForks(WithClaims):
                 writes.raise_fence(refuse_in_merge)
                 try:
                     value = expression()
-                except (Exception, Undecided, Violation):
+                except Exception, Undecided, Violation:
                     outcomes.raises = any_of(outcomes.raises, all_of(*merge.taken))
                 else:
                     outcomes.cases.append((all_of(*merge.taken), value))
-        except (Unmergeable, PathEnd):  # the end of one case is not that of the others
+        except Unmergeable, PathEnd:  # the end of one case is not that of the others
             del self.claims[claim_count:]
             return None
         finally:

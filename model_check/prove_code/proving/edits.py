@@ -87,7 +87,7 @@ def edits_of(name: str, present: Digests, variant: str = "") -> Edits:
     """What differs from the shipped record of a core. If that is unreadable, everything does."""
     try:
         shipped = Digests(**json.loads(record_of(name).read_bytes()))
-    except (OSError, ValueError, TypeError):
+    except OSError, ValueError, TypeError:
         shipped = Digests()
     classes = _differing(shipped.public_classes, present.public_classes)
     new = {*present.public_names} - {*shipped.public_names}

@@ -30,7 +30,7 @@ from collections.abc import Callable, Iterator
 from contextlib import suppress
 from pathlib import Path
 from types import FunctionType, NoneType, UnionType
-from typing import Any, NewType, Union, get_args, get_origin
+from typing import Any, NewType, TypeAliasType, Union, get_args, get_origin
 
 from ionian.language.errors import short_path
 from ionian.model_check.prove_code.code import hooks
@@ -115,7 +115,7 @@ def _is_passed(written: object, module: str) -> bool:
     type_: Any = type_in(module, written)
     if isinstance(type_, NewType):
         return _is_passed(type_.__supertype__, module)
-    if type(type_).__name__ == "TypeAliasType":  # since Python 3.12; it is evaluated only now
+    if isinstance(type_, TypeAliasType):  # it is evaluated only now
         with suppress(NameError, RecursionError):
             return _is_passed(type_.__value__, module)
     if get_origin(type_) in (list, Callable):  # the caller supplies the items, or the results
@@ -127,7 +127,7 @@ def place_of(source: Any) -> str:
     """The file and the line of a class or a function; empty if it has none."""
     try:
         return f"{short_path(inspect.getfile(source))}:{inspect.getsourcelines(source)[1]}"
-    except (OSError, TypeError):
+    except OSError, TypeError:
         return ""
 
 

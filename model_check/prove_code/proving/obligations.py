@@ -23,7 +23,7 @@ from dataclasses import dataclass, field
 from functools import partial
 from itertools import product
 from types import CodeType, FunctionType, MethodType
-from typing import Any, Generic, Self, TypeVar, cast
+from typing import Any, Self, cast
 from weakref import WeakKeyDictionary
 
 from ionian.language.errors import short_path
@@ -41,8 +41,6 @@ from ionian.model_check.prove_code.values.run import Fact, now, running
 from ionian.model_check.prove_code.values.signals import Claim, PathEnd, Violation
 from ionian.model_check.prove_code.values.terms import is_symbolic, number
 
-W = TypeVar("W")
-T = TypeVar("T")
 Statement = bool | Fact | Iterable[bool | Fact]
 ANY_NODE = 0
 """The node of an obligation that holds for each one. Its place is then the input `node`."""
@@ -216,7 +214,7 @@ def _for_each_item(state: Callable[[], Statement]) -> list[bool | Fact]:
 
 
 @dataclass
-class Invariant(Generic[W]):
+class Invariant[W]:
     """Named clauses about a world: a node, its disk, and its part of the spec.
 
     `Raft.advance` is right only if `_writing` describes the last Ready, which an earlier call has
@@ -300,7 +298,7 @@ class Refused:
     error: Exception
 
 
-def call(
+def call[T](
     function: Callable[..., T],
     *arguments: object,
     may_raise: tuple[type[Exception], ...] = (),
@@ -318,7 +316,7 @@ def call(
         if isinstance(now.run, Replay):
             now.run.was_refused = True
         returned = Refused(error)
-    except (MemoryError, RecursionError):
+    except MemoryError, RecursionError:
         raise
     except Exception as error:
         if isinstance(now.run, Replay):
@@ -342,7 +340,7 @@ def _code_of(function: object) -> CodeType | None:
     return own.__code__ if isinstance(own, FunctionType | MethodType) else None
 
 
-def result(function: Callable[..., T], *arguments: object, quietly: bool = True) -> T:
+def result[T](function: Callable[..., T], *arguments: object, quietly: bool = True) -> T:
     """Call code that may raise nothing."""
     return cast("T", resolve(call(function, *arguments, quietly=quietly)))
 

@@ -388,7 +388,7 @@ class _Prover:
         except RecursionError as error:
             doubt = Undecided("the code recurses too deeply", "write it as a loop")
             raise doubt.with_traceback(error.__traceback__) from None
-        except (MemoryError, z3.Z3Exception):
+        except MemoryError, z3.Z3Exception:
             raise
         except Exception as error:  # `call` catches those of the code
             raise unfit(error) from None

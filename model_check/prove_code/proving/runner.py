@@ -128,7 +128,7 @@ def _prover(
 
 def _outcomes(
     load: Load, program: Program, proof: CodeProof, due: list[int], listener: Listener
-) -> Generator[Outcome, None, None]:
+) -> Generator[Outcome]:
     target = proof.subject
     settings = proof.settings
     reached = _reached_by(proof)

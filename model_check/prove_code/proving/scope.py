@@ -22,7 +22,7 @@ from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 from functools import partial
 from types import FunctionType
-from typing import Any, TypeVar, cast, get_args
+from typing import Any, cast, get_args
 
 from ionian.language.errors import short_path
 from ionian.model_check.prove_code.code.assignments import declared_type, place_of_field
@@ -61,7 +61,6 @@ from ionian.model_check.prove_code.values.terms import all_of, flag, not_
 from ionian.model_check.prove_code.views.placement import View
 from ionian.model_check.prove_code.views.shapeless_fields import naming_new_fields
 
-T = TypeVar("T")
 Body = Callable[[int], None]
 """One path of an obligation, for a number of nodes."""
 _IDS = "tuple[int, ...]"
@@ -294,7 +293,7 @@ def with_view(target: ProofTarget, view: View) -> ProofTarget:
     )
 
 
-def by_name(events: Iterable[T]) -> dict[str, T]:
+def by_name[T](events: Iterable[T]) -> dict[str, T]:
     """A distinct name for each call or class of messages, so that none loses its obligation."""
     found: dict[str, T] = {}
     for event in events:
@@ -320,7 +319,7 @@ def _obligation(name: str, body: Body, nodes: int) -> Obligation:
     return Obligation(name, ANY_NODE, lambda: partial(body, nodes), nodes, tuple(instances))
 
 
-def any_accepted(
+def any_accepted[T](
     cls: type[T],
     refusal: type[Exception],
     nodes: int,

@@ -32,7 +32,7 @@ from collections import deque
 from collections.abc import Callable, Container, Iterable, Sequence
 from dataclasses import is_dataclass
 from types import BuiltinMethodType, FunctionType, MethodType, NoneType, UnionType
-from typing import Any, NamedTuple, TypeVar, cast, get_args
+from typing import Any, NamedTuple, cast, get_args
 
 from ionian.model_check.prove_code.code import hooks
 from ionian.model_check.prove_code.code.allowed_classes import is_python
@@ -74,7 +74,6 @@ from ionian.model_check.prove_code.values.terms import (
 )
 from ionian.model_check.prove_code.values.writes import fields_of
 
-T = TypeVar("T")
 _FORKS = object()
 """In place of a template that depends on its path, and so is made again on each."""
 _EXACT_MODELS = (
@@ -91,7 +90,7 @@ _NEED_NO_PAIR = (*KINDS, float, Real, NoneType, str, Trusted, type, enum.Enum)
 # --- Making a template
 
 
-def constant(name: str, make: Callable[[], T]) -> T:
+def constant[T](name: str, make: Callable[[], T]) -> T:
     """Objects that never change. Unless creating them forks, all paths share them."""
     if not now.is_symbolic:
         return make()
@@ -102,7 +101,7 @@ def constant(name: str, make: Callable[[], T]) -> T:
     return frozen(unjoined(make)) if made[name] is _FORKS else cast("T", made[name])
 
 
-def unjoined(make: Callable[[], T]) -> T:
+def unjoined[T](make: Callable[[], T]) -> T:
     """Make a template. Its values decide the shapes, on which all obligations must agree.
 
     Only some obligations are proved with joins, so no value may depend on them.
@@ -118,7 +117,7 @@ def unjoined(make: Callable[[], T]) -> T:
         search.joins = joins
 
 
-def in_each_case(cases: Sequence[Case[Callable[[], T]]]) -> list[Case[T]]:
+def in_each_case[T](cases: Sequence[Case[Callable[[], T]]]) -> list[Case[T]]:
     """What a constructor makes in each case. One case holds. This forks only if it must."""
     if now.is_symbolic:
         found = [(when, _without_fork(make, when)) for when, make in cases if when is not False]
@@ -151,7 +150,7 @@ def _without_fork(make: Callable[[], object], given: bool = True) -> object:
 # --- No call changes a constant
 
 
-def frozen(thing: T) -> T:
+def frozen[T](thing: T) -> T:
     """From now on, nothing in it may change."""
     for part in held_by(thing) if now.is_symbolic else ():
         now.run.writes.forget(part)

@@ -18,7 +18,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from types import UnionType
-from typing import Any, TypeVar, Union, cast, get_args, get_origin
+from typing import Any, Union, cast, get_args, get_origin
 
 from ionian.model_check.prove_code.code.allowed_classes import is_python
 from ionian.model_check.prove_code.code.annotations import type_hints
@@ -61,8 +61,6 @@ from ionian.model_check.prove_code.values.records import field_names
 from ionian.model_check.prove_code.values.run import now
 from ionian.model_check.prove_code.values.terms import Symbolic
 from ionian.model_check.prove_code.values.writes import fields_of
-
-T = TypeVar("T")
 
 _SCALARS: dict[object, Shape] = {
     int: NUMBER,
@@ -166,7 +164,7 @@ def declared_in(cls: type, name: str) -> object:
     return _read_once(f"type in {id(cls)}", name, lambda: declared_type(cls, name))
 
 
-def _read_once(what: str, field: str, read: Callable[[], T]) -> T:
+def _read_once[T](what: str, field: str, read: Callable[[], T]) -> T:
     """What the source says of a field. All obligations must use the same shape for it."""
     if not now.is_symbolic:
         return read()
@@ -214,7 +212,7 @@ def guessed_shape(cls: type, name: str, first: Any, ids: Sequence[int]) -> Shape
                 if shape.fits(first) is not False:
                     return shape
         return shape_of_field(type_ or _USUAL.get(kind, kind), ids, maxlen_of(first))
-    except (NoShape, NameError, RecursionError):
+    except NoShape, NameError, RecursionError:
         return CONSTANT  # if the code changes the field, the report asks for a shape
 
 

@@ -19,7 +19,7 @@ from abc import ABC, abstractmethod
 from collections import deque
 from collections.abc import Iterable, Mapping, Sequence
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 from ionian.model_check.prove_code.code.assignments import place_of_field
 from ionian.model_check.prove_code.values import dicts, lists, outboxes, tables
@@ -60,8 +60,6 @@ from ionian.model_check.prove_code.values.terms import (
 )
 from ionian.model_check.prove_code.values.writes import slots_of
 from ionian.model_check.shared.words.wording import listed
-
-T = TypeVar("T")
 
 
 class Shape(ABC):
@@ -495,7 +493,7 @@ Table = Mapping[str, Shape]
 """The shape of each field of a class."""
 
 
-def build(cls: type[T], **fields: object) -> T:
+def build[T](cls: type[T], **fields: object) -> T:
     """An object with these fields. No code of its class runs."""
     kind: type = cls
     if dataclasses.is_dataclass(cls):

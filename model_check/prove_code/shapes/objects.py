@@ -44,7 +44,7 @@ from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import partial
 from types import NoneType
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from ionian.model_check.prove_code.code.assignments import place_of_field
 from ionian.model_check.prove_code.paths.replay import Replay
@@ -84,8 +84,6 @@ from ionian.model_check.prove_code.values.run import now
 from ionian.model_check.prove_code.values.signals import Undecided
 from ionian.model_check.prove_code.values.terms import INDEX, Opaque, Symbolic, Term, not_
 from ionian.model_check.prove_code.values.writes import fields_of
-
-T = TypeVar("T")
 
 _ignores_misfits = ContextVar("ignores misfits", default=False)
 _PLAIN_CONTAINERS = (list, dict, set, deque)
@@ -138,7 +136,7 @@ class Objects:
         self._replaced: dict[Changeable, int] = {}
         """The fields to which a loop has given a new container, each with its time of birth."""
 
-    def any(self, template: T, table: Table, prefix: str = "", **given: object) -> T:
+    def any[T](self, template: T, table: Table, prefix: str = "", **given: object) -> T:
         """A copy of an object, with its constants, and with any values in the other fields."""
         constants = fields_of(template)
         table = completed(table, template, self._ids)
@@ -158,7 +156,7 @@ class Objects:
         self._made[id(made)] = _Made(made, table, template, values)
         return made
 
-    def read_only(self, template: T, table: Table, **given: object) -> T:
+    def read_only[T](self, template: T, table: Table, **given: object) -> T:
         """An object of an unseen node. The code may read only its numbers and flags.
 
         In a cluster of any size, a path follows a few nodes, and only counts the *unseen* others.

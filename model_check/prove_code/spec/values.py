@@ -15,7 +15,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, Generic, TypeVar
+from typing import Any
 
 from ionian.language import types
 from ionian.language.values.records import record_of
@@ -51,11 +51,9 @@ from ionian.model_check.prove_code.values.terms import (
     number,
 )
 
-T = TypeVar("T")
-
 
 @dataclass(frozen=True, slots=True, eq=False)
-class Entries(Generic[T]):
+class Entries[T]:
     """A sequence or a window: the entries after position `after`, up to `last`."""
 
     after: int
@@ -82,7 +80,7 @@ class Entries(Generic[T]):
         return self.then(self.last + 1, greatest(self.last, window.last), window)
 
 
-def agree(a: Entries[T], b: Entries[T], low: int, high: int, when: bool = True) -> bool | Fact:
+def agree[T](a: Entries[T], b: Entries[T], low: int, high: int, when: bool = True) -> bool | Fact:
     """That two sequences have the same entries from low to high, if a condition holds."""
     if when is False or a.at is b.at or (high < low) is True:
         return True
@@ -90,7 +88,7 @@ def agree(a: Entries[T], b: Entries[T], low: int, high: int, when: bool = True) 
 
 
 @dataclass(eq=False)
-class Members(Generic[T]):
+class Members[T]:
     """A set. Each known value is in it if its condition holds."""
 
     known: list[Case[T]]
@@ -212,7 +210,7 @@ class Quorum(Members[int]):
         return any_of(super().has(value), self.hides(value))
 
 
-def either(condition: bool, a: T, b: T) -> T:
+def either[T](condition: bool, a: T, b: T) -> T:
     """`a if condition else b`, without a fork."""
     if a is b:
         return a

@@ -40,7 +40,6 @@ from ionian.model_check.prove_code.values.terms import (
 )
 
 T = TypeVar("T")
-U = TypeVar("U")
 Case = tuple[bool, T]
 """A condition, and the value under that condition."""
 
@@ -93,7 +92,7 @@ for _name in ("add", "sub", "mul", "truediv", "floordiv", "mod", "pow", "and", "
     setattr(Choice, f"__r{_name}__", _resolving(getattr(operator, f"__{_name}__"), swap=True))
 
 
-def choice(cases: Sequence[Case[T]]) -> T:
+def choice[T](cases: Sequence[Case[T]]) -> T:
     """The value of the one case that holds, without a fork."""
     flat = [(all_of(c, d), inner) for c, value in cases for d, inner in cases_of(value)]
     flat = [case for case in flat if case[0] is not False]
@@ -102,7 +101,7 @@ def choice(cases: Sequence[Case[T]]) -> T:
     return cast("T", Choice(flat))
 
 
-def distinct(cases: Sequence[Case[T]]) -> T:
+def distinct[T](cases: Sequence[Case[T]]) -> T:
     """The same as `choice`, with one case for each object."""
     by_identity: dict[int, Case[T]] = {}
     for when, option in cases_of(choice(cases)):
@@ -111,7 +110,7 @@ def distinct(cases: Sequence[Case[T]]) -> T:
     return choice(list(by_identity.values()))
 
 
-def one_of(name: str, *options: T) -> T:
+def one_of[T](name: str, *options: T) -> T:
     """An arbitrary one of the options."""
     if len(options) == 1:
         return options[0]
@@ -119,13 +118,13 @@ def one_of(name: str, *options: T) -> T:
     return choice([(chosen == i, option) for i, option in enumerate(options)])
 
 
-def cases_of(value: T) -> list[Case[T]]:
+def cases_of[T](value: T) -> list[Case[T]]:
     """The cases of a choice. Any other value has one case, whose condition is True."""
     found: object = value
     return cast("list[Case[T]]", found._cases) if type(found) is Choice else [(True, value)]
 
 
-def resolve(value: T) -> T:
+def resolve[T](value: T) -> T:
     """What a value is on this path. This forks."""
     found: object = value
     if type(found) is not Choice:
@@ -137,12 +136,12 @@ def resolve(value: T) -> T:
     return cases[-1][1]
 
 
-def mapped(value: T | None, function: Callable[[T], U]) -> U | None:
+def mapped[T, U](value: T | None, function: Callable[[T], U]) -> U | None:
     """A function of a value, without a fork. None stays None."""
     return choice([(c, None if v is None else function(v)) for c, v in cases_of(value)])
 
 
-def if_present(value: T | None, holds: Callable[[T], bool]) -> bool:
+def if_present[T](value: T | None, holds: Callable[[T], bool]) -> bool:
     """The formula "this value is None, or `holds` is true of it"."""
     return all_of(*[implies(c, holds(v)) for c, v in cases_of(value) if v is not None])
 
@@ -154,7 +153,7 @@ def is_none(value: object) -> bool:
     return value is None
 
 
-def scalar(value: T | None, otherwise: T) -> T:
+def scalar[T](value: T | None, otherwise: T) -> T:
     """A choice of numbers, truth values or byte strings as one term, with a stand-in for None."""
     found = otherwise
     for condition, option in cases_of(value):

@@ -11,14 +11,12 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator
-from typing import ClassVar, NoReturn, TypeVar, cast
+from typing import ClassVar, NoReturn, cast
 
 from ionian.model_check.prove_code.values.choices import Case, type_of
 from ionian.model_check.prove_code.values.run import now
 from ionian.model_check.prove_code.values.signals import Undecided
 from ionian.model_check.prove_code.values.terms import Opaque, Symbolic
-
-T = TypeVar("T")
 
 
 class Mutable(Symbolic):
@@ -110,7 +108,7 @@ def of_another_class(other: object) -> bool:
     raise Undecided(f"`==` between a container and a {kind.__name__} is not modelled")
 
 
-def taken_for(container: Mutable, take: Callable[[], T], source: object) -> T:
+def taken_for[T](container: Mutable, take: Callable[[], T], source: object) -> T:
     """The items that a container is about to get from a source, which may run code.
 
     Python adds them one by one, and the models all at once. So that code must not use the

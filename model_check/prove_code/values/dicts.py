@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Callable, Collection, Mapping, Sequence
-from typing import Self, TypeVar, cast
+from typing import Self, cast
 
 from ionian.model_check.prove_code.values.choices import (
     Case,
@@ -56,8 +56,6 @@ from ionian.model_check.prove_code.values.terms import (
     not_,
 )
 
-K = TypeVar("K")
-V = TypeVar("V")
 _MISSING = object()
 
 
@@ -307,7 +305,7 @@ class View(_OfDict):
         return [(present, self.pick(key, value)) for (present, key), (_, value) in pairs]
 
 
-def dict_of(entries: list[tuple[K, Case[V]]]) -> dict[K, V]:
+def dict_of[K, V](entries: list[tuple[K, Case[V]]]) -> dict[K, V]:
     """A dict with those entries that are present, in any order. Their keys must be distinct."""
     if now.run.is_symbolic:
         stored: dict[object, Case[object]] = {stored_key(key): case for key, case in entries}
@@ -315,14 +313,14 @@ def dict_of(entries: list[tuple[K, Case[V]]]) -> dict[K, V]:
     return {key: value for key, (present, value) in entries if present}
 
 
-def open_dict_of(entries: list[tuple[K, Case[V]]]) -> dict[K, V]:
+def open_dict_of[K, V](entries: list[tuple[K, Case[V]]]) -> dict[K, V]:
     """A dict with these entries, whose keys are symbolic and distinct, and with any others."""
     if now.run.is_symbolic:
         return cast("dict[K, V]", OpenDict(entries))
     return dict_of(entries)
 
 
-def entries_of(mapping: Mapping[K, V]) -> list[tuple[K, Case[V]]]:
+def entries_of[K, V](mapping: Mapping[K, V]) -> list[tuple[K, Case[V]]]:
     """Each known key of a dict, whether it is present, and its value."""
     found: object = mapping
     entries: Sequence[tuple[object, Case[object]]]
@@ -339,7 +337,7 @@ def entries_of(mapping: Mapping[K, V]) -> list[tuple[K, Case[V]]]:
     return cast("list[tuple[K, Case[V]]]", entries)
 
 
-def each_entry(mapping: Mapping[K, V], holds: Callable[[K, V], bool]) -> bool:
+def each_entry[K, V](mapping: Mapping[K, V], holds: Callable[[K, V], bool]) -> bool:
     """That each known entry of a dict has a property."""
     found = [(c, key, value) for key, (c, value) in entries_of(mapping) if c is not False]
     return all_of(*[implies(present, holds(key, value)) for present, key, value in found])

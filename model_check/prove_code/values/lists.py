@@ -59,13 +59,12 @@ from ionian.model_check.prove_code.values.terms import (
     variable,
 )
 
-T = TypeVar("T")
 T_co = TypeVar("T_co", covariant=True)
 Function: TypeAlias = Callable[[object], object]
 
 
 @dataclass(frozen=True, slots=True, eq=False)
-class Items(Generic[T_co]):
+class Items(Generic[T_co]):  # noqa: UP046  # mypy would not infer the covariance
     """The content of a list at one time."""
 
     size: int
@@ -98,7 +97,7 @@ Content: TypeAlias = list[object] | Items[object]
 """Plain items, or any number of them."""
 
 
-def either_item(condition: bool, a: T, b: T) -> T:
+def either_item[T](condition: bool, a: T, b: T) -> T:
     """`a if condition else b`, without a fork. Records are combined field by field."""
     if are_alike_records(a, b):
         pairs = zip(parts_of(a), parts_of(b), strict=True)
@@ -106,7 +105,7 @@ def either_item(condition: bool, a: T, b: T) -> T:
     return ite(condition, a, b)
 
 
-def as_items(values: list[T]) -> Items[T]:
+def as_items[T](values: list[T]) -> Items[T]:
     """The items of a plain list, to be read at symbolic positions."""
     for record in records_in(values) if now.is_symbolic else ():
         now.path.writes.forget(record)  # a read gives a copy, which would miss a later change
@@ -321,7 +320,7 @@ class List(Mutable):
         return _comparing(lambda: self._plain().count(wanted))
 
 
-def _comparing(compare: Callable[[], T]) -> T:
+def _comparing[T](compare: Callable[[], T]) -> T:
     """Run a comparison of items, and refuse it if it has an effect.
 
     If an item's `__eq__` changed the list, Python would continue with the new content.
@@ -456,7 +455,7 @@ def is_empty(values: object) -> bool:
     return not_(truth(values))
 
 
-def list_of(items: Items[T]) -> list[T]:
+def list_of[T](items: Items[T]) -> list[T]:
     """A list with these items: a model in a proof, and a plain list in a replay."""
     if not now.run.is_symbolic:
         return [items.read(i) for i in range(items.size)]
@@ -500,7 +499,7 @@ def is_open(values: object) -> bool:
     return isinstance(values, _SEQUENCES) and type(values.content) is Items
 
 
-def items_of(values: Iterable[T]) -> Items[T]:
+def items_of[T](values: Iterable[T]) -> Items[T]:
     """The current items of a list."""
     return cast("Items[T]", items_in(values))
 
@@ -558,7 +557,7 @@ def sorted_list(values: object, *, key: Function | None = None, reverse: object 
     return List([*reversed(items)] if reverse else [*items])
 
 
-def passing_prefix(items: Items[T], test: Callable[[T], object]) -> int | None:
+def passing_prefix[T](items: Items[T], test: Callable[[T], object]) -> int | None:
     """How many items pass a test, if those come before all others. Otherwise None."""
 
     def rises(i: int) -> bool:

@@ -9,7 +9,7 @@ refused.
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from typing import NoReturn, Self, TypeVar, cast
+from typing import NoReturn, Self, cast
 
 from ionian.model_check.prove_code.values.containers import (
     OfAllNodes,
@@ -28,8 +28,6 @@ from ionian.model_check.prove_code.values.terms import (
     not_,
     number,
 )
-
-T = TypeVar("T")
 
 
 class Outbox(PartlyKnown):
@@ -123,7 +121,7 @@ def outbox(name: str) -> list[object]:
     return [Earlier()] * earlier
 
 
-def added_to(box: list[T]) -> list[T]:
+def added_to[T](box: list[T]) -> list[T]:
     """The items that this call has put into an outbox, without the unknown earlier ones."""
     found = cast("object", box)
     if type(found) is Outbox:

@@ -11,12 +11,10 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Iterable, Iterator
 from functools import cache
-from typing import Any, TypeVar
+from typing import Any
 
 from ionian.model_check.prove_code.values.terms import Symbolic
 from ionian.model_check.prove_code.values.writes import fields_of, slots_of
-
-T = TypeVar("T")
 
 
 @cache
@@ -85,7 +83,7 @@ def is_compared_by_parts(value: object) -> bool:
     return are_generated and all(field.compare for field in dataclasses.fields(cls))
 
 
-def with_parts(cls: type[T], parts: Iterable[object]) -> T:
+def with_parts[T](cls: type[T], parts: Iterable[object]) -> T:
     """A record with these values. No code of its class runs."""
     if issubclass(cls, tuple):
         return tuple.__new__(cls, parts)

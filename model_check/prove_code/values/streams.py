@@ -16,7 +16,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator
 from functools import partial
 from types import FrameType, GeneratorType
-from typing import Self, TypeVar, cast
+from typing import Self, cast
 
 from ionian.model_check.prove_code.values.choices import Case, as_int, joined, truth
 from ionian.model_check.prove_code.values.clusters import Cluster
@@ -43,7 +43,6 @@ from ionian.model_check.prove_code.values.signals import Undecided
 from ionian.model_check.prove_code.values.tables import Table, cases_in, to_iterate
 from ionian.model_check.prove_code.values.terms import INDEX, Int, Opaque, Symbolic, all_of
 
-T = TypeVar("T")
 _BROKEN = cast("Iterator[object]", Opaque())
 """Takes the place of an iterator whose remaining items are unknown. It refuses each use."""
 
@@ -73,7 +72,7 @@ class Derived(Symbolic):
         return read_ahead(lambda: self.combine([items_of(base) for base in self.bases]))
 
 
-def read_ahead(read: Callable[[], T]) -> T:
+def read_ahead[T](read: Callable[[], T]) -> T:
     """Evaluate items earlier than Python would. An error is refused: Python may never reach it."""
     try:
         return read()
@@ -350,7 +349,7 @@ def _filtered(items: Items[object], keep: Function) -> Items[object]:
     return now.path.subsequence(items, keep)
 
 
-def yielded_by(values: Iterator[T]) -> Items[T]:
+def yielded_by[T](values: Iterator[T]) -> Items[T]:
     """The items of an iterator, for a claim. Each is made only when it is read."""
     iterator: object = values
     if type(iterator) is not Stream or not iterator.is_open() or iterator.keep or not iterator.make:

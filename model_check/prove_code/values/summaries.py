@@ -11,18 +11,17 @@ real function in another obligation, as `proofs/code/raft/membership` does.
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Protocol, TypeVar
+from typing import Protocol
 
 from ionian.model_check.prove_code.values.signals import Undecided
 
-T = TypeVar("T")
 _NO_CONTENT = "the content of a symbolic byte string is not modelled"
 
 
 class Solution(Protocol):
     """What the solver has chosen for the inputs of a path."""
 
-    def __call__(self, value: T, /) -> T:
+    def __call__[T](self, value: T, /) -> T:
         """The plain value of a symbolic one."""
 
 

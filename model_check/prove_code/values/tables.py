@@ -14,7 +14,7 @@ from __future__ import annotations
 import enum
 import operator
 from collections.abc import Callable, Iterable, Iterator
-from typing import Self, TypeVar, cast
+from typing import Self, cast
 
 from ionian.model_check.prove_code.values.choices import (
     Case,
@@ -42,9 +42,6 @@ from ionian.model_check.prove_code.values.terms import (
     any_of,
     not_,
 )
-
-K = TypeVar("K")
-
 
 Members = dict[object, bool]
 """For each possible key, as `stored_key` gives it: whether it is present."""
@@ -200,7 +197,7 @@ def to_iterate(values: object) -> object:
     return FrozenSet(members_of(values)) if is_plain_set else values
 
 
-def elements_of(values: Iterable[K]) -> list[Case[K]]:
+def elements_of[K](values: Iterable[K]) -> list[Case[K]]:
     """Each possible member of a set, after the condition under which it is one."""
     if isinstance(values, OfAllNodes):
         return cast("list[Case[K]]", values.watched_items())
@@ -374,7 +371,7 @@ class Set(_Members):
         self._become(Set({}))
 
 
-def set_of(members: list[Case[K]]) -> set[K]:
+def set_of[K](members: list[Case[K]]) -> set[K]:
     """A set of those that are present, which must be distinct. In a proof, it is a model."""
     if now.run.is_symbolic:
         return cast("set[K]", Set({stored_key(key): present for present, key in members}))

@@ -19,7 +19,7 @@ from collections.abc import Callable
 from decimal import Decimal
 from fractions import Fraction
 from functools import cache
-from typing import ClassVar, NoReturn, SupportsIndex, TypeVar, cast, overload
+from typing import ClassVar, NoReturn, SupportsIndex, cast, overload
 
 import z3
 
@@ -27,8 +27,6 @@ from ionian.model_check.prove_code.values import z3_c_api
 from ionian.model_check.prove_code.values.run import now
 from ionian.model_check.prove_code.values.signals import Undecided
 from ionian.model_check.prove_code.values.z3_c_api import Build
-
-T = TypeVar("T")
 
 LIMIT = z3.Int("2**63")
 """Represents 2**63, the bound on ids, in formulas.
@@ -229,7 +227,7 @@ def _instance(formula: z3.ExprRef, index: z3.ExprRef) -> z3.ExprRef:
     return z3_c_api.substituted(formula, _INDEX, index)
 
 
-def at(value: T, index: int) -> T:
+def at[T](value: T, index: int) -> T:
     """A term with an index in place of INDEX."""
     if isinstance(value, Term) and value.has_index:
         return cast("T", make(type(value), _instance, value, index))
@@ -250,7 +248,9 @@ def _as_number(value: object) -> object:
     return None
 
 
-def _operator(build: Build, result: type[T], swap: bool = False) -> Callable[[Numeric, object], T]:
+def _operator[T](
+    build: Build, result: type[T], swap: bool = False
+) -> Callable[[Numeric, object], T]:
     """A special method such as `__add__`, with a cache. `swap` exchanges its operands."""
     results: dict[tuple[object, object], T] = {}
 
@@ -490,7 +490,7 @@ def implies(premise: bool, *conclusions: bool) -> bool:
     return conclusion if premise is True else any_of(not_(premise), conclusion)
 
 
-def ite(condition: object, a: T, b: T) -> T:
+def ite[T](condition: object, a: T, b: T) -> T:
     """`a if condition else b`, for numbers, truth values or byte strings."""
     if a is b:
         return a

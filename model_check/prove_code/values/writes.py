@@ -66,7 +66,7 @@ class Slot(NamedTuple):
         """A slot with its current value."""
         try:
             return cls(thing, name, getattr(thing, name))
-        except (AttributeError, ValueError):
+        except AttributeError, ValueError:
             return cls(thing, name, UNSET)
 
     def restore(self) -> None:

@@ -67,7 +67,7 @@ def confined(action: Callable[[], object], place: str) -> Any:
             return action()
     except PathEnd:
         raise Undecided("the view ends a path before its claims", EDIT_THE_VIEW, place) from None
-    except (MemoryError, RecursionError):
+    except MemoryError, RecursionError:
         raise
     except Exception as error:
         raise _raised(error, place) from None

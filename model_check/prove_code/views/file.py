@@ -157,7 +157,7 @@ class _Reading:
                 raise self._error(statement, f"{reason} from {module}")
             try:
                 value = getattr(importlib.import_module(module), alias.name)
-            except (ImportError, AttributeError):
+            except ImportError, AttributeError:
                 if (value := self._find(alias.name)) is None:
                     raise self._error(statement, f"{module} has no `{alias.name}`") from None
             name = alias.asname or alias.name

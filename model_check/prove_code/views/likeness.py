@@ -63,7 +63,7 @@ def returned_path(getter: Any) -> str:
     """`a.b` if a function only returns `self.a.b`. Otherwise a text that is no field's path."""
     try:
         (tree,) = ast.parse(textwrap.dedent(inspect.getsource(getter))).body
-    except (OSError, TypeError, SyntaxError):
+    except OSError, TypeError, SyntaxError:
         return ""
     match tree:
         case ast.FunctionDef(body=[ast.Return(found)] | [ast.Expr(), ast.Return(found)]) if found:

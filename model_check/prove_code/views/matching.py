@@ -180,7 +180,7 @@ class _Match:
             if not name.isidentifier() or name in self._needed_holders():
                 raise NoShape
             shape_of_field(reader.result, (), None)
-        except (NoShape, NameError, IndexError):
+        except NoShape, NameError, IndexError:
             problem = "is no field that the proof reads"
             private = "; a private value needs a new, plain name and a type, as in `-> int`"
             hint = did_you_mean(name, fields) or private

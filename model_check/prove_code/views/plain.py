@@ -10,7 +10,7 @@ from __future__ import annotations
 import copy
 import enum
 from collections import deque
-from typing import Any, TypeVar
+from typing import Any
 
 from ionian.model_check.prove_code.code.allowed_classes import is_python
 from ionian.model_check.prove_code.values.signals import Undecided
@@ -18,10 +18,8 @@ from ionian.model_check.prove_code.values.writes import fields_of
 from ionian.model_check.prove_code.views.confinement import run
 from ionian.model_check.prove_code.views.placement import View, value_at
 
-T = TypeVar("T")
 
-
-def copy_of(thing: T, package: str, copies: dict[int, Any] | None = None) -> T:
+def copy_of[T](thing: T, package: str, copies: dict[int, Any] | None = None) -> T:
     """A copy of a package's objects and their containers, so that a wrong view harms no run."""
     copies = {} if copies is None else copies
     result = thing

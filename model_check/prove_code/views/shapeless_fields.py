@@ -44,6 +44,6 @@ def _why_constant(field: Slot) -> str:
         return "it has no annotation, and no shape is inferred from its first value"
     try:
         shape_of_field(declared, (), None)
-    except (NoShape, NameError, RecursionError):
+    except NoShape, NameError, RecursionError:
         return f"its type `{name_of_type(declared)}` has no shape"
     return "counts as a constant"

@@ -67,7 +67,7 @@ class Document:
         except json.JSONDecodeError as error:
             if _OPEN_OBJECT.match(text, start):
                 raise BadLine(error.lineno, f"not JSON, from column {error.colno} on") from None
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             pass  # a number is too long, or the object is too deep
         end = text.find("\n", start)
         return len(text) if end < 0 else end

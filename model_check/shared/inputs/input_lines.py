@@ -47,7 +47,7 @@ def at_its_place(path: Path) -> Iterator[str]:
         yield name
     except BadLine as bad:
         raise InputError(str(bad), name, bad.line) from None
-    except (gzip.BadGzipFile, EOFError, zlib.error):
+    except gzip.BadGzipFile, EOFError, zlib.error:
         raise InputError("cannot be decompressed: the file is damaged or cut off", name) from None
     except OSError as error:
         raise InputError(f"cannot be read: {error.strerror}", name) from None

@@ -11,13 +11,12 @@ import re
 import sys
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from typing import Any, TypeAlias, TypeVar
+from typing import Any, TypeAlias
 
 from ionian.model_check.shared.inputs.file import InputFile, check_text
 from ionian.model_check.shared.inputs.input_lines import BadLine, strict_json
 
 Fields: TypeAlias = dict[str, Any]
-T = TypeVar("T")
 
 NO_OBJECT = "the line is not a JSON object; write one complete object in each line"
 _BEGINNING = re.compile(r'\{\s*"|(?<==)"')
@@ -74,7 +73,7 @@ class Records:
         """The records with their line numbers. The file notes what is left out. Raises BadLine."""
         return self.decoded(file, lambda _, record: record)
 
-    def decoded(
+    def decoded[T](
         self,
         file: InputFile,
         decode: Callable[[int, Fields], T],
@@ -107,7 +106,7 @@ class Records:
                 found: Fields = strict_json(number, text, self.parse_float)
                 if self.is_record(found) or (self.names and found.keys() <= self.names):
                     return found
-            except (ValueError, RecursionError, BadLine):
+            except ValueError, RecursionError, BadLine:
                 pass  # that is a fault only if the line is meant as a record
         try:
             records = list(self._in_text(number, text, skipped, 0))
@@ -182,6 +181,6 @@ def _ends_within_object(text: str) -> bool:
             return error.msg.startswith("Unterminated") or not re.search(
                 r'[\s,:"{}]', text[error.pos :]
             )
-        except (ValueError, RecursionError):
+        except ValueError, RecursionError:
             return False
     return text.endswith("{") and end == 0

@@ -9,13 +9,10 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Callable, Iterable
-from typing import TypeVar
 
 from ionian.language.introspection.parse_record import until_read_again
 from ionian.language.protocol import joined_class
 from ionian.spec.language import Protocol, Scope, SpecError
-
-T = TypeVar("T")
 
 PROOF_LOADERS: dict[str, Callable[[], type[Protocol]]] = {}
 """For each shipped spec with a proof: what loads the proof that a variant's proof then extends.
@@ -82,7 +79,7 @@ def _joined_proof(
     return joined_class(cls, (cls, *variants, proof), settings)
 
 
-def _merged(first: Iterable[T], second: Iterable[T]) -> tuple[T, ...]:
+def _merged[T](first: Iterable[T], second: Iterable[T]) -> tuple[T, ...]:
     return tuple(dict.fromkeys((*first, *second)))
 
 

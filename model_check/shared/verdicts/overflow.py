@@ -10,7 +10,7 @@ from __future__ import annotations
 import copy
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
-from typing import TypeAlias, TypeVar
+from typing import TypeAlias
 
 from ionian.language import ir
 from ionian.language.errors import HistoryOverflow, short_path
@@ -26,7 +26,6 @@ from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.verdicts.verdict import EngineResult
 from ionian.spec.language import IonianError, Protocol
 
-R = TypeVar("R", bound=EngineResult)
 Evaluated: TypeAlias = Sequence[ir.Property | ir.Refinement]
 
 
@@ -43,7 +42,7 @@ class Attempt:
         return names and tuple(name for name in names if name not in self.lost)
 
 
-def despite_history(
+def despite_history[R: EngineResult](
     protocol: Protocol,
     evaluated: Evaluated,
     run: Callable[[Attempt], R],
@@ -77,14 +76,16 @@ def despite_history(
     return _with(found, hidden=f"{', '.join(claims)} cannot be checked: {_in_words(overflows[0])}")
 
 
-def _with(result: R, **changes: object) -> R:
+def _with[R: EngineResult](result: R, **changes: object) -> R:
     """A changed copy. `dataclasses.replace` would refuse `hidden`, which is not always a field."""
     changed = copy.copy(result)
     vars(changed).update(changes)
     return changed
 
 
-def _bounded(protocol: Protocol, run: Callable[[Attempt], R], start: Trace | None) -> R | None:
+def _bounded[R: EngineResult](
+    protocol: Protocol, run: Callable[[Attempt], R], start: Trace | None
+) -> R | None:
     """The search of the runs whose history fits. None if there is no such run."""
     bound = history_as_bound(type(protocol))(
         protocol.scope, without=tuple(protocol.without), quorums=protocol.quorum_systems
@@ -96,7 +97,7 @@ def _bounded(protocol: Protocol, run: Callable[[Attempt], R], start: Trace | Non
     return _with(found, origin=origin, trace=found.trace and replace(found.trace, origin=origin))
 
 
-def _without(
+def _without[R: EngineResult](
     protocol: Protocol,
     evaluated: Evaluated,
     run: Callable[[Attempt], R],

@@ -19,7 +19,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping, Sequence
 from functools import partial
-from typing import Any, TypeVar, get_args
+from typing import Any, get_args
 
 from ionian.impl.paxos import (
     Accept,
@@ -109,7 +109,6 @@ from ionian.proofs.code.paxos.templates import (
 )
 from ionian.proofs.code.paxos.world import SymbolicTranslation, World, new_state
 
-T = TypeVar("T")
 OF_REPLIES = ("validity", "promises_report_votes")
 OF_KNOWN_MESSAGES = ("one_proposal_per_ballot", "one_promise_per_ballot")
 """The lemmas of the spec's proof that the obligations use."""
@@ -229,7 +228,9 @@ class PreState(Frame):
             self.use(lemmas)
         self.show("state")
 
-    def _call(self, method: Callable[..., T], *given: object, may_raise: Any = ()) -> T | Refused:
+    def _call[T](
+        self, method: Callable[..., T], *given: object, may_raise: Any = ()
+    ) -> T | Refused:
         found = call(method, *given, may_raise=may_raise)
         self.viewer.read(self._shaped)
         return found

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from enum import IntEnum
-from typing import Any, TypeVar
+from typing import Any
 
 from google.protobuf.message import DecodeError
 from google.protobuf.unknown_fields import UnknownFieldSet
@@ -13,13 +13,11 @@ from ionian.service.etcd.api import messages as pb
 from ionian.service.etcd.api.errors import Error, EtcdError, invalid, unimplemented
 from ionian.service.etcd.api.schema import Message
 
-M = TypeVar("M", bound=Message)
-
 _MAX_NESTING = 32
 """The nesting limit for transactions. A response must stay within protobuf's 100 levels."""
 
 
-def parse(kind: type[M], data: bytes) -> M:
+def parse[M: Message](kind: type[M], data: bytes) -> M:
     """Decode a request. A field of a later API is refused, since it would be ignored."""
     try:
         request = kind.FromString(data)

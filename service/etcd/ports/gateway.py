@@ -10,7 +10,7 @@ from contextlib import asynccontextmanager
 from functools import partial
 from http import HTTPStatus
 from time import monotonic
-from typing import Any, TypeVar
+from typing import Any
 
 from google.protobuf import json_format
 from starlette.applications import Starlette
@@ -28,8 +28,6 @@ from ionian.service.etcd.services import methods
 from ionian.service.etcd.services.member import Member
 from ionian.service.etcd.services.methods import Method, Streaming, Unary
 from ionian.service.etcd.services.task_helpers import race
-
-T = TypeVar("T")
 
 _PREFIXES = ("/v3", "/v3beta")
 _ALSO_BELOW_KV = ("lease/revoke", "lease/timetolive", "lease/leases")
@@ -116,7 +114,7 @@ async def _body(room: Quotas, request: Request) -> bytes:
     return bytes(body.data)
 
 
-async def _converted(convert: Callable[[bytes], T], data: bytes) -> T:
+async def _converted[T](convert: Callable[[bytes], T], data: bytes) -> T:
     return await asyncio.to_thread(convert, data) if len(data) > _SHORT_BYTES else convert(data)
 
 

@@ -8,7 +8,6 @@ import logging
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import TypeVar
 
 from ionian.service.etcd.api.errors import Error, EtcdError
 from ionian.service.etcd.services.response_header import HeaderFields
@@ -24,8 +23,6 @@ from ionian.service.replica.errors import (
 )
 from ionian.service.replica.machine.long_work import LongWork
 from ionian.service.replica.replica.replica import Replica
-
-T = TypeVar("T")
 
 logger = logging.getLogger("ionian.service.etcd")
 
@@ -158,7 +155,7 @@ class Member:
         while True:
             try:
                 await self.submit(command)
-            except (Stopped, CommandFailed):
+            except Stopped, CommandFailed:
                 raise
             except ReplicaError as error:
                 logger.warning(
@@ -168,7 +165,7 @@ class Member:
             else:
                 return
 
-    async def look(self, query: Callable[[Store], T | LongWork[T]]) -> T:
+    async def look[T](self, query: Callable[[Store], T | LongWork[T]]) -> T:
         """Query this member's store, however long a snapshot keeps it busy."""
         while True:
             try:

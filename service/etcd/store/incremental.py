@@ -9,21 +9,19 @@ from __future__ import annotations
 import heapq
 from collections.abc import Callable, Iterable, Iterator
 from itertools import islice
-from typing import Any, TypeVar
-
-T = TypeVar("T")
+from typing import Any
 
 _RUN = 10_000
 
 
-def runs(items: Iterable[T]) -> Iterator[list[T]]:
+def runs[T](items: Iterable[T]) -> Iterator[list[T]]:
     """The items, some thousands at a time."""
     rest = iter(items)
     while run := list(islice(rest, _RUN)):
         yield run
 
 
-def sorted_in_runs(
+def sorted_in_runs[T](
     items: Iterable[T], key: Callable[[T], Any] = lambda item: item, reverse: bool = False
 ) -> list[T]:
     """The same as `sorted`."""

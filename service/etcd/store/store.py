@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
-from typing import TypeAlias, TypedDict, TypeVar
+from typing import TypeAlias, TypedDict
 
 from msgspec import DecodeError, msgpack
 
@@ -20,8 +20,6 @@ from ionian.service.etcd.store.leases import Lease, Leases
 from ionian.service.etcd.store.transaction import Transaction
 from ionian.service.replica.machine.long_work import Copy, LongWork
 
-T = TypeVar("T")
-
 Result: TypeAlias = bytes | str
 """An encoded response, or the name of an `Error`. A name survives snapshots whole."""
 
@@ -32,7 +30,7 @@ _LEASE_COST = 512
 _FORMAT = 1
 
 
-def paced(effort: int, work: Callable[[], T]) -> T | LongWork[T]:
+def paced[T](effort: int, work: Callable[[], T]) -> T | LongWork[T]:
     """Do the work at once, or in a thread if it looks at many records."""
     return LongWork(work) if effort > _SHORT_EFFORT else work()
 

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Iterable
-from typing import Any, Self, TypeVar
+from typing import Any, Self
 
 from ionian.service.replica.client.client import Client
 from ionian.service.replica.loop_thread import LoopThread
 from ionian.service.replica.network.certificates import TLS
-
-T = TypeVar("T")
 
 
 class BlockingClient:
@@ -53,7 +51,7 @@ class BlockingClient:
         """The first answer of `query(question)` that is true."""
         return self.run(lambda client: client.wait_for(question, timeout=timeout))
 
-    def run(self, work: Callable[[Client], Awaitable[T]]) -> T:
+    def run[T](self, work: Callable[[Client], Awaitable[T]]) -> T:
         """Await a function of the `Client` in its thread, such as a call of `ionian.objects`."""
         self._thread.start()
         return self._thread.call(lambda: work(self._client))

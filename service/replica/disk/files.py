@@ -9,13 +9,9 @@ from contextlib import closing, suppress
 from functools import partial
 from pathlib import Path
 from threading import get_ident
-from typing import ParamSpec, TypeVar
 
 from ionian.service.replica.errors import DamagedFile, DiskError, NoDescriptor, NoSpace
 from ionian.service.replica.system.current import system
-
-P = ParamSpec("P")
-T = TypeVar("T")
 
 UNFINISHED = ".ionian-unfinished"
 _OUT_OF_SPACE = (errno.ENOSPC, errno.EDQUOT, errno.EFBIG)
@@ -44,7 +40,9 @@ class Folder:
             self.attempt("make the folder", self.calls.make_folder, self.path)
         self.descriptor = self.attempt("open the folder", self.calls.open_folder, self.path)
 
-    def attempt(self, what: str, call: Callable[P, T], *args: P.args, **kwargs: P.kwargs) -> T:
+    def attempt[**P, T](
+        self, what: str, call: Callable[P, T], *args: P.args, **kwargs: P.kwargs
+    ) -> T:
         """Call the operating system, unless an earlier call has failed."""
         if self._failure:
             raise DiskError(self._failure)
@@ -114,7 +112,9 @@ class File:
         opening = partial(self._calls.open, folder.descriptor, self._present_name, flags)
         self._descriptor = self._attempt("open", opening)
 
-    def _attempt(self, verb: str, call: Callable[P, T], *args: P.args, **kwargs: P.kwargs) -> T:
+    def _attempt[**P, T](
+        self, verb: str, call: Callable[P, T], *args: P.args, **kwargs: P.kwargs
+    ) -> T:
         return self._folder.attempt(f"{verb} {self._name}", call, *args, **kwargs)
 
     def write(self, data: bytes, offset: int) -> None:
@@ -162,7 +162,9 @@ class OptionalFile(File):
             raise self._no_space(errno.ENOSPC)
         super().write(data, offset)
 
-    def _attempt(self, verb: str, call: Callable[P, T], *args: P.args, **kwargs: P.kwargs) -> T:
+    def _attempt[**P, T](
+        self, verb: str, call: Callable[P, T], *args: P.args, **kwargs: P.kwargs
+    ) -> T:
         def guarded() -> T:
             try:
                 return call(*args, **kwargs)

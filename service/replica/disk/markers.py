@@ -6,17 +6,14 @@ A release that does not know such a file ignores it.
 from __future__ import annotations
 
 from contextlib import closing
-from typing import TypeVar
 
 from msgspec import msgpack
 
 from ionian.service.replica.disk import snapshots
 from ionian.service.replica.disk.files import Folder
 
-T = TypeVar("T")
 
-
-def read(folder: Folder, name: str, kind: type[T]) -> T | None:
+def read[T](folder: Folder, name: str, kind: type[T]) -> T | None:
     """The value in a file; None if there is no such file. Raises DamagedFile."""
     if name not in folder.names():
         return None

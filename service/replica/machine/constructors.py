@@ -11,10 +11,8 @@ import inspect
 from collections.abc import Callable, Mapping
 from contextvars import ContextVar
 from functools import wraps
-from typing import Any, TypeAlias, TypeVar
+from typing import Any, TypeAlias
 from weakref import WeakSet
-
-T = TypeVar("T")
 
 Factories: TypeAlias = Mapping[type, Mapping[str, Callable[[], object]]]
 """The factory of each default, by class and field."""
@@ -23,7 +21,7 @@ _active = ContextVar[Factories | None]("ionian.constructors", default=None)
 _wrapped = WeakSet[type]()
 
 
-def call_with(factories: Factories, function: Callable[..., T], *arguments: object) -> T:
+def call_with[T](factories: Factories, function: Callable[..., T], *arguments: object) -> T:
     """Call a function. The values that it constructs get their omitted fields from `factories`.
 
     The factory of a field that the class lacks is also called, so that it can raise an error.

@@ -13,7 +13,7 @@ from datetime import date, datetime, time, timedelta
 from decimal import Decimal
 from enum import Enum, Flag
 from functools import lru_cache, partial
-from typing import Any, NamedTuple, NewType, get_args
+from typing import Any, NamedTuple, NewType, TypeAliasType, get_args
 from uuid import UUID
 
 from ionian.service.replica.errors import Unreadable
@@ -93,7 +93,7 @@ class Declared:
         kind: Any = getattr(annotation, "__origin__", annotation)
         if isinstance(kind, NewType):
             self._add(kind.__supertype__, is_given)
-        elif type(kind).__name__ == "TypeAliasType":
+        elif isinstance(kind, TypeAliasType):
             if kind not in self._aliases:  # it may name itself
                 self._aliases.append(kind)
                 with suppress(NameError):

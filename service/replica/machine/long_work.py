@@ -5,9 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable
 from concurrent.futures import Future
 from dataclasses import dataclass
-from typing import Generic, TypeVar
-
-T = TypeVar("T")
 
 
 @dataclass(frozen=True)
@@ -25,7 +22,7 @@ def state_of(snapshot: object) -> object:
     return snapshot.state if type(snapshot) is Copy else snapshot
 
 
-class LongWork(Generic[T]):
+class LongWork[T]:
     """Return this from `apply` or from a query, and `work()` runs in another thread.
 
     Its result or exception is that of the call. Nothing else uses the object meanwhile.

@@ -68,7 +68,7 @@ class Forms:
             return result
         try:
             return self._form(result, _MAX_ITEMS, 0)
-        except (MemoryError, Unreadable):
+        except MemoryError, Unreadable:
             raise
         except Exception:  # from a method of the user's class; the command itself has succeeded
             return ["object", type(result).__name__]
@@ -123,7 +123,7 @@ class Forms:
 def _in_order(forms: Collection[object]) -> list[bytes]:
     try:
         return sorted(map(_encode, forms))
-    except (OverflowError, UnicodeEncodeError):
+    except OverflowError, UnicodeEncodeError:
         return sorted(map(encode, forms))
 
 
@@ -160,7 +160,7 @@ def encode(form: object) -> bytes:
     """The bytes of a form."""
     try:
         return _encode(form)
-    except (OverflowError, UnicodeEncodeError):  # rare, so only now look at each item
+    except OverflowError, UnicodeEncodeError:  # rare, so only now look at each item
         return _encode(_encodable(form))
 
 

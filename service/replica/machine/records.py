@@ -7,6 +7,7 @@ fixed defaults and no `__post_init__`; a function that uses only such classes, e
 
 from __future__ import annotations
 
+import annotationlib
 import builtins
 import dataclasses
 import dis
@@ -22,13 +23,8 @@ from types import CodeType, FunctionType
 from typing import Any, get_origin, get_type_hints
 from uuid import UUID
 
-if sys.version_info >= (3, 14):
-    import annotationlib
-
-    # Annotations are evaluated on request there, and may name what only a type checker imports.
-    get_annotations = partial(annotationlib.get_annotations, format=annotationlib.Format.FORWARDREF)
-else:
-    from inspect import get_annotations
+# Annotations are evaluated on request, and may name what only a type checker imports.
+get_annotations = partial(annotationlib.get_annotations, format=annotationlib.Format.FORWARDREF)
 
 _EXACT = frozenset({int, str, bytes})
 _CONTAINERS = (list, dict, set, tuple, frozenset, deque, Counter, OrderedDict)

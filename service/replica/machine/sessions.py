@@ -519,5 +519,5 @@ def _described(error: Exception) -> str:
 def _kept(result: object, codec: values.Codec) -> bytes:
     try:
         return codec.encode(result) if chunking.is_small(result, MAX_KEPT_RESULT, codec) else b""
-    except (TypeError, ValueError, AttributeError):
+    except TypeError, ValueError, AttributeError:
         return b""

@@ -11,7 +11,7 @@ import asyncio
 import struct
 from collections import deque
 from collections.abc import Callable
-from typing import TypeVar, cast
+from typing import cast
 from zlib import crc32
 
 from msgspec import DecodeError
@@ -19,8 +19,6 @@ from msgspec import DecodeError
 from ionian.service.replica.network import frames, old_peers
 from ionian.service.replica.network.frames import Frame, Handshake, Ping, Pong
 from ionian.service.replica.system.current import system
-
-F = TypeVar("F", bound=Frame)
 
 VERSION = 1
 MAX_HANDSHAKE = 256 << 10
@@ -110,12 +108,12 @@ class Connection(asyncio.BufferedProtocol):
         found, self._is_amid_frame = self._is_amid_frame, False
         return found
 
-    async def receive(self, kind: type[F], timeout: float | None) -> F:
+    async def receive[F: Frame](self, kind: type[F], timeout: float | None) -> F:
         """The next frame, which must be of this kind and arrive within the timeout."""
         async with asyncio.timeout(timeout):
             return await self.receive_slowly(kind, None)
 
-    async def receive_slowly(self, kind: type[F], silence: float | None) -> F:
+    async def receive_slowly[F: Frame](self, kind: type[F], silence: float | None) -> F:
         """Wait for a frame of this kind, for as long as bytes keep arriving."""
         while (frame := self._next()) is None:
             async with asyncio.timeout(silence):

@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Coroutine
 from dataclasses import dataclass
-from typing import Any, TypeAlias, TypeVar
+from typing import Any, TypeAlias
 from weakref import WeakKeyDictionary
 
 from ionian.service.replica.client.client import Client
@@ -13,8 +13,6 @@ from ionian.service.replica.machine import values
 from ionian.service.replica.objects.store import Objects
 from ionian.service.replica.replica.operations import submit
 from ionian.service.replica.replica.replica import Replica
-
-T = TypeVar("T")
 
 
 @dataclass
@@ -71,7 +69,7 @@ class Access:
             return await self._home.wait_for(question, timeout=timeout)
         return await self._home.wait_for(lambda objects: objects.query(question), timeout=timeout)
 
-    def in_background(self, work: Coroutine[object, None, T]) -> asyncio.Task[T]:
+    def in_background[T](self, work: Coroutine[object, None, T]) -> asyncio.Task[T]:
         """Begin calls that outlive their caller. They must end when the home is closed."""
         task = asyncio.create_task(work)
         _background.add(task)

@@ -1,7 +1,7 @@
 """Finds the tasks to which asyncio passes a task's cancellation on.
 
-`gather`, `TaskGroup` and Python 3.11's `wait_for` run their work in further tasks. They may cancel
-those only once, and they have no public way to list them.
+`gather` and `TaskGroup` run their work in further tasks. They may cancel those only once, and they
+have no public way to list them.
 """
 
 from __future__ import annotations
@@ -10,7 +10,6 @@ import asyncio
 from collections.abc import Iterable, Iterator
 from types import CoroutineType
 
-_WAIT_FOR = asyncio.wait_for.__code__
 _END_OF_GROUP = asyncio.TaskGroup.__aexit__.__code__
 
 
@@ -33,8 +32,6 @@ def _parts(waiter: object) -> Iterator[object]:
     yield getattr(waiter, "_fut_waiter", None)
     call: object = waiter.get_coro()
     while isinstance(call, CoroutineType) and (frame := call.cr_frame):
-        if frame.f_code is _WAIT_FOR:
-            yield frame.f_locals.get("fut")
-        elif frame.f_code is _END_OF_GROUP:
+        if frame.f_code is _END_OF_GROUP:
             yield from getattr(frame.f_locals.get("self"), "_tasks", ())
         call = call.cr_await

@@ -1,8 +1,8 @@
 """Cancels the `async with` block of a holder whose claim has expired.
 
-One cancellation is not enough. A block may catch it, and Python 3.11's `wait_for` drops one that
-arrives just when its work has ended. So the task is cancelled repeatedly until it has left the
-block. The tasks that it waits for do its work, so they are cancelled until they have ended, too.
+One cancellation is not enough, because a block may catch it. So the task is cancelled repeatedly
+until it has left the block. The tasks that it waits for do its work, so they are cancelled until
+they have ended, too.
 
 The first cancellation comes after 85 % of the claim's time. From 90 %, every `await` in the block
 is cancelled, including tasks in `gather`, `wait_for` or a `TaskGroup`, but not in `asyncio.wait`.

@@ -262,7 +262,7 @@ class Claim:
         while True:
             try:
                 return await self._access.do_newer(*command, timeout=math.inf) or if_gone
-            except (Stopped, CommandFailed):  # it expires
+            except Stopped, CommandFailed:  # it expires
                 return None
             except OutcomeUnknown:
                 if_gone = None

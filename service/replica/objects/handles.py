@@ -10,7 +10,7 @@ import asyncio
 import math
 from collections.abc import AsyncIterator, Collection, Hashable
 from contextlib import asynccontextmanager
-from typing import Any, Generic, TypeVar, cast
+from typing import Any, TypeVar, cast
 
 from ionian.service.replica.errors import NotApplied, OutcomeUnknown, Unreadable
 from ionian.service.replica.machine.values import codec_for
@@ -27,7 +27,7 @@ T = TypeVar("T")
 _ANY_PLAIN = cast("type[Any]", object)
 
 
-class _Values(Generic[T]):
+class _Values[T]:
     _records: str
     """With the object's name, it names the dict of defaults. No user's name is a tuple."""
 
@@ -122,7 +122,7 @@ class Queue(_Values[T]):
         async with claim.kept():
             try:
                 item = await self._value(claim.item)
-            except (NotApplied, asyncio.CancelledError):
+            except NotApplied, asyncio.CancelledError:
                 claim.failure = "unused"
                 raise
             yield item

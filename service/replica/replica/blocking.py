@@ -4,18 +4,19 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping
-from typing import Any, Generic, Self, Unpack
+from typing import Any, Self, Unpack
 
 from ionian.service.replica.errors import Stopped
 from ionian.service.replica.loop_thread import LoopThread
 from ionian.service.replica.machine.long_work import LongWork
+from ionian.service.replica.machine.sessions import StateMachine
 from ionian.service.replica.replica.divergence.state_comparison import StateComparison
-from ionian.service.replica.replica.replica import M, Replica, T
+from ionian.service.replica.replica.replica import Replica
 from ionian.service.replica.replica.settings import AnyPath, Options
 from ionian.service.replica.replica.status import Status
 
 
-class BlockingReplica(Generic[M]):
+class BlockingReplica[M: StateMachine]:
     """A `Replica` in a thread of its own, with the same arguments, methods and errors.
 
     Any number of threads may call it at once. `apply`, queries and `on_leader_change` run in the
@@ -68,7 +69,7 @@ class BlockingReplica(Generic[M]):
         """Store a command on a majority's disks, apply it once, and return its result."""
         return self._call(lambda: self._replica.submit(command, timeout=timeout, version=version))
 
-    def read(
+    def read[T](
         self,
         query: Callable[[M], LongWork[T] | T],
         *,
@@ -78,7 +79,7 @@ class BlockingReplica(Generic[M]):
         """Call `query` with the object, which has every command that was acknowledged anywhere."""
         return self._call(lambda: self._replica.read(query, timeout=timeout, stale=stale))
 
-    def wait_for(self, query: Callable[[M], T | None], *, timeout: float | None = None) -> T:
+    def wait_for[T](self, query: Callable[[M], T | None], *, timeout: float | None = None) -> T:
         """Return the first answer of `query` that is true. It runs after each command."""
         return self._call(lambda: self._replica.wait_for(query, timeout=timeout))
 
@@ -144,6 +145,6 @@ class BlockingReplica(Generic[M]):
         """Tell all nodes a member's new address."""
         self._call(lambda: self._replica.move_member(node, address, timeout=timeout))
 
-    def run(self, work: Callable[[Replica[M]], Awaitable[T]]) -> T:
+    def run[T](self, work: Callable[[Replica[M]], Awaitable[T]]) -> T:
         """Await a function of the `Replica` in its thread, such as a call of `ionian.objects`."""
         return self._call(lambda: work(self._replica))

@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping
 from contextlib import ExitStack
 from functools import partial
 from threading import get_ident
-from typing import Any, Generic, Self, TypeVar, Unpack
+from typing import Any, Self, Unpack
 
 from msgspec import json
 from msgspec.structs import replace
@@ -46,11 +46,8 @@ from ionian.service.replica.replica.status import Status, status_of
 from ionian.service.replica.system.current import system
 from ionian.service.replica.tasks import in_thread
 
-M = TypeVar("M", bound=StateMachine)
-T = TypeVar("T")
 
-
-class Replica(Generic[M]):
+class Replica[M: StateMachine]:
     """One node of a cluster. Use it in `async with`, once, and within one event loop.
 
     Every call works at every member. A `timeout` is in seconds; None means the replica's default,
@@ -210,7 +207,7 @@ class Replica(Generic[M]):
         check_number("version", version)
         return await submit.submit(driver, entries.check_size(data), seconds, version)
 
-    async def read(
+    async def read[T](
         self,
         query: Callable[[M], LongWork[T] | T],
         *,
@@ -226,7 +223,9 @@ class Replica(Generic[M]):
         answer: T = await self._ask(query, timeout, Kind.STALE if stale else Kind.LINEARIZABLE)
         return answer
 
-    async def wait_for(self, query: Callable[[M], T | None], *, timeout: float | None = None) -> T:
+    async def wait_for[T](
+        self, query: Callable[[M], T | None], *, timeout: float | None = None
+    ) -> T:
         """Return the first answer of `query` that is true. Raises NotApplied at the timeout.
 
         The query runs as in `read`, and then after each command, so it misses no change. Only a

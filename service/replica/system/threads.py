@@ -16,11 +16,10 @@ from contextvars import copy_context
 from functools import partial
 from queue import SimpleQueue
 from threading import Lock, Thread, current_thread
-from typing import Protocol, TypeAlias, TypeVar
+from typing import Protocol, TypeAlias
 
 from msgspec import Struct
 
-T = TypeVar("T")
 Done: TypeAlias = Callable[[BaseException | None], None]
 _SPARE = 2
 
@@ -158,7 +157,7 @@ class SteadyWorker(ThreadWorker):
         os.close(self._writing)
 
 
-def last_work(worker: Worker, work: Callable[[], T]) -> asyncio.Future[T]:
+def last_work[T](worker: Worker, work: Callable[[], T]) -> asyncio.Future[T]:
     """Begin a worker's last work. Cancelling the future does not end the work."""
     future: asyncio.Future[T] = asyncio.get_running_loop().create_future()
     results: list[T] = []

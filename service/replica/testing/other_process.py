@@ -28,7 +28,7 @@ def replay(
         return None
     try:
         job = pickle.dumps((make, view, commands))
-    except (pickle.PicklingError, AttributeError, TypeError):
+    except pickle.PicklingError, AttributeError, TypeError:
         return None
     paths = os.pathsep.join(sys.path)
     environment = {_IS_CHILD: "1", "PYTHONHASHSEED": str(hash_seed), "PYTHONPATH": paths}

@@ -51,7 +51,7 @@ class Replacement:
         gone = missing_names(self.instead, self.package)
         try:
             found = pkgutil.resolve_name(f"ionian.impl.{self.package}.{self.function}")
-        except (AttributeError, ImportError):
+        except AttributeError, ImportError:
             gone.insert(0, self.function)
         if gone:
             verb = "are" if gone[1:] else "is"

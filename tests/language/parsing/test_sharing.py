@@ -105,7 +105,7 @@ ACCEPTED = [
 def outcome(take_step):
     try:
         return take_step()
-    except (IndexError, Undefined):
+    except IndexError, Undefined:
         return "undefined"
     except RuntimeError:  # a set has changed during a loop over it
         return "error"

@@ -214,7 +214,7 @@ def compare_plain(protocol, text, state, met):
         try:
             frame.act(node)
             expected = vars(frame)
-        except (NotEnabled, LookupError, ValueError):
+        except NotEnabled, LookupError, ValueError:
             expected = None
         try:
             after = protocol.outcome(state, step)

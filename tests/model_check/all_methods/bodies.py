@@ -187,9 +187,8 @@ def random_body(seed, grammar):
         inner = expander.expanded("PURE\nif TEST: return TERM\nreturn t", 2)
         inner = indent("\n".join([*_starts(inner), inner]), "    ")
         methods += f"def helper(self, n: Node, p: Node) -> Term:\n{inner}\n"
-    sets_name_twice = re.search(r"\b(\w), \1 = ", lines)  # Python 3.11.2 gets that wrong
     converts_list = re.search(r"= \(|list\(|tuple\(|\[\w+ for", lines) and _DECLARED.search(lines)
-    differs = sets_name_twice or converts_list or expander.words & ONLY_IN_IONIAN
+    differs = converts_list or expander.words & ONLY_IN_IONIAN
     return Body(methods, _spec(chance, methods), is_plain_python=not differs)
 
 

@@ -109,7 +109,7 @@ def cases_of(seed: int, folder: Path) -> list[Case]:
             cases = _cases(draft_of(seed, attempt), folder)
         except TooLarge:
             continue
-        except (NoEntry, HistoryOverflow):
+        except NoEntry, HistoryOverflow:
             if not _has_headroom(seed):
                 raise
             continue  # the language refuses some uses of a term beyond the scope as a key

@@ -12,7 +12,7 @@ import itertools
 import math
 import random
 from collections.abc import Callable, Hashable, Iterable, Mapping, Sequence
-from typing import Any, TypeVar
+from typing import Any
 
 import numpy as np
 
@@ -23,7 +23,6 @@ from ionian.model_check.explore.interpreted.permutations import Permutation, per
 from ionian.model_check.explore.native.generating.layout import Layout
 from ionian.spec.language import Map, Sort, State
 
-T = TypeVar("T", bound=Hashable)
 _WORK_PER_ENTRY = 5
 
 
@@ -124,7 +123,9 @@ class Contents:
         return [self.row_of(each) for each in images_of(part, self.nodes[1:], renamed)]
 
 
-def images_of(value: T, nodes: Sequence[Sort], renamed: Callable[[T, Permutation], T]) -> list[T]:
+def images_of[T: Hashable](
+    value: T, nodes: Sequence[Sort], renamed: Callable[[T, Permutation], T]
+) -> list[T]:
     """A value under all renamings of some nodes. One swap and one rotation generate them."""
     swap = dict(zip(nodes[:2], reversed(nodes[:2]), strict=True))
     rotation = dict(itertools.pairwise([*nodes, nodes[0]]))

@@ -13,7 +13,7 @@ import time
 import zlib
 from collections.abc import Callable
 from pathlib import Path
-from typing import TypeVar, cast
+from typing import cast
 
 from ionian.folders import folder_of
 from ionian.language import ir
@@ -23,7 +23,6 @@ from ionian.model_check.explore.saved.spec_digest import spec_digest
 from ionian.platforms import cache
 from ionian.spec.language import Protocol
 
-T = TypeVar("T")
 WORTH_KEEPING = 0.003
 """A run that takes fewer seconds is not cached."""
 _FOLDER = "analysis"
@@ -43,7 +42,7 @@ class CachedRuns(Runs):
         self._setting = spec_digest(spec.sorts, spec.variables, sizes, sorted(messages), _code())
         self._actions: dict[int, str] = {}
 
-    def remembered(self, action: ir.Action, question: object, run: Callable[[], T]) -> T:
+    def remembered[T](self, action: ir.Action, question: object, run: Callable[[], T]) -> T:
         """The stored answer to a question about an action, or else the result of `run`."""
         description = f"{self._setting} {self._digest(action)} {question!r}"
         if text := cache.read(description, _FOLDER):

@@ -20,7 +20,7 @@ import itertools
 from collections.abc import Callable, Iterator, Mapping
 from functools import cached_property, lru_cache, partial
 from types import EllipsisType
-from typing import Any, NamedTuple, TypeAlias, TypeVar
+from typing import Any, NamedTuple, TypeAlias
 
 import numpy as np
 import numpy.typing as npt
@@ -50,7 +50,6 @@ Contents: TypeAlias = frozenset[tuple[int, Any]]
 """The values of some cells, each with the cell's position."""
 Effects: TypeAlias = dict[Answer | None, int]
 """For each answer, the messages that may cause it, as bits. None means any other effect."""
-T = TypeVar("T")
 
 
 class Change(NamedTuple):
@@ -77,7 +76,7 @@ class Runs:
     def __init__(self, protocol: Protocol, messages: frozenset[str]) -> None:
         self.protocol, self.messages = protocol, messages
 
-    def remembered(self, action: ir.Action, question: object, run: Callable[[], T]) -> T:
+    def remembered[T](self, action: ir.Action, question: object, run: Callable[[], T]) -> T:
         """The result of `run`, which depends only on the action and on the question."""
         return run()
 

@@ -5,9 +5,6 @@ from __future__ import annotations
 import itertools
 import random
 from collections.abc import Callable, Iterator
-from typing import Generic, TypeVar
-
-T = TypeVar("T")
 
 SEED = 0
 _FIRST = 200
@@ -19,7 +16,7 @@ _WORK_PER_STEP = 0.0012
 """A unit of work takes about as long as fifty of the fastest steps of compiled code."""
 
 
-class Sample(Generic[T]):
+class Sample[T]:
     """Some of the states of a search, picked by their numbers in the order of the search."""
 
     def __init__(self) -> None:

@@ -6,7 +6,6 @@ import time
 from collections import deque
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
-from typing import TypeVar
 
 import numpy as np
 
@@ -23,7 +22,6 @@ from ionian.model_check.explore.search.boxes.store import (
 )
 from ionian.model_check.explore.search.storing.heap import MAX_HEAP, as_array
 
-T = TypeVar("T")
 SLICE_SECONDS = 0.2
 """The interval between a worker's reports. Only then does the search check its limits."""
 _BOXES_PER_CALL = 256
@@ -142,7 +140,7 @@ class BoxWorker:
         self.heap.run(Command.BEGIN, number, earlier, wanted)
         return self.heap
 
-    def with_room(self, work: Callable[[], T]) -> T:
+    def with_room[T](self, work: Callable[[], T]) -> T:
         """Do some work, and repeat it in a wider heap whenever messages are too many."""
         while True:
             try:

@@ -100,5 +100,5 @@ class States:
         heights = heights_in(packed, branch.level)
         rows = as_array(heights[heights.count :], heights.count * width).reshape(-1, width)
         classes = as_array(packed.words[branch.partition :], heights.count)
-        children = as_array(branch.children, classes.max() + 1)[classes]
+        children = as_array(branch.children, int(classes.max()) + 1)[classes]
         return self._known_edges.setdefault(vertex, (rows, children))

@@ -8,7 +8,6 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Sequence
 from concurrent.futures import Future, wait
 from dataclasses import dataclass
-from typing import TypeVar
 
 from ionian.model_check.explore.common.effort import spend
 from ionian.model_check.explore.common.memory import as_many_as_fit
@@ -25,8 +24,6 @@ from ionian.model_check.explore.search.decision_diagrams.task import (
     Report,
 )
 from ionian.platforms.threads import ThreadPool
-
-T = TypeVar("T")
 
 _LOOK_SECONDS = 0.05
 _BATCH = 16
@@ -50,11 +47,11 @@ class WorkerPool:
             self._idle.put(heap)
         self._pool = ThreadPool(len(self._heaps), "diagrams")
 
-    def submit(self, work: Callable[[Heap], T]) -> Future[T]:
+    def submit[T](self, work: Callable[[Heap], T]) -> Future[T]:
         """Let a thread do some work."""
         return self._pool.submit(self._with_heap, work)
 
-    def _with_heap(self, work: Callable[[Heap], T]) -> T:
+    def _with_heap[T](self, work: Callable[[Heap], T]) -> T:
         """If memory runs out, free the heap for the others, and repeat the work in one of them."""
         while True:
             heap = self._idle.get()
@@ -70,14 +67,14 @@ class WorkerPool:
                     self._idle.put(heap)
                 del heap
 
-    def results(self, futures: Sequence[Future[T]]) -> list[T]:
+    def results[T](self, futures: Sequence[Future[T]]) -> list[T]:
         """Wait for some work."""
         self._look()
         while wait(futures, _LOOK_SECONDS).not_done:
             self._look()
         return [future.result() for future in futures]
 
-    def do(self, work: Callable[[Heap], T]) -> T:
+    def do[T](self, work: Callable[[Heap], T]) -> T:
         """Let a thread do some work, and wait for it."""
         return self.results([self.submit(work)])[0]
 

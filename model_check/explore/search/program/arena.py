@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import itertools
-from typing import Any, TypeVar
+from typing import Any
 
 import numpy as np
 
@@ -12,8 +12,6 @@ from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import Heap, Items, List, Record
 
 from .workspace import Rows
-
-R = TypeVar("R", bound=Record)
 
 _GAP = 16
 """The words before each record, so that two workers share no cache line."""
@@ -39,7 +37,7 @@ class Arena:
     def __setitem__(self, address: int, value: int, /) -> None:
         self.words[address] = value
 
-    def new(self, kind: type[R], words: int = 0) -> R:
+    def new[R: Record](self, kind: type[R], words: int = 0) -> R:
         """A record of zeros, with room for some words of elements."""
         address = self.size + _GAP + kind.HEADER
         end = address + kind.SIZE + words

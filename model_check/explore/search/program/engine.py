@@ -7,7 +7,6 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import replace
 from functools import partial
-from typing import TypeVar
 from weakref import WeakValueDictionary
 
 import numpy as np
@@ -34,8 +33,6 @@ from ionian.spec.language import IonianError, Protocol, State
 PROGRESS_SECONDS = 0.5
 FIRST_SLICE = 16
 
-W = TypeVar("W", bound=Workspace)
-
 
 @contextmanager
 def generating() -> Iterator[None]:
@@ -45,7 +42,7 @@ def generating() -> Iterator[None]:
     """
     try:
         yield
-    except (IonianError, MemoryError):
+    except IonianError, MemoryError:
         raise
     except Exception as error:
         raise NotCompilable(
@@ -106,7 +103,7 @@ class Engine:
             mask([c.name for c in program.constraints], options.constraints),
         )
 
-    def new_worker(self, arena: Arena, kind: type[W]) -> W:
+    def new_worker[W: Workspace](self, arena: Arena, kind: type[W]) -> W:
         """A record with the fields of a `Workspace` set, except for `steps`.
 
         The time limit stops its loops for as long as the caller keeps the result.

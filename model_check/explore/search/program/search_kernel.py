@@ -288,7 +288,7 @@ def keep_unknown(
         if looks_up:
             read_ahead(marks, count, table, shards, shard_size)
         for i in range(count):
-            mark, extra = marks[i], extras[i]
+            mark, extra = Hash(marks[i]), Hash(extras[i])
             if shards == 1:
                 is_known = not insert_fingerprint(table, 0, shard_size, mark, extra, WIDE)
             else:
@@ -296,7 +296,7 @@ def keep_unknown(
                 is_known = looks_up and has_fingerprint(table, shard, shard_size, mark, extra, WIDE)
             if not is_known:
                 put_fingerprint(fingerprints, worker.candidate_count, mark, extra, WIDE)
-                add_candidate(worker, numbers[i])
+                add_candidate(worker, Word(numbers[i]))
 
 
 def add_candidate(worker: Searcher, k: Word) -> None:
@@ -377,11 +377,12 @@ def claim(
             owned += Word(shard_of(mark, shards) == shard)
         read_ahead(marks, owned, table, shards, shard_size)
         for i in range(owned):
-            extra = extra_at(fingerprints, numbers[i], WIDE)
-            is_new = insert_fingerprint(table, shard, shard_size, marks[i], extra, WIDE)
+            number = Word(numbers[i])
+            extra = extra_at(fingerprints, number, WIDE)
+            is_new = insert_fingerprint(table, shard, shard_size, Hash(marks[i]), extra, WIDE)
             # Write rarely, because all workers share these cache lines.
-            if accepted[numbers[i]] != is_new:
-                accepted[numbers[i]] = is_new
+            if accepted[number] != is_new:
+                accepted[number] = is_new
 
 
 def absorb(

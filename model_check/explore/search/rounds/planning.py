@@ -10,7 +10,6 @@ import itertools
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
-from typing import TypeVar
 
 from ionian.language import ir
 from ionian.language.types import BOOL, RecordType, SeqType, SetType, Type, sorts_of
@@ -29,8 +28,6 @@ from ionian.model_check.explore.search.rounds.data_flow import (
 from ionian.model_check.explore.search.rounds.hiding import variables_to_hide
 from ionian.model_check.explore.search.rounds.ignored_fields import ignored_fields
 
-T = TypeVar("T")
-R = TypeVar("R")
 _MAX_ORDERS = 27
 
 
@@ -284,7 +281,7 @@ def _delivered(plan: Plan, messages: MessageSet, flag: bool, delivery: Delivery)
     return replace(plan, messages=tuple(sets))
 
 
-def _passes(condition: Callable[[T], None], candidate: T) -> bool:
+def _passes[T](condition: Callable[[T], None], candidate: T) -> bool:
     try:
         condition(candidate)
     except Rejected:
@@ -292,7 +289,7 @@ def _passes(condition: Callable[[T], None], candidate: T) -> bool:
     return True
 
 
-def _tested(condition: Callable[[T], None]) -> Callable[[T], T]:
+def _tested[T](condition: Callable[[T], None]) -> Callable[[T], T]:
     def tested(candidate: T) -> T:
         condition(candidate)
         return candidate
@@ -300,7 +297,7 @@ def _tested(condition: Callable[[T], None]) -> Callable[[T], T]:
     return tested
 
 
-def _first(candidates: Iterable[T], attempt: Callable[[T], R]) -> R:
+def _first[T, R](candidates: Iterable[T], attempt: Callable[[T], R]) -> R:
     """The result of the first attempt that succeeds. Else raises the reason of the first one."""
     reasons = []
     for candidate in candidates:

@@ -144,7 +144,7 @@ class SharedSweep(Sweep):
                     if found.has_violation or self._is_outdated:
                         return
                     poll()
-        except (NoWorkers, Rejected, TooLarge):
+        except NoWorkers, Rejected, TooLarge:
             if self.graph.memory.failure:
                 raise  # the error is not a worker's, and this heap is of no further use
             self._is_outdated = True  # the round begins again

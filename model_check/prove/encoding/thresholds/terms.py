@@ -9,15 +9,13 @@ import ast
 import functools
 import operator
 from collections.abc import Callable, Mapping
-from typing import Any, TypeVar
+from typing import Any
 
 import z3
 
 from ionian.language import ir
 from ionian.language.scope_bounds.inlining import with_parts
 from ionian.language.types import BOOL, INT, SortType
-
-E = TypeVar("E", bound=ir.Expr)
 
 COUNTS = (ir.Name(type=INT, name="len(s)"), ir.Name(type=INT, name="len(t)"))
 """The counts in a test. Most tests have only the first."""
@@ -57,7 +55,7 @@ def computed(left: ir.Expr, sign: str, right: ir.Expr) -> ir.Expr:
     return ir.Arithmetic(type=INT, operator=sign, left=left, right=right)
 
 
-def substituted(expr: E, values: Mapping[ir.Name, ir.Expr]) -> E:
+def substituted[E: ir.Expr](expr: E, values: Mapping[ir.Name, ir.Expr]) -> E:
     """A term or a test with other terms for its counts."""
 
     def changed(part: ir.Expr) -> ir.Expr:

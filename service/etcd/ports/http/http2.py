@@ -68,7 +68,7 @@ class Http2:
         try:
             frames = self._blocks.filter(data)
             self.h2.receive_data(frames)
-        except (Malformed, ngh2.NGH2Error):
+        except Malformed, ngh2.NGH2Error:
             self._fail()
             return
         if frames:

@@ -411,7 +411,7 @@ class Driver:
             return
         try:
             self._handle_or_queue(event)
-        except (MessageError, ProposalRefused, UsageError):
+        except MessageError, ProposalRefused, UsageError:
             raise  # these leave the node unchanged
         except Exception as error:
             self.stop(error)

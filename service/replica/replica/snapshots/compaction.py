@@ -15,7 +15,6 @@ from collections.abc import Callable
 from contextlib import ExitStack, closing
 from dataclasses import dataclass
 from functools import partial
-from typing import TypeVar
 
 from ionian.impl.host import RaftHost
 from ionian.impl.host.events import Compact, Event
@@ -30,8 +29,6 @@ from ionian.service.replica.machine.sessions import Sessions
 from ionian.service.replica.replica.snapshots.staggering import Turn
 from ionian.service.replica.system.current import system
 from ionian.service.replica.tasks import Tasks, closed_in_thread, in_thread, logger
-
-T = TypeVar("T")
 
 _PAUSE = 0.2
 """Seconds before the next attempt, while the process has no free descriptor."""
@@ -127,7 +124,7 @@ class SnapshotMachine:
         self._applier.lend(restoring, vital=True)
         self._applier.then(partial(self._restored, unread, restoring))
 
-    def _read(self, name: str, read: Callable[[SnapshotReader, int], T]) -> T:
+    def _read[T](self, name: str, read: Callable[[SnapshotReader, int], T]) -> T:
         index = snapshots.index_in(name)
         assert index is not None, "the name was checked before the log took it"
         with closing(self._open(name)) as reader:

@@ -9,9 +9,8 @@ from collections.abc import Callable, Coroutine
 from concurrent.futures import ThreadPoolExecutor
 from contextvars import Context, ContextVar, copy_context
 from itertools import count
-from typing import Any, TypeAlias, TypeVar, cast
+from typing import Any, TypeAlias, cast
 
-T = TypeVar("T")
 _Function: TypeAlias = Callable[..., object]
 
 _MAX_AT_ONCE = 200_000
@@ -57,7 +56,7 @@ class VirtualLoop:
         self._numbers = count()
         self._errors: list[BaseException] = []
 
-    def run(self, main: Coroutine[object, None, T]) -> T:
+    def run[T](self, main: Coroutine[object, None, T]) -> T:
         """Run a coroutine to its end. An error in any callback ends the run."""
         if asyncio._get_running_loop() is not None:  # a thread can run only one loop
             with ThreadPoolExecutor(1) as pool:

@@ -6,15 +6,12 @@ import asyncio
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import TypeVar
 
 from ionian.service.replica.errors import ReplicaError, described
 from ionian.service.replica.replica.replica import Replica
 from ionian.service.replica.replica.settings import Options
 from ionian.service.replica.testing.virtual.process import Computer, VirtualProcess, World
 from ionian.service.replica.testing.virtual.store import VirtualStore
-
-T = TypeVar("T")
 
 CLIENT_PORT = 8000
 
@@ -36,7 +33,7 @@ class Node:
     """None unless it takes calls."""
     store: VirtualStore | None = None
 
-    def call(self, work: Callable[[Replica[VirtualStore]], Awaitable[T]]) -> asyncio.Task[T]:
+    def call[T](self, work: Callable[[Replica[VirtualStore]], Awaitable[T]]) -> asyncio.Task[T]:
         """Start a call within its process."""
         replica = self.replica
         assert replica is not None, "it runs"

@@ -11,7 +11,6 @@ from contextvars import copy_context
 from dataclasses import dataclass, field
 from functools import partial
 from random import Random
-from typing import TypeVar
 
 from ionian.service.replica.system.current import PRESENT, System, system
 from ionian.service.replica.system.threads import Done, Worker
@@ -19,8 +18,6 @@ from ionian.service.replica.tasks import logger
 from ionian.service.replica.testing.virtual.disk import Disk, VirtualFiles
 from ionian.service.replica.testing.virtual.loop import GATE, Gate, VirtualLoop
 from ionian.service.replica.testing.virtual.network import Network, VirtualSockets
-
-T = TypeVar("T")
 
 
 class World:
@@ -91,7 +88,7 @@ class VirtualProcess(System):
         """A worker that runs each job instantaneously, after a random delay."""
         return _Worker(self)
 
-    def spawn(self, work: Coroutine[object, None, T]) -> asyncio.Task[T]:
+    def spawn[T](self, work: Coroutine[object, None, T]) -> asyncio.Task[T]:
         """Start a task in this process."""
         return asyncio.create_task(work, context=self.context.copy())
 

@@ -62,7 +62,7 @@ def _layout(chance: random.Random) -> Layout:
 def _some_layout(chance: random.Random) -> Layout:
     try:
         return _layout(chance)
-    except (ScopeError, SpecError):
+    except ScopeError, SpecError:
         assume(False)
         raise
 

@@ -37,7 +37,7 @@ def attempt(
     try:
         if run(protocol.ir, frame, action.name, arguments):
             return LeavesScope  # only its history does
-    except (NoEntry, HistoryOverflow):
+    except NoEntry, HistoryOverflow:
         return Undefined
     except (LeavesScope, Undefined, NotEnabled) as reason:
         return type(reason)
@@ -204,7 +204,7 @@ class Agreement:
         for prop in protocol.ir.of_kind("invariant"):
             try:
                 expected = protocol.holds(prop, state)
-            except (Undefined, ValueError):
+            except Undefined, ValueError:
                 continue
             self.values[prop.name, expected] += 1
             found = {

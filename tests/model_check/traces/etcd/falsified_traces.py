@@ -101,7 +101,7 @@ def _places(lines: list[Line]) -> dict[str, list[int]]:
 def _has(event: Line, path: str) -> bool:
     try:
         _at(event, path)
-    except (KeyError, IndexError):
+    except KeyError, IndexError:
         return False
     return True
 

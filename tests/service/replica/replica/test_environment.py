@@ -45,7 +45,6 @@ def test_a_snapshot_and_a_backup_leave_room_for_the_log(tmp_path, monkeypatch):
         assert replica.submit("a") == 2
 
 
-@pytest.mark.skipif(sys.version_info < (3, 14), reason="needs Python 3.14")
 def test_a_deferred_annotation_hides_only_itself():
     @dataclass
     class Line:
@@ -59,7 +58,7 @@ def test_a_deferred_annotation_hides_only_itself():
     @dataclass
     class Order(Base):
         lines: Missing[Line] | None  # noqa: F821
-        later: list[Later]  # noqa: F821
+        later: list[Later]
 
     @dataclass
     class Later:

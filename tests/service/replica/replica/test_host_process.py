@@ -271,9 +271,6 @@ threading.Thread(target=work).start()
 """
 
 
-@pytest.mark.skipif(
-    (3, 12) <= sys.version_info < (3, 12, 3), reason="these Pythons start no thread then"
-)
 @with_cluster
 async def test_a_replica_works_after_the_main_thread_has_returned(cluster):
     address = cluster.addresses[1].replace("127.0.0.1", "localhost")

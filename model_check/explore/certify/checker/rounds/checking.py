@@ -132,7 +132,7 @@ def _for_workers(data: npt.NDArray[np.int64]) -> _Data:
         return data
     try:
         copy = multiprocessing.RawArray(ctypes.c_int64, len(data))
-    except (OSError, MemoryError):
+    except OSError, MemoryError:
         raise NoWorkers from None
     np.asarray(copy, np.int64)[:] = data
     return copy

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
-from typing import TypeVar
 
 from ionian.language import ir
 from ionian.model_check.bounded.algebra import Algebra
@@ -19,7 +18,6 @@ from ionian.model_check.explore.certify.checker.rounds.fixes import Fix
 from ionian.model_check.explore.certify.checker.rounds.structure import NodeAction, Structure, Unmet
 from ionian.spec.language import SpecError
 
-V = TypeVar("V", bound=Value)
 _MAX_MEMBERS = 1024
 
 
@@ -253,7 +251,7 @@ class Circuits:
         )
 
 
-def of_kind(kind: type[V], value: Value | None) -> V:
+def of_kind[V: Value](kind: type[V], value: Value | None) -> V:
     """A value whose type in the spec says which kind of circuit it is."""
     assert isinstance(value, kind)
     return value

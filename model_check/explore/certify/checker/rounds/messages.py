@@ -7,7 +7,7 @@ import itertools
 import math
 import operator
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from ionian.language.types import BoolType, EnumType, OptionType, SortType, Type, elements_of
 from ionian.language.values.records import record_of
@@ -19,7 +19,6 @@ from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
 if TYPE_CHECKING:
     from ionian.model_check.explore.certify.checker.rounds.graph import Graph, Names
 
-T = TypeVar("T", bound=Hashable)
 MAX_LISTED = 4096
 """Every local state tries each owed or assumed message of a round. So a set may have no more."""
 _OUTBOX = operator.attrgetter("outbox")
@@ -41,7 +40,9 @@ def _values_of(type_: Type, sizes: Mapping[type, int]) -> list[Any]:
     return elements_of(type_, sizes) if isinstance(type_, SortType | EnumType | BoolType) else []
 
 
-def orbit(first: T, swaps: Sequence[Names], renamed: Callable[[T, Names], T]) -> list[T]:
+def orbit[T: Hashable](
+    first: T, swaps: Sequence[Names], renamed: Callable[[T, Names], T]
+) -> list[T]:
     """All that some swaps can make of a value."""
     found, seen = [first], {first}
     for value in found:

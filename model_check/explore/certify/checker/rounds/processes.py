@@ -13,7 +13,7 @@ from collections.abc import Callable, Collection, Generator, Iterator, Sequence
 from contextlib import closing
 from dataclasses import dataclass, fields
 from functools import cache, partial
-from typing import Generic, NoReturn, TypeVar
+from typing import NoReturn
 
 from ionian.language.types import SortType
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
@@ -32,9 +32,6 @@ from ionian.platforms.resources import SEARCH_WORKER_BYTES
 from ionian.platforms.workers import Worker, share
 from ionian.spec.language import IonianError, Protocol
 
-T = TypeVar("T")
-R = TypeVar("R")
-
 _OFTEN, _SELDOM = 0.25, 1.5
 """The seconds between two measurements of the memory, near the limit and far below it."""
 
@@ -48,7 +45,7 @@ class _TooManyWorkers(Exception):
 
 
 @dataclass(frozen=True)
-class _Numbered(Generic[T]):
+class _Numbered[T]:
     number: int
     value: T
 
@@ -82,7 +79,9 @@ class Processes:
             return work >= least_to_fork
         return self.load is not None and work >= least_to_spawn
 
-    def parts(self, items: Sequence[T], cuts: Collection[int], most: int) -> Iterator[Sequence[T]]:
+    def parts[T](
+        self, items: Sequence[T], cuts: Collection[int], most: int
+    ) -> Iterator[Sequence[T]]:
         """Consecutive parts that together have each item once. They end at `cuts` if possible.
 
         Each job has a fixed cost, so the first parts are large. The last ones are small, so that
@@ -98,14 +97,14 @@ class Processes:
             yield items[start:end]
             start = end
 
-    def results(
+    def results[T, R](
         self,
         program: Program,
         work: Callable[[Program, T], R],
         jobs: Sequence[T],
         poll: Callable[[], None],
         own_job: Callable[[], None] = lambda: None,
-    ) -> Generator[R, None, None]:
+    ) -> Generator[R]:
         """The result of every job, in order. Close the generator to end the processes.
 
         `own_job` runs in this process, before the last worker begins.
@@ -127,7 +126,7 @@ class Processes:
             except _TooManyWorkers:
                 self._max_count = (count + 1) // 2
 
-    def _results_of(
+    def _results_of[T, R](
         self,
         count: int,
         program: Program,
@@ -135,7 +134,7 @@ class Processes:
         jobs: Sequence[T],
         poll: Callable[[], None],
         own_job: Callable[[], None],
-    ) -> Generator[R, None, None]:
+    ) -> Generator[R]:
         started: list[int] = []
 
         def new_worker() -> Worker[_Numbered[T], _Numbered[R | Exception]]:
@@ -226,7 +225,7 @@ def _digest(program: Program) -> str:
     return spec_digest(protocol.ir, claim, sorted(protocol.without), initial, program.code.source)
 
 
-def _begin(
+def _begin[T, R](
     source: Program | _Description, work: Callable[[Program, T], R]
 ) -> Callable[[_Numbered[T]], _Numbered[R | Exception]]:
     program = source if isinstance(source, Program) else source.program()
@@ -241,7 +240,7 @@ def _begin(
             return Rejected(str(reason))  # its subclasses cannot be sent
         except TooLarge as limit:
             return limit
-        except (MemoryError, IonianError, NotCompilable):  # the parent reports these if they recur
+        except MemoryError, IonianError, NotCompilable:  # the parent reports these if they recur
             return NoWorkers()
         except Exception as error:  # it must wait: an earlier job may reject what has caused it
             return as_internal_error(error)

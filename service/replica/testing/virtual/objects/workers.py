@@ -8,7 +8,6 @@ from contextlib import suppress
 from dataclasses import dataclass
 from itertools import count
 from random import Random
-from typing import TypeVar
 
 from ionian.service.replica.errors import ClaimLost, NotApplied, OutcomeUnknown
 from ionian.service.replica.objects.access import Home
@@ -16,8 +15,6 @@ from ionian.service.replica.objects.handles import Lock, Queue
 from ionian.service.replica.testing.virtual.objects.oracle import NAME, ClaimOracle
 from ionian.service.replica.testing.virtual.objects.sample_application import draw_order
 from ionian.service.replica.testing.virtual.process import VirtualProcess
-
-T = TypeVar("T")
 
 
 class _Failed(Exception):
@@ -35,7 +32,7 @@ class Place:
     home: Home
     generation: int = 1
 
-    def run(self, work: Callable[[Home], Awaitable[T]]) -> asyncio.Task[T]:
+    def run[T](self, work: Callable[[Home], Awaitable[T]]) -> asyncio.Task[T]:
         """Start calls within it."""
 
         async def call() -> T:
