@@ -170,8 +170,8 @@ def test_fingerprints_that_merge_states(options, miscompile, caught, tmp_path):
 
 def test_a_state_that_is_lost(miscompile, caught):
     miscompile(
-        "marks[i], extras[i]\n",
-        "marks[i], extras[i]\n            if worker.steps.origins[numbers[i]] >> 40: continue\n",
+        "Hash(extras[i])\n",
+        "Hash(extras[i])\n            if worker.steps.origins[numbers[i]] >> 40: continue\n",
     )
     caught(PAXOS, 4, "has lost a successor")
 

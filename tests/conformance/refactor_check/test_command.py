@@ -291,7 +291,7 @@ def test_a_revision_that_cannot_be_used_is_an_error(repository):
 @pytest.mark.long
 def test_an_interrupt_ends_the_proof_too(tmp_path):
     repository = Repository(tmp_path / "clone")
-    repository.edit("impl/raft/quorum.py", "held = []", "held = list()")
+    repository.edit("impl/raft/quorum.py", "[reached[n] for", "[reached[n] + 0 for")
     command = [sys.executable, "-m", "ionian", "refine", "impl", "raft", "--against", "HEAD"]
     with psutil.Popen(
         command,
