@@ -27,7 +27,7 @@ from ionian.model_check.explore.common.contract import Options, end_after
 from ionian.model_check.explore.saved.spec_digest import spec_digest
 from ionian.model_check.shared.loading.specs import find_protocol, proof_beside
 from ionian.model_check.shared.running.trace import shipped_name, spec_reference
-from ionian.model_check.shared.verdicts.redefined import redefinitions
+from ionian.model_check.shared.verdicts.same_spec import is_proof_of
 from ionian.platforms import cache
 from ionian.platforms.idle_time import IdleWork
 from ionian.platforms.resources import SOLVER_BYTES, default_workers
@@ -37,6 +37,7 @@ from ionian.spec.language import IonianError, Protocol, SpecError
 _FOLDER = "searched"
 _SOURCES = (
     ("model_check", "prove/**/*.py"),
+    ("model_check", "shared/**/*.py"),
     ("language", "**/*.py"),
     ("spec", "**/*.py"),
     ("proofs", "raft/**/*.py"),
@@ -47,7 +48,10 @@ _SOURCES = (
 
 
 def proof_in_file(spec: type[Protocol]) -> type[Protocol]:
-    """The class in a spec's file that adds lemmas and changes nothing. Else the spec itself."""
+    """The class in a spec's file that adds lemmas and changes nothing. Else the spec itself.
+
+    The proof beside a variant counts even if it changes something, so that the check says what.
+    """
     if (proof := proof_beside(spec)) is not spec:
         return proof
     members = vars(sys.modules.get(spec.__module__, object)).values()
@@ -59,8 +63,7 @@ def proof_in_file(spec: type[Protocol]) -> type[Protocol]:
 def _only_adds_lemmas(proof: type[Protocol], spec: type[Protocol]) -> bool:
     with suppress(SpecError):  # another class of the file may be unfinished
         added = (each for each in proof.ir.properties if each not in spec.ir.properties)
-        changed = redefinitions(proof)
-        return any(each.topic for each in added) and changed == redefinitions(spec)
+        return any(each.topic for each in added) and is_proof_of(spec, proof)
     return False
 
 

@@ -20,10 +20,11 @@ from ionian.model_check.prove.solving.cache import Caching
 from ionian.model_check.prove.solving.processes import IN_THIS_PROCESS
 from ionian.model_check.prove.solving.prover import Limits
 from ionian.model_check.prove_code.proving.results import CodeProof, Doubt
+from ionian.model_check.shared.verdicts.same_spec import states
 from ionian.model_check.shared.words.wording import abridged, listed
 from ionian.platforms.shell import quoted
 from ionian.proofs import find_proof, shipped_proof
-from ionian.proofs.code.same_spec import check_same_spec, states
+from ionian.proofs.code.proof_class import check_proof_class
 from ionian.shipped_proofs.inherited import prove_with_inherited, with_inherited
 from ionian.spec.language import Protocol
 
@@ -42,7 +43,7 @@ def basis_of(variant: Variant) -> Any:
     module = import_module(f"ionian.proofs.code.{variant.core.name}.basis")
     basis = module.Basis(variant, lambda: proof)
     # The prover may also succeed with the user's class alone, without the inherited lemmas.
-    check_same_spec(variant.proved.ir, _loader(variant)().ir)
+    check_proof_class(variant.proved.ir, _loader(variant)().ir)
     return basis
 
 

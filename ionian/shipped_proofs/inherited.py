@@ -29,6 +29,7 @@ from ionian.model_check.prove.solving.prover import Discharge
 from ionian.model_check.shared.loading.other_bases import extends_a_proof
 from ionian.model_check.shared.loading.specs import find_protocol, proof_beside
 from ionian.model_check.shared.running.trace import Trace, base_suffix, shipped_name, spec_reference
+from ionian.model_check.shared.verdicts.same_spec import check_fits_shipped_proof, is_proof_of
 from ionian.platforms.progress import announce
 from ionian.proofs import SHIPPED, proof_under_variants, shipped_proof
 from ionian.spec.language import Protocol, SpecError
@@ -156,7 +157,7 @@ def with_inherited(load: Load, dropped: Collection[str] = ()) -> type[Protocol]:
     except SpecError:
         # The class replaces an action to which the proof adds history. So the proof must call it.
         joined = joined_class(spec, (proof, spec), settings)
-    _refuse_changes(spec, joined)
+    check_fits_shipped_proof(spec, joined)
     _refuse_idle_quorums(spec.ir, joined.ir)
     known = {claim.name for claim in joined.ir.properties}
     if lost := set(proof.theorems) & set(joined.theorems) - known:
@@ -174,11 +175,17 @@ def with_all_lemmas(spec: type[Protocol]) -> type[Protocol]:
         return spec
 
 
+def with_lemmas_beside(spec: type[Protocol]) -> type[Protocol]:
+    """Like `with_all_lemmas`, but a variant gets the proof in its file, if that is about it."""
+    proof = proof_beside(spec)
+    return with_all_lemmas(proof if is_proof_of(spec, proof) else spec)
+
+
 def broken_lemmas_along(run: Trace) -> BrokenLemmas | None:
     """The order in which a run breaks a spec's own and inherited lemmas. None if none apply."""
     if run.origin.protocol is None:
         return None
-    proof = with_all_lemmas(proof_beside(type(run.origin.protocol)))
+    proof = with_lemmas_beside(type(run.origin.protocol))
     has_lemmas = any(stated.topic for stated in proof.ir.properties)
     return find_broken_lemmas(proof, run, read_hints(proof)) if has_lemmas else None
 
@@ -215,18 +222,6 @@ def _members(classes: Collection[type]) -> set[str]:
     names = {name for name, member in members if not is_generated(member) and not is_inline(member)}
     names.update(*(getattr(cls, "__annotations__", ()) for cls in classes))
     return {name for name in names if not name.startswith("__")} - {"rests_on", "side_conditions"}
-
-
-def _refuse_changes(spec: type[Protocol], joined: type[Protocol]) -> None:
-    """The joined class must offer the same steps, and make the same claims."""
-    parameters = {action.name: action.parameters for action in (joined.ir.init, *joined.ir.actions)}
-    for action in (spec.ir.init, *spec.ir.actions):
-        if parameters.get(action.name) != action.parameters:
-            found = f"the proof adds history to `{action.name}`"
-            raise action.place.error(f"{found}; keep its parameters, or call super() in it")
-    for claim in spec.ir.safety_properties:
-        if claim not in joined.ir.properties:
-            raise claim.place.error(f"the proof has its own `{claim.name}`; rename yours")
 
 
 def _refuse_idle_quorums(own: ir.ProtocolIR, joined: ir.ProtocolIR) -> None:

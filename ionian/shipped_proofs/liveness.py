@@ -6,6 +6,7 @@ import importlib
 
 from ionian.model_check.shared.loading.specs import SHIPPED as SPECS
 from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.shared.verdicts.same_spec import check_fits_shipped_proof
 from ionian.spec.language import Protocol, SpecError
 
 SHIPPED = {"paxos": "PaxosLiveness", "multi-paxos": "MultiPaxosLiveness", "raft": "RaftLiveness"}
@@ -23,6 +24,9 @@ def find_liveness_proof(reference: str) -> type[Protocol]:
     if name in SHIPPED:
         module = importlib.import_module(_MODULES[name])
         found: type[Protocol] = getattr(module, SHIPPED[name])
+        # Raft's liveness is proved for its variant with PreVote.
+        spec = next(cls for cls in found.__mro__ if cls.__module__.startswith("ionian.spec."))
+        check_fits_shipped_proof(spec, found)
         return found
     if name in SPECS:
         instead = f"write {', '.join(SHIPPED)}, or path/to/file.py:ClassName"

@@ -16,7 +16,6 @@ from ionian.language.values import Undefined, show
 from ionian.language.values.context import activate
 from ionian.language.values.sorts import UNBOUNDED, Unbounded
 from ionian.model_check.shared.explaining.columns import Answers
-from ionian.model_check.shared.loading.specs import proof_beside
 from ionian.model_check.shared.running.switches import switched_off_values
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.words.wording import counted, listed, number
@@ -38,9 +37,9 @@ def _parse(spec: type[Protocol], text: str) -> _Parsed:
     try:
         return _Parsed(parse_question(spec, Protocol, text), spec)
     except QuestionError:
-        from ionian.shipped_proofs.inherited import with_all_lemmas  # noqa: PLC0415  # imports Z3
+        from ionian.shipped_proofs.inherited import with_lemmas_beside  # noqa: PLC0415  # imports Z3
 
-        proof = with_all_lemmas(proof_beside(spec))
+        proof = with_lemmas_beside(spec)
         if proof is spec:
             raise
     return _Parsed(parse_question(proof, Protocol, text), proof)

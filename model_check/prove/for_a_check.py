@@ -24,9 +24,9 @@ from ionian.model_check.prove.result import Origin, axioms_of, scope_of
 from ionian.model_check.prove.solving.cache import Caching
 from ionian.model_check.prove.solving.processes import Task, first_open
 from ionian.model_check.prove.solving.prover import Limits
-from ionian.model_check.shared.verdicts.redefined import redefinitions
+from ionian.model_check.shared.verdicts.same_spec import check_same_spec
 from ionian.platforms.workers import lacked_memory
-from ionian.spec.language import Protocol, SpecError
+from ionian.spec.language import Protocol
 
 TIMEOUT = 2.0
 """The nominal seconds of each query. They suffice for every shipped proof."""
@@ -43,13 +43,13 @@ def prove_briefly(
 ) -> ProofOutcome:
     """Prove a spec with the lemmas of the class that `load` returns.
 
-    `poll` receives the numbers of discharged and of all obligations. Raises SpecError if the prover
-    cannot take that class, and MemoryError if a solver runs out of memory.
+    `poll` receives the numbers of discharged and of all obligations. Raises SpecError if that class
+    is another spec or the prover cannot take it, and MemoryError if a solver runs out of memory.
     """
     load = partial(provable_part, load)
     proof = load()
+    check_same_spec(spec.ir, whole_of(proof).ir)
     check_provable(proof)
-    _refuse_other_steps(spec, whole_of(proof))
     hints = read_hints(proof)
     mappings = {mapping.name for mapping in proof.ir.refinements}
 
@@ -73,26 +73,14 @@ def prove_briefly(
     return ProofOutcome(open=found.obligation.label)
 
 
-def _refuse_other_steps(spec: type[Protocol], proof: type[Protocol]) -> None:
-    """A class that changes the spec, or drops one of its actions, proves another protocol."""
-    own = redefinitions(spec)
-    changed = redefinitions(proof)
-    names = set(changed.names if changed else ()) - set(own.names if own else ())
-    names |= {each.name for each in spec.ir.actions} - {each.name for each in proof.ir.actions}
-    if names:
-        raise SpecError(f"its proof {proof.ir.name} changes {', '.join(sorted(names))}")
-
-
 def _proved(
     spec: type[Protocol], proof: type[Protocol], removed: frozenset[str], shown: Collection[str]
 ) -> ProofOutcome:
-    # A lemma of the proof may have replaced one of the spec's own.
-    same = (each for each in spec.ir.safety_properties if each in whole_of(proof).ir.properties)
     # The sizes already name the guards of `init`, and the order of a sort is true in every scope.
     origins = (Origin.QUORUMS, Origin.RESTS_ON)
     switches = dict(proof.ir.switches)
     return ProofOutcome(
-        properties=tuple(each.name for each in same if each.name in shown),
+        properties=tuple(each.name for each in spec.ir.safety_properties if each.name in shown),
         sizes=scope_of(proof, removed),
         assumed=tuple(each.text for each in axioms_of(proof, removed) if each.origin in origins),
         switched_off=tuple(name for name, _ in spec.ir.switches if name not in switches),

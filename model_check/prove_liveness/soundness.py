@@ -7,7 +7,6 @@ from dataclasses import replace
 
 from ionian.language import ir
 from ionian.language.types import BOOL, EnumType, SetType, SortType, Type
-from ionian.model_check.prove.encoding.min_max import ordered_in, sorts_with_an_end
 from ionian.model_check.prove.encoding.opaque_helpers import is_opaque
 from ionian.model_check.prove.encoding.thresholds.inventory import inventory_of
 from ionian.model_check.prove.encoding.unsupported import (
@@ -17,6 +16,7 @@ from ionian.model_check.prove.encoding.unsupported import (
 from ionian.model_check.prove_liveness.parsing import statements_of
 from ionian.model_check.prove_liveness.sort_bounds import growing_sorts
 from ionian.model_check.prove_liveness.theorems import Help, RankPart, Stage, Theorem
+from ionian.model_check.shared.running.sort_ends import ordered_in, sorts_with_an_end
 from ionian.model_check.shared.words.caveats import Caveat, naming
 from ionian.spec.language import Protocol
 

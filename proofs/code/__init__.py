@@ -86,7 +86,7 @@ shared sets. The loader checks that, and `variant_checks.py` that it keeps the p
 values of all options, also of new ones, come from `options.py`, and the sets of a clause from
 `node_sets.py`. `config_caches.py` says why a Config may have a lazy cache.
 
-**The two proofs compose** only if they are about the same spec (`same_spec.py`), and if the code
+**The two proofs compose** only if they are about the same spec (`proof_class.py`), and if the code
 meets what the spec's proof assumes (`spec_assumptions.py`). The verdict repeats anything else.
 
 **Any cluster size.** A path *watches* three nodes, and only counts the others. For Raft, these are

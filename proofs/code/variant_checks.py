@@ -15,7 +15,7 @@ from dataclasses import replace
 from ionian.conformance.mappings.variants import Variant
 from ionian.language import ir
 from ionian.language.errors import is_shipped, nearest_or
-from ionian.proofs.code.same_spec import states
+from ionian.model_check.shared.verdicts.same_spec import states
 
 
 def check_properties(

@@ -31,13 +31,11 @@ from ionian.model_check.prove.encoding.environment import Frame, Ground, Later, 
 from ionian.model_check.prove.encoding.labels import Label, Reason
 from ionian.model_check.prove.encoding.min_max import (
     FOUND,
-    RingStep,
     follows_in_ring,
     has_one_value,
     has_values,
     is_extreme,
     part_by_part,
-    ring_step,
     wraps_in_ring,
 )
 from ionian.model_check.prove.encoding.one_point import only_witnesses
@@ -75,6 +73,7 @@ from ionian.model_check.prove.encoding.values import (
     rebuild,
     shapes,
 )
+from ionian.model_check.shared.running.sort_ends import RingStep, ring_step
 from ionian.page_paths import with_paths
 from ionian.spec.language import SpecError
 

@@ -10,11 +10,11 @@ from collections.abc import Iterator
 from ionian.language import ir
 from ionian.language.scope_bounds.conditions import Sliced
 from ionian.language.types import EnumType, MapType, SortType, Type, closure
-from ionian.model_check.prove.encoding.min_max import ring_step
 from ionian.model_check.prove.encoding.opaque_helpers import is_opaque, translated
 from ionian.model_check.prove.encoding.refusals import raise_together, refusal
 from ionian.model_check.prove.encoding.thresholds.inventory import inventory_of
 from ionian.model_check.shared.loading.known_kinds import refuse_unknown_kinds
+from ionian.model_check.shared.running.sort_ends import ring_step
 from ionian.spec.language import SpecError
 
 _KNOWN = {

@@ -13,10 +13,11 @@ from __future__ import annotations
 
 from ionian.language import ir
 from ionian.language.parsing.parser import with_sorts
-from ionian.model_check.prove.encoding.min_max import sorts_with_an_end
 from ionian.model_check.shared.running.history import ir_without_history, unread_history
-from ionian.model_check.shared.running.scope_bounds import exceeding, growing_history
+from ionian.model_check.shared.running.scope_bounds import growing_history
+from ionian.model_check.shared.running.sort_ends import sorts_with_an_end
 from ionian.model_check.shared.verdicts.redefined import specs_of
+from ionian.model_check.shared.verdicts.same_spec import bounding_variables
 from ionian.spec.language import Protocol
 
 
@@ -46,14 +47,10 @@ def refuse_added_bounds(proof: type[Protocol]) -> None:
         return
     known = {variable.name for spec in specs for variable in spec.ir.variables}
     for spec in specs:
-        names = {action.name for action in spec.ir.actions}
-        steps = (action for action in proof.ir.actions if action.name in names)
-        ending = {*spec.ir.sorts, *sorts_with_an_end(proof.ir)}
-        for name, sorts in exceeding(proof.ir, proof.ir.init, *steps).items():
-            variable, shared = proof.ir.variable(name), sorts.intersection(ending)
-            if shared and name not in known and variable.kind != "history":
+        for variable, sort in bounding_variables(spec.ir, proof.ir):
+            if variable.name not in known:
                 raise variable.place.error(
-                    f"at the last {min(map(str, shared))}, `{name}` could hide a step of "
+                    f"at the last {sort}, `{variable.name}` could hide a step of "
                     f"{spec.ir.name} from the proof; declare it as History[{variable.type}], "
                     "or declare the class with `variant=True`"
                 )

@@ -22,8 +22,8 @@ from ionian.language.parsing.expressions.coercions import (
 from ionian.language.scope_bounds.capping import capped
 from ionian.language.scope_bounds.inlining import Inliner, with_parts
 from ionian.language.types import BOOL, INT, SeqType, SortType, Type
-from ionian.model_check.prove.encoding.min_max import ring_step
 from ionian.model_check.prove.encoding.opaque_helpers import is_opaque
+from ionian.model_check.shared.running.sort_ends import ring_step
 
 _OPERATORS: dict[str, Callable[[Any, Any], Any]] = {
     "+": add,

@@ -17,8 +17,9 @@ from ionian.conformance.mappings.variants import Variant, last_read
 from ionian.conformance.paxos.variants import CORE, kinds_of
 from ionian.language import ir, types
 from ionian.model_check.prove_code.spec.state import Spec
+from ionian.model_check.shared.verdicts.same_spec import states
 from ionian.proofs.code.mapped import Clauses
-from ionian.proofs.code.same_spec import check_same_spec, states
+from ionian.proofs.code.proof_class import check_proof_class
 from ionian.proofs.code.spec_assumptions import check_quorums
 from ionian.proofs.code.variant_checks import check_lemmas, check_properties
 from ionian.proofs.paxos.flexible.proof import FlexiblePaxosProof
@@ -48,7 +49,7 @@ class Basis:
             self._check_steps(spec)
             self._check_votes(spec)
         check_quorums(variant)
-        check_same_spec(spec, self.proof())
+        check_proof_class(spec, self.proof())
 
     @cached_property
     def spec(self) -> Spec:

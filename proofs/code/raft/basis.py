@@ -22,6 +22,7 @@ from ionian.language.declarations.switches import with_switches
 from ionian.model_check.prove_code.spec.state import Spec, lost_in_an_induction
 from ionian.proofs import shipped_proof
 from ionian.proofs.code.mapped import Clauses
+from ionian.proofs.code.proof_class import check_proof_class
 from ionian.proofs.code.raft.variant_limits import (
     APPROXIMATED,
     STEPS,
@@ -32,7 +33,6 @@ from ionian.proofs.code.raft.variant_limits import (
     check_variant,
 )
 from ionian.proofs.code.raft.world import spec_with_lemmas
-from ionian.proofs.code.same_spec import check_same_spec
 from ionian.proofs.code.spec_assumptions import check_quorums
 from ionian.proofs.code.variant_checks import check_lemmas
 from ionian.spec.raft_family.durable_raft import DurableRaft
@@ -151,5 +151,5 @@ def current_basis() -> Basis:
 
 
 def _checked(variant: Variant, proof: ir.ProtocolIR) -> ir.ProtocolIR:
-    check_same_spec(variant.proved.ir, proof)
+    check_proof_class(variant.proved.ir, proof)
     return proof

@@ -28,8 +28,9 @@ from ionian.conformance.mappings.limits import added_writes, writes_of
 from ionian.language import ir
 from ionian.language.declarations.switches import with_switches
 from ionian.language.errors import is_shipped
+from ionian.model_check.shared.verdicts.normal_forms import Forms
+from ionian.model_check.shared.verdicts.same_spec import states
 from ionian.proofs.code.raft.membership.state import BUILT_IN_LEMMAS
-from ionian.proofs.code.same_spec import keeps_the_write, states
 from ionian.proofs.code.variant_checks import check_properties
 from ionian.spec.raft_family.durable_raft import DurableRaft
 
@@ -201,7 +202,15 @@ def _check_kept_writes(action: ir.Action, shipped: ir.ProtocolIR) -> None:
                 raise action.place.error(f"{problem}, on which the properties rely; call super()")
         # The commits are recorded only under a condition, but state machine safety demands them.
         for name in sorted(needed & ir.written(old)):
-            if not keeps_the_write(action, old, name):
+            if not _keeps_the_write(action, old, name):
                 problem = f"the properties rely on how `{action.name}` records `{name}`"
                 advice = "call super() in every case, and with the same arguments"
                 raise action.place.error(f"{problem}; {advice}")
+
+
+def _keeps_the_write(action: ir.Action, old: ir.Action, variable: str) -> bool:
+    """Whether an action makes an older one's unconditional write on each path, and no other."""
+    forms = Forms(history=())
+    before = forms.of_writes(old, variable)
+    after = forms.of_writes(action, variable)
+    return not before.always or after == before

@@ -262,7 +262,7 @@ class Other(Lock, variant=True):
     def more(self) -> bool:
         return self.holder is None or self.holder in self.inside
 """)
-    with pytest.raises(SpecError, match="its proof Other changes is_free"):
+    with pytest.raises(SpecError, match="Other changes the action `enter`, by replacing `is_free`"):
         for_a_check.prove_briefly(
             module.Lock, lambda: module.Other, (), jobs=1, memory=None, poll=lambda *_: None
         )

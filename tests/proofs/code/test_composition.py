@@ -10,8 +10,8 @@ from ionian.conformance.code_proofs import prove_code, subject_of
 from ionian.conformance.refactor_check.proof import summary_of
 from ionian.model_check.prove_code.proving.obligations import ANY_SIZE, Settings
 from ionian.model_check.shared.loading.specs import find_protocol
+from ionian.model_check.shared.verdicts.same_spec import difference
 from ionian.proofs import SHIPPED, shipped_proof
-from ionian.proofs.code.same_spec import difference
 from ionian.proofs.code.variant_checks import check_properties
 from ionian.spec.language import SpecError
 from tests.conformance.raft.refinement.variant_files import write_variant
@@ -98,7 +98,7 @@ def test_only_these_parts_of_the_ir_are_not_compared():
 
 @pytest.mark.parametrize("name", long_except(["flexible-paxos", "raft"], SHIPPED))
 def test_a_shipped_proof_is_about_its_spec(name):
-    assert difference(find_protocol(name).ir, shipped_proof(name).ir) == ""
+    assert difference(find_protocol(name).ir, shipped_proof(name).ir) is None
 
 
 # --- Assumptions

@@ -16,8 +16,8 @@ from ionian.model_check.prove.preparation.history import refuse_added_bounds
 from ionian.model_check.prove_code.proving import prover
 from ionian.model_check.prove_code.proving.obligations import Settings
 from ionian.model_check.prove_code.proving.results import Doubt, Outcome
+from ionian.proofs.code.proof_class import check_proof_class
 from ionian.proofs.code.raft import basis, variant_limits
-from ionian.proofs.code.same_spec import check_same_spec
 from ionian.spec.language import SpecError
 from tests.conformance.raft.refinement.variant_files import write_variant
 from tests.proofs.code.editing import Edit, edited
@@ -161,7 +161,7 @@ def test_the_end_of_a_new_sort_hides_no_step(load_spec):
 def test_the_numbers_of_the_code_have_no_end(load_spec):
     module = load_spec(BEYOND_THE_END.replace("(Lamp)", "(Lamp, variant=True)"))
     with pytest.raises(SpecError, match="needs a last Tick"):
-        check_same_spec(module.Lamp.ir, module.Proof.ir)
+        check_proof_class(module.Lamp.ir, module.Proof.ir)
 
 
 def test_a_limit_does_not_hide_an_earlier_claim(tmp_path):

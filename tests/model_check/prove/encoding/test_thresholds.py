@@ -4,12 +4,12 @@ import pytest
 import z3
 
 from ionian import SpecError, prove
-from ionian.model_check.prove.encoding.min_max import ring_step
 from ionian.model_check.prove.encoding.thresholds.inventory import inventory_of
 from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.preparation.provable import check_provable
 from ionian.model_check.prove.proof_obligations.obligations import IMPLICATION, Obligation
 from ionian.model_check.prove.solving.prover import Limits, Prover
+from ionian.model_check.shared.running.sort_ends import ring_step
 
 pytestmark = pytest.mark.slow
 

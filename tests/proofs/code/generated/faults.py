@@ -1,6 +1,7 @@
 """Faults of the proof itself, as edits of its source. Each lets some unsafe code pass."""
 
 _ENGINE = "model_check/prove_code"
+_SAME_SPEC = "model_check/shared/verdicts/same_spec.py"
 _IGNORES_IDENTITY = (f"{_ENGINE}/code/identity.py", "is vars(object)[name]:", "is cls:")
 _IGNORES_THE_TEXT = (f"{_ENGINE}/code/loaded_code.py", "map(digest_of_top_level,", "map(bool,")
 
@@ -17,7 +18,7 @@ FAULTS = {
         ("proofs/code/options.py", "(type(shape), vars(shape))", "None"),
     ],
     "a proof class may assume more about quorums": [
-        ("proofs/code/same_spec.py", "_NEVER_ASSUMED = (", "_NEVER_ASSUMED = ('meetings', "),
+        (_SAME_SPEC, "_NEVER_ASSUMED = (", "_NEVER_ASSUMED = ('meetings', "),
     ],
     "a fixed size claims any roles": [
         ("proofs/code/paxos/scope.py", "assumptions, equal_roles(count)]", "assumptions]"),
