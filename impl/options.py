@@ -26,6 +26,8 @@ from functools import cache
 from random import Random
 from typing import Any, Literal, get_args, get_origin
 
+from ionian.type_hints import annotations_of, field_types
+
 CHOSEN_BY_RUNS = ("dynamic_members", "quorums", "phase_1_quorum", "phase_2_quorum")
 """These options depend on the nodes, so nothing here draws them. The first two turn features on."""
 _WORDS = {"true": True, "false": False, "none": None}
@@ -81,7 +83,7 @@ def options_of(config: type) -> dict[str, Option]:
             declared: dict[str, Any] = {"tested": _all_values(config, part, default)}
             declared |= {**_row_of(config, part), **part.metadata}
             declared.setdefault("simulated", declared["tested"])
-            known = {key: declared[key] for key in declared if key in Option.__annotations__}
+            known = {key: declared[key] for key in declared if key in annotations_of(Option)}
             found[part.name] = Option(part.name, default, **known)
     return found
 
@@ -100,10 +102,7 @@ def _all_values(config: type, part: Field[Any], default: object) -> Sequence[Any
         return True, False
     if isinstance(default, Enum):
         return tuple(type(default))
-    kind = part.type
-    if isinstance(kind, str):
-        with suppress(NameError):  # it may be imported only for type checkers
-            kind = eval(kind, vars(sys.modules[config.__module__]))
+    kind = field_types(config)[part.name]
     return get_args(kind) if get_origin(kind) is Literal else ()
 
 

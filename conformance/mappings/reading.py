@@ -30,6 +30,7 @@ from ionian.language.source import (
     without_docstring,
 )
 from ionian.spec.language import SpecError
+from ionian.type_hints import field_types, short_name
 
 _PARAMETERS = {
     Kind.CARRIES: ("m, spec",),
@@ -530,13 +531,14 @@ class _Reader:
     def _field_of_message(
         self, at: ast.stmt | ast.expr, kind: type, path: list[str], is_whole: bool
     ) -> None:
-        declared = {each.name: str(each.type) for each in dataclasses.fields(kind)}
+        declared = field_types(kind, known=self._vocabulary.translated)
         if path[0] not in declared:
             advice = _missing(path[0], declared)
             self.fail(at, f"{kind.__name__} has no field `{path[0]}`; {advice}")
-        plain = ["int", "bool", "bytes", *[each.__name__ for each in self._vocabulary.translated]]
-        if not path[1:] and not is_whole and declared[path[0]].removesuffix(" | None") not in plain:
-            self.fail(at, f"`m.{path[0]}` is a {declared[path[0]]}; {_ALLOWED}")
+        plain = [int, bool, bytes, *self._vocabulary.translated]
+        allowed = [*plain, *[each | None for each in plain]]
+        if not path[1:] and not is_whole and declared[path[0]] not in allowed:
+            self.fail(at, f"`m.{path[0]}` is a {short_name(declared[path[0]])}; {_ALLOWED}")
 
     def _variable(self, node: ast.expr, indexes: list[ast.expr]) -> types.Type:
         """The type of `spec.x[node.id]`, `spec.x[node.id, p.id]`, or a part of such a value.

@@ -11,11 +11,12 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from functools import cache
 from importlib import import_module
-from inspect import isclass, signature
+from inspect import isclass
 from itertools import combinations
 
 from ionian.impl.options import options_of
 from ionian.impl.simulation.cluster import CONFIGS
+from ionian.type_hints import signature_of
 
 VARIED_BY_HOSTS = {
     "Raft": ("config", "storage", "random", "tracer", "clock"),
@@ -62,11 +63,11 @@ def argument_gaps(protocol: str, package: str, covered: Counter[str]) -> Iterato
         if equal := [a for a in names[:position] if not covered[f"{_DIFFER}{a} {name}"]]:
             yield f"{name} other than the {equal[0]}"
     for cls in constructors_of(package):
-        for name in signature(cls).parameters:
+        for name in signature_of(cls).parameters:
             if name not in VARIED_BY_HOSTS.get(cls.__name__, ()):
                 yield f"the argument {name} of {cls.__name__}"
 
 
 @cache
 def _besides_options(config: type) -> list[str]:
-    return [name for name in signature(config).parameters if name not in options_of(config)]
+    return [name for name in signature_of(config).parameters if name not in options_of(config)]

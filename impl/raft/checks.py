@@ -6,10 +6,11 @@ returns what is wrong with a value, or "" if it is valid.
 
 from __future__ import annotations
 
+from annotationlib import Format, type_repr
 from collections.abc import Callable
 from dataclasses import fields
 from operator import countOf
-from typing import get_args
+from typing import get_args, get_type_hints
 
 from ionian.impl.raft.entries import Entries
 from ionian.impl.raft.errors import MessageError
@@ -190,30 +191,32 @@ def _shown(value: object) -> str:
 
 
 _Validator = Callable[[object], str]
-_BY_TYPE: dict[str, _Validator] = {
-    "int": _natural,
-    "bool": _flag,
-    "bytes": _bytes,
-    "Entries": _entries,
-    "Snapshot": _snapshot,
+_BY_TYPE: dict[object, _Validator] = {
+    int: _natural,
+    bool: _flag,
+    bytes: _bytes,
+    Entries: _entries,
+    Snapshot: _snapshot,
 }
 
 
-def _rule_for(kind: type, name: str, annotation: object) -> _Validator:
-    """The check of a field. An annotation is a string, or, in a compiled module, the type."""
+def _rule_for(kind: type, name: str) -> _Validator:
+    """The check of a field."""
     if kind is Proposal and name == "commands":
         return _commands
-    type_name = annotation if isinstance(annotation, str) else getattr(annotation, "__name__", "")
-    if type_name not in _BY_TYPE:
+    # A linter may let only type checkers import these two.
+    known = {"Entries": Entries, "Snapshot": Snapshot}
+    declared = get_type_hints(kind, localns=known, format=Format.FORWARDREF)[name]
+    if declared not in _BY_TYPE:
         raise TypeError(
             f"impl/raft/checks.py: nothing checks {kind.__name__}.{name}; declare it as int, "
-            f"bool or bytes, or add a check for {type_name!r} to `_BY_TYPE`"
+            f"bool or bytes, or add a check for `{type_repr(declared)}` to `_BY_TYPE`"
         )
-    return _BY_TYPE[type_name]
+    return _BY_TYPE[declared]
 
 
 _RULES = {
-    kind: [(field.name, _rule_for(kind, field.name, field.type)) for field in fields(kind)]
+    kind: [(field.name, _rule_for(kind, field.name)) for field in fields(kind)]
     for kind in get_args(Message)
 }
 

@@ -13,7 +13,7 @@ from __future__ import annotations
 import dataclasses
 from collections.abc import Callable, Iterator
 from operator import attrgetter
-from typing import Any, NamedTuple, NoReturn, get_args, get_type_hints
+from typing import Any, NamedTuple, NoReturn, get_args
 from zlib import crc32
 
 import msgspec
@@ -22,6 +22,7 @@ from msgspec.structs import astuple
 from ionian.impl.raft import Entries, Snapshot, messages
 from ionian.impl.raft.messages import AppendEntries, InstallSnapshot, Message
 from ionian.impl.raft.new_fields import HEADER, RELEASED, new_fields
+from ionian.type_hints import field_types
 
 _TAGS = {
     "InstallSnapshot": 2,
@@ -76,7 +77,7 @@ def _check_order(kind: Any) -> None:
 
 
 def _columns_of(kind: Any) -> Iterator[_Column]:
-    types, new = get_type_hints(kind), new_fields(kind)
+    types, new = field_types(kind, known=(Entries, Snapshot)), new_fields(kind)
     for field in dataclasses.fields(kind):
         if field.name in new:
             yield _new_column(kind.__name__, field, types[field.name])

@@ -33,6 +33,7 @@ from ionian.model_check.shared.verdicts.same_spec import check_fits_shipped_proo
 from ionian.platforms.progress import announce
 from ionian.proofs import SHIPPED, proof_under_variants, shipped_proof
 from ionian.spec.language import Protocol, SpecError
+from ionian.type_hints import annotations_of
 
 Load = Callable[[], type[Protocol]]
 
@@ -220,7 +221,7 @@ def _refuse_clashes(spec: type[Protocol], proof: type[Protocol]) -> None:
 def _members(classes: Collection[type]) -> set[str]:
     members = (item for cls in classes for item in vars(cls).items())
     names = {name for name, member in members if not is_generated(member) and not is_inline(member)}
-    names.update(*(getattr(cls, "__annotations__", ()) for cls in classes))
+    names.update(*map(annotations_of, classes))
     return {name for name in names if not name.startswith("__")} - {"rests_on", "side_conditions"}
 
 

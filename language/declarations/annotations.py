@@ -36,6 +36,7 @@ from ionian.language.types import (
 from ionian.language.values import Ordered, Position, Sort
 from ionian.language.values.functions import members_of_kind
 from ionian.language.values.tuples import FIELDS
+from ionian.type_hints import annotations_of
 
 _WRITE = "use bool, a sort, an enumeration, a @record, Option, Set, Seq, Window or Map"
 _INSTEAD = {
@@ -309,8 +310,7 @@ def type_of_class(source: Source, node: ast.AST, cls: Any) -> Type:
             return _read_record(cls)
         finally:
             _open.reset(token)
-    has_fields = vars(cls).get("__annotations__") or vars(cls).get("__annotate_func__")
-    if has_fields and not hasattr(cls, "init"):
+    if annotations_of(cls) and not hasattr(cls, "init"):
         _refuse(source, node, f"decorate `{name}` with @record, and give it no base class")
     _refuse(source, node)
 

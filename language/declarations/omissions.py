@@ -15,6 +15,7 @@ from ionian.language.errors import nearest_or
 from ionian.language.introspection.functions import Definition
 from ionian.language.introspection.parse_record import reading_of
 from ionian.language.source import ClassText, class_text
+from ionian.type_hints import annotations_of
 
 
 def dropped_actions(cls: type, methods: Mapping[str, Definition]) -> tuple[str, ...]:
@@ -58,7 +59,7 @@ def drop_switches(cls: type, protocol: ir.ProtocolIR) -> ir.ProtocolIR:
             place = class_text(cls).place_of("optional_parts")
             raise place.error(f"{problem}; put the switch first")
     for name in not_taken_over(cls):
-        if name in cls.__annotations__:
+        if name in annotations_of(cls):
             problem = f"`{name}` is an optional part of a base class"
             raise class_text(cls).place_of(name).error(f"{problem}; choose another name")
     return without_parts(protocol, (*names, *not_taken_over(cls)))

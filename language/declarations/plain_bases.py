@@ -24,6 +24,7 @@ from ionian.language.introspection.marks import is_generated
 from ionian.language.introspection.parse_record import reading_of
 from ionian.language.rewriting.origins import copy_node
 from ionian.language.source import class_text
+from ionian.type_hints import annotations_of
 
 
 def avoid_clashes(cls: type, read: Callable[..., None]) -> None:
@@ -53,7 +54,7 @@ def _holders(cls: type) -> list[type]:
 
 def _members(cls: type) -> set[str]:
     written = {name for name, member in vars(cls).items() if not is_generated(member)}
-    return written | set(getattr(cls, "__annotations__", ()))
+    return written | set(annotations_of(cls))
 
 
 def _while_off(cls: type) -> ir.ProtocolIR:
@@ -96,7 +97,7 @@ def _meaning(protocol: ir.ProtocolIR) -> object:
 
 def _copy(cls: type, bases: tuple[type, ...]) -> type:
     gone = _names_of_parts(cls)
-    annotations = {name: kind for name, kind in cls.__annotations__.items() if name not in gone}
+    annotations = {name: kind for name, kind in annotations_of(cls).items() if name not in gone}
     notes: dict[str, object] = {"__module__": cls.__module__, "__doc__": cls.__doc__}
     # With an IR, a new class is not parsed yet.
     notes |= {"__annotations__": annotations, "__original__": cls, "ir": reading_of(cls).ir}

@@ -19,6 +19,7 @@ from ionian.language.introspection.inline_names import is_inline
 from ionian.language.introspection.marks import is_generated, mark_within
 from ionian.language.ir import Place
 from ionian.language.source import ClassText, find_class_text
+from ionian.type_hints import annotations_of
 
 
 def refuse_other_kind(method: Definition) -> None:
@@ -61,7 +62,7 @@ def _place_in(text: ClassText, name: str) -> Place:
 
 def _own_names(owner: type) -> set[str]:
     """The variables, properties and helpers of a class. Its steps are there to be extended."""
-    names = {name for name in owner.__annotations__ if name not in vars(owner)}
+    names = {name for name in annotations_of(owner) if name not in vars(owner)}
     for name, member in vars(owner).items():
         if isinstance(member, FunctionType) and not is_generated(member) and name != "init":
             mark = mark_within(member)

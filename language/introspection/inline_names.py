@@ -11,6 +11,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 
 from ionian.language.introspection.marks import mark_within
+from ionian.type_hints import annotations_of
 
 _PREFIX = "__inline_"
 
@@ -53,4 +54,4 @@ def means_inline(classes: Iterable[type], name: str) -> bool:
 def _has_other(owner: type, name: str) -> bool:
     if name in vars(owner):
         return not is_inline(vars(owner)[name])
-    return name in getattr(owner, "__annotations__", ())
+    return name in annotations_of(owner)

@@ -42,6 +42,7 @@ from ionian.language.introspection.marks import (
 )
 from ionian.language.introspection.reused_names import ReusedNames, is_column
 from ionian.language.source import ClassText, Source, class_text, find_class_text
+from ionian.type_hints import annotations_of
 
 SUBSTITUTES = ContextVar[dict[FunctionType, FunctionType]]("substitutes")
 """Functions to read in place of some methods, for a search that an earlier release has saved."""
@@ -138,7 +139,7 @@ class Members:
             members = self._members[owner]
             if name in members and not is_generated(members[name]):
                 return False
-            if issubclass(owner, self.base) and name in owner.__annotations__:
+            if issubclass(owner, self.base) and name in annotations_of(owner):
                 return False
         return name in self._used
 

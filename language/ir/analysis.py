@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import functools
 import weakref
-from dataclasses import dataclass
+from dataclasses import dataclass, is_dataclass
 from typing import Any
 
 from ionian.language.ir import expressions as e
@@ -19,6 +19,7 @@ from ionian.language.ir.definitions import (
 )
 from ionian.language.ir.expressions import Expr, Facts
 from ionian.language.types import MapType, Type
+from ionian.type_hints import field_types
 
 
 def is_variable(expr: Expr) -> bool:
@@ -51,8 +52,8 @@ def _fields(kind: type) -> tuple[str, ...]:
     """The fields of a class that may hold children."""
     if issubclass(kind, (Type, e.Place, e.Helper, Procedure)):
         return ()
-    fields = getattr(kind, "__dataclass_fields__", {}).values()
-    names = (field.name for field in fields if field.type not in ("str", "bool", "int"))
+    declared = field_types(kind) if is_dataclass(kind) else {}
+    names = (name for name, type_ in declared.items() if type_ not in (str, bool, int))
     return tuple(name for name in names if name not in ("type", "place", "notes"))
 
 

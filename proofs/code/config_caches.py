@@ -29,6 +29,7 @@ from ionian.model_check.prove_code.code.allowed_classes import is_own
 from ionian.model_check.prove_code.proving.obligations import call
 from ionian.model_check.prove_code.values.run import now
 from ionian.model_check.prove_code.values.signals import Undecided
+from ionian.type_hints import signature_of
 
 
 def fill_caches[T](config: T) -> T:
@@ -63,7 +64,7 @@ def _function_of(member: object) -> Any:
 
 def _filled_by(method: Any) -> str:
     """The field that a method caches. Empty unless the method has exactly the form above."""
-    if [*inspect.signature(method).parameters] != ["self"]:
+    if [*signature_of(method).parameters] != ["self"]:
         return ""
     match ast.parse(textwrap.dedent(inspect.getsource(method.__code__))).body:
         case [ast.FunctionDef(body=body) as function]:

@@ -8,17 +8,16 @@ no value outside of them, unless the scope excludes that Config.
 
 from __future__ import annotations
 
-from dataclasses import fields
-
 from ionian.impl.options import options_of
 from ionian.model_check.prove_code.proving.scope import shape_of_a_float
 from ionian.model_check.prove_code.shapes import FLAG, AtLeast, Shape, Table
+from ionian.type_hints import field_types
 
 
 def declared_shapes(config: type) -> Table:
     """The values that each field declares. An option that declares none is left out."""
     shapes: dict[str, Shape] = {}
-    floats = [each.name for each in fields(config) if each.type == "float"]
+    floats = [name for name, declared in field_types(config).items() if declared is float]
     for name, option in options_of(config).items():
         if isinstance(option.default, bool):
             shapes[name] = FLAG

@@ -78,7 +78,7 @@ def test_a_type_without_a_check_fails_the_import(core, tmp_path):
     copy.add_fields(kind, "ids: list[int] = None", file=f"{core}/messages.py")
     error = copy.import_error(core)
     assert f"{kind}.ids; declare it as int" in error
-    assert "add a check for 'list[int]' to `_BY_TYPE`" in error
+    assert "add a check for `list[int]` to `_BY_TYPE`" in error
 
 
 def test_a_message_without_a_handler_fails_the_import(tmp_path):

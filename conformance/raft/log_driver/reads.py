@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import suppress
 from functools import cache
-from inspect import signature
 from typing import Any, NamedTuple
 
 from ionian.conformance.oracles.checks import promise
@@ -14,6 +13,7 @@ from ionian.conformance.raft.log_driver.peer_messages import NODE, PEER
 from ionian.conformance.raft.plain_log import NotAsked, PlainLog, common_length, last_term, run_of
 from ionian.impl.raft import Entries, HardState
 from ionian.platforms.engine_lock import exclusive_methods
+from ionian.type_hints import signature_of
 
 NO_LIMIT = 1 << 60
 _FULL_BATCHES = promise(
@@ -183,7 +183,7 @@ class Reads(FollowedNode):
 @cache
 def _takes(function: Any, arguments: int) -> bool:
     try:
-        signature(function).bind(*[None] * arguments)
+        signature_of(function).bind(*[None] * arguments)
     except TypeError:
         return False
     except ValueError:  # a compiled method has no signature
@@ -194,5 +194,5 @@ def _takes(function: Any, arguments: int) -> bool:
 @cache
 def _has_read_ahead(function: Any) -> bool:
     with suppress(TypeError, ValueError):
-        return "read_ahead" in signature(function).parameters
+        return "read_ahead" in signature_of(function).parameters
     return False

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-import inspect
 import re
 from collections.abc import Callable
 from dataclasses import MISSING
 from typing import NamedTuple
+
+from ionian.type_hints import signature_of
 
 
 class ChangedDefault(NamedTuple):
@@ -31,7 +32,7 @@ def changed_defaults(old: type, new: type, new_name: Callable[[str], str]) -> li
 def _defaults(config: type) -> dict[str, object]:
     found = {
         name: MISSING if parameter.default is parameter.empty else parameter.default
-        for name, parameter in inspect.signature(config).parameters.items()
+        for name, parameter in signature_of(config).parameters.items()
     }
     for name, field in getattr(config, "__dataclass_fields__", {}).items():
         if name in found and field.default_factory is not MISSING:

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Hashable
-from dataclasses import fields
 from functools import cache
 from random import Random
 
 from ionian.conformance.scenarios.cluster import ScriptedCluster
+from ionian.type_hints import field_types
 
 _KINDS_AT_ONCE = 3
 
@@ -34,4 +34,4 @@ def kind_of(message: object) -> Hashable:
 
 @cache
 def _flags(kind: type) -> list[str]:
-    return [field.name for field in fields(kind) if field.type in (bool, "bool")]
+    return [name for name, declared in field_types(kind).items() if declared is bool]

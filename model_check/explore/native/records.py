@@ -25,15 +25,15 @@ class, so a class has one base, and overrides nothing.
 from __future__ import annotations
 
 import functools
-import sys
-from collections.abc import Iterator
+from annotationlib import ForwardRef
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
-from types import CodeType
 from typing import TYPE_CHECKING, Any, ClassVar, Generic, Self, TypeVar, overload
 
 import numpy as np
 
 from ionian.model_check.explore.native.kernel_types import Array, Word
+from ionian.type_hints import annotation_texts
 
 T = TypeVar("T")
 """The parameter of a generic record. Its fields must use this name."""
@@ -51,10 +51,15 @@ def inline(words: int = 0) -> Any:
     return words
 
 
-@functools.cache
-def expression_of(annotation: str) -> CodeType:
-    """An annotation as code for `eval`. Most are repeated many times."""
-    return compile(annotation, "<annotation>", "eval")
+def substituted(annotation: Any, variables: Mapping[str, object]) -> Any:
+    """An annotation with values for `Self` and for type variables, by their names."""
+    if annotation is Self:
+        return variables.get("Self", annotation)
+    if isinstance(annotation, TypeVar):
+        return variables.get(annotation.__name__, annotation)
+    if isinstance(annotation, type) and "PARAMETER" in vars(annotation):
+        return vars(annotation)["GENERIC"][substituted(vars(annotation)["PARAMETER"], variables)]
+    return annotation
 
 
 def kind_of(annotation: object) -> Any:
@@ -73,13 +78,15 @@ def _stored_kind(annotation: object) -> Any:
     return kind_of(annotation)
 
 
-def _refuse_overrides(kind: type[Record]) -> None:
+def _refuse_overrides(kind: type[Record], fields: Iterable[str]) -> None:
     """Raise TypeError if a name could mean one thing in a class and another in its base."""
     base, *others = (base for base in kind.__bases__ if base is not Generic)
     if others:
         raise TypeError(f"`{kind.__name__}` cannot have several base classes")
     methods = [name for name, value in vars(kind).items() if hasattr(value, "__get__")]
-    for name in (*methods, *kind.__annotations__):
+    for name in (*methods, *fields):
+        if name == "__annotate_func__":
+            continue  # Python adds it to each class with fields
         if hasattr(base, name) or name in kind.LAYOUT:
             raise TypeError(f"`{kind.__name__}` cannot override `{name}`")
 
@@ -89,16 +96,14 @@ class Field:
     """A field of a class of records."""
 
     owner: type[Record]
-    module: str
-    annotation: str
+    annotation: ForwardRef
     is_inline: bool
     offset: int = 0
 
     @functools.cached_property
     def kind(self) -> Any:
         """The `kind_of` the field. It is found late, because classes refer to each other."""
-        names = vars(sys.modules[self.module])
-        return _stored_kind(eval(expression_of(self.annotation), names, {"T": self.owner.ELEMENT}))
+        return _stored_kind(substituted(self.annotation.evaluate(), {"T": self.owner.ELEMENT}))
 
     def __get__(self, record: Record, _: object) -> Any:
         return record._read(record.address + self.offset, self.kind, self.is_inline)
@@ -110,7 +115,7 @@ class Field:
 
 
 class Record:
-    """Fields at consecutive addresses, in the order of their declarations."""
+    """Fields at consecutive addresses, in the order of their declarations. `_x` is no field."""
 
     SIZE: ClassVar[int] = 0
     """The number of words from the address on, without elements."""
@@ -129,11 +134,15 @@ class Record:
 
     def __init_subclass__(cls) -> None:
         cls.GENERIC = vars(cls).get("GENERIC", cls)
+        # Evaluated now, `List[Step]` could name a class that does not exist yet.
+        texts = annotation_texts(cls).items()
+        written = {name: text for name, text in texts if not name.startswith("_")}
         if cls.__module__ != __name__:  # the compiler knows the classes of this module
-            _refuse_overrides(cls)
+            _refuse_overrides(cls, written)
         cls.LAYOUT = {name: replace(field, owner=cls) for name, field in cls.LAYOUT.items()}
-        for name, annotation in vars(cls).get("__annotations__", {}).items():
-            field = cls.LAYOUT[name] = Field(cls, cls.__module__, annotation, name in vars(cls))
+        for name, text in written.items():
+            annotation = ForwardRef(text, module=cls.__module__)
+            field = cls.LAYOUT[name] = Field(cls, annotation, name in vars(cls))
             before = field.kind.HEADER if field.is_inline else 0
             after = field.kind.SIZE + vars(cls)[name] if field.is_inline else 1
             if hasattr(cls, "__iter__"):  # its elements begin at its address
@@ -150,7 +159,8 @@ class Record:
         @classmethod
         @functools.cache
         def __class_getitem__(cls, parameter: object) -> type[Record]:
-            return type(cls.__name__, (cls,), {"ELEMENT": _stored_kind(parameter), "GENERIC": cls})
+            members = {"PARAMETER": parameter, "ELEMENT": _stored_kind(parameter), "GENERIC": cls}
+            return type(cls.__name__, (cls,), members)
 
         def __int__(self) -> int:
             return self.address
@@ -193,9 +203,8 @@ class Items(Record, Generic[T]):
     A loop needs their end, as in `for x in items[:count]`. It reads that end once, at its start.
     """
 
-    if TYPE_CHECKING:  # they are not fields
-        _whole: Items[T]
-        _stop: Word | None
+    _whole: Items[T]
+    _stop: Word | None
 
     @overload
     def __getitem__(self, index: Word) -> T: ...

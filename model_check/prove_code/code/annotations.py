@@ -8,42 +8,37 @@ module itself stays as it is: code that uses such a name at run time still raise
 from __future__ import annotations
 
 import ast
-import inspect
 import sys
 from contextlib import suppress
-from functools import cache, lru_cache
+from functools import cache
 from pathlib import Path
-from types import CodeType, ModuleType
-from typing import Any, get_type_hints
+from types import ModuleType, NoneType
+from typing import Any
 
 from ionian.model_check.prove_code.values.run import running
+from ionian.type_hints import annotations_of, resolved
 
 
 def type_hints(cls: type) -> dict[str, Any]:
     """`typing.get_type_hints` for a class of the code. Raises NameError."""
     found: dict[str, Any] = {}
     for base in reversed(cls.__mro__):  # each base has the names of its own module
-        if written := inspect.get_annotations(base):
+        if written := annotations_of(base):
             parameters = {each.__name__: each for each in getattr(base, "__type_params__", ())}
             names = {**vars(base), **_names_in(base.__module__), **parameters}
-            alone = type(base.__name__, (), {"__annotations__": written})
-            found |= get_type_hints(alone, names, {})
+            found |= {name: resolved(each, names) for name, each in written.items()}
     return found
 
 
 def type_in(module: str, annotation: object) -> object:
-    """The type that an annotation means in a module. None if that is unknown."""
+    """The type that an annotation means in a module. None if that is unknown, or is None."""
+    if isinstance(annotation, type):
+        return annotation
     try:
-        while isinstance(annotation, str):
-            annotation = eval(_compiled(annotation), _names_in(module))
+        found = resolved(annotation, _names_in(module))
     except NameError, AttributeError, TypeError, SyntaxError:
         return None
-    return annotation
-
-
-@lru_cache(maxsize=256)
-def _compiled(annotation: str) -> CodeType:
-    return compile(annotation, "<annotation>", "eval")
+    return None if found is NoneType else found
 
 
 def _names_in(name: str) -> dict[str, object]:

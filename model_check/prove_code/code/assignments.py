@@ -21,6 +21,7 @@ from typing import NamedTuple
 from ionian.language.errors import short_path
 from ionian.model_check.prove_code.code.annotations import type_in
 from ionian.model_check.prove_code.code.syntax import assigned
+from ionian.type_hints import annotations_of
 
 
 class Assignments(NamedTuple):
@@ -89,7 +90,7 @@ def _uses_in(file: str, field: str) -> list[list[ast.AST]]:
 def declared_type(cls: type, field: str) -> object:
     """The annotation of a field, in the body or a method of its class. None if it has none."""
     for base in cls.__mro__:
-        written = inspect.get_annotations(base).get(field)
+        written = annotations_of(base).get(field)
         for method in vars(base).values():
             if type(method) is FunctionType and field in method.__code__.co_names:
                 written = written or _annotation_in(method.__code__, field)
@@ -106,7 +107,7 @@ def type_of_parameter(cls: type, field: str) -> object:
     for statement in _statements_in(method.__code__.co_filename).get(field, {}).values():
         value = _value_for(field, statement)
         if isinstance(value, ast.Name) and _has_line(method.__code__, statement.lineno):
-            return type_in(method.__module__, method.__annotations__.get(value.id))
+            return type_in(method.__module__, annotations_of(method).get(value.id))
     return None
 
 

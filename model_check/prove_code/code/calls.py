@@ -12,7 +12,6 @@ from __future__ import annotations
 import bisect
 import dataclasses
 import functools
-import inspect
 import itertools
 import logging
 import operator
@@ -83,6 +82,7 @@ from ionian.model_check.prove_code.values.terms import (
     least,
 )
 from ionian.model_check.prove_code.values.tuples import tuple_of
+from ionian.type_hints import signature_of
 
 
 def _len(value: Any) -> int:
@@ -335,7 +335,7 @@ def models(callee: Callable[[Any], Any]) -> dict[int, Callable[..., Any]]:
     def replace(thing: Any, /, **changes: Any) -> Any:
         thing = resolve(thing)
         kept = {f.name: getattr(thing, f.name) for f in dataclasses.fields(thing) if f.init}
-        if inspect.signature(type_of(thing)).parameters.keys() - {*kept, *changes}:
+        if signature_of(type_of(thing)).parameters.keys() - {*kept, *changes}:
             raise Undecided("`replace` without the value of an InitVar is not modelled")
         return callee(type(thing))(**kept | changes)
 

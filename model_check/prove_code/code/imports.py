@@ -23,8 +23,8 @@ from ionian.model_check.prove_code.code.allowed_classes import is_python, varies
 from ionian.model_check.prove_code.code.log_levels import level_stored_by
 
 _ALWAYS_ALIKE = {
-    "abc", "bisect", "collections", "dataclasses", "enum", "functools", "heapq", "itertools",
-    "json", "logging", "math", "operator", "re", "struct", "types", "typing",
+    "abc", "annotationlib", "bisect", "collections", "dataclasses", "enum", "functools", "heapq",
+    "itertools", "json", "logging", "math", "operator", "re", "struct", "types", "typing",
 }  # fmt: skip
 _OF_LOGGERS = {"isEnabledFor", "getEffectiveLevel", "level", "disabled", "handlers", "hasHandlers"}
 """The application configures its loggers."""

@@ -16,7 +16,6 @@ from __future__ import annotations
 import collections.abc
 import hashlib
 import importlib
-import inspect
 import logging
 import numbers
 import operator
@@ -35,7 +34,7 @@ from types import (
     ModuleType,
     SimpleNamespace,
 )
-from typing import Any, TypeGuard, get_args, get_origin
+from typing import Any, TypeAliasType, TypeGuard, get_args, get_origin
 
 from ionian.folders import path_of
 from ionian.language.errors import short_path
@@ -58,12 +57,13 @@ from ionian.model_check.prove_code.code.sources import Rewritten, Source, codes_
 from ionian.model_check.prove_code.code.top_level import digest_of_top_level
 from ionian.model_check.prove_code.values.signals import Undecided
 from ionian.model_check.prove_code.values.writes import fields_of
+from ionian.type_hints import annotation_texts
 
 _NOT_BEHAVIOUR = {
     "__annotations__", "__builtins__", "__cached__", "__dataclass_fields__", "__dataclass_params__",
     "__doc__", "__file__", "__firstlineno__", "__loader__", "__path__", "__spec__", "__slotnames__",
     "__static_attributes__", "__annotate_func__", "__annotations_cache__", "__warningregistry__",
-    "__classdictcell__", "__conditional_annotations__",
+    "__annotate__", "__classdictcell__", "__conditional_annotations__",
     "__compared__",  # reading a spec marks the modules that it imports
 }  # fmt: skip
 """`_declarations_of` covers the annotations and the fields among these."""
@@ -109,13 +109,17 @@ def _held_by(thing: Any) -> Iterable[object] | None:
         return list(thing)
     if kind in (BuiltinFunctionType, MethodType):
         return thing.__self__, getattr(thing, "__func__", None)
+    if kind is TypeAliasType:
+        with suppress(NameError):
+            return [thing.__value__]
+        return []  # only type checkers know its value, so the code cannot depend on that
     origin = get_origin(thing)  # of a type such as `A | B`
     return (origin, *get_args(thing)) if origin else None
 
 
 def _declarations_of(cls: type, may_import: bool) -> str:
     """The types and the dataclass options of a class. Shapes, claims and models read them."""
-    written = inspect.get_annotations(cls)
+    written = annotation_texts(cls)
     meant: list[object] = []
     if may_import:  # a type may need a module that only type checkers import
         meant = [declared_type(cls, name) for name in written]  # an alias may change
@@ -217,7 +221,7 @@ class Program(hooks.Program):
     def digest(self, name: str) -> str:
         """The digest of a dependency. `=field` means what the code assigns to a field."""
         if name == EVERYTHING:
-            types = [function.__annotations__ for function in self._names]
+            types = [*map(annotation_texts, self._names)]
             return hashlib.sha256(repr((self.digests, types)).encode()).hexdigest()
         if name.startswith("="):
             declared = [

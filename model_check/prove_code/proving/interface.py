@@ -26,6 +26,7 @@ import dataclasses
 import importlib
 import inspect
 import sys
+from annotationlib import Format, call_evaluate_function
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from pathlib import Path
@@ -93,7 +94,8 @@ def _members_of(name: str, cls: type) -> Iterator[tuple[str, object]]:
 def _with_keywords(name: str, function: Callable[..., object]) -> Iterator[tuple[str, object]]:
     yield name, function
     module = getattr(function, "__globals__", {}).get("__name__", "")
-    for each in inspect.signature(function, follow_wrapped=False).parameters.values():
+    written = inspect.signature(function, follow_wrapped=False, annotation_format=Format.STRING)
+    for each in written.parameters.values():
         if each.default is not each.empty or each.kind in (each.VAR_POSITIONAL, each.VAR_KEYWORD):
             yield f"{name}({each.name})", function
         if _needs_its_type(each, module):
@@ -116,8 +118,9 @@ def _is_passed(written: object, module: str) -> bool:
     if isinstance(type_, NewType):
         return _is_passed(type_.__supertype__, module)
     if isinstance(type_, TypeAliasType):  # it is evaluated only now
-        with suppress(NameError, RecursionError):
-            return _is_passed(type_.__value__, module)
+        with suppress(RecursionError):
+            value = call_evaluate_function(type_.evaluate_value, Format.FORWARDREF)
+            return _is_passed(value, type_.__module__ or module)
     if get_origin(type_) in (list, Callable):  # the caller supplies the items, or the results
         return all(each is None or _is_passed(each, module) for each in get_args(type_)[-1:])
     return isinstance(type_, type) and (type_ in _PASSED or not is_python(type_.__module__))

@@ -60,11 +60,12 @@ from ionian.model_check.prove_code.values.signals import PathEnd, Unanswered, Un
 from ionian.model_check.prove_code.values.terms import all_of, flag, not_
 from ionian.model_check.prove_code.views.placement import View
 from ionian.model_check.prove_code.views.shapeless_fields import naming_new_fields
+from ionian.type_hints import short_name
 
 Body = Callable[[int], None]
 """One path of an obligation, for a number of nodes."""
-_IDS = "tuple[int, ...]"
-_OPTIONS: dict[object, Shape] = {"int": NUMBER, "bool": FLAG, "float": SHARE}
+_IDS = tuple[int, ...]
+_OPTIONS: dict[object, Shape] = {int: NUMBER, bool: FLAG, float: SHARE}
 _NO_SHARES = OneOf(-1.0, math.nextafter(0, -1), 1.0, 2.0, math.inf, math.nan)
 """A range that is wider than [0, 1) has one of these."""
 _A_PLAIN_TYPE = "declare it as int, bool or float"
@@ -337,24 +338,25 @@ def any_accepted[T](
     given: dict[str, object] = {}
     clusters: dict[str, tuple[int, ...]] = {}
     fields = dataclasses.fields(cast("Any", cls))
-    roles = [field for field in fields if field.init and field.type == _IDS]
+    declared = {field.name: declared_type(cls, field.name) for field in fields}
+    roles = [field for field in fields if field.init and declared[field.name] == _IDS]
     for field in fields:
         name = field.name
         if field in roles:
             clusters[name] = _any_role(name, nodes, is_large, is_only_role=len(roles) == 1)
             given[name] = all_members(clusters[name])
         elif shapes and name in shapes:
-            if declared_type(cls, name) != int | None or field.default is not None:
+            if declared[name] != int | None or field.default is not None:
                 reason = f"the option `{name}` has another type or default than the proof passes"
                 raise Unanswered(
                     reason, "declare it as `int | None = None`", place_of_field(cls, name)
                 )
             given[name] = shapes[name].any(name)
         elif field.init:
-            if field.type not in _OPTIONS and not (name in kept and field.default is None):
+            if declared[name] not in _OPTIONS and not (name in kept and field.default is None):
                 reason = f"the type of the option `{name}` has no shape"
                 raise Undecided(reason, _A_PLAIN_TYPE, place_of_field(cls, name))
-            given[name] = _any_option(cls, field, is_share=name in shares)
+            given[name] = _any_option(cls, field, declared[name], is_share=name in shares)
     for ids in clusters.values():
         now.run.assume(not_(is_unseen(ids, cast("int", given["id"]))))
     keywords = {each.name: given[each.name] for each in fields if each.init and each.kw_only}
@@ -383,19 +385,22 @@ def shape_of_a_float(default: float, is_share: bool) -> Shape:
     return FloatOption(float(default)) if not is_share or not SHARE.fits(default) else SHARE
 
 
-def _any_option(cls: type, option: dataclasses.Field[Any], is_share: bool) -> object:
+def _any_option(
+    cls: type, option: dataclasses.Field[Any], declared: object, is_share: bool
+) -> object:
     """Any value of the declared type, which must include the default."""
     name = option.name
     factory = option.default_factory
     with running(None):  # it has no inputs, so it needs no model
         default = option.default if factory is dataclasses.MISSING else factory()
-    shape = _OPTIONS.get(option.type, OneOf(None))
-    if option.type in _OPTIONS and default is not dataclasses.MISSING:
-        kind = type(default).__name__
-        if kind != option.type and (kind, option.type) != ("int", "float"):
-            reason = f"the option `{name}` is declared as {option.type}, but its default is not"
+    shape = _OPTIONS.get(declared, OneOf(None))
+    if declared in _OPTIONS and default is not dataclasses.MISSING:
+        kind = type(default)
+        if kind is not declared and (kind, declared) != (int, float):
+            written = short_name(declared)
+            reason = f"the option `{name}` is declared as {written}, but its default is not"
             raise Undecided(reason, "give it a default of that type", place_of_field(cls, name))
-        if option.type == "float":
+        if declared is float:
             shape = shape_of_a_float(default, is_share)
     value = shape.any(name)
     if shape is SHARE and flag(f"{name} is no share"):

@@ -34,6 +34,7 @@ from ionian.model_check.prove_code.values.signals import Guess, Undecided
 from ionian.model_check.prove_code.values.writes import fields_of
 from ionian.model_check.prove_code.views.file import EDIT_THE_VIEW, SECTION, Line, read_view
 from ionian.model_check.shared.words.wording import listed
+from ionian.type_hints import annotation_texts
 
 
 class Like(NamedTuple):
@@ -54,7 +55,7 @@ def _traits(thing: object) -> set[str]:
     if isinstance(thing, type):
         return set(dir(thing))
     if isinstance(thing, FunctionType):
-        types = "->".join(map(str, thing.__annotations__.values()))
+        types = "->".join(annotation_texts(thing).values())
         return {types.replace(" ", ""), *thing.__code__.co_names}
     if isinstance(thing, Enum):
         return {str(list(type(thing)).index(thing))}

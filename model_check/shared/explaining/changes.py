@@ -10,7 +10,6 @@ written to explain it. There, only the variables that a subclass has added are s
 
 from __future__ import annotations
 
-import inspect
 import os
 from collections import Counter
 from collections.abc import Collection, Iterator
@@ -23,6 +22,7 @@ from ionian.language.values import show
 from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT, ill_typed
 from ionian.model_check.shared.running.trace import Trace
 from ionian.spec.language import Map, Protocol, State
+from ionian.type_hints import annotations_of
 
 
 def read_by_violated(protocol: Protocol, trace: Trace) -> set[str]:
@@ -44,7 +44,7 @@ def followed(protocol: Protocol, trace: Trace) -> set[str]:
     if protocol.ir.lane is None or not _is_told_by_captions(protocol.ir, trace):
         return read
     owner = next(cls for cls in type(protocol).__mro__ if protocol.ir.lane[0] in vars(cls))
-    return read.difference(*(inspect.get_annotations(cls) for cls in owner.__mro__))
+    return read.difference(*map(annotations_of, owner.__mro__))
 
 
 def _is_told_by_captions(spec: ir.ProtocolIR, trace: Trace) -> bool:

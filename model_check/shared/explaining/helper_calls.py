@@ -18,6 +18,7 @@ from ionian.language.rewriting.conversions import converted
 from ionian.model_check.shared.explaining.focus import Focus, call_in, returned, run_to_return
 from ionian.model_check.shared.explaining.paths import Path
 from ionian.model_check.shared.explaining.source_parts import EDITS, evaluate
+from ionian.type_hints import signature_of
 
 
 def return_of_helper(focus: Focus) -> Focus | None:
@@ -74,7 +75,7 @@ def _arguments(
     edited = converted(call, names.get(EDITS, {}))
     if isinstance(edited, ast.Call) and ast.dump(edited.func) == ast.dump(call.func):
         call, names = edited, {**names, EDITS: {}}
-    bound = inspect.signature(function).bind(
+    bound = signature_of(function).bind(
         *(evaluate(argument, names) for argument in call.args),
         **{keyword.arg or "": evaluate(keyword.value, names) for keyword in call.keywords},
     )

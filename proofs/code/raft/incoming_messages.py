@@ -20,6 +20,7 @@ from ionian.model_check.prove_code.shapes import (
     FLAG,
     NUMBER,
     ListOf,
+    Shape,
     Table,
     UnknownField,
     build,
@@ -36,13 +37,13 @@ from ionian.proofs.code.raft.fields import SNAPSHOT
 from ionian.proofs.code.raft.inner import INDEX
 from ionian.proofs.code.raft.pre_state import PreState, any_log, columns
 from ionian.proofs.code.raft.world import SymbolicNames
+from ionian.type_hints import field_types, short_name
 
-_SNAPSHOT = ("Snapshot", Snapshot.__name__)
-_PLAIN: Table = {
-    "bool": FLAG,
-    "bytes": BYTES,
-    "list[bytes]": ListOf(BYTES),
-    "list[int]": ListOf(NUMBER),
+_PLAIN: dict[object, Shape] = {
+    bool: FLAG,
+    bytes: BYTES,
+    list[bytes]: ListOf(BYTES),
+    list[int]: ListOf(NUMBER),
 }
 RELEASED = {
     "vote_requests": "released_requests",
@@ -100,7 +101,7 @@ def from_outside(pre_state: PreState, kind: type[Message]) -> Arrival:
     """
     demand_types(Snapshot, last_index=int, last_term=int, data=bytes)
     # Only a peer has claimed that its snapshots have this cluster's state.
-    names = [name for name, field in kind.__dataclass_fields__.items() if field.type in _SNAPSHOT]
+    names = [name for name, type_ in _types_of(kind).items() if type_ is Snapshot]
     snapshots = {name: SNAPSHOT.any(f"m.{name}") for name in names}
     w = pre_state.world
     m = _any_message(pre_state, kind, snapshots)
@@ -121,14 +122,17 @@ def from_outside(pre_state: PreState, kind: type[Message]) -> Arrival:
 
 def plain_fields_of(kind: type[Message]) -> Table:
     """What the receiver assumes of a message's flags, bytes and lists."""
-    types = {name: str(field.type) for name, field in kind.__dataclass_fields__.items()}
-    return {name: _PLAIN[type_] for name, type_ in types.items() if type_ in _PLAIN}
+    return {name: _PLAIN[type_] for name, type_ in _types_of(kind).items() if type_ in _PLAIN}
+
+
+def _types_of(kind: type) -> dict[str, object]:
+    return field_types(kind, known=(Entries, Snapshot))
 
 
 def _any_message(pre_state: PreState, kind: type[Message], values: dict[str, Any]) -> Message:
-    for name, field in kind.__dataclass_fields__.items():
+    for name, type_ in _types_of(kind).items():
         if name not in values:
-            values[name] = _any_field(pre_state, kind, name, str(field.type), values)
+            values[name] = _any_field(pre_state, kind, name, type_, values)
     return build(kind, **values)
 
 
@@ -140,18 +144,18 @@ def _has_usual_numbers(m: Message) -> bool:
 
 
 def _any_field(
-    pre_state: PreState, kind: type, name: str, type_: str, before: dict[str, Any]
+    pre_state: PreState, kind: type, name: str, type_: object, before: dict[str, Any]
 ) -> object:
-    if type_ == "int":
+    if type_ is int:
         return now.run.new(f"m.{name}", int, 1 if name == "term" else 0)
-    if type_ in ("Entries", Entries.__name__):
+    if type_ is Entries:
         follows = issubclass(kind, messages.AppendEntries) and name == "entries"
         return _any_entries(before["prev_log_index"] if follows else NUMBER.any(f"m.{name}.after"))
-    if type_ in _SNAPSHOT:
+    if type_ is Snapshot:
         return pre_state.any_snapshot(f"m.{name}")
     if type_ not in _PLAIN:
         raise UnknownField(
-            kind, name, f"{kind.__name__}.{name} has a type without a shape, {type_}"
+            kind, name, f"{kind.__name__}.{name} has a type without a shape, {short_name(type_)}"
         )
     return _PLAIN[type_].any(f"m.{name}")
 

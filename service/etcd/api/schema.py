@@ -9,7 +9,14 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import IntEnum
-from typing import TYPE_CHECKING, Any, TypeAlias, dataclass_transform
+from typing import (
+    TYPE_CHECKING,
+    Any,
+    dataclass_transform,
+    get_args,
+    get_origin,
+    get_type_hints,
+)
 
 from google.protobuf import descriptor_pool, message_factory
 from google.protobuf.descriptor_pb2 import DescriptorProto, FileDescriptorProto
@@ -20,16 +27,16 @@ if TYPE_CHECKING:
 else:
     _Base = object
 
-Unsigned: TypeAlias = int
-Unsigned32: TypeAlias = int
+type Unsigned = int
+type Unsigned32 = int
 
 _SCALARS = {
-    "bool": Field.TYPE_BOOL,
-    "bytes": Field.TYPE_BYTES,
-    "int": Field.TYPE_INT64,
-    "str": Field.TYPE_STRING,
-    "Unsigned": Field.TYPE_UINT64,
-    "Unsigned32": Field.TYPE_UINT32,
+    bool: Field.TYPE_BOOL,
+    bytes: Field.TYPE_BYTES,
+    int: Field.TYPE_INT64,
+    str: Field.TYPE_STRING,
+    Unsigned: Field.TYPE_UINT64,
+    Unsigned32: Field.TYPE_UINT32,
 }
 
 
@@ -61,28 +68,29 @@ def compiled(package: str, names: Mapping[str, object]) -> dict[str, type]:
                 enum.value.add(name=value.name, number=value)
     messages = [name for name, declared in classes.items() if Message in declared.__bases__]
     for name in messages:
-        _add_fields(file.message_type.add(name=name), classes[name], classes)
+        _add_fields(file.message_type.add(name=name), classes[name])
     pool = descriptor_pool.DescriptorPool()
     pool.Add(file)
     found = pool.FindFileByName(package).message_types_by_name
     return {name: message_factory.GetMessageClass(found[name]) for name in messages}
 
 
-def _add_fields(message: DescriptorProto, declared: type, classes: Mapping[str, type]) -> None:
+def _add_fields(message: DescriptorProto, declared: type) -> None:
     choices: list[str] = []
-    for name, annotation in declared.__annotations__.items():
+    for name, annotation in get_type_hints(declared).items():
         place: _Tag = getattr(declared, name)
-        kind = annotation.removeprefix("list[").removesuffix("]")
+        is_repeated = get_origin(annotation) is list
+        kind = get_args(annotation)[0] if is_repeated else annotation
         field = message.field.add(name=name, number=place.number)
-        field.label = Field.LABEL_OPTIONAL if kind == annotation else Field.LABEL_REPEATED
+        field.label = Field.LABEL_REPEATED if is_repeated else Field.LABEL_OPTIONAL
         if kind in _SCALARS:
             field.type = _SCALARS[kind]
-        elif issubclass(classes[kind], IntEnum):
+        elif issubclass(kind, IntEnum):
             field.type = Field.TYPE_ENUM
-            field.type_name = f"{kind}.{kind}"
+            field.type_name = f"{kind.__name__}.{kind.__name__}"
         else:
             field.type = Field.TYPE_MESSAGE
-            field.type_name = kind
+            field.type_name = kind.__name__
         if place.choice:
             if place.choice not in choices:
                 choices.append(place.choice)

@@ -7,7 +7,6 @@ fixed defaults and no `__post_init__`; a function that uses only such classes, e
 
 from __future__ import annotations
 
-import annotationlib
 import builtins
 import dataclasses
 import dis
@@ -18,13 +17,12 @@ from contextlib import suppress
 from datetime import date, datetime, time, timedelta
 from decimal import Decimal
 from enum import EnumType
-from functools import cached_property, partial
+from functools import cached_property
 from types import CodeType, FunctionType
-from typing import Any, get_origin, get_type_hints
+from typing import Any, get_origin
 from uuid import UUID
 
-# Annotations are evaluated on request, and may name what only a type checker imports.
-get_annotations = partial(annotationlib.get_annotations, format=annotationlib.Format.FORWARDREF)
+from ionian.type_hints import annotations_of, resolved
 
 _EXACT = frozenset({int, str, bytes})
 _CONTAINERS = (list, dict, set, tuple, frozenset, deque, Counter, OrderedDict)
@@ -154,9 +152,9 @@ class Record:
         """The types of the fields. A name that cannot be resolved hides only itself."""
         for owner in self._kind.__mro__:
             module = getattr(sys.modules.get(owner.__module__), "__dict__", {})
-            for name, annotation in get_annotations(owner).items():
+            for name, annotation in annotations_of(owner).items():
                 overriders = self._kind.__mro__[: self._kind.__mro__.index(owner)]
-                if not any(name in get_annotations(other) for other in overriders):
+                if not any(name in annotations_of(other) for other in overriders):
                     with suppress(AttributeError, TypeError):  # it has used a missing name
                         yield _resolved(annotation, {**vars(owner), **module})
 
@@ -171,10 +169,9 @@ class _Unresolved(type):
 
 
 def _resolved(annotation: object, names: dict[str, object]) -> object:
-    holder = type("Holder", (), {"__annotations__": {"field": annotation}})
     while True:
         try:
-            return get_type_hints(holder, {}, names)["field"]
+            return resolved(annotation, names)
         except NameError as error:  # as for a class within a function; the user declares that
             if error.name is None or error.name in names:
                 return None

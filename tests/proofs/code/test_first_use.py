@@ -48,7 +48,7 @@ REBINDS = """def _first_use():
 
 
 class Learner"""
-REGISTERS = "from ionian.impl.paxos import checks\n\nchecks.BY_TYPE['Slot'] = checks.natural\n"
+REGISTERS = "from ionian.impl.paxos import checks\n\nchecks.BY_TYPE[float] = checks.natural\n"
 ADDS_A_BASE = "from ionian.impl.paxos import Config, Learner\n\nLearner.register(Config)\n"
 ONLY_RESTARTS = """        if config.retry_ticks > 99 and config.id not in config.proposers:
             if self.state.round {}:

@@ -66,7 +66,7 @@ class _Description:
     def _add_function(self, function: FunctionType) -> None:
         self._seen[id(function)] = len(self._seen)
         self.parts.append(_text_of(function))
-        for name in function.__annotations__:
+        for name in self._annotations.of(function):
             for kind in self._annotations.kinds(function, name):
                 self.add(kind)
         used = function.__code__.co_names
@@ -83,7 +83,7 @@ class _Description:
         for name, member in vars(kind).items():
             value = member.__func__ if isinstance(member, staticmethod) else member
             is_method = isinstance(value, FunctionType) and kind.__module__ != records.__name__
-            if is_method or isinstance(value, _CONSTANTS):
+            if name != "__annotate_func__" and (is_method or isinstance(value, _CONSTANTS)):
                 self.parts.append(name)
                 self.add(value)
         self.add(kind.ELEMENT)

@@ -10,6 +10,7 @@ import functools
 import inspect
 import itertools
 import typing
+from annotationlib import get_annotations
 from collections.abc import Callable
 from types import UnionType
 from typing import Any, NoReturn, Union
@@ -17,7 +18,8 @@ from typing import Any, NoReturn, Union
 import numpy as np
 
 from ionian.model_check.explore.native.kernel_types import Array
-from ionian.model_check.explore.native.records import expression_of, kind_of
+from ionian.model_check.explore.native.records import kind_of, substituted
+from ionian.type_hints import annotation_texts, short_name
 
 Signature = tuple[tuple[str, bool], ...]
 """For each parameter or result: the name of its NumPy type, and whether it is an array."""
@@ -26,28 +28,32 @@ _NAMES = {"int64": "Word", "uint64": "Hash"}
 
 
 class Annotations:
-    """Checks the functions of one entry. Each annotation is evaluated once for each file."""
+    """Checks the functions of one entry."""
 
     def __init__(self) -> None:
-        self._values: dict[tuple[object, ...], object] = {}
+        self._types: dict[_Function, dict[str, object]] = {}
 
-    def declared(self, function: _Function, name: str, **variables: object) -> object:
-        """The annotation of a parameter or of `return`, or None. Type variables may be given."""
-        written = function.__annotations__.get(name) or annotations_of(function).get(name)
-        if not isinstance(written, str):
-            return written
-        key = function.__code__.co_filename, written, *variables.values()
-        if key not in self._values:
-            self._values[key] = eval(expression_of(written), function.__globals__, variables)
-        return self._values[key]
+    def of(self, function: _Function) -> dict[str, object]:
+        """The types of a function's parameters, and of `return`."""
+        if function not in self._types:
+            self._types[function] = get_annotations(function, eval_str=True)
+        return self._types[function]
+
+    def declared(self, function: _Function, name: str) -> object:
+        """The type of a parameter or of `return`, or None. A method's `self` has its class."""
+        if name == "self" and name not in self.of(function):
+            return function.__globals__.get(function.__qualname__.rpartition(".")[0])
+        return self.of(function).get(name)
 
     def kinds(self, function: _Function, name: str, **variables: object) -> tuple[Any, ...]:
-        """The `kind_of` a parameter, or of each result."""
-        return _kinds_in(self.declared(function, name, **variables))
+        """The `kind_of` a parameter, or of each result. Type variables may be given."""
+        declared = self.declared(function, name)
+        parts = typing.get_args(declared) if typing.get_origin(declared) is tuple else [declared]
+        return tuple(kind_of(substituted(part, variables)) for part in parts)
 
     def check_arguments(self, function: _Function, given: Signature) -> None:
         """Raise TypeError unless the function declares that it takes such arguments."""
-        if function.__annotations__:
+        if self.of(function):
             code = function.__code__
             takes_more = code.co_flags & inspect.CO_VARARGS
             if len(given) != code.co_argcount and not takes_more:
@@ -57,28 +63,16 @@ class Annotations:
 
     def check_results(self, function: _Function, actual: Signature) -> None:
         """Raise TypeError unless the function declares that it has such results."""
-        if function.__annotations__:
+        if self.of(function):
             self._check(function, "return", actual)
 
     def _check(self, function: _Function, name: str, actual: Signature) -> None:
-        written = annotations_of(function)
-        if name not in written:
+        declared = self.declared(function, name)
+        if declared is None and name not in self.of(function):
             _refuse(function, f"`{name}` has no annotation; write {_written(actual)}")
-        if actual not in _meaning(self.declared(function, name)):
-            problem = f"`{name}` is annotated as {written[name]}, but gets {_written(actual)}"
-            _refuse(function, problem)
-
-
-def annotations_of(function: _Function) -> dict[str, object]:
-    """The annotations as they are written. The `self` of a method has that of its class."""
-    owner = function.__qualname__.rpartition(".")[0]
-    return {"self": owner} | function.__annotations__ if owner else function.__annotations__
-
-
-@functools.lru_cache(maxsize=256)
-def _kinds_in(annotation: object) -> tuple[Any, ...]:
-    is_tuple = typing.get_origin(annotation) is tuple
-    return tuple(map(kind_of, typing.get_args(annotation) if is_tuple else [annotation]))
+        if actual not in _meaning(declared):
+            written = annotation_texts(function).get(name) or short_name(declared)
+            _refuse(function, f"`{name}` is annotated as {written}, but gets {_written(actual)}")
 
 
 @functools.lru_cache(maxsize=256)

@@ -19,6 +19,7 @@ from typing import Any, NoReturn, cast
 
 from ionian.impl.raft import Entries, Members, Snapshot, StorageError, members_in
 from ionian.model_check.prove_code.code import hooks
+from ionian.model_check.prove_code.code.annotations import type_in
 from ionian.model_check.prove_code.paths.last_index import last_where
 from ionian.model_check.prove_code.shapes import build
 from ionian.model_check.prove_code.shapes.constants import alike
@@ -55,6 +56,7 @@ from ionian.proofs.code.raft.membership.summaries import (
     own_attribute,
     string_in,
 )
+from ionian.type_hints import annotations_of
 
 _ROW = terms.variable(terms.Int, "each row")
 _FIELD = "the rows"
@@ -250,9 +252,7 @@ def is_summarized(name: str) -> bool:
 
 
 def _types_of(function: FunctionType) -> list[object]:
-    """An annotation may use an alias of its class."""
-    written = function.__annotations__.values()
-    return [getattr(function.__globals__.get(each), "__name__", each) for each in written]
+    return [type_in(function.__module__, each) for each in annotations_of(function).values()]
 
 
 def _of(kind: type, value: Any) -> Any:

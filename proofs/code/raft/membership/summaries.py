@@ -48,6 +48,7 @@ from ionian.proofs.code.raft.membership.quorums import (
     reached_by_quorum,
     values_of,
 )
+from ionian.type_hints import signature_of
 
 
 def summaries() -> OfMembers:
@@ -118,9 +119,9 @@ def call_as(real: Any, summary: Callable[..., Any], /, *given: object, **named: 
     if named:
         function = inspect.getattr_static(real, "__init__") if isinstance(real, type) else real
         hooks.program.prepare(function)  # so a renamed parameter repeats this obligation
-        signature = inspect.signature(real)
+        signature = signature_of(real)
         signature.bind(*given, **named)
-        own = dict(zip(signature.parameters, inspect.signature(summary).parameters, strict=False))
+        own = dict(zip(signature.parameters, signature_of(summary).parameters, strict=False))
         _demand(named.keys() <= own.keys(), "only the parameters of its summary")
         named = {own[name]: value for name, value in named.items()}
     return summary(*given, **named)
