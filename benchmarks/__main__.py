@@ -10,8 +10,6 @@ distinct states and the same depth.
   after code generation and `gcc -O3`.
 """
 
-from __future__ import annotations
-
 import sys
 from importlib import metadata
 

@@ -4,8 +4,6 @@ It needs `java`, and `TLA2TOOLS_JAR=/path/to/tla2tools.jar`. Both tools must cou
 Their depths are not compared, because TLC's can be too high with several workers.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Unpacks the code of release 0.12.0 and stored samples, for benchmarks and tests."""
 
-from __future__ import annotations
-
 import tarfile
 from pathlib import Path
 

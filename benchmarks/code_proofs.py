@@ -4,8 +4,6 @@ CHECKOUT is a folder with ca3ebfdc, as `git worktree add` makes one. Each proof 
 with the same proof there, in processor time. `benchmarks.in_turns` compares the speed of the core.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

@@ -1,7 +1,5 @@
 """`python -m benchmarks.commands checks|proofs [--quick | --write]`: how long a user waits."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 import tempfile

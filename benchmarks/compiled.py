@@ -3,8 +3,6 @@
 It is built like `IONIAN_COMPILE=1 pip install .` builds it, but in a folder of its own.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -4,8 +4,6 @@ The edited spec should take at most twice the processor time of the shipped one.
 worker and an empty cache.
 """
 
-from __future__ import annotations
-
 import tempfile
 from pathlib import Path
 

@@ -5,8 +5,6 @@ action. The releases take turns, so a busy machine slows both alike. A figure is
 processor time of `--repeat` runs.
 """
 
-from __future__ import annotations
-
 import argparse
 import compileall
 import shutil

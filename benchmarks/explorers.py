@@ -3,8 +3,6 @@
 Spin takes part if it is installed, and runs `paxos.pml`.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 import tempfile

@@ -1,7 +1,5 @@
 """Measures the linearizability checker on simulated histories."""
 
-from __future__ import annotations
-
 import tempfile
 from dataclasses import dataclass
 from pathlib import Path

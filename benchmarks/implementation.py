@@ -5,8 +5,6 @@
 `cores.py` and `histories.py` have the methods. The compiled core needs mypyc and a C compiler.
 """
 
-from __future__ import annotations
-
 import sys
 import tempfile
 from dataclasses import dataclass, field

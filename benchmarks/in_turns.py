@@ -3,8 +3,6 @@
 The two releases take turns, so a busy machine slows both alike. All times are processor times.
 """
 
-from __future__ import annotations
-
 import argparse
 import subprocess
 import sys

@@ -5,8 +5,6 @@
 All times are virtual, so the output is the same on every machine.
 """
 
-from __future__ import annotations
-
 import argparse
 import re
 import shlex

@@ -1,7 +1,5 @@
 """Describes each machine of a page once. The sections name their machine by a letter."""
 
-from __future__ import annotations
-
 import re
 
 _HEADING = "\n## Machines\n\n"

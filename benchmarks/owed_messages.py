@@ -4,8 +4,6 @@ The boxes of the search by rounds get a single round, which has the steps and me
 Votes and acknowledgements are owed. Plain boxes, which check the same scope, give the true verdict.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator
 from contextlib import suppress

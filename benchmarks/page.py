@@ -4,8 +4,6 @@ They run programs, describe the machine, and write their sections of docs/refere
 and benchmarks/README.md.
 """
 
-from __future__ import annotations
-
 import argparse
 import datetime
 import json

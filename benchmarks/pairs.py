@@ -10,8 +10,6 @@ the pair: first those of `pending_work.py`, then all other random runs.
 The runs are made without the spec. Unlike the checkers, the count reads private fields.
 """
 
-from __future__ import annotations
-
 import argparse
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable, Mapping

@@ -8,8 +8,6 @@ each acceptor. So it is enough to count how many sets of each size lead to each 
 Their order does not matter.
 """
 
-from __future__ import annotations
-
 import sys
 from collections import Counter
 from collections.abc import Iterator

@@ -5,8 +5,6 @@ Measures commands a second at the leader.
 The leader keeps a number of commands outstanding. It sends each at once, or in batches.
 """
 
-from __future__ import annotations
-
 import multiprocessing
 import socket
 import time

@@ -3,8 +3,6 @@
 Each command runs once from start to exit, on all cores and with an empty cache.
 """
 
-from __future__ import annotations
-
 import argparse
 import subprocess
 import sys

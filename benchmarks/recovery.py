@@ -4,8 +4,6 @@ This uses the network of `conformance/scenarios/recovery/`, with real sizes and 
 With `--against COMMIT...`, it prints the tables of `recovery_comparison.py` instead.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from math import inf

@@ -10,8 +10,6 @@ percentile / the copies that a follower is sent of each command. A command that 
 end counts with its age. After a semicolon come the seconds in which an absent follower catches up.
 """
 
-from __future__ import annotations
-
 import argparse
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field

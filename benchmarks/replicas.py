@@ -4,8 +4,6 @@ The load comes from within one. Each process imports this module, perhaps with t
 So the imports at its top need only documented names of Ionian.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 import multiprocessing

@@ -6,8 +6,6 @@ counts. The round trip is between two processes with blocking sockets; the fsync
 with no other writer. The disk is that of `TMPDIR`.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 import socket

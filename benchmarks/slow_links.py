@@ -1,7 +1,5 @@
 """A relay on loopback in front of each node, which limits that node's incoming bandwidth."""
 
-from __future__ import annotations
-
 import socket
 import time
 from contextlib import ExitStack, suppress

@@ -3,8 +3,6 @@
 It uses only the hosts' events, so every release runs the same scenario. Times are in milliseconds.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict, deque
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -5,8 +5,6 @@ run: as it is, and with one more update in 20 that times out and never takes eff
 the ratio of the processor times.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from dataclasses import dataclass, replace

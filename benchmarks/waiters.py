@@ -1,7 +1,5 @@
 """Counts the commands that waiters at a lock or a queue cost."""
 
-from __future__ import annotations
-
 import asyncio
 from tempfile import TemporaryDirectory
 

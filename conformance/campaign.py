@@ -5,8 +5,6 @@ runs waive all promises, and only count those that they break. If no other check
 seed that broke a promise is repeated with that check, to get a run that can be shown.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 import time

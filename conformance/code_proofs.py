@@ -1,7 +1,5 @@
 """The implementations that have a proof, and how to reproduce a proof's counterexample."""
 
-from __future__ import annotations
-
 import os
 import sys
 import time

@@ -1,7 +1,5 @@
 """Finds the core for which a command names a variant."""
 
-from __future__ import annotations
-
 import os
 from importlib import import_module
 

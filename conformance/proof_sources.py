@@ -1,7 +1,5 @@
 """The modules that state the proof of a core. It imports none, since a refactor may break them."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from ionian.model_check.prove_code.proving.trusted_files import imported_by, trusted_files

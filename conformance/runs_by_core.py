@@ -1,7 +1,5 @@
 """Imports the refinement tests of a core on request, so that a command waits for no other's."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, MutableMapping
 from importlib import import_module
 

@@ -13,8 +13,6 @@ have these keys. So may the field's `metadata`, which takes precedence:
 - `least`, `is_share`: the values for which the code is proved: all from a number on, or in [0, 1).
 """
 
-from __future__ import annotations
-
 import ast
 import sys
 from collections.abc import Mapping, Sequence

@@ -4,8 +4,6 @@ A message names such a file as the repository does. A wheel has these files insi
 even the user of a clone often works in another folder.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from contextlib import suppress

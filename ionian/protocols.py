@@ -1,7 +1,5 @@
 """Builds the protocol that the arguments of a command, or a saved trace, describe."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path

@@ -4,8 +4,6 @@ It draws from the table of actions of `ionian refine impl`. Any sublist of the a
 valid run, so Hypothesis can shrink a failure.
 """
 
-from __future__ import annotations
-
 import tempfile
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import ExitStack

@@ -6,8 +6,6 @@ Programs know the type of each value, and may depend on the short names. So `rep
 the Python API and commands with `--json` always use those.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence

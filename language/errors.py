@@ -1,7 +1,5 @@
 """Errors of a spec: one message with the place, what was found, and what to write instead."""
 
-from __future__ import annotations
-
 import difflib
 import functools
 import inspect

@@ -1,7 +1,5 @@
 """Runs a spec as ordinary Python: its states, its actions and its base class."""
 
-from __future__ import annotations
-
 import ast
 import copy
 import functools

@@ -1,7 +1,5 @@
 """Finds a spec's classes and functions in their files, and makes errors that point there."""
 
-from __future__ import annotations
-
 import ast
 import functools
 import inspect

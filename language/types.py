@@ -3,8 +3,6 @@
 A type is bounded once a scope gives each sort its size; nothing here depends on a scope.
 """
 
-from __future__ import annotations
-
 import enum
 import functools
 import math

@@ -5,8 +5,6 @@ finish, and which warnings they would get for a deliberate choice. None of that 
 edit. People edit `spec/raft.py` where it is, so only the text can decide, and never the path.
 """
 
-from __future__ import annotations
-
 import functools
 import hashlib
 import json

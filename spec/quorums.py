@@ -3,8 +3,6 @@
 Proofs assume only that any two quorums intersect; majorities are the default.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterable
 

@@ -11,8 +11,6 @@ names its rule with `rule=`, and other code with `in_force(name)`, which is true
 has been removed. So read `x or not in_force(...)` as `x`.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 
 from ionian.spec.abstract.replicated_log import Entry, Index, ReplicatedLog, Term, Value

@@ -1,7 +1,5 @@
 """What all tests share: specs loaded from text, and reproducible random tests."""
 
-from __future__ import annotations
-
 import ctypes
 import faulthandler
 import gc

@@ -2,8 +2,6 @@
 several tests go on from there.
 """
 
-from __future__ import annotations
-
 from ionian.spec.language import Protocol, State, Step
 
 TWO_LEADERS_AND_THE_FIRST_AGAIN = """

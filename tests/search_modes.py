@@ -1,7 +1,5 @@
 """The ways to run one search: on disk, in parts, and without memory for old states."""
 
-from __future__ import annotations
-
 import functools
 import pickle
 from collections.abc import Iterator, Sequence

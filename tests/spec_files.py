@@ -1,7 +1,5 @@
 """Specs from their text: each a file and a module of its own, as the language reads them."""
 
-from __future__ import annotations
-
 import importlib.util
 import itertools
 import sys

@@ -1,7 +1,5 @@
 """A command at a terminal of its own, and Ctrl-C pressed there."""
 
-from __future__ import annotations
-
 import os
 import re
 import select

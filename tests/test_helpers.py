@@ -1,7 +1,5 @@
 """What tests share is imported by its bare name, so no two such modules may have the same one."""
 
-from __future__ import annotations
-
 from collections import Counter
 from pathlib import Path
 

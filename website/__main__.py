@@ -1,7 +1,5 @@
 """Builds the site in `build/site`. The status is 1 after a broken link or a warning of Sphinx."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 import tempfile

@@ -1,7 +1,5 @@
 """The page with the signature and the docstring of each public name."""
 
-from __future__ import annotations
-
 import inspect
 from types import ModuleType
 

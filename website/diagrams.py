@@ -4,8 +4,6 @@ The diagram looks like that of `--html`: a line runs down for each node, a box s
 and an arrow crosses from the sender of a message to its receiver.
 """
 
-from __future__ import annotations
-
 import re
 
 from docutils import nodes

@@ -1,7 +1,5 @@
 """Makes links and anchors work on the site as they do in the repository."""
 
-from __future__ import annotations
-
 import posixpath
 from urllib.parse import urlsplit
 

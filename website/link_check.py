@@ -3,8 +3,6 @@
 Links to other sites are not followed, so the result depends only on the repository.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator

@@ -4,8 +4,6 @@ A source file gets a plain page of its own. With the theme's sidebar, long lines
 Its script reads the choice that the theme's button has stored.
 """
 
-from __future__ import annotations
-
 from html import escape
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 The search drops hyphens and common words, so by itself it could not find `--from` or `--without`.
 """
 
-from __future__ import annotations
-
 import re
 
 from docutils import nodes

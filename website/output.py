@@ -1,7 +1,5 @@
 """Replaces the last build of the site. Its folder may also have other files, such as a CNAME."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Which pages the site has, in which order, and at which addresses."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Prepares a table that is too wide for a phone, where `static/site.css` stacks its cells."""
 
-from __future__ import annotations
-
 from docutils import nodes
 
 _PHONE_WIDTH = 46

@@ -4,8 +4,6 @@
 unreadable, the picture scrolls.
 """
 
-from __future__ import annotations
-
 import re
 
 from docutils import nodes

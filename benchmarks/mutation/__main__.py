@@ -4,8 +4,6 @@ Each mutant first gets one seed. A survivor then gets all seeds of the command, 
 `survivors.toml` says that it changes neither safety nor liveness.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import sys

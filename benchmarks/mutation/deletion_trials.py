@@ -3,8 +3,6 @@
 Each trial has a fork of this process, so a mutant that is found costs a fraction of a second.
 """
 
-from __future__ import annotations
-
 import gc
 import multiprocessing
 import resource

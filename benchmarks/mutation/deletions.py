@@ -1,7 +1,5 @@
 """Every mutant that deletes one statement of a function, or one operand of `and` or `or`."""
 
-from __future__ import annotations
-
 import ast
 import gc
 from collections import Counter

@@ -5,8 +5,6 @@ So probes count how often each piece of code has an effect. If it has none, the 
 the run step by step, and need not be tried on it. Reading an attribute is taken to have no effect.
 """
 
-from __future__ import annotations
-
 import ast
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence

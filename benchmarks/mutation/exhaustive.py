@@ -6,8 +6,6 @@ others in its function, and then its own in a fixed order, up to a budget. Each 
 once, and the next call resumes.
 """
 
-from __future__ import annotations
-
 import argparse
 import gc
 import hashlib

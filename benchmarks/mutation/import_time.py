@@ -4,8 +4,6 @@ A mutant is injected into a loaded function. A table that the import has compute
 unchanged function would hide it.
 """
 
-from __future__ import annotations
-
 import ast
 import sys
 from functools import cache

@@ -1,7 +1,5 @@
 """Every mutant of the handlers in a solution of a lab."""
 
-from __future__ import annotations
-
 import ast
 import difflib
 from collections import Counter

@@ -4,8 +4,6 @@ A mutant gets the last stage before the proof, which demands all that the earlie
 Each result is saved at once in build/mutation, and the next call continues from there.
 """
 
-from __future__ import annotations
-
 import argparse
 import gc
 import json

@@ -4,8 +4,6 @@ Each mutant gets the run that `finders.json` has for it. Mutants that raise an e
 separately, because their traceback makes them much easier to find.
 """
 
-from __future__ import annotations
-
 import argparse
 import gc
 import resource

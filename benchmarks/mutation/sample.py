@@ -1,7 +1,5 @@
 """A seeded sample of the mutants of `impl/raft`. No file and no kind of mutation is left out."""
 
-from __future__ import annotations
-
 import difflib
 import hashlib
 from collections import Counter

@@ -8,8 +8,6 @@ The mutants are shuffled, so the first N are a fair sample. Each result is saved
 `build/mutation`, and the next run continues from there.
 """
 
-from __future__ import annotations
-
 import argparse
 import hashlib
 import json

@@ -5,8 +5,6 @@ Each mutant deletes a statement or an operand, weakens or tightens a comparison,
 have a wrong constant, or a wrong name, field or variable of the right type.
 """
 
-from __future__ import annotations
-
 import ast
 import copy
 from collections import Counter

@@ -1,7 +1,5 @@
 """The runs of `ionian refine impl raft` for one mutant. A run that fails is not shrunk."""
 
-from __future__ import annotations
-
 import gc
 import json
 import os

@@ -1,7 +1,5 @@
 """The values that a method of a spec could confuse, because they have the same annotation."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator
 

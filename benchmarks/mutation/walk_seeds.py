@@ -4,8 +4,6 @@ Each edit is unsafe, but holds in the listed scopes. A check uses seed 0, so the
 whether that one is only lucky.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import sys

@@ -4,8 +4,6 @@
 `stress` measures the rest.
 """
 
-from __future__ import annotations
-
 import asyncio
 import shutil
 import sys

@@ -1,7 +1,5 @@
 """Members of Ionian or of etcd as child processes on free loopback ports, with the same flags."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """The clients of the benchmark, the same for both servers: h2load for rates, else grpcio."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import subprocess

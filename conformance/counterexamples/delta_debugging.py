@@ -1,7 +1,5 @@
 """Shrinks a failing run by leaving out events: delta debugging (Zeller and Hildebrandt, 2002)."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Hashable, Sequence
 

@@ -10,8 +10,6 @@ that call. A stuck cluster has no such line. There, deletions come first. Functi
 repeated replacements or moved lines come last.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from collections import Counter

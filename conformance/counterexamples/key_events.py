@@ -11,8 +11,6 @@ first sends a message of a higher term or ballot. So the key events are, in orde
 5. the node's last two transitions, such as a step-down and the next election.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from typing import Any
 

@@ -4,8 +4,6 @@ It knows no protocol. Tracing slows the code down many times, so it is only for 
 run that has already failed.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager

@@ -4,8 +4,6 @@ Each is a fact about the failing run, and none is a guess at the bug: a wrong va
 a helper that has long returned, and a missing statement has no line.
 """
 
-from __future__ import annotations
-
 import ast
 import linecache
 import sys

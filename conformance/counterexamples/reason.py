@@ -1,7 +1,5 @@
 """Why an implementation diverges from its spec, in one sentence."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from functools import reduce

@@ -13,8 +13,6 @@ which say what is meant:
 - `any`: a random step that is possible at this moment.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable
 from contextlib import suppress

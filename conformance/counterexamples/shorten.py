@@ -12,8 +12,6 @@ The search counts events, not seconds. So it ends with the same run on every mac
 prove that no shorter run exists.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterator
 from contextlib import nullcontext, suppress
 from dataclasses import replace

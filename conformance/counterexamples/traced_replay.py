@@ -1,7 +1,5 @@
 """Replays a run, and records what the code under test does in each event."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Collection
 from functools import partial

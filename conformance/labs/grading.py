@@ -1,7 +1,5 @@
 """Runs a stage of a lab."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, nullcontext

@@ -1,7 +1,5 @@
 """Lets a solution import the modules in its folder, and keeps them from the next solution."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager

@@ -3,8 +3,6 @@
 They get the same fields as the classes of the skeleton, `examples/labs/my_paxos.py`.
 """
 
-from __future__ import annotations
-
 from ionian.impl.paxos import Accepted, Ballot, Config, Promise, Proposal
 
 

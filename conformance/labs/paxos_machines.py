@@ -9,8 +9,6 @@ back, and only then sends. So the order of a handler's statements does not matte
 `paxos_roles.py` copies these methods into the core's classes, where `super()` would not work.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -5,8 +5,6 @@ the core's methods make way for those of `paxos_machines.py`, which call the han
 changes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import ExitStack, contextmanager, nullcontext
 from types import FunctionType

@@ -1,7 +1,5 @@
 """The runs of the Paxos lab. Each node has all three roles."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from functools import partial

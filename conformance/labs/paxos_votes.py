@@ -6,8 +6,6 @@ object is code under proof, and a use that it lacks cannot be proved. It has no 
 the proof demands that each branch is reached.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from contextlib import AbstractContextManager, nullcontext
 from typing import Any

@@ -3,8 +3,6 @@
 The spec takes each step, so a wrong choice here cannot accept a step that the spec forbids.
 """
 
-from __future__ import annotations
-
 from ionian.conformance.labs.raft_spec import LabRaft
 from ionian.conformance.own_raft.checker import Checker
 from ionian.model_check.traces.ionian.checker import TraceChecker

@@ -1,7 +1,5 @@
 """Adapts the handlers of the Raft lab to the interface of `own_raft/node.py`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from enum import Enum
 from typing import Any

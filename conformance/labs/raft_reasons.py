@@ -5,8 +5,6 @@ a message in a later event. A lab's handler does so at once, so the cause is kno
 changes a verdict.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 

@@ -1,7 +1,5 @@
 """The runs of the Raft lab. None depends on when a node sends a message, or on its size."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from random import Random
 from typing import Any

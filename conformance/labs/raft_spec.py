@@ -3,8 +3,6 @@
 These two steps are model-checked, and not proved.
 """
 
-from __future__ import annotations
-
 from ionian.spec.abstract.replicated_log import Index
 from ionian.spec.language import action, require
 from ionian.spec.raft import AppendEntries, Node, Role

@@ -1,7 +1,5 @@
 """What the runs of both labs share."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections import Counter
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """Loads a student's file, and finds its unfinished handlers."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 import re

@@ -1,7 +1,5 @@
 """The stages of the labs."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from ionian.errors import IonianError

@@ -3,8 +3,6 @@
 A wrong type would otherwise fail later, at another node or within Ionian.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any, NamedTuple
 

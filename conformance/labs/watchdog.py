@@ -4,8 +4,6 @@ The usual ways to wait are replaced by functions that refuse. That needs no cloc
 on each system and in each thread. A second thread watches for all others, such as a socket.
 """
 
-from __future__ import annotations
-
 import bdb
 import builtins
 import ctypes

@@ -3,8 +3,6 @@
 This only words a failure that a check has already found. No verdict depends on it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 

@@ -4,8 +4,6 @@ A mapping function sees only values of the code, in the tests as in the proof. T
 what each of them means there: the same 2 is the second node, or an index.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any, Protocol

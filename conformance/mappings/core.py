@@ -1,7 +1,5 @@
 """What a core offers to its variants. Each core fills in this record in its `variants.py`."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The decorators of a mapping. They check nothing, so `check` works before the code exists."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum

@@ -5,8 +5,6 @@ may meet a value that the condition excludes. Its result is then None, which cou
 like an entry beyond the end of a log. Plain values follow the same rules.
 """
 
-from __future__ import annotations
-
 import ast
 import operator
 from collections.abc import Callable, Iterator, Mapping, Sequence

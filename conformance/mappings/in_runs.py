@@ -13,8 +13,6 @@ With plain values, `evaluate` enters only the branches whose conditions hold. So
 effect is true, and is not read here.
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Iterable, Iterator
 from typing import Any, NamedTuple

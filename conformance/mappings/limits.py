@@ -4,8 +4,6 @@ After an event, the tests compare only its node, and a proof of a call sees only
 that changed another node's variables, or removed a message, would go unnoticed there.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 

@@ -3,8 +3,6 @@
 Each possible item has a condition, so the same operations serve plain values and formulas.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass

@@ -5,8 +5,6 @@ Most limits keep the proof sound. A message means the same to its sender and its
 the node's own variables, and sets that never lose a member.
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 import dataclasses

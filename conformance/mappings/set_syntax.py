@@ -5,8 +5,6 @@ tests and the proof need to know few: a field, a display, `|`, `&`, `-`, a compr
 `in` and `get`. For example, `a <= b` becomes `len(a - b) == 0`.
 """
 
-from __future__ import annotations
-
 import ast
 import enum
 from collections.abc import Iterator, Mapping

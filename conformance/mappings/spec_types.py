@@ -4,8 +4,6 @@ At run time, a record in the wrong place looks like a step that the spec forbids
 would blame the code. One number for another is found only then, because the code has no sorts.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Collection, Iterator, Mapping
 from typing import NamedTuple

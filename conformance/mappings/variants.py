@@ -13,8 +13,6 @@ The file is a user's, so it becomes a `Variant` only after these checks:
 These checks do not show that the changed spec is safe: `ionian check` and `ionian prove` do that.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 from collections.abc import Iterator, Mapping, Sequence

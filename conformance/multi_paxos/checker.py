@@ -21,8 +21,6 @@ When they are used up, its steps are taken again with twice as many. Slots are i
 steps are still enabled.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Mapping, Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A Multi-Paxos cluster in which every event is a method call."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from random import Random
 from typing import Any, ClassVar

@@ -1,7 +1,5 @@
 """Scripted runs for elections: whom a node ignores, and when its own promise counts."""
 
-from __future__ import annotations
-
 from ionian.conformance.multi_paxos.cluster import MultiPaxosCluster
 from ionian.conformance.oracles.checks import promise
 from ionian.conformance.scenarios.contract import (

@@ -1,7 +1,5 @@
 """Errors of Multi-Paxos's clock. See `conformance/scenarios/failing_calls.py`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ionian.conformance.scenarios.cluster import ScriptedCluster

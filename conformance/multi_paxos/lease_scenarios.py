@@ -1,7 +1,5 @@
 """Scripted runs with leases. Each gives a node the opportunity to break one rule."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

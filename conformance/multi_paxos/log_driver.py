@@ -5,8 +5,6 @@ directly. It keeps the rules on which a log may rely: ballots never fall, a ball
 for each slot, and the command of a chosen slot stays.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from itertools import groupby

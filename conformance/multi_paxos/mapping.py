@@ -12,8 +12,6 @@ The spec has no Nack, Commit, Behind, Propose, LeaseRequest, and no reads by a q
 checks what they claim.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Protocol, TypeAlias
 

@@ -4,8 +4,6 @@ The checks of liveness wait far longer. They would miss a deadline that is left 
 ballot, because that delays a repetition only for as long as the earlier ballot has lasted.
 """
 
-from __future__ import annotations
-
 from ionian.conformance.oracles.checks import promise
 from ionian.conformance.oracles.promises import Promises
 from ionian.impl.host import events

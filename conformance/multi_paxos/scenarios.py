@@ -4,8 +4,6 @@ Correct code passes each scenario, and some particular bug fails it. None depend
 sends a message.
 """
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

@@ -13,8 +13,6 @@ In the spec, a node may begin a ballot at any moment. These are the rules that R
   other candidate. `Config.check_quorum` has the exception.
 """
 
-from __future__ import annotations
-
 from ionian.conformance.oracles.checks import (
     promise,
 )

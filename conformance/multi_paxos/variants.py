@@ -1,7 +1,5 @@
 """What Multi-Paxos offers to its variants. Its code has no proof, so only the tests read them."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from ionian.conformance.mappings.core import Core

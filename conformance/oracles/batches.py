@@ -7,8 +7,6 @@ What a leader appends must be a sequence of batches. Two batches may share comma
 follows every batch that fits the commands so far.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable
 from typing import NamedTuple

@@ -3,8 +3,6 @@
 It compares the spec's state with that of an implementation, and describes what differs.
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import Any, TypeAlias

@@ -4,8 +4,6 @@ A check is declared beside the code that applies it, with `safety`, `liveness`, 
 `time_bound`. Several declarations may share a name, if a script and a rule test the same thing.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Collection
 from enum import StrEnum

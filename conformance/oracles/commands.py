@@ -10,8 +10,6 @@ The first count alone would miss a deposed leader that forwards its open command
 its successor has adopted them. A node may still retry a command that can no longer be committed.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """Describes events and messages for reports."""
 
-from __future__ import annotations
-
 import re
 import sysconfig
 import traceback

@@ -1,7 +1,5 @@
 """Hosts and the links between them. Every event is a method call, which is recorded."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any, ClassVar, TypeAlias
 

@@ -1,7 +1,5 @@
 """Which check an error of a run belongs to."""
 
-from __future__ import annotations
-
 from ionian.conformance.oracles.checker import REFINEMENT
 from ionian.conformance.oracles.checks import EVERY_PROTOCOL, Check, safety
 from ionian.conformance.oracles.long_wait import SERVICE

@@ -4,8 +4,6 @@ Only optional checks and reports use this. A mapping reads public names, so the 
 while a view is broken. The import is late, because it needs Z3 and is rarely needed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import cache, partial
 from importlib import import_module

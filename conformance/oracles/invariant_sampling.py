@@ -4,8 +4,6 @@ A proof shows that its invariant holds in all states. So a real state in which i
 that the proof misreads the node, or that the code has changed. Neither makes the run diverge.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Mapping
 from importlib import import_module
 

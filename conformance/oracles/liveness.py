@@ -6,8 +6,6 @@ liveness properties. Each run starts the oracle in a different state and a diffe
 Single-Decree Paxos has no leader. There, each proposer that is asked learns the chosen value.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Callable
 from contextlib import suppress

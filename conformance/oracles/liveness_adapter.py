@@ -1,7 +1,5 @@
 """Adapts a cluster to the liveness oracle. Time passes in rounds of writes and deliveries."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 from types import SimpleNamespace

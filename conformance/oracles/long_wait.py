@@ -1,7 +1,5 @@
 """Tells a slow cluster from a stuck one, by waiting far beyond the bound that it has missed."""
 
-from __future__ import annotations
-
 from ionian.conformance.oracles.checks import EVERY_PROTOCOL, Check, liveness
 from ionian.conformance.oracles.driven_cluster import DrivenCluster
 from ionian.impl.liveness_oracle.oracle import Stuck

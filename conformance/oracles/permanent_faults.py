@@ -1,7 +1,5 @@
 """The faults and the load that stay after a run, while the cluster must serve its clients."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, fields, replace
 

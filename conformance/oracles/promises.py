@@ -22,8 +22,6 @@ The promises, by what they cover:
 - what a node keeps besides its log: `bounded-memory`
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Sized
 from difflib import get_close_matches
 from typing import NamedTuple

@@ -5,8 +5,6 @@ misleads the caller. So each core has a subclass of `Queries`, which compares th
 with its log and its messages as events happen. It reads only public names.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from typing import Any
 

@@ -9,8 +9,6 @@ member of each quorum, directly or through others. Otherwise this quorum could h
 and the node would give the same answer. Vector clocks tell whom a node has heard from.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Collection, Iterable
 from typing import Any, NamedTuple

@@ -3,8 +3,6 @@
 The monitor sees a node's memory right after each event. It is independent of the spec and the disk.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Finds steps of the spec that explain what an implementation did."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar

@@ -3,8 +3,6 @@
 It shows whom each node follows, how far its log is, and what a leader waits for.
 """
 
-from __future__ import annotations
-
 from functools import partial
 from operator import attrgetter
 from typing import Any

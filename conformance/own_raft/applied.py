@@ -1,7 +1,5 @@
 """Checks the state machines of a user's Raft: each applies a prefix of the committed commands."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Sequence
 

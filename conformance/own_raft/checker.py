@@ -9,8 +9,6 @@ commit index; one follower commits later than it may. None of this can do harm. 
 step for each, and the model checker has verified that all properties of Raft hold with them.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import ClassVar

@@ -1,7 +1,5 @@
 """Ends the nodes of each run when the next run begins."""
 
-from __future__ import annotations
-
 import gc
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager

@@ -1,7 +1,5 @@
 """A node of a user's Raft, with its disk, from each start to its end."""
 
-from __future__ import annotations
-
 import inspect
 import random
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Reports the limits of the harness, such as an endless event, separately from bugs of the Raft."""
 
-from __future__ import annotations
-
 import shelve
 import signal
 import threading

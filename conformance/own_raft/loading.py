@@ -1,7 +1,5 @@
 """Finds the function that creates the nodes of a user's Raft."""
 
-from __future__ import annotations
-
 import functools
 import importlib
 import importlib.util

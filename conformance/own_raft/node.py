@@ -5,8 +5,6 @@ It needs a function that creates a node, and the node needs three methods and fi
 `docs/how-to/test-another-system.md` shows them at work, and describes the messages.
 """
 
-from __future__ import annotations
-
 import shelve
 import shutil
 import tempfile

@@ -1,7 +1,5 @@
 """Keeps what a user's nodes print and log, so that a report can show it for one run alone."""
 
-from __future__ import annotations
-
 import gc
 import logging
 import sys

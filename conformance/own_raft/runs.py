@@ -1,7 +1,5 @@
 """How a user's Raft is run."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable
 from contextlib import AbstractContextManager, suppress

@@ -3,8 +3,6 @@
 Nobody can make their batches small, so these take many entries.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ionian.conformance.own_raft.cluster import OwnRaftCluster

@@ -6,8 +6,6 @@ are late messages. The replies tell which they were. A wrong guess cannot accept
 because the spec takes each step.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress

@@ -4,8 +4,6 @@ A node may change its state, await its disk, and reply only then. If it crashes 
 up with an earlier state. To all others, that is as if the request had been lost.
 """
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from ionian.conformance.own_raft.values import Moment

@@ -3,8 +3,6 @@
 An error in an adapter raises IonianError with a fix. It is never reported as a bug of the Raft.
 """
 
-from __future__ import annotations
-
 import inspect
 import pickle
 import reprlib

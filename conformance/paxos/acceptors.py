@@ -27,8 +27,6 @@ its messages, and after a crash its disk. So what the spec rules out has not hap
   client has sent the command.
 """
 
-from __future__ import annotations
-
 from abc import abstractmethod
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable

@@ -8,8 +8,6 @@ must be chosen: a quorum has voted for it in one ballot. `public_fields.py` chec
 A cluster with a quorum size for each phase follows `flexible-paxos`. A variant replaces both specs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from contextlib import suppress
 from importlib import import_module

@@ -1,7 +1,5 @@
 """A cluster of Single-Decree Paxos in which every event is a method call."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any, ClassVar
 

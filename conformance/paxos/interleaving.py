@@ -5,8 +5,6 @@ the chosen steps is unknown. Any order will do in which the spec allows the step
 node's state: it is then a behaviour of the spec.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any

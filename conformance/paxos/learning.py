@@ -4,8 +4,6 @@ A client is served once either machine of its node knows the value, and a node t
 no client. So this check reads each machine itself.
 """
 
-from __future__ import annotations
-
 from ionian.conformance.oracles.checks import liveness
 from ionian.conformance.oracles.liveness import Stuck
 from ionian.conformance.oracles.long_wait import longest_wait

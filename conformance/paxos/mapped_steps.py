@@ -4,8 +4,6 @@ The spec sees a node only when a write ends, and `acceptors.py` then infers the 
 the disk and the messages. The steps that functions have chosen wait until then, in their order.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field

@@ -9,8 +9,6 @@ The spec has a variable for each of these:
   which only makes a proposer retry sooner.
 """
 
-from __future__ import annotations
-
 from typing import Any, Protocol, TypeAlias
 
 from ionian.conformance.oracles.checker import Cells

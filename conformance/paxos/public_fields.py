@@ -4,8 +4,6 @@ The spec sees none of these fields. A stale one would otherwise show only in the
 it also leads to a second chosen value.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Container
 from dataclasses import dataclass, field

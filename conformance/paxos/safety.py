@@ -5,8 +5,6 @@ report as chosen. So it is independent of the spec, of a variant and of a machin
 counts the votes itself, because the code's quorums and its comparison of ballots may be wrong.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Translates acceptors, ballots and values of the Paxos implementations to those of the specs."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Collection
 from functools import lru_cache

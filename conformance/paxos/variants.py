@@ -1,7 +1,5 @@
 """What Single-Decree Paxos offers to its variants: three machines, and two sizes of quorums."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import NamedTuple
 

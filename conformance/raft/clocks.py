@@ -1,7 +1,5 @@
 """The clocks of a cluster with leases. They begin anywhere, and drift as far as they may."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 

@@ -1,7 +1,5 @@
 """A Raft cluster in which every event is a method call."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Mapping
 from functools import partial
 from random import Random

@@ -4,8 +4,6 @@
 the log's own. They raise `NotAsked` for arguments that the log may assume never to get.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

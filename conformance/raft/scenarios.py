@@ -3,8 +3,6 @@
 Correct code passes each scenario, and some particular bug fails it.
 """
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

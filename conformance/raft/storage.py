@@ -39,8 +39,6 @@ Python. For a storage on one, set `uses_database = True`. The sequences of write
 tried, but torn writes, damage and failed syncs are not.
 """
 
-from __future__ import annotations
-
 from functools import cache
 
 from ionian.conformance.raft.storage_tests.faults import FaultChecks

@@ -4,8 +4,6 @@ Only that revision's own proof and engine can tell. So its files go to a tempora
 `ionian prove impl` runs there. It shares the cache, so what was proved before is not repeated.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """The old and the new code, each loaded and with its probes."""
 
-from __future__ import annotations
-
 import ast
 import sys
 from collections.abc import Callable, Collection

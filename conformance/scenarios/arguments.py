@@ -5,8 +5,6 @@ argument is varied if it has had two values, and has differed from each of the o
 lists of nodes are equal, code may confuse them.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from functools import cache

@@ -3,8 +3,6 @@
 So a failing run can be printed as Python, shrunk and repeated.
 """
 
-from __future__ import annotations
-
 import logging
 import os
 from collections import Counter

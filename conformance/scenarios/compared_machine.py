@@ -4,8 +4,6 @@ Values are compared by `==` where that means something, and else by the code of 
 A *position* is the number of commands that a state machine has applied.
 """
 
-from __future__ import annotations
-
 import gc
 import reprlib
 from collections import OrderedDict

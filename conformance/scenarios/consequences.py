@@ -11,8 +11,6 @@ has broken a promise is repeated up to that moment, and continues with a check o
 The code that keeps its promises has no such runs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from random import Random

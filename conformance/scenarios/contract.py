@@ -8,8 +8,6 @@ Such a run ends at its first violation, and is not shrunk: without some of its e
 node would fail it, too.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from copy import deepcopy

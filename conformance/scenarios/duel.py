@@ -3,8 +3,6 @@
 `spec/paxos_family/proposers.py` shows that such a duel can last forever.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ionian.conformance.oracles.checks import time_bound

@@ -4,8 +4,6 @@ The short test then runs all seeds of the log's driver. The answer comes from a 
 git, so it is the same after a commit, and in a copy of the tree.
 """
 
-from __future__ import annotations
-
 import ast
 import hashlib
 import json

@@ -4,8 +4,6 @@ Otherwise no run would reach code behind `logger.isEnabledFor(DEBUG)`, or notice
 not fit its arguments. Other runs leave logging alone, since the code must work without it too.
 """
 
-from __future__ import annotations
-
 import logging
 import sys
 from collections.abc import Iterator

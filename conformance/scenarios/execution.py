@@ -1,7 +1,5 @@
 """Executes one run, and turns whatever it raises into its outcome."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable
 from dataclasses import replace

@@ -9,8 +9,6 @@ the recorded results, and if without a retry its next Ready is that of a node wh
 call. So the check needs no field of a node.
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from dataclasses import dataclass, fields, is_dataclass, replace

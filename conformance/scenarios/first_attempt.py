@@ -17,8 +17,6 @@ requirement, in `timing_mutants.py` or among the generated deletions.
 - A Paxos proposer repairs a loss in one `retry_ticks`, and a refusal in one `backoff_ticks`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from ionian.conformance.oracles.checks import (

@@ -5,8 +5,6 @@ whole cluster. `worst_case_caller.py` breaks such habits in random runs. These r
 `tests/conformance/test_freedoms.py` lists each freedom, and counts the runs that use it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

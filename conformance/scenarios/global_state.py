@@ -4,8 +4,6 @@ Such state lives in a module, a class, a default argument, a closure or a cache.
 so the next run may depend on it. Nothing here resets it: a real process would not, either.
 """
 
-from __future__ import annotations
-
 import gc
 import random
 import re

@@ -10,8 +10,6 @@ A number is followed through assignments, defaults and the arguments of the pack
 Equal numbers count as one, because the code may rely on their being equal.
 """
 
-from __future__ import annotations
-
 import ast
 import operator
 from collections import defaultdict

@@ -4,8 +4,6 @@ A bug beyond a limit of 4,096 entries shows only in a run with more entries. Wit
 shows at once. `large_numbers.py` decides which numbers are limits.
 """
 
-from __future__ import annotations
-
 import ast
 import functools
 import inspect

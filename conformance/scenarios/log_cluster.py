@@ -1,7 +1,5 @@
 """The event that only the clusters of Raft and Multi-Paxos have: a Ready without work."""
 
-from __future__ import annotations
-
 from ionian.conformance.oracles.queries import HAS_READY
 from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.impl.host import events

@@ -9,8 +9,6 @@ Raft and Multi-Paxos each have a subclass of `LogDriver`. It is a cluster in whi
 acts, so a failing sequence is replayed, printed and reported like any other run.
 """
 
-from __future__ import annotations
-
 from collections import Counter, deque
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import dataclass, replace

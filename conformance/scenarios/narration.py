@@ -1,7 +1,5 @@
 """Describes a run while it happens, for runs that cannot be repeated without the user's code."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from itertools import groupby
 

@@ -1,7 +1,5 @@
 """Completes the drawn settings of a run, and records the values that its nodes really had."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping

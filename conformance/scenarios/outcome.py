@@ -1,7 +1,5 @@
 """The result of runs: what they covered, and the first one that fails."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Hashable, Mapping
 from dataclasses import dataclass, field, replace

@@ -8,8 +8,6 @@ Paxos are so short that it takes whole seeds: one for each cluster size of the f
 If the log's code is not the shipped one, the short test has every seed's test of the log alone.
 """
 
-from __future__ import annotations
-
 from enum import Enum, auto
 
 

@@ -1,7 +1,5 @@
 """A recorded run: repeats its calls, describes their effects, and prints them as Python."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Callable
 from contextlib import suppress

@@ -4,8 +4,6 @@ Such growth is slow, so no short run suffers from it. A scripted run therefore r
 and compares the counts. `recovery/` bounds the traffic.
 """
 
-from __future__ import annotations
-
 import gc
 from collections.abc import Callable
 from enum import Enum

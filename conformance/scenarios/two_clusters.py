@@ -3,8 +3,6 @@
 State that nodes share by accident, such as a cache of quorums, then reaches the wrong cluster.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import Any
 

@@ -18,8 +18,6 @@ Multi-Paxos may then have an old commit index, beside a state machine that has s
 It is also false while it has no vote, as a container is.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from copy import copy

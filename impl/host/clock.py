@@ -1,7 +1,5 @@
 """The clock of a node with leases. It reads the timestamp of the current event."""
 
-from __future__ import annotations
-
 from math import inf, isfinite
 
 from ionian.impl.host.events import Event, Restart

@@ -1,7 +1,5 @@
 """A disk: stable storage, and queued writes that are not synced yet."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sized
 from typing import Protocol, TypeVar
 

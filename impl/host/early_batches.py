@@ -9,8 +9,6 @@ duplicate any message, so safety does not depend on this file. The node still re
 batch when it first arrives, which lets the leader repair a real loss at once.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from heapq import heappop, heappush
 

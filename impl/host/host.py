@@ -5,8 +5,6 @@ other event may come between them. So whoever drives the host decides how long a
 may crash the host in the middle of it.
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from bisect import bisect_right, insort
 from collections.abc import Callable

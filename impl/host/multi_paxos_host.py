@@ -1,7 +1,5 @@
 """A host that runs Multi-Paxos. `impl/multi_paxos/__init__.py` lists the numbered requirements."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from math import inf
 

@@ -3,8 +3,6 @@
 The numbered requirements are those of the caller's contract in `impl/paxos/__init__.py`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import TypeAlias

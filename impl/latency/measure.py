@@ -5,8 +5,6 @@ answer. The next one begins after a pause in which all effects of the last one h
 nothing waits in a queue, and the measured time consists of messages and writes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

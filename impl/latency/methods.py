@@ -1,7 +1,5 @@
 """The ways to write and to read that are measured, each with the formula of its minimum latency."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Final

@@ -8,8 +8,6 @@ round trip, so its *nearest quorum* is itself and the nearest other members that
 with it.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from ionian.impl.latency.topology import Topology

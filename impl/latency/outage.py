@@ -4,8 +4,6 @@ Ten clients write all the time, and retry if no answer comes. So the cluster is 
 leader crashes, and some followers lack the latest entries.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from itertools import pairwise
 from typing import Any

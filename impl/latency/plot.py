@@ -1,7 +1,5 @@
 """Draws the latency figures: writes and reads, with one panel for each cluster size."""
 
-from __future__ import annotations
-
 import importlib.util
 from collections.abc import Sequence
 from pathlib import Path

@@ -5,8 +5,6 @@ The keys of a file are `regions` (names), `round_trip_ms` and, optionally, `jitt
 the region of each node). `docs/how-to/simulate-a-cluster.md` describes them.
 """
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """The interface through which the liveness oracle drives a cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple, Protocol
 

@@ -1,7 +1,5 @@
 """Permanent faults, and which of them a cluster must tolerate."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 from itertools import combinations

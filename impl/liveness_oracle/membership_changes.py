@@ -1,7 +1,5 @@
 """Checks that membership changes complete, can be cancelled, and reach the removed members."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from random import Random

@@ -5,8 +5,6 @@ does not retry while one leader keeps its term: whatever that leader has accepte
 without further input.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any

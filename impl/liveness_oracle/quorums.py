@@ -1,7 +1,5 @@
 """Decides which sets of Raft nodes are guaranteed liveness during a membership change."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ionian.impl.host import RaftHost

@@ -12,8 +12,6 @@ promise this for any link: the leader cannot tell three slow copies from three l
 three lost ones it must send a fourth.
 """
 
-from __future__ import annotations
-
 from math import ceil
 from typing import NamedTuple
 

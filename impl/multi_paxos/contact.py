@@ -7,8 +7,6 @@ Followers do not answer heartbeats. A busy leader hears their votes. An idle one
 as a read would, with a reserved context. So a transport needs no new kind of message.
 """
 
-from __future__ import annotations
-
 from ionian.impl.multi_paxos.config import Config
 from ionian.impl.multi_paxos.messages import ROLL_CALL, WhatWasVoted
 from ionian.impl.multi_paxos.ready import Outbox

@@ -1,7 +1,5 @@
 """The errors of a node that rejects a proposal; all others are those of `ionian.impl.paxos`."""
 
-from __future__ import annotations
-
 from ionian.impl.paxos.errors import PaxosError
 
 

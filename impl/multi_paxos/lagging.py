@@ -9,8 +9,6 @@ starts an election itself. It yields if that has not helped, because the candida
 node that reaches a quorum.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 
 from ionian.impl.multi_paxos.config import Config

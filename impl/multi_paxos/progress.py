@@ -14,8 +14,6 @@ Both signs can be wrong again and again, so `backoff.py` limits the copies of la
 A wrong guess costs a copy or some time. Safety does not depend on it.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from operator import attrgetter
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """What a node takes from its storage at a start, and which storages it refuses."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ionian.impl.multi_paxos.config import Config

@@ -4,8 +4,6 @@ A node may ignore a candidate only if its own timer runs. Most callers tick all 
 may tick only the node that it wants elected. If the others ignored it, nobody would ever lead.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ionian.impl.paxos.ballot import Ballot

@@ -1,7 +1,5 @@
 """The errors of the Paxos state machines. Each message says what is wrong and how to fix it."""
 
-from __future__ import annotations
-
 
 class PaxosError(Exception):
     """The base of all errors of a state machine. Its state is as it was before the call."""

@@ -4,8 +4,6 @@ Each field gets the validator of its declared type, so a new field needs no line
 returns what is wrong with a value, or "" if it is valid.
 """
 
-from __future__ import annotations
-
 from annotationlib import Format, type_repr
 from collections.abc import Callable
 from dataclasses import fields

@@ -4,8 +4,6 @@ The paper assumes that there are none. Here they raise an error before they have
 a fault of one node does not spread. `checks.py` has the checks that need no state.
 """
 
-from __future__ import annotations
-
 from ionian.impl.raft.errors import LostLog, MessageError
 from ionian.impl.raft.log import entries_from
 from ionian.impl.raft.messages import AppendEntries, AppendReply, InstallSnapshot

@@ -3,8 +3,6 @@
 `replication.py` has the leader's side.
 """
 
-from __future__ import annotations
-
 from ionian.impl.raft.log import entries_from
 from ionian.impl.raft.messages import AppendEntries, AppendReply, InstallSnapshot
 from ionian.impl.raft.state import State

@@ -5,8 +5,6 @@ Ready can tell anybody of that, so `Raft.ready` makes this check. `advance` woul
 storage may show its writes just after that call, or be locked during it.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from ionian.impl.raft.errors import NodeFailed, UsageError

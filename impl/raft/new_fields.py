@@ -5,8 +5,6 @@ name its class in `Message`, and give it a handler in `core.py`. The check of a 
 runtime's frames and the traces follow from the classes.
 """
 
-from __future__ import annotations
-
 from dataclasses import fields
 from typing import Any
 

@@ -6,8 +6,6 @@ or a commit, is visible in the state at the end of the call. Sent messages are i
 a tracer, an event costs one comparison with None.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from enum import Enum
 from typing import TYPE_CHECKING, TypeAlias

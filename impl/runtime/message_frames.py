@@ -8,8 +8,6 @@ message, and closes the connection.
 The import fails if a class cannot be sent like this, because a field would otherwise be lost.
 """
 
-from __future__ import annotations
-
 import dataclasses
 from collections.abc import Callable, Iterator
 from operator import attrgetter

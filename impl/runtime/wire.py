@@ -5,8 +5,6 @@ that message (`message_frames.py`). So they share the frames' compatibility betw
 releases. They have no length prefix, no checksum and no authentication.
 """
 
-from __future__ import annotations
-
 from functools import reduce
 from operator import or_
 from typing import Any

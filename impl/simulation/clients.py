@@ -5,8 +5,6 @@ asked has rejected it. A client chooses the next host at random. If a host names
 client asks the leader.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from random import Random
 from typing import Any, Protocol, TypeAlias

@@ -1,7 +1,5 @@
 """The clocks that leases read. Raft bounds the error of their rates, Multi-Paxos of their times."""
 
-from __future__ import annotations
-
 
 class DriftingClock:
     """A host's monotonic clock.

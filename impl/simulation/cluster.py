@@ -1,7 +1,5 @@
 """The cluster to simulate: its protocol, its hosts, and their network, disks and clocks."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from random import Random

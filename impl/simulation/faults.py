@@ -6,8 +6,6 @@ Times are in microseconds of virtual time. Faults may overlap. When all of them 
 links, clocks and disks are as before.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Protocol
 

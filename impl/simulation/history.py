@@ -3,8 +3,6 @@
 It is written in the format `ionian` of `ionian linearize`.
 """
 
-from __future__ import annotations
-
 import json
 from bisect import bisect_left
 from collections.abc import Sequence

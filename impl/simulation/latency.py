@@ -1,7 +1,5 @@
 """Distributions of latencies, in whole microseconds of virtual time."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from math import log1p
 from random import Random

@@ -6,8 +6,6 @@ A client numbers its commands, and repeats a command with the same number until 
 (dissertation, section 6.3). Each command contains its client and its number.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Mapping
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """The operator who changes the members of a simulated Raft cluster."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from ionian.impl.host import RaftHost

@@ -5,8 +5,6 @@ network or no CheckQuorum. This finds more errors than runs that each contain ev
 al., "Swarm Testing", 2012).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 from random import Random

@@ -1,7 +1,5 @@
 """The network between the hosts: links with latency, loss, duplication and reordering."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from random import Random

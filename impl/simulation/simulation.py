@@ -1,7 +1,5 @@
 """Simulates a cluster: events in the order of virtual time, all determined by one seed."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from heapq import heappop, heappush
 from random import Random

@@ -3,8 +3,6 @@
 It says how many clients there are, what they ask for, how often, and how long they wait.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict, deque
 from dataclasses import dataclass
 from random import Random

@@ -6,8 +6,6 @@ shift when a spec is edited, so the tag decides, and the position only saves a s
 releases up to 0.12.0 have no tags.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re

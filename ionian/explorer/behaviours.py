@@ -3,8 +3,6 @@
 The latest steps are kept, so that one more step costs one step.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from functools import lru_cache, partial

@@ -8,8 +8,6 @@ commit index, are marked. All else has its name and its value. A leader lists it
 A spec can add a drawing of its own: a function `draw(state)` in its file.
 """
 
-from __future__ import annotations
-
 import traceback
 from collections.abc import Iterator
 from dataclasses import dataclass, fields, replace

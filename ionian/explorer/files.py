@@ -3,8 +3,6 @@
 The run of a page is saved as ITF or HTML.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import tempfile

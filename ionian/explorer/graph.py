@@ -3,8 +3,6 @@
 The drawing has one column for each number of steps, and shows the shortest path between two states.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from itertools import accumulate, pairwise
 from statistics import fmean

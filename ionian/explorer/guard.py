@@ -3,8 +3,6 @@
 Such requests name another host, or come from the scripts of another site.
 """
 
-from __future__ import annotations
-
 import ipaddress
 from urllib.parse import urlsplit
 

@@ -7,8 +7,6 @@ Only the order of events decides on linearizability. So the drawing keeps their 
 time until each operation has room for its text.
 """
 
-from __future__ import annotations
-
 import io
 import math
 from bisect import bisect_left

@@ -1,7 +1,5 @@
 """Shows the lemmas of the explored protocol, and the order in which a run breaks them."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from functools import cached_property, lru_cache

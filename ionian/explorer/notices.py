@@ -1,7 +1,5 @@
 """What a page says about a run that it cannot show as the address has it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace

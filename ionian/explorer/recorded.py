@@ -5,8 +5,6 @@ reader chooses among the latest messages, and among numbers near those that the 
 decides on each of these steps, as on any other page.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import is_dataclass
 from typing import Any

@@ -8,8 +8,6 @@ caption leaves out, such as the quorum, is not the reader's choice. So such a st
 if it is refused for all those arguments, and the reason is that of the choice that comes nearest.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """The page of rule cards: each rule in the paper, the spec, the code and the proof."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from functools import cached_property
 

@@ -4,8 +4,6 @@ The search has the reader's sizes, rules and quorums. It has a process of its ow
 cancelled, and the pages stay quick.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from contextlib import suppress

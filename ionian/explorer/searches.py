@@ -1,7 +1,5 @@
 """The searches of all visitors. Each has its own address, and a few run at a time."""
 
-from __future__ import annotations
-
 import secrets
 import time
 

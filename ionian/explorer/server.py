@@ -1,7 +1,5 @@
 """The server of the explorer's pages."""
 
-from __future__ import annotations
-
 import gc
 import socket
 from contextlib import closing, suppress

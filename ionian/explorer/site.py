@@ -1,7 +1,5 @@
 """The pages of one version of the spec."""
 
-from __future__ import annotations
-
 import traceback
 from dataclasses import dataclass, replace
 from urllib.parse import urlencode

@@ -1,7 +1,5 @@
 """The texts of the spec and its proof, as this process has loaded them."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

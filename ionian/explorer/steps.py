@@ -3,8 +3,6 @@
 `refusals.py` explains the others.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from enum import StrEnum

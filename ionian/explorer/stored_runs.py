@@ -1,7 +1,5 @@
 """The runs of the explored protocol in a file of `--itf` or `--json`. Each step is taken again."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

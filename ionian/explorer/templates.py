@@ -1,7 +1,5 @@
 """The templates of the pages, with their style and script."""
 
-from __future__ import annotations
-
 import hashlib
 import html
 import importlib.resources

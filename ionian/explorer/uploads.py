@@ -1,7 +1,5 @@
 """The files that readers have opened, as they were sent. They outlast an edit of the spec."""
 
-from __future__ import annotations
-
 import hashlib
 from dataclasses import dataclass, replace
 

@@ -8,8 +8,6 @@ first is the server's, and after an edit, the server passes the requests on to a
 The new process imports this module before it can report an error. So this module imports no spec.
 """
 
-from __future__ import annotations
-
 import asyncio
 import linecache
 import traceback

@@ -1,7 +1,5 @@
 """What the page of a state shows, from its address."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any

@@ -5,8 +5,6 @@ only from states that hold something new: a value of a variable, or a member of 
 nothing, a new pair of these is enough.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator
 from dataclasses import dataclass
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Names, values and steps in the words of the pages."""
 
-from __future__ import annotations
-
 from dataclasses import fields, is_dataclass
 from typing import Any
 

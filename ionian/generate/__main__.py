@@ -1,7 +1,5 @@
 """`python -m ionian.generate` regenerates the stale records, pages and transcripts of a clone."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 from importlib.util import find_spec

@@ -1,7 +1,5 @@
 """The tables and excerpts for the chapters that have a model of their own."""
 
-from __future__ import annotations
-
 import inspect
 import pkgutil
 import textwrap

@@ -1,7 +1,5 @@
 """The query that chapter 1 explains, in parts, as `ionian prove --smt` writes it."""
 
-from __future__ import annotations
-
 import functools
 import re
 

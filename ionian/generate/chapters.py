@@ -16,8 +16,6 @@ replaced, so that it cannot differ from the source:
 - `query module:Class ACTION LEMMA PART ...`: parts of an exported query.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from pathlib import Path

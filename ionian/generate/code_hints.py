@@ -1,7 +1,5 @@
 """Regenerates the hints for the proofs of the code: `python -m ionian.generate.code_hints`."""
 
-from __future__ import annotations
-
 from functools import partial
 
 import click

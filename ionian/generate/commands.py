@@ -1,7 +1,5 @@
 """`python -m ionian.generate`: writes the commands and their options into docs/reference/cli.md."""
 
-from __future__ import annotations
-
 import inspect
 import pkgutil
 import re

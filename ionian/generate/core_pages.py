@@ -6,8 +6,6 @@ or `loop`, `contract`, `messages`, `errors` or `others`. The last one has every 
 that no other part shows, so a new one cannot be forgotten.
 """
 
-from __future__ import annotations
-
 import importlib
 import inspect
 import re

@@ -3,8 +3,6 @@
 Sphinx's autodoc does this only for the site, and these pages are also read in the repository.
 """
 
-from __future__ import annotations
-
 import ast
 import inspect
 import math

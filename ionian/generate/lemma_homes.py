@@ -1,7 +1,5 @@
 """Finds the page that lists a lemma or a definition. A proof's page omits what it inherits."""
 
-from __future__ import annotations
-
 from functools import cache
 
 from ionian.language.introspection.parse_record import reading_of

@@ -5,8 +5,6 @@ uses from the proof hints, and which of them it needs from the stored counterexa
 The picture shows Raft's lemmas as a graph; its boxes lead to the sections of the page.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterator

@@ -5,8 +5,6 @@ those lemmas. With `--cvc5`, the second solver answers these queries, for the ta
 `proofs/trusted-base.md`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -7,8 +7,6 @@ support then gets a counterexample to induction that shows why it is needed, or 
 kept, so a run resumes where the last one ran out of time.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator
 from dataclasses import replace

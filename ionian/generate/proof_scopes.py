@@ -1,7 +1,5 @@
 """Writes the assumptions and the exclusions of the proofs of the code into their pages."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from ionian.model_check.prove_code.proving.scope import Limit

@@ -1,7 +1,5 @@
 """The rules as Markdown. `python -m ionian.generate` writes the pages."""
 
-from __future__ import annotations
-
 import posixpath
 import textwrap
 from collections.abc import Iterator

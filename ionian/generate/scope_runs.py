@@ -4,8 +4,6 @@
 runs, `check` shows that a scope tests a rule without searching again.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 

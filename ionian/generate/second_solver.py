@@ -6,8 +6,6 @@
 proof hints say which lemmas each query assumes.
 """
 
-from __future__ import annotations
-
 import re
 import time
 from collections import Counter

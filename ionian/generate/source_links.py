@@ -1,7 +1,5 @@
 """Links from a generated page to a line of the source."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -4,8 +4,6 @@ Finding what is stale takes no solver. A hint is stale if it is missing or names
 a counterexample if CPython no longer confirms it.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import click

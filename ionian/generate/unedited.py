@@ -5,8 +5,6 @@ accident. `python -m ionian.generate` first searches the default scope of each e
 alone, this module declares that the texts are safe.
 """
 
-from __future__ import annotations
-
 import json
 
 import click

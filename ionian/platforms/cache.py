@@ -7,8 +7,6 @@ A file begins with a digest of the code and its description. A damaged or half-w
 match it, and is made again.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 from contextlib import suppress

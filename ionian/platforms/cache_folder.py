@@ -1,7 +1,5 @@
 """Where compiled programs and proved obligations are cached."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

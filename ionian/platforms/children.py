@@ -5,8 +5,6 @@ process needs seconds for the same, so it is used only where a fork is impossibl
 Either one leaves Ctrl-C to its parent, and ends with it.
 """
 
-from __future__ import annotations
-
 import gc
 import multiprocessing
 import os

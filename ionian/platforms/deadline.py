@@ -4,8 +4,6 @@ An interrupt from a timer could hit Z3's bindings between two of their reference
 not end a running query. So this work polls the clock, and gives each query the remaining time.
 """
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Iterator

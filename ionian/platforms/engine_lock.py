@@ -18,8 +18,6 @@ Nor may a special method such as `__str__` take it, because Python calls those u
 `logging` formats a message under its handler's lock, and the holder of this one may want to log.
 """
 
-from __future__ import annotations
-
 import functools
 import inspect
 import math

@@ -1,7 +1,5 @@
 """Says how to install an optional part of Ionian, in a command that works in any folder."""
 
-from __future__ import annotations
-
 import importlib.util
 import shutil
 import sys

@@ -6,8 +6,6 @@ such as `/dev/stdout`, must not be replaced at all, and gets the text appended. 
 its permissions.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -5,8 +5,6 @@ import or of Z3, the child waits for it forever. So a process forks only beside 
 known to hold none. Z3's timers need no declaration, because Z3 ends them before each fork.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 import threading

@@ -1,7 +1,5 @@
 """Runs some work in a process that gets only the processor time which nothing else wants."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from contextlib import suppress

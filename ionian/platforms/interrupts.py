@@ -5,8 +5,6 @@ knows in advance which search is the last: one that fails is followed by another
 that seems too late is kept, and ends the next search, if there is one.
 """
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Iterator
 from contextlib import contextmanager

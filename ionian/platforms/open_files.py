@@ -4,8 +4,6 @@ Many shells set it to 1,024, and macOS to 256, but a process may raise it up to 
 macOS that one is infinite by default, yet a request beyond a limit of the kernel is refused.
 """
 
-from __future__ import annotations
-
 import resource
 from contextlib import suppress
 

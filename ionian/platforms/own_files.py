@@ -5,8 +5,6 @@ if it is a temporary one. Elsewhere, it recognizes each file by its name, and al
 bytes if a person or another program could have chosen that name.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from contextlib import suppress

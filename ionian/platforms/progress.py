@@ -9,8 +9,6 @@ An engine calls `verdict_is_known` before it explains or shortens a violation. I
 `live` prints the verdict beside the progress. So the report itself never depends on the timing.
 """
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable, Iterator

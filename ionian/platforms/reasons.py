@@ -1,7 +1,5 @@
 """Why a solver or a search has given up. Results hold this as a string, whose class is its kind."""
 
-from __future__ import annotations
-
 
 class LackOfMemory(str):
     """A reason that more memory may remove."""

@@ -4,8 +4,6 @@
 some of its cores, and a container also has quotas, which are those of its control groups.
 """
 
-from __future__ import annotations
-
 import math
 import os
 import sys

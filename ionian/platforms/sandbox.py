@@ -9,8 +9,6 @@ It has its own network and process ids, so it reaches no socket and no process o
 would need no further program, but it does not stop `chmod`, nor UDP on most kernels in use.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

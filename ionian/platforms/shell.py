@@ -5,8 +5,6 @@ written in a form that both accept. If a word has a `"`, a `$`, a backtick or tw
 such form, and the command is for PowerShell.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 import sys

@@ -1,7 +1,5 @@
 """The standard streams when they cannot be written, or must not be."""
 
-from __future__ import annotations
-
 import errno
 import os
 import sys

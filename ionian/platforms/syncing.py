@@ -1,7 +1,5 @@
 """Makes a file durable, so that it survives a power loss. Each function may raise OSError."""
 
-from __future__ import annotations
-
 import errno
 import importlib
 import os

@@ -1,7 +1,5 @@
 """Gives Ionian's own threads some of the thread-local state of the thread that they work for."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable
 

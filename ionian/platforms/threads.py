@@ -6,8 +6,6 @@ refusals as the same RuntimeError, which would look like a bug in Ionian.
 These threads work for the one that starts them, so they share its turn at the engines' lock.
 """
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable
 from concurrent.futures import Future, ThreadPoolExecutor

@@ -9,8 +9,6 @@ in a destructor or a callback of the garbage collector. The timer then interrupt
 One command may search several times. All its searches share `one_clock`.
 """
 
-from __future__ import annotations
-
 import ctypes
 import math
 import sys

@@ -3,8 +3,6 @@
 `share` keeps its processes for many jobs. `in_order` gives each job a fresh fork.
 """
 
-from __future__ import annotations
-
 import multiprocessing
 import os
 import signal

@@ -1,7 +1,5 @@
 """Prepares Z3's main context for a process with several threads."""
 
-from __future__ import annotations
-
 import z3
 
 

@@ -5,8 +5,6 @@ begins after the first scope, which has most violations. If it has not finished 
 end, all workers do the rest. Z3 is imported only for that.
 """
 
-from __future__ import annotations
-
 import hashlib
 import inspect
 import sys

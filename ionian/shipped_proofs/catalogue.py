@@ -1,7 +1,5 @@
 """What a page of lemmas says, for the Markdown pages in `proofs/` and for the browser."""
 
-from __future__ import annotations
-
 import ast
 import linecache
 import re

@@ -4,8 +4,6 @@ The code is safe only if its spec is. CI proves the shipped spec, but nobody has
 `conformance/code_proofs.py` loads this module by name, like the other proofs of the code.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import replace
 from functools import lru_cache, partial

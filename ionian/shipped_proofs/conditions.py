@@ -5,8 +5,6 @@ lemmas in one state, or needs induction. Here Z3 decides: a theorem has a single
 is tried first. The choice is not trusted, because the proof that follows has all obligations.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

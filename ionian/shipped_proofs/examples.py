@@ -4,8 +4,6 @@ A proof would say nothing about an action that its lemmas exclude. Z3 finds such
 cluster, and CPython confirms the lemmas and the step.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 

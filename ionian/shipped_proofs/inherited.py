@@ -4,8 +4,6 @@ The subclass and the proof become the two bases of one class, which the prover t
 other. So an inherited lemma is proved again for the new steps, and is never taken on trust.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Finds the class with the liveness theorems that a command names."""
 
-from __future__ import annotations
-
 import importlib
 
 from ionian.model_check.shared.loading.specs import SHIPPED as SPECS

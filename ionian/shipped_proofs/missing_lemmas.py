@@ -3,8 +3,6 @@
 This decides only advice, and never a verdict.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from ionian.language import ir

@@ -1,7 +1,5 @@
 """Resolves the names that a user gives, and proves them. `without` may name lemmas or rules."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import partial

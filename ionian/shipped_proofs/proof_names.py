@@ -5,8 +5,6 @@ guard reads these, so it has the same runs. A question that needs one of its nam
 asked of the proof. Any other question stays with the spec, which has fewer states.
 """
 
-from __future__ import annotations
-
 import difflib
 import re
 from collections.abc import Sequence

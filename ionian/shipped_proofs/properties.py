@@ -3,8 +3,6 @@
 `ionian why`, the pages in `proofs/` and the explorer draw on these records.
 """
 
-from __future__ import annotations
-
 import pkgutil
 from collections.abc import Iterable
 

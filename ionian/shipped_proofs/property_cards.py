@@ -1,7 +1,5 @@
 """Joins the records with the shipped proofs, and with the marks of their rules."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from ionian.language import ir

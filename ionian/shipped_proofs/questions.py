@@ -1,7 +1,5 @@
 """Answers a question in each state of a run. It may use the helpers and history of the proof."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Callable
 from dataclasses import dataclass

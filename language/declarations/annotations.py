@@ -1,7 +1,5 @@
 """Annotations of variables, fields and parameters, read as types of the language."""
 
-from __future__ import annotations
-
 import ast
 import builtins
 import dataclasses

@@ -4,8 +4,6 @@ A caption is the text of an f-string over the action's arguments and `self`, the
 step. It is for people only: no engine reads it.
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 import functools

@@ -4,8 +4,6 @@ These actions are written in the spec language. CPython runs them and the parser
 others, so no engine knows about channels.
 """
 
-from __future__ import annotations
-
 import ast
 import linecache
 from collections.abc import Iterator

@@ -5,8 +5,6 @@ and what it knows about quorums is proved by counting
 (`model_check/prove/encoding/configurations.py`).
 """
 
-from __future__ import annotations
-
 from typing import dataclass_transform
 from weakref import WeakSet
 

@@ -6,8 +6,6 @@ it could be proved. So a class that joins the proof and such a copy gets one mor
 the same history to the action itself.
 """
 
-from __future__ import annotations
-
 import pkgutil
 from dataclasses import dataclass
 from types import FunctionType

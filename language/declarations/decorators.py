@@ -1,7 +1,5 @@
 """The decorators that say what a method of a protocol is."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from types import FunctionType
 from typing import TYPE_CHECKING, Any, cast, overload

@@ -5,8 +5,6 @@ protocol, so it changes no search and no safety proof. `model_check/prove_livene
 meaning.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import Any, TypeAlias, overload

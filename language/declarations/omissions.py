@@ -3,8 +3,6 @@
 A dropped part is not in the IR, so no engine and no proof sees it, and no scope can ask for it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from dataclasses import replace
 

@@ -10,8 +10,6 @@ omit the part's sorts, and refinement mappings its variables. A subclass has the
 copies of its bases, which `issubclass` does not recognize.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ionian.language.source import class_text

@@ -7,8 +7,6 @@ class, so the engines still check what CPython runs. It must mean what its origi
 part is off.
 """
 
-from __future__ import annotations
-
 import ast
 import inspect
 from collections.abc import Callable, Iterator

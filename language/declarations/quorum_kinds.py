@@ -5,8 +5,6 @@ kind's quorums are all sets of one size, which the scope may give. A sort's own 
 its majorities, unless the user chooses another system from `spec/quorums.py`.
 """
 
-from __future__ import annotations
-
 import ast
 import itertools
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """A spec's scope list, `thorough_scopes`: a few scopes that together test each of its rules."""
 
-from __future__ import annotations
-
 from dataclasses import KW_ONLY, dataclass
 
 from ionian.language.values.context import Scope

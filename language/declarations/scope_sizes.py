@@ -1,7 +1,5 @@
 """What a scope calls sorts and kinds of quorum, and whether it suits a protocol."""
 
-from __future__ import annotations
-
 import re
 from typing import TYPE_CHECKING
 

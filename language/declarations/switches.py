@@ -5,8 +5,6 @@ in which each switch has its value. Actions, properties and variables that are s
 in it. So a part that is off costs a search nothing, and does not show in states or files.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Mapping
 from dataclasses import fields, replace
 from itertools import combinations

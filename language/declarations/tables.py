@@ -4,8 +4,6 @@ A table is a list of rows. Each row has one test for each key, such as `n == 2`.
 first test share it. Long lists are halved, because all engines recurse over expressions.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

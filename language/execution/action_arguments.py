@@ -1,7 +1,5 @@
 """The arguments that CPython tries for an action or for `init`, and `enabled`, which tries them."""
 
-from __future__ import annotations
-
 import functools
 import itertools
 import math

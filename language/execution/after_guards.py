@@ -3,8 +3,6 @@
 `enabled` asks only for the guards, but CPython must run the whole action to learn the answer.
 """
 
-from __future__ import annotations
-
 import traceback
 from collections.abc import Iterator
 

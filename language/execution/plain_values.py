@@ -1,7 +1,5 @@
 """Converts Python's numbers, sets, lists, dictionaries and tuples to the values of a state."""
 
-from __future__ import annotations
-
 import functools
 import operator
 from typing import Any

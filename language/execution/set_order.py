@@ -4,8 +4,6 @@
 undefined. Python's own order is that of a hash table, and may differ between processes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from collections.abc import Set as AbstractSet
 from typing import Any

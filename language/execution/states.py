@@ -1,7 +1,5 @@
 """States and steps, as CPython runs a spec."""
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """What CPython runs for `next` and `max(s, key=...)`. See `parsing/expressions/ties.py`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial

@@ -1,7 +1,5 @@
 """Compares the code that Python runs with the text of its file."""
 
-from __future__ import annotations
-
 import ast
 import functools
 import importlib.util

@@ -5,8 +5,6 @@ a method of a class that it extends. Between two unrelated classes, it is an acc
 would be about a different protocol from the one that was written.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager

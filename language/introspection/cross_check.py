@@ -4,8 +4,6 @@ It shows that the parser has read the right text, with the right value for each 
 show that the IR means the same as this text: the engines' own cross-checks do.
 """
 
-from __future__ import annotations
-
 import builtins
 import inspect
 from types import BuiltinFunctionType, FunctionType

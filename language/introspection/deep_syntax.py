@@ -1,7 +1,5 @@
 """Turns a stack overflow while a spec is read into an error at its most deeply nested function."""
 
-from __future__ import annotations
-
 import ast
 import traceback
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Finds the text of a function by its code, whatever name the function goes by."""
 
-from __future__ import annotations
-
 import ast
 import functools
 from collections.abc import Iterator

@@ -6,8 +6,6 @@ helper. So only a method that is marked `@inline` overrides one. Each such metho
 in its class, and CPython runs the calls with that name (`rewriting/conversions.py`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from ionian.language.introspection.marks import mark_within

@@ -5,8 +5,6 @@ that it inherits, so the last class alone shows every error, and reading each of
 would take several times as long.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 

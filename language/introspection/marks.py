@@ -1,7 +1,5 @@
 """The marks that the language's decorators leave on functions."""
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Iterator
 from contextlib import suppress

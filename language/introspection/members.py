@@ -4,8 +4,6 @@ A base class that is not a protocol is a *mixin*. It may hold any Python. Only i
 belong to the spec, with the helpers and variables that the spec uses.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator, Sequence
 from contextvars import ContextVar

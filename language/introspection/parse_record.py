@@ -1,7 +1,5 @@
 """The record of what the parser has read, so that later changes to a class are noticed."""
 
-from __future__ import annotations
-
 import os
 import threading
 from collections.abc import Callable, Iterator

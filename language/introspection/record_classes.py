@@ -9,8 +9,6 @@ The other options of a dataclass need no rule here. `repr`, `hash`, `unsafe_hash
 `default_factory`, and checks each call against `kw_only` and `init`.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import inspect
 from types import FunctionType

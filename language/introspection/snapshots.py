@@ -3,8 +3,6 @@
 A set, a list or a dictionary can change in place after the parser has read it.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import enum
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 The engines know one meaning of `==`, `<` and `+`. A class must not give them another.
 """
 
-from __future__ import annotations
-
 import dataclasses
 from types import FunctionType, MemberDescriptorType
 

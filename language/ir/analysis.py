@@ -1,7 +1,5 @@
 """Walks the IR, and answers questions about it that several engines have."""
 
-from __future__ import annotations
-
 import functools
 import weakref
 from dataclasses import dataclass, is_dataclass

@@ -3,8 +3,6 @@
 A protocol defines variables, actions, properties and refinement mappings.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 

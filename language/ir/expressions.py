@@ -1,7 +1,5 @@
 """The expressions of the IR, with the domains of their bound variables."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field, replace
 from enum import Flag, auto
 from typing import TYPE_CHECKING, ClassVar, dataclass_transform

@@ -1,7 +1,5 @@
 """Parses a protocol's actions, and finds the values that their parameters range over."""
 
-from __future__ import annotations
-
 import ast
 import dataclasses
 from dataclasses import replace

@@ -3,8 +3,6 @@
 A form without a part is refused, with a hint on what to write instead.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Callable
 from dataclasses import replace

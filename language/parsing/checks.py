@@ -3,8 +3,6 @@
 Variables must have initial values, and history variables must influence nothing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import NoReturn
 

@@ -5,8 +5,6 @@ each other for that, each would depend on all others. So a part hands an inner p
 `Parser`, and only `body_parser.py` knows which part reads which form.
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 import inspect

@@ -1,7 +1,5 @@
 """What a protocol class defines, and what the parser has found out about it so far."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 from collections.abc import Callable, Iterator

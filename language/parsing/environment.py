@@ -4,8 +4,6 @@ CPython silently propagates None where it is stored, given to a helper, or put i
 So the parser accepts an Option there only below a guard, and narrows its type as mypy does.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager

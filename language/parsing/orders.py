@@ -5,8 +5,6 @@ there. That is enough for `sum` or `len`, but not for `next` or `==`. So the par
 order beside the IR, as the keys by which the iterations are sorted.
 """
 
-from __future__ import annotations
-
 import enum
 from contextvars import ContextVar
 from dataclasses import dataclass

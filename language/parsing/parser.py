@@ -1,7 +1,5 @@
 """Parses a protocol class into its IR."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 import sys

@@ -1,7 +1,5 @@
 """Parses a protocol's properties and refinement mappings."""
 
-from __future__ import annotations
-
 import ast
 
 from ionian.language import ir

@@ -5,8 +5,6 @@ has accepted it as an expression of the spec. As a second barrier, it has no str
 names, no modules, and only a few of Python's built-in functions.
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 import itertools

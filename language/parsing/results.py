@@ -4,8 +4,6 @@ Each part of an inherited result becomes `super().name(...)[0]` or `super().name
 which `parsing/statements/inherited.py` parses that part of the inherited method.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterable
 

@@ -1,7 +1,5 @@
 """Reads the parameters of a spec's method, and checks the number of arguments in a call."""
 
-from __future__ import annotations
-
 import ast
 
 from ionian.language import ir

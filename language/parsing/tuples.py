@@ -5,8 +5,6 @@ local name, a parameter or a helper for such a tuple is *split* into one for eac
 So is one for a tuple with a set or a sequence, whose record engines would have to pack.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Callable, Iterable
 from dataclasses import replace

@@ -7,8 +7,6 @@
 No iteration may read a result, so the order of the iterations does not matter.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator
 from typing import NamedTuple

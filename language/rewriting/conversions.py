@@ -6,8 +6,6 @@ such place, and the function is compiled again with a conversion around it. A co
 content of its value, and every line keeps its number. A function that needs none is not touched.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass

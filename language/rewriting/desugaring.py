@@ -1,7 +1,5 @@
 """Rewrites statements into simpler ones of the same meaning, before they are parsed."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Sequence
 

@@ -4,8 +4,6 @@ Python's nodes have no field for that, so a table beside the trees holds it. The
 knows nothing of the table: copy the nodes of a spec only with `copy_node` and `copy_tree`.
 """
 
-from __future__ import annotations
-
 import ast
 import copy
 from typing import NamedTuple

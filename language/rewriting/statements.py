@@ -1,7 +1,5 @@
 """Rewrites `match`, `:=`, `a = b = c` and `first, *rest = log`, before a function is parsed."""
 
-from __future__ import annotations
-
 import ast
 import functools
 

@@ -1,7 +1,5 @@
 """Builds syntax trees from templates, in which capital letters are placeholders."""
 
-from __future__ import annotations
-
 import ast
 import builtins
 

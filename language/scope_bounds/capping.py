@@ -1,7 +1,5 @@
 """Rewrites expressions so that they mean the same if an engine caps sums and sequences."""
 
-from __future__ import annotations
-
 import enum
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """Builds conditions of the IR, and leaves out the parts that are always true."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from ionian.language import ir

@@ -1,7 +1,5 @@
 """Finds the values of a definition that may exceed their sorts, and the variables that get them."""
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Iterator
 from dataclasses import replace

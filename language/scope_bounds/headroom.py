@@ -1,7 +1,5 @@
 """Computes how many extra elements an engine needs for the values within a step."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator, Mapping
 

@@ -1,7 +1,5 @@
 """Inlines the calls of helpers and procedures."""
 
-from __future__ import annotations
-
 import functools
 import operator
 from collections.abc import Callable, Mapping

@@ -4,8 +4,6 @@ Few steps make a value beyond its sort. Each such value sets `Context.exceeded`,
 anything look at the variables.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from typing import Any
 

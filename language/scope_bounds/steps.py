@@ -1,7 +1,5 @@
 """Rewrites an action so that only its `Within` statements stop it at the bounds of the scope."""
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Iterator, Mapping
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The names for a spec's annotations that are not classes of their own, such as `Option[T]`."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Annotated, Never, TypeAlias, TypeVar
 
 from ionian.language.values.containers import Map, Seq

@@ -3,8 +3,6 @@
 These share a module because each needs the other: a map shows its entries, which may be maps.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import enum
 import functools

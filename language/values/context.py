@@ -4,8 +4,6 @@ CPython runs specs as ordinary methods; `for n in Node`, `x + 1` and `in_force(.
 context. Each thread has its own, so threads can step through different protocols at once.
 """
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The functions that a spec calls: guards, rules, quorums and rings."""
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Iterator
 from collections.abc import Set as AbstractSet

@@ -1,7 +1,5 @@
 """Records: `@record` makes an immutable class that is quick to create and to hash."""
 
-from __future__ import annotations
-
 import dataclasses
 import itertools
 from collections.abc import Callable, Iterable

@@ -1,7 +1,5 @@
 """The elements of unordered and ordered sorts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import TYPE_CHECKING, Any, ClassVar, Self
 

@@ -5,8 +5,6 @@ a value is stored: `Ordered`, `Set`, `Seq` and `Map` claim to be descriptors, wh
 the plain forms. It applies to the variables of a protocol, and to the fields of a record.
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:

@@ -1,7 +1,5 @@
 """The tuples that a state holds. They are Python's tuples, and engines can use them as records."""
 
-from __future__ import annotations
-
 import dataclasses
 import functools
 import operator

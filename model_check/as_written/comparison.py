@@ -1,7 +1,5 @@
 """Runs one method of a spec as written and as rewritten, and describes a difference."""
 
-from __future__ import annotations
-
 import linecache
 import traceback
 from collections.abc import Callable, Mapping

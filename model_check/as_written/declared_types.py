@@ -1,7 +1,5 @@
 """Converts a plain value where the spec declares its type, and tests whether it fits the scope."""
 
-from __future__ import annotations
-
 import types
 import typing
 from typing import Any

@@ -1,7 +1,5 @@
 """The `self` on which a spec's original text runs."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Mapping
 from dataclasses import dataclass, field

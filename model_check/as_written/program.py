@@ -1,7 +1,5 @@
 """A copy of a spec's classes, functions and constants that runs on plain values."""
 
-from __future__ import annotations
-
 import builtins
 import dataclasses
 import functools

@@ -5,8 +5,6 @@ large spec is compared in many states, and a small one with all arguments. The w
 the choices are seeded, so the result is the same on every machine.
 """
 
-from __future__ import annotations
-
 import random
 from collections import deque
 from collections.abc import Collection, Iterable, Iterator, Sequence

@@ -5,8 +5,6 @@ the rules in `__init__.py` that no class can implement: Python lets none replace
 annotation, or know whether the result of a call is used.
 """
 
-from __future__ import annotations
-
 import ast
 import enum
 from collections.abc import Callable

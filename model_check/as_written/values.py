@@ -4,8 +4,6 @@ Any value can be a member of a set, so all are hashable. A set holds a *frozen* 
 changes: whoever wants to change it gets another copy (`thawed`).
 """
 
-from __future__ import annotations
-
 import enum
 import functools
 import itertools

@@ -1,7 +1,5 @@
 """Operations on the values of `values.py`, as gates of a circuit."""
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Callable, Iterable, Iterator, Sequence
 

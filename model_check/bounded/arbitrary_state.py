@@ -3,8 +3,6 @@
 Such a state consists of fresh variables, and the constraints under which they encode values.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 

@@ -8,8 +8,6 @@ always has this form. For the same reason, interchangeable elements are first us
 (`symmetry_breaking.py`). CPython replays each model to confirm the violation.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Collection, Iterator
 from dataclasses import dataclass, field

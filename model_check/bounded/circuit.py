@@ -8,8 +8,6 @@ gates are eventually folded away. A gate as a number takes one dictionary lookup
 an asserted or assumed literal reach the solver, as clauses in DIMACS format.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import wait

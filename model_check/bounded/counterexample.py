@@ -5,8 +5,6 @@ violates a goal? `induct`, `prove`, `why` and lemma inference all ask it through
 They differ in what they assume, but not in what it means for a goal to fail.
 """
 
-from __future__ import annotations
-
 import copy
 import itertools
 from collections.abc import Iterator, Sequence

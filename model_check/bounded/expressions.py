@@ -6,8 +6,6 @@ Evaluation is as lazy as CPython's. An expression that is undefined counts only 
 which CPython would evaluate it. Sums and sequences are capped (`language/scope_bounds`).
 """
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Callable, Iterator
 

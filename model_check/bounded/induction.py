@@ -7,8 +7,6 @@ is a violation only if its first state is reachable, so the explorer searches fo
 other violation that the explorer meets is reported too.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """Enforces `--max-memory` while a formula is built and solved."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 

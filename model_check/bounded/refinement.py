@@ -6,8 +6,6 @@ The answer is no if every abstract action, with all possible arguments, leads to
 all combinations are written out, and the solver has nothing to choose.
 """
 
-from __future__ import annotations
-
 from ionian.language import ir
 from ionian.model_check.bounded.circuit import FALSE, TRUE, Literal
 from ionian.model_check.bounded.expressions import Evaluator

@@ -4,8 +4,6 @@ An induction starts from states whose large sets have at most `slots` members. T
 invariant which it assumes. So it needs a base case and a step, like the others.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ionian.model_check.bounded.algebra import Algebra

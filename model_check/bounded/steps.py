@@ -7,8 +7,6 @@ parameter. A step takes exactly one action. Actions share the choices of paramet
 domain.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 

@@ -6,8 +6,6 @@ which violates the same properties. So the search only needs behaviours in which
 appear in their order.
 """
 
-from __future__ import annotations
-
 from ionian.language.types import Type
 from ionian.model_check.bounded.circuit import FALSE, TRUE, Literal
 from ionian.model_check.bounded.steps import Encoder, Move

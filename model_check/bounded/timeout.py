@@ -1,7 +1,5 @@
 """Enforces `--max-time` outside the solver: while a formula is built, and in CPython."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ionian.model_check.explore.common.contract import Stopped

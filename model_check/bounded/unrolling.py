@@ -3,8 +3,6 @@
 CPython replays the steps of each model.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from ionian.language import ir

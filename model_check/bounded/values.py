@@ -12,8 +12,6 @@ first state is given, the slots represent every set exactly.
 within an `Option` that is None.
 """
 
-from __future__ import annotations
-
 import functools
 import itertools
 import math

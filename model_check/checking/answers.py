@@ -4,8 +4,6 @@
 result of checking it. For a witness, a violation means yes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Any

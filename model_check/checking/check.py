@@ -3,8 +3,6 @@
 It turns its arguments into a request for `schedule.py`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial

@@ -5,8 +5,6 @@ caller has asked for deadlocks, a second search covers the whole scope, whatever
 Otherwise, only some smaller scopes are searched. That can find a deadlock, but never excludes one.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from contextlib import suppress

@@ -5,8 +5,6 @@ effort, the verdict of the others still holds, and says what is missing. A limit
 stops a search leaves no verdict. A question also tries scopes that are one size larger.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace

@@ -9,8 +9,6 @@ reductions hide deadlocks, so smaller scopes are then searched for one (`deadloc
 A spec without reductions gets decision diagrams beyond its default scope, as in the command.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable
 from dataclasses import replace

@@ -5,8 +5,6 @@ get as much effort as the searches have had. The same goes for a size that no en
 a variant's new sort. Walks that find nothing prove nothing, and are cached.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace

@@ -4,8 +4,6 @@ What a shipped spec reaches is in a table, because people edit it where it is. A
 searched.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The generated program of the search that answers a request, for `--print-code`."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import replace
 

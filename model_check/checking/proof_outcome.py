@@ -1,7 +1,5 @@
 """What a check keeps of the proof that runs beside it. This module does not load Z3."""
 
-from __future__ import annotations
-
 import typing
 from dataclasses import dataclass
 

@@ -3,8 +3,6 @@
 Each step of a protocol must be a step of the abstract one, or a stutter.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """What the results of several scopes together show about the rules of a spec."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 from ionian.model_check.explore.common.scope_lists import ScopeList

@@ -10,8 +10,6 @@ search with a counted effort follows for the remaining rules: first in the liste
 then in the requested one. Its failures are cached too, for the same spec and request.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

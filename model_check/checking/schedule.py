@@ -4,8 +4,6 @@ Each part counts its effort (`explore/common/effort.py`), and only the user's li
 So equal requests give equal results on every machine. `explore/choose/` orders the searches.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from dataclasses import replace

@@ -5,8 +5,6 @@ excludes some listed scopes. Each may also have raised another size, such as the
 replaced by the nearest scope that `init` allows.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 from itertools import combinations

@@ -4,8 +4,6 @@ A violation anywhere is the verdict, also if the proof holds. A broken proof alo
 it, because a correct edit can break a proof.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
 

@@ -1,7 +1,5 @@
 """What the default scopes of two shipped specs cannot show. No larger scope of theirs finishes."""
 
-from __future__ import annotations
-
 from ionian.model_check.shared.running.trace import shipped_name, spec_reference
 from ionian.model_check.shared.words.caveats import TO_SEE_IT, Caveat
 from ionian.platforms.shell import quoted

@@ -3,8 +3,6 @@
 A run that a smaller scope has found counts only once the requested scope has replayed it.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress

@@ -3,8 +3,6 @@
 networkx also draws the graph, and writes it for other programs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import TYPE_CHECKING, TypeAlias
 

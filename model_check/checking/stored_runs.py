@@ -7,8 +7,6 @@ A quorum of a larger scope needs more nodes than the stored run has. So the othe
 they repeat the steps of a stored one, under their own names.
 """
 
-from __future__ import annotations
-
 import itertools
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Checks every scope in a spec's `thorough_scopes`: `check --thorough`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
 from functools import partial

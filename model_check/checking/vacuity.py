@@ -6,8 +6,6 @@ it says so. A single scope of a list can be empty in the same way, for example i
 votes is too small for five nodes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 

@@ -10,8 +10,6 @@ Each run is replayed in the requested scope. The runs that have shown something 
 they leave open was sought in vain, so the next check does not try again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace

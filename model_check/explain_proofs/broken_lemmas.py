@@ -5,8 +5,6 @@ hints: they are the lemmas that the proof assumes for this step, and that were f
 Without hints, only the order is known.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Any

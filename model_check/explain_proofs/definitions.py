@@ -1,7 +1,5 @@
 """A helper, a variable, an action or a type: what it says, its source, and what uses it."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 import linecache

@@ -1,7 +1,5 @@
 """A proof without some of its lemmas, for `prove --without LEMMA`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 
 from ionian.language.protocol import joined_class

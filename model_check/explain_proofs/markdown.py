@@ -1,7 +1,5 @@
 """The tables of a property as Markdown: its rules, and the runs that break it."""
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """What is known about a property: why it holds, and how it breaks."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from ionian.spec.language import Scope

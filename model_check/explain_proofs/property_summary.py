@@ -1,7 +1,5 @@
 """A property's argument, with its source locations and its runs as CPython replays them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import asdict, dataclass, replace
 from typing import Any

@@ -1,7 +1,5 @@
 """Replays steps that are stored as strings. A stored run is valid only while the spec allows it."""
 
-from __future__ import annotations
-
 import pkgutil
 from collections.abc import Iterable, Iterator
 from contextlib import suppress

@@ -3,8 +3,6 @@
 So no other stage can call a verdict certified, or widen what a certified one says.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from ionian.model_check.explore.certify.obligations import Obligations

@@ -3,8 +3,6 @@
 The parts differ in their spec and their properties, so each passes through the whole pipeline.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from ionian.model_check.explore.common.stages import Request

@@ -1,7 +1,5 @@
 """The five stages of every `check` and `refine`. Each has a folder with the same name."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import replace
 from functools import partial

@@ -7,8 +7,6 @@ A wrong accusation hides a real bug. So each cause is confirmed by a search: the
 once the history is corrected in that one respect.
 """
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Sequence

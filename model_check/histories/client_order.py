@@ -4,8 +4,6 @@ Equal times count as concurrent. But a client that sends a request at the time o
 has seen that response. If only the other order fits, a coarse clock hides a violation.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from itertools import pairwise
 

@@ -13,8 +13,6 @@ A history without a violation is UNDECIDED in these cases:
 If equal times leave every order open in another way, the verdict has a caveat.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from itertools import pairwise
 

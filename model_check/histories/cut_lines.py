@@ -9,8 +9,6 @@ In Ionian's format, the lines have any order. The lost line may be an update tha
 except as far as its complete fields say otherwise.
 """
 
-from __future__ import annotations
-
 import json
 import math
 from collections.abc import Sequence

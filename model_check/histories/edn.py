@@ -4,8 +4,6 @@ A list is read as a vector, and a tagged map as the map. Forms that no history n
 symbols and sets in an error, are read as `Other`.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from typing import Final, TypeAlias

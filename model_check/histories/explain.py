@@ -3,8 +3,6 @@
 It also finds the orders in which the operation of this response cannot be placed.
 """
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Sequence

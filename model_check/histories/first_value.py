@@ -7,8 +7,6 @@ values that some operation can have observed need a search of their own (`Model.
 others are alike, and one value that occurs nowhere in the history represents them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 

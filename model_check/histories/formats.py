@@ -4,8 +4,6 @@
 history of the model or raises InputError with file and line.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable, Iterator, Mapping

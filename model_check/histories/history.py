@@ -1,7 +1,5 @@
 """A history: the requests of clients to a replicated object, with their times and responses."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from dataclasses import dataclass, field

@@ -3,8 +3,6 @@
 As in Jepsen's own checkers, the order of the events counts, and their `:time` does not.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from typing import Final

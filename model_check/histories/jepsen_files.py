@@ -1,7 +1,5 @@
 """Finds the events in the files of Jepsen, Knossos and Maelstrom: EDN, JSON, or lines of a log."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from copy import copy

@@ -14,8 +14,6 @@ durations, and a logger's levels, threads and request ids are never keys.
 One object that is treated as two is just as bad. So either all operations have a key, or none.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Mapping, Sequence

@@ -19,8 +19,6 @@ neither the function nor enough names, such as `{"c": 3, "o": "w", "v": 2}`. So 
 how many lines were skipped.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from enum import Enum, auto

@@ -7,8 +7,6 @@ linearizable if and only if its part for each object is (Herlihy and Wing, *Line
 Correctness Condition for Concurrent Objects*, 1990, theorem 1).
 """
 
-from __future__ import annotations
-
 import math
 from abc import ABC, abstractmethod
 from bisect import bisect_left

@@ -19,8 +19,6 @@ An update is *idle* if it creates no needed value. If it needs no value itself, 
 anywhere in its time.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 

@@ -26,8 +26,6 @@ Six reductions go beyond these papers. Each keeps at least one linearization if 
   reduction is not used if a cas shows which value was absent, because it would not be sound then.
 """
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Sequence

@@ -4,8 +4,6 @@ Equal times count as concurrent, so rounding would hide violations. A float keep
 quarter of a microsecond of a time since 1970.
 """
 
-from __future__ import annotations
-
 import math
 import operator
 import re

@@ -9,8 +9,6 @@ too many sets, it keeps only their intersection. That is an over-approximation, 
 stuck, no linearization exists. Search and sweep take turns, with growing numbers of steps.
 """
 
-from __future__ import annotations
-
 import math
 import time
 from bisect import bisect_right

@@ -1,7 +1,5 @@
 """The values and the keys of operations, as JSON and EDN write them."""
 
-from __future__ import annotations
-
 import math
 import re
 from decimal import Decimal

@@ -1,7 +1,5 @@
 """Lets the ordinary prover check a draft. Nothing that the search has found is trusted."""
 
-from __future__ import annotations
-
 import itertools
 import time
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """Finds the lemmas of a proof: candidates first, then stage by stage. The prover confirms."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Writes clauses as the `@lemma` methods that a user pastes, and loads them as a proof."""
 
-from __future__ import annotations
-
 import itertools
 import re
 import sys

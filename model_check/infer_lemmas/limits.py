@@ -1,7 +1,5 @@
 """Recognizes the specs whose lemmas the search cannot find, so that no report advises it."""
 
-from __future__ import annotations
-
 from ionian.language import ir
 from ionian.language.types import SeqType, WindowType, closure
 from ionian.model_check.infer_lemmas.scopes.sizes import first_scopes

@@ -1,7 +1,5 @@
 """Chooses the predicates and the scopes of each stage."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 

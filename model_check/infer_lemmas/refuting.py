@@ -1,7 +1,5 @@
 """Looks for a short run that violates a property, for which no lemma can help."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace

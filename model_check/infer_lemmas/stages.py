@@ -1,7 +1,5 @@
 """One stage of the search: its predicates and scopes, and the way from a level to a proof."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Sequence
 from contextlib import suppress

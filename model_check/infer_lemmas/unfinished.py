@@ -1,7 +1,5 @@
 """What a search has to show when it gives up: its best lemmas, and where they fail."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 

@@ -1,7 +1,5 @@
 """Checks the temporal properties of a protocol, after its safety properties hold."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from dataclasses import replace

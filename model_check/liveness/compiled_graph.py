@@ -3,8 +3,6 @@
 The graph is the same as the interpreter's (`model_check/liveness/graph.py`).
 """
 
-from __future__ import annotations
-
 import numpy as np
 import numpy.typing as npt
 

@@ -6,8 +6,6 @@ The native engine compiles them with its program; the interpreter runs them as t
 that each edge leads to. Only states with `allowed[v] != 0` are visited.
 """
 
-from __future__ import annotations
-
 from ionian.model_check.explore.native.kernel_types import Array, Int32, Word
 
 

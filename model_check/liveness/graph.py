@@ -1,7 +1,5 @@
 """The reachable states and their steps as compact arrays, and how the interpreter makes them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field
 from typing import Any

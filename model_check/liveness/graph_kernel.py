@@ -1,7 +1,5 @@
 """The loops that turn the states and edges of a breadth-first search into a graph for liveness."""
 
-from __future__ import annotations
-
 from ionian.model_check.explore.native.compiling.kernel import FIXED_WORDS, fingerprint_of, truth_of
 from ionian.model_check.explore.native.compiling.runtime import home, prefetch, tail_hash_of
 from ionian.model_check.explore.native.kernel_types import Array, Hash, Int32, UInt8, Word

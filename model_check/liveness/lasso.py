@@ -3,8 +3,6 @@
 CPython takes the steps, and checks that the loop is fair.
 """
 
-from __future__ import annotations
-
 from ionian.model_check.liveness.graph import Graph
 from ionian.model_check.liveness.search import Path
 from ionian.model_check.shared.running.evaluation import successors

@@ -1,7 +1,5 @@
 """Looks for a fair loop in the graph that violates a temporal property."""
 
-from __future__ import annotations
-
 import copy
 from dataclasses import dataclass
 

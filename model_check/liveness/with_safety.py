@@ -1,7 +1,5 @@
 """Checks safety and liveness: in one search if possible, and otherwise in two."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Finds out more about a proof that has failed, for its report. Nothing here can make it pass."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from contextlib import suppress

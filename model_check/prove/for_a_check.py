@@ -4,8 +4,6 @@ Unlike `proof.py`, it explains no failure, and lets CPython search nothing. The 
 searches are the cross-check, and they show that the spec has initial states and takes steps.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 from functools import partial
 

@@ -5,8 +5,6 @@ Each invariant is either proved here or checked by the search. So each may be as
 The search also shows that the actions have a value.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

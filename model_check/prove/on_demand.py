@@ -1,7 +1,5 @@
 """The prover for `check`. Few searches ask it anything, and only those wait for Z3 to load."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ionian.language import ir

@@ -10,8 +10,6 @@ An obligation of one action alone shows less: the steps of this action preserve 
 lemmas hold before them.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Collection, Mapping, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Locates the generated files of a proof: its hints and its stored counterexamples."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from ionian.folders import folder_of

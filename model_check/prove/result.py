@@ -1,7 +1,5 @@
 """The result of the prover: its verdict, and what the proof assumes and leaves out."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import Enum, auto

@@ -1,7 +1,5 @@
 """Claims about one state or one step, as expressions of the IR that two engines can translate."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 

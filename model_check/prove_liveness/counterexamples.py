@@ -3,8 +3,6 @@
 Z3 seldom answers a satisfiable query with quantifiers. The circuits of `bounded` do.
 """
 
-from __future__ import annotations
-
 import functools
 import time
 from collections.abc import Iterator, Mapping

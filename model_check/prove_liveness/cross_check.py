@@ -5,8 +5,6 @@ In each round, every fair step has its turn, and some other steps happen. If a r
 state of an earlier one, and the loop between them is fair, the theorem is false.
 """
 
-from __future__ import annotations
-
 import itertools
 import random
 from collections.abc import Callable, Iterator, Sequence

@@ -12,8 +12,6 @@ adds no knowledge: in each real state, P can be interpreted as the helper's trut
 then does Z3 learn that it exists: that some waiter is the oldest, or some log the best.
 """
 
-from __future__ import annotations
-
 import functools
 import sys
 from collections.abc import Hashable

@@ -8,8 +8,6 @@ first of them makes a round trip from its entry for each fairness condition that
 `semantics.py` confirms it.
 """
 
-from __future__ import annotations
-
 import itertools
 import random
 import time

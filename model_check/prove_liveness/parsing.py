@@ -1,7 +1,5 @@
 """Reads the theorems of a class, with their assumptions and stages, from its marked methods."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Runs a liveness proof: CPython's fair runs, the claims of the rule, and then the lemmas."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import closing

@@ -3,8 +3,6 @@
 Like the hints of a safety proof, they only say what to try first.
 """
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 from typing import TypeAlias

@@ -20,8 +20,6 @@ so the start of a later one. The last goal implies this theorem's.
 Guards and effects come from the spec's own actions. A proof repeats none of them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 

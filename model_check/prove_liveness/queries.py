@@ -1,7 +1,5 @@
 """Translates claims into queries for Z3: one for each path of a step and each shape of a value."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass

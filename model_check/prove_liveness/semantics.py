@@ -3,8 +3,6 @@
 All of this calls the methods of the class, and shares no formula with the proof.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass

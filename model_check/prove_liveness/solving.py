@@ -1,7 +1,5 @@
 """Asks Z3 about the claims of a theorem. Only `unsat` counts."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from dataclasses import dataclass, replace

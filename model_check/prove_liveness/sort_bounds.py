@@ -4,8 +4,6 @@ There, a step that stores `x + 1` is possible but never happens, so the rule wou
 theorem says nothing about such runs. This must not make it vacuous.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace

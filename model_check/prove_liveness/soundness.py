@@ -1,7 +1,5 @@
 """Refuses the theorems and proofs that the argument in `proof_rule.py` does not cover."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The parts of a liveness theorem and of its proof."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 

@@ -7,8 +7,6 @@ value before and after. So the run is repeated with more values: each step does 
 but for the values. CPython takes each step, and confirms the violation.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from ionian.language import ir

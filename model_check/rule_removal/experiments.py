@@ -7,8 +7,6 @@ The length is the shortest at this scope or, with constraints, the shortest with
 visits far fewer states and needs no constraints, but its counterexamples may be longer.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from functools import partial

@@ -4,8 +4,6 @@ Each run with fewer actions is a run of the whole protocol. So a violation count
 says nothing about the whole.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 

@@ -5,8 +5,6 @@ So each counterexample is replayed with the rule in force. A new or edited spec 
 another way, so it is searched with all its rules, for a short time.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
 from typing import Any

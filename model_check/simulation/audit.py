@@ -1,7 +1,5 @@
 """Audits native random walks: CPython repeats a sample of their steps."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from ionian.model_check.explore.common.contract import AuditError

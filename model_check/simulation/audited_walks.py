@@ -1,7 +1,5 @@
 """Native random walks that pause at some steps, and keep their rows for the audit."""
 
-from __future__ import annotations
-
 import random
 from dataclasses import dataclass
 

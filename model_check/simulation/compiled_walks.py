@@ -3,8 +3,6 @@
 They choose and check the same steps as the interpreter (`explore/interpreted/random_walks.py`).
 """
 
-from __future__ import annotations
-
 import itertools
 import time
 from collections import deque

@@ -1,7 +1,5 @@
 """One batch of seeded walks in compiled code. Batches share nothing, so each can have a thread."""
 
-from __future__ import annotations
-
 import time
 
 import numpy as np

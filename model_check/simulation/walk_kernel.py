@@ -4,8 +4,6 @@ A step's word in the path is its position among the successors. So the interpret
 walk. An action is *moving* in a state if one of its steps changes that state.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ionian.model_check.explore.interpreted.walk_guide import MAX_PATH, MAX_SITUATIONS, TABLE_SLOTS

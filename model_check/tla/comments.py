@@ -1,7 +1,5 @@
 """Copies docstrings and comments of a spec into its TLA+ module."""
 
-from __future__ import annotations
-
 from ionian.language import ir
 from ionian.language.source import comment_above
 

@@ -1,7 +1,5 @@
 """A protocol at a scope as a TLA+ module and the configuration that TLC reads."""
 
-from __future__ import annotations
-
 from ionian.language import ir
 from ionian.language.protocol import refresh
 from ionian.language.types import SortType

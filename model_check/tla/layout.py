@@ -4,8 +4,6 @@ A piece with several lines is always indented as a whole, so that the columns of
 stay aligned.
 """
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 They provide sequences with absolute positions, and small helpers.
 """
 
-from __future__ import annotations
-
 LIBRARY: dict[str, str] = {
     "Once": r"""\* `\E x \in Once(e) : P` means `LET x == e IN P`.
 \* TLC then computes e once, and not at each use of x.

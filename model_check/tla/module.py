@@ -3,8 +3,6 @@
 These are constants, sorts, records, variables, operators, Init, actions and properties.
 """
 
-from __future__ import annotations
-
 from ionian.language import ir
 from ionian.language.types import (
     EnumType,

@@ -3,8 +3,6 @@
 TLA+ has no shadowing: a bound variable must not repeat any name in its scope.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

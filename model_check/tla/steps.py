@@ -7,8 +7,6 @@ end of an action stays a branch (`IF ... THEN ... ELSE ...`, each side with its 
 other branch is merged for each variable.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field, replace
 from functools import reduce
 from typing import TYPE_CHECKING

@@ -1,7 +1,5 @@
 """Translates types of the spec language into TLA+ sets, for `TypeOK` and for bound variables."""
 
-from __future__ import annotations
-
 from ionian.language import ir
 from ionian.language.types import (
     BoolType,

@@ -8,8 +8,6 @@ A reason must name the real indexes. An invalid trace is therefore checked twice
 different lengths: the numbers that differ between the two reasons are indexes.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections.abc import Iterable, Iterator, Sequence

@@ -4,8 +4,6 @@
 "Raft" is the extended paper of Ongaro and Ousterhout (2014), "dissertation" is Ongaro's (2014).
 """
 
-from __future__ import annotations
-
 from typing import Final
 
 from ionian.spec.rules import deployed_raft, etcd_raft

@@ -1,7 +1,5 @@
 """Sentences that reports on traces and on implementations share."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Sequence
 from typing import Any, NamedTuple

@@ -1,7 +1,5 @@
 """Shared parts of the trace decoders: typed fields."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -3,8 +3,6 @@
 It detects the format, reads the file, and compares it with the spec for that format.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import replace

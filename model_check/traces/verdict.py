@@ -1,7 +1,5 @@
 """The result of checking a trace: its verdict, and the first invalid line with the broken rule."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field

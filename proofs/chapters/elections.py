@@ -7,8 +7,6 @@ Each stage up to `Stage7` adds one lemma, and all but one are those of the real 
     ionian prove proofs/chapters/elections.py:Stage1
 """
 
-from __future__ import annotations
-
 from ionian.proofs.raft.election_safety import RaftElections
 from ionian.proofs.raft.history import Vote
 from ionian.spec.abstract.replicated_log import Term

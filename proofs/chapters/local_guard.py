@@ -4,8 +4,6 @@ A lemma cannot demand this: a guard that reads the leader's log may have the sam
 one in every reachable state.
 """
 
-from __future__ import annotations
-
 from ionian.language import ir
 from ionian.spec.language import Protocol
 

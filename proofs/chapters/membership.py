@@ -7,8 +7,6 @@ the first command. After a change to the lemmas, the second renews the hints tha
     python -m ionian.generate.proof_hints proofs/chapters/membership.py:MembershipProof
 """
 
-from __future__ import annotations
-
 from ionian.spec.abstract.replicated_log import Index, Term
 from ionian.spec.language import (
     History,

@@ -3,8 +3,6 @@
 ionian prove proofs/chapters/progress.py:ProgressProof --liveness
 """
 
-from __future__ import annotations
-
 from ionian.spec.abstract.replicated_log import Index
 from ionian.spec.language import (
     Map,

@@ -4,8 +4,6 @@ ionian prove proofs/chapters/reads.py:ReadIndex
 ionian prove proofs/chapters/reads.py:Leases
 """
 
-from __future__ import annotations
-
 from ionian.proofs.raft.deployed.drift import margin_covers_drift
 from ionian.proofs.raft.one_page.proof import OnePageRaftProof
 from ionian.spec.abstract.one_page_raft import Node

@@ -1,7 +1,5 @@
 """The runs that the chapters on membership changes, reads and progress show."""
 
-from __future__ import annotations
-
 import pkgutil
 from dataclasses import dataclass
 

@@ -6,8 +6,6 @@ One of three nodes is down. The other two start their timers together, as after 
 of a leader. They use PreVote, each message takes one tick, and none is lost.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Iterator
 from random import Random

@@ -1,7 +1,5 @@
 """The terms that `ionian why` defines: those in italics in a chapter, and the features of Raft."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

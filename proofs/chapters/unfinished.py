@@ -7,8 +7,6 @@ This command renews the hints for chapter 7:
     python -m ionian.generate.proof_hints proofs/chapters/unfinished.py:UnfinishedReads
 """
 
-from __future__ import annotations
-
 from ionian.proofs.chapters.membership import MembershipProof
 from ionian.proofs.chapters.progress import ProgressProof
 from ionian.proofs.chapters.reads import ReadIndex

@@ -15,8 +15,6 @@ state. But no code can tell whether a cache of this form is filled:
 Any other change of a Config leaves the proof open, at the line that makes it.
 """
 
-from __future__ import annotations
-
 import ast
 import inspect
 import textwrap

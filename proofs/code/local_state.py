@@ -9,8 +9,6 @@ speak of all proposals in its own ballots. Apart from a few names in `_LASTING`,
 leaves the proof open.
 """
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Callable
 from typing import Any, NoReturn

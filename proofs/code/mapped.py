@@ -13,8 +13,6 @@ and what a message carries in the call that sends it. So a wrong function fails 
 passes no wrong code.
 """
 
-from __future__ import annotations
-
 import ast
 import itertools
 from collections.abc import Callable, Iterable, Iterator

@@ -5,8 +5,6 @@ refactor needs no edit of the invariant. `README.md` has examples. The proof par
 never imports it, so these definitions exist only for linters, type checkers and editors.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 

@@ -12,8 +12,6 @@ each set just as before the call, so are all unseen nodes, and their numbers are
 has one such choice. A `for` statement spends it on its own node, so it gets only the bounds.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any, NamedTuple

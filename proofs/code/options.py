@@ -6,8 +6,6 @@ needs no edit of a proof. They are not trusted: the obligation `config` shows th
 no value outside of them, unless the scope excludes that Config.
 """
 
-from __future__ import annotations
-
 from ionian.impl.options import options_of
 from ionian.model_check.prove_code.proving.scope import shape_of_a_float
 from ionian.model_check.prove_code.shapes import FLAG, AtLeast, Shape, Table

@@ -4,8 +4,6 @@ The code is compared with one class, and safety is proved for another, which ext
 must be the same spec, and the proof must cover the code's numbers, which have no greatest one.
 """
 
-from __future__ import annotations
-
 from ionian.language import ir
 from ionian.model_check.shared.running.scope_bounds import exceeding
 from ionian.model_check.shared.running.sort_ends import sorts_with_an_end

@@ -6,8 +6,6 @@ Such an assumption comes from a guard in the `init` of a user's variant, or from
 If it were ignored, a spec that is safe for one node would give PROVED for code that runs on five.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from ionian.conformance.mappings.variants import Variant

@@ -8,8 +8,6 @@ A user's new clause needs no trust, because each call both assumes and claims al
 evaluated under stricter rules, which is why `is_trusted` tells the two kinds apart.
 """
 
-from __future__ import annotations
-
 import ast
 import hashlib
 from collections.abc import Callable, Iterator

@@ -6,8 +6,6 @@ lemma that its mapping functions use must be one of its proof, about variables t
 exactly.
 """
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Callable, Collection
 from dataclasses import replace

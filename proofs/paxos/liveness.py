@@ -1,7 +1,5 @@
 """Paxos chooses a value in the highest ballot, for any acceptors, ballots, values and quorums."""
 
-from __future__ import annotations
-
 from ionian.proofs.paxos.proof import PaxosProof
 from ionian.spec.abstract.consensus import Value
 from ionian.spec.abstract.voting import Acceptor, Ballot

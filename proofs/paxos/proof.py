@@ -5,8 +5,6 @@ The lemmas form an inductive invariant of `spec/paxos.py`.
 Lamport, "Paxos Made Simple" (2001), section 2.2, and the proof that goes with `Paxos.tla`.
 """
 
-from __future__ import annotations
-
 from ionian.spec.abstract.consensus import Value
 from ionian.spec.abstract.voting import Acceptor, Ballot
 from ionian.spec.language import Option, Quorum, lemma, quorums

@@ -3,8 +3,6 @@
 `language/declarations/copied_actions.py` adds this class to the proof of such a variant.
 """
 
-from __future__ import annotations
-
 from ionian.proofs.raft.history import RaftHistory
 from ionian.spec.abstract.replicated_log import Index
 from ionian.spec.language import action

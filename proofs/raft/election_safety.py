@@ -20,8 +20,6 @@ once. `proofs/chapters/1-inductive-invariants.md` builds this proof step by step
 `ionian prove raft --property election_safety` checks it.
 """
 
-from __future__ import annotations
-
 from ionian.proofs.raft.history import RaftHistory, Vote
 from ionian.spec.language import is_quorum, lemma
 from ionian.spec.raft import Leadership, Node, Role

@@ -6,8 +6,6 @@ The parser of the language rejects a guard or a real variable that reads them, s
 still that of `spec/raft.py`.
 """
 
-from __future__ import annotations
-
 from ionian.language.declarations.copied_actions import HistoryOfCopies
 from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
 from ionian.spec.language import History, Map, Quorum, Seq, Set, action, inline, is_quorum, record

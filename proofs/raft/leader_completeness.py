@@ -33,8 +33,6 @@ Safety. `proofs/chapters/3-leader-completeness.md` explains the idea without mes
 chapter this proof. `ionian prove raft --property leader_completeness` checks it.
 """
 
-from __future__ import annotations
-
 from ionian.proofs.raft.log_matching import RaftLogs
 from ionian.spec.abstract.replicated_log import Term
 from ionian.spec.language import is_quorum, lemma, quorums

@@ -32,8 +32,6 @@ The other lemmas here, about the order of terms and about acknowledgements, prep
 `ionian prove raft --property log_matching` checks it.
 """
 
-from __future__ import annotations
-
 from ionian.proofs.raft.election_safety import RaftElections
 from ionian.spec.abstract.replicated_log import Term
 from ionian.spec.language import lemma

@@ -7,8 +7,6 @@ Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Exte
 (2014), section 5.4.3, and Ongaro, "Consensus: Bridging Theory and Practice" (2014), appendix B.
 """
 
-from __future__ import annotations
-
 from ionian.proofs.raft.leader_completeness import RaftCommits
 from ionian.spec.abstract.replicated_log import Index, Term, Value
 from ionian.spec.raft import Node

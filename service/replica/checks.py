@@ -1,7 +1,5 @@
 """Checks of the arguments that replicas, clients and objects share."""
 
-from __future__ import annotations
-
 
 def check_number(name: str, value: object) -> None:
     """Raise ValueError unless the value is a positive integer."""

@@ -1,7 +1,5 @@
 """Callbacks that run before a replica or a client closes. They withdraw its claims."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from typing import TypeAlias

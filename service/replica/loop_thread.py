@@ -1,7 +1,5 @@
 """An event loop in a thread of its own, for programs without asyncio."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 from collections.abc import Awaitable, Callable

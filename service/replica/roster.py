@@ -4,8 +4,6 @@ Each folder gets a random name when it is made. Nodes tell each other all names 
 never forget one. So they notice a wiped folder, and one of another cluster with the same settings.
 """
 
-from __future__ import annotations
-
 import math
 from typing import Annotated
 

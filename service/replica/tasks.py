@@ -1,7 +1,5 @@
 """Background tasks. Their errors are always reported, and they never outlive the replica."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from collections.abc import AsyncIterator, Callable, Coroutine

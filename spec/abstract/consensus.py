@@ -4,8 +4,6 @@ This is the most abstract of Lamport's three specs (`Consensus.tla` in the TLA+ 
 processes or messages, only the set of chosen values. Voting and Paxos refine it.
 """
 
-from __future__ import annotations
-
 from ionian.spec.language import (
     Protocol,
     Scope,

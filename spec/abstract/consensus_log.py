@@ -4,8 +4,6 @@ Lamport, "Paxos Made Simple" (2001), section 3: the i-th command of the state ma
 i-th instance of consensus chooses. `spec/paxos_family/multi_paxos.py` refines it.
 """
 
-from __future__ import annotations
-
 from ionian.spec.abstract.consensus import Value
 from ionian.spec.language import (
     Map,

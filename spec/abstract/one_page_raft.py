@@ -4,8 +4,6 @@ This is a separate model for learning why Leader Completeness holds. No refineme
 `spec/raft.py`. `proofs/chapters/3-leader-completeness.md` explains it, and what it leaves out.
 """
 
-from __future__ import annotations
-
 from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
 from ionian.spec.language import (
     Map,

@@ -6,8 +6,6 @@ single sequence to which agreed entries are added, one at a time, and from which
 removed. `spec/raft.py` refines it.
 """
 
-from __future__ import annotations
-
 from ionian.spec.language import (
     Ordered,
     Position,

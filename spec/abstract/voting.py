@@ -5,8 +5,6 @@ safe: where no lower ballot can still choose another value. Acceptors look at ea
 directly; `spec/paxos.py` replaces that with messages.
 """
 
-from __future__ import annotations
-
 from ionian.spec.abstract.consensus import Consensus, Value
 from ionian.spec.language import (
     Map,

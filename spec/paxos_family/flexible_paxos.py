@@ -8,8 +8,6 @@ Among n acceptors, any q1 and any q2 have a common member if q1 + q2 > n. `impl/
 spec with such sizes. With majorities for both phases, the steps are those of `../paxos.py`.
 """
 
-from __future__ import annotations
-
 from ionian.spec.abstract.consensus import Value
 from ionian.spec.abstract.voting import Acceptor, Ballot
 from ionian.spec.language import Quorum, Scope, action, quorums, witness

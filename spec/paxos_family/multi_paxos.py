@@ -17,8 +17,6 @@ A ballot identifies its leader; a leader that restarts takes a new ballot. The l
 of the lease in its request, so the spec needs no durations.
 """
 
-from __future__ import annotations
-
 from ionian.spec.abstract.consensus import Value
 from ionian.spec.abstract.consensus_log import ConsensusLog, Slot
 from ionian.spec.abstract.voting import Acceptor, Ballot

@@ -11,8 +11,6 @@ Lamport, "Paxos Made Simple" (2001), section 2.4, describes the duel. Values are
 `paxos.py` shows that they are safe.
 """
 
-from __future__ import annotations
-
 import enum
 
 from ionian.spec.abstract.voting import Acceptor

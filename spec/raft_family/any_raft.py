@@ -4,8 +4,6 @@ These steps are safe: every property of Raft holds with them. `ionian refine imp
 for third-party implementations, and `ionian trace validate` uses it for traces.
 """
 
-from __future__ import annotations
-
 from ionian.spec.abstract.replicated_log import Index, Term
 from ionian.spec.language import Scope, action, require, witness
 from ionian.spec.raft import AppendEntries, AppendReply, Node, RequestVote, Role

@@ -10,8 +10,6 @@ knows at once which of its entries are committed, so it stops starting elections
 could.
 """
 
-from __future__ import annotations
-
 from ionian.spec.abstract.replicated_log import Index, Term
 from ionian.spec.language import (
     Map,

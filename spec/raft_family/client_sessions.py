@@ -10,8 +10,6 @@ speak only for the request that it got. The client may report NotApplied only if
 the command was refused.
 """
 
-from __future__ import annotations
-
 from enum import Enum, auto
 
 from ionian.spec.language import (

@@ -10,8 +10,6 @@ other. Reports stay in a set, so each may arrive late, also from an earlier inca
 sender.
 """
 
-from __future__ import annotations
-
 from ionian.spec.language import (
     Map,
     Option,

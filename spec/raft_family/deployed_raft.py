@@ -13,8 +13,6 @@ Two further parts are in `members.py` and `reads.py`. A scope turns them on with
 `reads=1` and `leases=1`. `ionian prove deployed-raft` covers every setting.
 """
 
-from __future__ import annotations
-
 from ionian.spec.abstract.replicated_log import Index, Term
 from ionian.spec.language import (
     Map,

@@ -19,8 +19,6 @@ within two bounds, which `proofs/raft/deployed/drift.py` derives from their rate
 - A wait ends no earlier than when its start time becomes old (`old_leases_have_ended`).
 """
 
-from __future__ import annotations
-
 from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
 from ionian.spec.language import (
     Map,

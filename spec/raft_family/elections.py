@@ -12,8 +12,6 @@ describe split votes, and the randomized timeouts that resolve them. Section 9.3
 these help. The log has one entry here: `raft.py` has the rest.
 """
 
-from __future__ import annotations
-
 import enum
 
 from ionian.spec.language import (

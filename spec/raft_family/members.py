@@ -5,8 +5,6 @@ A node uses the latest configuration in its log, committed or not. A learner is 
 in no configuration, so it needs no rule. Nodes answer all senders, members or not.
 """
 
-from __future__ import annotations
-
 from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
 from ionian.spec.language import (
     Map,

@@ -12,8 +12,6 @@ Each step is also one of `deployed_raft.py`: a `timeout`, an `adopt_term` or a `
 `ionian prove raft --liveness` shows what they are for.
 """
 
-from __future__ import annotations
-
 from ionian.spec.abstract.replicated_log import Entry, Value
 from ionian.spec.language import Set, Switch, action, in_force, require
 from ionian.spec.raft import Node, Raft, Role

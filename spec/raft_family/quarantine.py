@@ -14,8 +14,6 @@ node may go wrong, as long as the wrong nodes outside the quarantine are no majo
 there is right.
 """
 
-from __future__ import annotations
-
 from enum import Enum, auto
 
 from ionian.spec.language import (

@@ -8,8 +8,6 @@ nothing until the leases in its log have ended. The spec has no clocks, only thi
 `proofs/raft/deployed/drift.py` shows which wait gives that order.
 """
 
-from __future__ import annotations
-
 from ionian.spec.abstract.replicated_log import Index
 from ionian.spec.language import (
     History,

@@ -13,8 +13,6 @@ A rule's name links everything that concerns it:
 A user's spec needs no records: the comment above a guard explains its rule.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Final
 

@@ -1,7 +1,5 @@
 """The rules of `candidates.py`. Unlike all others, they are needed for liveness."""
 
-from __future__ import annotations
-
 from ionian.spec.language import Scope
 from ionian.spec.rules.record import Rule, Search
 

@@ -3,8 +3,6 @@
 The spec has many actions, so each search takes only those that its rule concerns.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from ionian.spec.language import Scope

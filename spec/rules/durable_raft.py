@@ -3,8 +3,6 @@
 Every write adds several steps to a run. So the searches need more constraints than those of Raft.
 """
 
-from __future__ import annotations
-
 from ionian.spec.language import Scope
 from ionian.spec.quorums import weighted
 from ionian.spec.rules import deployed_raft, raft

@@ -4,8 +4,6 @@ Only the violations within one election are shallow enough for a search. For eac
 `tests/spec/raft_family/test_etcd_raft_rules.py` has a run that breaks it.
 """
 
-from __future__ import annotations
-
 from ionian.spec.language import Scope
 from ionian.spec.rules import deployed_raft, raft
 from ionian.spec.rules.record import Rule, Search

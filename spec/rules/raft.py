@@ -3,8 +3,6 @@
 "Raft" is the extended paper of Ongaro and Ousterhout (2014). "Dissertation" is Ongaro's (2014).
 """
 
-from __future__ import annotations
-
 from ionian.spec.language import Scope
 from ionian.spec.rules.record import Rule, Search
 

@@ -1,7 +1,5 @@
 """What is known about a rule, and how to break it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 

@@ -1,7 +1,5 @@
 """The benchmarks work: a small run, the peers that are here, and their sections of the page."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from importlib import import_module

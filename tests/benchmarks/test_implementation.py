@@ -2,8 +2,6 @@
 targets is so.
 """
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """How much the refinement tests search: `pytest -m refinement --refinement-budget N`."""
 
-from __future__ import annotations
-
 import pytest
 
 

@@ -1,7 +1,5 @@
 """The refactors of the tutorial are made as shown, and the commands print what is shown."""
 
-from __future__ import annotations
-
 import re
 
 import pytest

@@ -1,7 +1,5 @@
 """docs/how-to/test-another-system.md: its example conforms, and a bug in it is found."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import textwrap

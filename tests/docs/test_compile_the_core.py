@@ -1,7 +1,5 @@
 """The page on compiling the core: its commands do what it says."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

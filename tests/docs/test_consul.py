@@ -1,7 +1,5 @@
 """The commands in the example for Consul give the verdicts that it names."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

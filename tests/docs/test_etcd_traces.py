@@ -1,7 +1,5 @@
 """The commands of docs/how-to/test-another-system.md, run as shown."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

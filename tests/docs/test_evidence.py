@@ -1,7 +1,5 @@
 """The evidence and the page on the tests have the figures of the checker, TLC and the mutants."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """What the index of examples/protocols says about proofs is what `ionian prove` finds."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -1,7 +1,5 @@
 """The protocols in examples/protocols: what their index says is what Ionian finds, and TLC."""
 
-from __future__ import annotations
-
 import os
 import re
 from pathlib import Path

@@ -3,8 +3,6 @@
 tests/ionian/explorer/test_shown_commands.py runs its commands.
 """
 
-from __future__ import annotations
-
 import re
 import socket
 from pathlib import Path

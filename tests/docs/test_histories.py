@@ -1,7 +1,5 @@
 """The examples of the pages on linearizability, checked as shown."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

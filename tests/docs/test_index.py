@@ -1,7 +1,5 @@
 """The index names every page once, and every link and every page name leads somewhere."""
 
-from __future__ import annotations
-
 import re
 from functools import cache
 from pathlib import Path

@@ -1,7 +1,5 @@
 """docs/how-to/simulate-a-cluster.md: its output is current, and its example topology works."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

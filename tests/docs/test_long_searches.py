@@ -1,7 +1,5 @@
 """docs/how-to/check-a-large-scope.md: a saved search resumes as the page and the report say."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -2,8 +2,6 @@
 is invalid for the reason given.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

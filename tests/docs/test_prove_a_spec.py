@@ -2,8 +2,6 @@
 suggestion.
 """
 
-from __future__ import annotations
-
 import inspect
 import re
 import shlex

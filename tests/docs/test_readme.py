@@ -2,8 +2,6 @@
 is what is printed.
 """
 
-from __future__ import annotations
-
 import ast
 import json
 import os

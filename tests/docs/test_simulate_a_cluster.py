@@ -1,7 +1,5 @@
 """docs/how-to/simulate-a-cluster.md, done as a reader would do it."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """docs/how-to/test-another-system.md and the trace format, followed as a reader would."""
 
-from __future__ import annotations
-
 import contextlib
 import io
 import json

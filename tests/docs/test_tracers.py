@@ -2,8 +2,6 @@
 examples follow the spec, or do not.
 """
 
-from __future__ import annotations
-
 import os
 import runpy
 import shutil

@@ -2,8 +2,6 @@
 command that is shown.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from pathlib import Path

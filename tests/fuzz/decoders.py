@@ -6,8 +6,6 @@ with atheris installed; FOLDER collects inputs. `test_decoders.py` does the same
 for a moment.
 """
 
-from __future__ import annotations
-
 import contextlib
 import sys
 import tempfile

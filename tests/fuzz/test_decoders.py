@@ -1,7 +1,5 @@
 """Whatever bytes arrive, every decoder takes or refuses them; nothing else comes out of it."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """All of a machine's state as plain values, to compare before and after."""
 
-from __future__ import annotations
-
 from typing import Any
 
 _NOT_STATE = ("config", "_config", "random", "_random", "tracer", "_tally", "_storage")

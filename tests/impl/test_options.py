@@ -1,7 +1,5 @@
 """The values of an option are declared once, in a table or at its field."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from enum import Enum
 from random import Random

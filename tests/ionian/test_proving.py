@@ -1,7 +1,5 @@
 """`from ionian import prove, lemma`: proofs in a user's tests."""
 
-from __future__ import annotations
-
 import inspect
 import re
 import subprocess

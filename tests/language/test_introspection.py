@@ -1,7 +1,5 @@
 """What Python would run is what is checked, or the spec is refused with the place and the fix."""
 
-from __future__ import annotations
-
 import builtins
 import dataclasses
 import textwrap

@@ -1,7 +1,5 @@
 """A protocol as ordinary Python: states, steps, scopes, rules."""
 
-from __future__ import annotations
-
 import pickle
 from collections.abc import Callable
 from types import ModuleType

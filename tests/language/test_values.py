@@ -1,7 +1,5 @@
 """The values of the language: identity, order, printing, and sequences that behave as lists do."""
 
-from __future__ import annotations
-
 import enum
 import itertools
 import pickle

@@ -2,8 +2,6 @@
 must both find it so.
 """
 
-from __future__ import annotations
-
 PAXOS = {
     "keep the promise": ("agreement", 12),
     "report the highest vote": ("agreement", 12),

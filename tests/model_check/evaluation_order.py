@@ -5,8 +5,6 @@ The spec is in error, unless CPython skips the first, or stores the second befor
 the constructs, `protocol` gives the text of a spec with one action for each case and each order.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 ORDERS = {

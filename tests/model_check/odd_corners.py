@@ -2,8 +2,6 @@
 space that uses it.
 """
 
-from __future__ import annotations
-
 from enum import Enum
 
 from ionian.spec.language import (

@@ -2,8 +2,6 @@
 messages die and some seem to.
 """
 
-from __future__ import annotations
-
 import random
 
 HEAD = '''

@@ -1,7 +1,5 @@
 """A semaphore: with weak fairness a client may starve, with strong fairness none does."""
 
-from __future__ import annotations
-
 from ionian.spec.language import Map, Option, Protocol, Scope, Sort, action, leads_to, require
 
 

@@ -1,7 +1,5 @@
 """All engines evaluate in Python's order, and no sum hides an undefined expression."""
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Callable

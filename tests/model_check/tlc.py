@@ -4,8 +4,6 @@
 every entry whose name has all the words, and rewrites the manifest.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """A token that goes from node to node, with history variables of several kinds."""
 
-from __future__ import annotations
-
 from ionian.spec.language import (
     History,
     Map,

@@ -1,7 +1,5 @@
 """Two processes take two locks, each in any order: they may wait for each other forever."""
 
-from __future__ import annotations
-
 from ionian.spec.language import Map, Option, Protocol, Scope, Sort, action, may_end, require
 
 

@@ -5,8 +5,6 @@ formula. Comments that say what *can* happen without a rule are not here, becaus
 that rule shows it.
 """
 
-from __future__ import annotations
-
 from ionian.proofs.paxos.properties.claims import PaxosClaims
 from ionian.proofs.raft.history import Vote
 from ionian.proofs.raft.properties.claims import RaftClaims

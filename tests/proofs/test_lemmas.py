@@ -2,8 +2,6 @@
 solver's time-out.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from ionian import check, simulate

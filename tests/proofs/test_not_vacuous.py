@@ -1,7 +1,5 @@
 """The shipped proofs need each rule and each lemma, and what they assume can be true."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """`ionian prove` proves the shipped specs from scratch, and names what it cannot prove."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

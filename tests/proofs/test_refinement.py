@@ -2,8 +2,6 @@
 everything, and only as long as all is there.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from types import ModuleType
 

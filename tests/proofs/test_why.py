@@ -1,7 +1,5 @@
 """`ionian why`, and the steps behind "needs"."""
 
-from __future__ import annotations
-
 import json
 import shutil
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """A breadth-first search of a few lines, so that the protocols are tested without the checker."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 

@@ -5,8 +5,6 @@ There are far too many states to explore while a student is waiting. So the sear
 knows no protocol: a `Model` of `steps.py` supplies the exchanges, and classifies what they reach.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Hashable, Iterator
 from dataclasses import dataclass, field

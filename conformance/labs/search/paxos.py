@@ -9,8 +9,6 @@ So "an acceptor votes in a ballot below its promise" is a kind of its own, and i
 graded.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from functools import partial

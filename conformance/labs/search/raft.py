@@ -8,8 +8,6 @@ The kind of a step keeps the conditions in Figure 2 of the Raft paper, and drops
 node votes for a candidate with an older log" is a kind of its own, and its first run is graded.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from dataclasses import dataclass
 from functools import partial

@@ -5,8 +5,6 @@ recognize a state that it has seen (`Fingerprints`). A student may add any field
 logger, so both work without knowing the class.
 """
 
-from __future__ import annotations
-
 import io
 import logging
 import pickle

@@ -6,8 +6,6 @@ and caches the result of each event. A `Run` is then just three references and a
 which is cheap to copy and to extend.
 """
 
-from __future__ import annotations
-
 import random
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Hashable, Iterator, Sequence

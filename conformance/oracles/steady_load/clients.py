@@ -1,7 +1,5 @@
 """Clients that keep a stable cluster busy, and never repeat a request."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from functools import partial
 from random import Random

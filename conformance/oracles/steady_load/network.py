@@ -1,7 +1,5 @@
 """A network that loses nothing and keeps each link's order, but whose messages take ticks."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Sequence
 from functools import partial

@@ -1,7 +1,5 @@
 """The requests that a cluster has accepted: when each is complete, and how long that may take."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Collection
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Lets the functions of `time` show a node's virtual time while that node runs."""
 
-from __future__ import annotations
-
 import sys
 import time
 from collections.abc import Callable, Iterator

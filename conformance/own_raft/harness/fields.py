@@ -1,7 +1,5 @@
 """Finds the fields of Figure 2 in a user's messages and entries, whatever their classes are."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Mapping
 from functools import cache

@@ -1,7 +1,5 @@
 """The event loop of one node. It runs only when it is told to, and has no I/O."""
 
-from __future__ import annotations
-
 import asyncio
 import heapq
 import logging

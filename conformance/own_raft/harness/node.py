@@ -1,7 +1,5 @@
 """`AsyncNode`, the class that the adapter of an asyncio Raft extends."""
 
-from __future__ import annotations
-
 import asyncio
 import copy
 import inspect

@@ -5,8 +5,6 @@ Its fields may fit both a RequestVote and a reply. But a receiver tells the two 
 it can be a reply only if its receiver has sent a request that has no reply yet.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Collection, Mapping
 from enum import Enum

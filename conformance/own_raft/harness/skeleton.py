@@ -1,7 +1,5 @@
 """Writes an adapter for the user to complete: `ionian refine impl adapter.py:Node --skeleton`."""
 
-from __future__ import annotations
-
 from keyword import iskeyword
 from pathlib import Path
 

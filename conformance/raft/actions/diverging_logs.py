@@ -6,8 +6,6 @@ hears it. Each of its writes outlasts some of them, so entries are replaced whil
 Between two writes it may compact, and within the next one it may crash.
 """
 
-from __future__ import annotations
-
 from random import Random
 
 from ionian.conformance.oracles.liveness import bare_majority

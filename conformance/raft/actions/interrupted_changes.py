@@ -3,8 +3,6 @@
 A stage lasts only one round of messages, so a crash at a random moment nearly always misses it.
 """
 
-from __future__ import annotations
-
 from random import Random
 
 from ionian.conformance.oracles.liveness import World, leader_of

@@ -5,8 +5,6 @@ believes it lacks. Random events rarely get there, because they seldom lose seve
 row while all requests arrive.
 """
 
-from __future__ import annotations
-
 from random import Random
 
 from ionian.conformance.oracles.liveness import leader_of

@@ -6,8 +6,6 @@ successor, the member that changes, the receiver of the snapshot, and the reader
 while it hears nothing, or while only the messages that would end them are slow.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from random import Random
 

@@ -1,7 +1,5 @@
 """What Raft adds to `random_runs/pending_work.py`: transfers, membership changes and snapshots."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from random import Random
 from typing import Any

@@ -1,7 +1,5 @@
 """Situations specific to Raft: rounds of reads, leadership transfers, and snapshots."""
 
-from __future__ import annotations
-
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.scenarios.random_runs.situations import SITUATIONS as OF_LOGS
 from ionian.conformance.scenarios.random_runs.situations import (

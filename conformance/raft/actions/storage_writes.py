@@ -1,7 +1,5 @@
 """Situations with the writes that a storage most often gets wrong. `cluster_runs` favours them."""
 
-from __future__ import annotations
-
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.scenarios.random_runs.situations import replace_leader
 

@@ -1,7 +1,5 @@
 """Draws the operations on the log of node 1."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from random import Random
 from typing import Any, ClassVar

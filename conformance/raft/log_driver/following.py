@@ -1,7 +1,5 @@
 """Finds the list that the log of node 1 must equal, and checks the node's output against it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 

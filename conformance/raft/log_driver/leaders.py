@@ -1,7 +1,5 @@
 """The operations that change the log of node 1: elections, and what their leaders send."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ionian.conformance.raft.log_driver.following import FollowedNode, Request, entries_text

@@ -1,7 +1,5 @@
 """The messages that the driver sends to node 1."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ionian.conformance.raft.plain_log import last_term, run_of

@@ -1,7 +1,5 @@
 """The operations that read the log of node 1, and compare its answers with `plain_log.py`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from functools import cache

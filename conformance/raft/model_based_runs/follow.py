@@ -7,8 +7,6 @@ A cluster may have more nodes than the route. Each further node mirrors one node
 receives the same requests. Or it votes in all elections, and receives no entries.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from pathlib import Path

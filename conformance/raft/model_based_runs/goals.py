@@ -1,7 +1,5 @@
 """Rare states of Raft. Each invariant denies one, so its counterexample leads there."""
 
-from __future__ import annotations
-
 from ionian.spec.language import invariant
 from ionian.spec.raft import AppendEntries, Node, Raft, Role
 

@@ -3,8 +3,6 @@
 Run `python -m ionian.conformance.raft.model_based_runs.search [PART_OF_A_NAME]`.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 from collections.abc import Callable

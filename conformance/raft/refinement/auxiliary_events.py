@@ -1,7 +1,5 @@
 """Events of a Raft run that do not pass through a host. Only the checker receives them."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from ionian.conformance.oracles.describe import describe_message

@@ -3,8 +3,6 @@
 A variant replaces that spec, and adds to the mapping (`variants.py`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace

@@ -5,8 +5,6 @@ An event at a node changes only this node and the messages. So does a step of th
 its log the positions that were written, and the messages that are new on either side.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from ionian.conformance.oracles.checker import Sent, changed_cells, unknown_messages

@@ -3,8 +3,6 @@
 The first part of an unfinished disk write may have survived.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

@@ -7,8 +7,6 @@ continue, because the same bug may lose data later. So the steps for such a repl
 the rest of its Ready, as far as they leave the spec's disk alone.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import takewhile
 

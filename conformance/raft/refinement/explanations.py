@@ -4,8 +4,6 @@ It is evaluated after each event that changes a node, and mostly on the same few
 function is pure, so those numbers determine its steps.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Sequence
 from dataclasses import replace

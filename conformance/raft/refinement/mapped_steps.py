@@ -1,7 +1,5 @@
 """Evaluates the mapping functions at the nodes of Raft, in a run."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Relates the ids of a cluster, which may be any numbers, to the spec's nodes n1, n2 and so on."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from ionian.spec.raft import Node

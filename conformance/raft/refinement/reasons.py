@@ -3,8 +3,6 @@
 The sentences are those of `ionian trace validate`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any

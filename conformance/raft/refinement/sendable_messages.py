@@ -4,8 +4,6 @@ Raft lets a leader send any part of its log, or its snapshot, at any time. The c
 of these choices. A follower must be right for all of them: the next release may make others.
 """
 
-from __future__ import annotations
-
 from ionian.impl.host import RaftHost
 from ionian.impl.raft import Entries
 from ionian.impl.raft.messages import AppendEntries, InstallSnapshot

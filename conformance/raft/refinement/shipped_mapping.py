@@ -3,8 +3,6 @@
 The tests and the proof both read them. `deployed-raft` has no probes, so the tests skip those.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from ionian.conformance.mappings import carries, explains

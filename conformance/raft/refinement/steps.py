@@ -6,8 +6,6 @@ message, then whatever else leads to the node's state. Mapping functions choose 
 (`mapped_steps.py`), and may put theirs before all others.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_right
 from collections.abc import Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Translates nodes, entries and messages of the Raft implementation to those of the spec."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from functools import cache
 from typing import Protocol

@@ -1,7 +1,5 @@
 """What Raft offers to its variants: two specs, its messages, and the steps that are reserved."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from ionian.conformance.mappings.core import Core

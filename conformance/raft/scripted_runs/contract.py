@@ -3,8 +3,6 @@
 See `conformance/scenarios/contract.py`.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from functools import partial
 

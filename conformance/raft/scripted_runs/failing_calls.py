@@ -1,7 +1,5 @@
 """Errors of Raft's storage and clock. See `conformance/scenarios/failing_calls.py`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import cast
 

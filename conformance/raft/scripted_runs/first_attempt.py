@@ -1,7 +1,5 @@
 """The timers and retries that only Raft has. See `conformance/scenarios/first_attempt.py`."""
 
-from __future__ import annotations
-
 from functools import partial
 from itertools import permutations
 

@@ -3,8 +3,6 @@
 Random runs rarely get there, because most stages of a change last one round of messages.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 

@@ -4,8 +4,6 @@ It has the newest log, so it refuses its vote, and the others need that vote. If
 an election, a connected quorum stays leaderless. `spec/raft_family/candidates.py` has the rules.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 

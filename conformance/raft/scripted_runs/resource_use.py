@@ -1,7 +1,5 @@
 """The traffic and memory that only Raft has. See `conformance/scenarios/resource_use.py`."""
 
-from __future__ import annotations
-
 from ionian.conformance.oracles.checks import promise
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.scenarios.contract import commands_in, stabilized

@@ -3,8 +3,6 @@
 Each needs several faults in one order, so random runs miss them.
 """
 
-from __future__ import annotations
-
 from ionian.conformance.oracles.liveness import World
 from ionian.conformance.raft.actions.situations import lose_all
 from ionian.conformance.raft.cluster import RaftCluster

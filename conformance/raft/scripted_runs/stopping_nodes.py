@@ -3,8 +3,6 @@
 In all other runs, a removed node keeps running, and so can still vote and send its log.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 

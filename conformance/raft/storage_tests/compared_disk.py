@@ -4,8 +4,6 @@ A storage that breaks its contract makes a correct node break the spec, often mu
 call is compared at once, and the error names the call.
 """
 
-from __future__ import annotations
-
 import reprlib
 from collections.abc import Callable
 from functools import partial

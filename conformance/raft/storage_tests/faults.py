@@ -1,7 +1,5 @@
 """The checks of `StorageContract` for damage, failing disks and wrong folders, and its settings."""
 
-from __future__ import annotations
-
 import os
 import signal
 from abc import ABC, abstractmethod

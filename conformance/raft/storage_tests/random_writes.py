@@ -3,8 +3,6 @@
 A run knows what must be stored afterwards, and what a crash may leave of the files.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import tempfile

@@ -5,8 +5,6 @@ one sync. So each short sequence is tried three times: opened again after each w
 only after the last one, and with one sync at its end. The third try also has early terms.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager, ExitStack
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Measures how long the logs of the runs get, and how far they drift apart."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

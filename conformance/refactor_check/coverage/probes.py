@@ -4,8 +4,6 @@ coverage.py sees no branch within a line, and slows down every call of the check
 costs time only where the code has changed.
 """
 
-from __future__ import annotations
-
 import ast
 import copy
 import gc

@@ -1,7 +1,5 @@
 """Lists the changed lines and branches that neither a run nor the proof has reached."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 from dataclasses import dataclass, replace
 from typing import TypeAlias

@@ -1,7 +1,5 @@
 """Executes the plain command's runs on both versions, and shrinks a run in which they differ."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """The changed lines that ran just before the old and the new code first differ in a run."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

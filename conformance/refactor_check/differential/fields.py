@@ -9,8 +9,6 @@ reading it. So a difference is only a warning. A field is compared if both versi
 the same annotation and the same class of value.
 """
 
-from __future__ import annotations
-
 import ast
 from collections import defaultdict, deque
 from collections.abc import Callable, Collection, Iterator

@@ -1,7 +1,5 @@
 """What a caller sees of a host after an event, and how two versions differ in it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, fields, is_dataclass
 from enum import Enum

@@ -1,7 +1,5 @@
 """Pairs each host of a run with one that runs the old code, and passes each event to both."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from contextlib import AbstractContextManager
 from dataclasses import dataclass, replace

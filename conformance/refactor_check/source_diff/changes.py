@@ -5,8 +5,6 @@ A branch is one outcome of a condition. Each new operand of `and` and `or` is a 
 involved, so is each comparison, and each bound must take effect.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Callable, Collection, Iterator
 from dataclasses import dataclass, replace

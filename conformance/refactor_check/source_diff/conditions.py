@@ -4,8 +4,6 @@ A refactor may split, merge, reorder or invert guards. A case is the same as bef
 condition leads to the same statements, after the same effects. Then no run has to meet it.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections import Counter

@@ -1,7 +1,5 @@
 """Compares the defaults of two versions of `Config`. No run need be large enough to show them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from dataclasses import MISSING

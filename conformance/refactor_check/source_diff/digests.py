@@ -3,8 +3,6 @@
 `changes.py` says what a reader would call changed. This says what can possibly behave differently.
 """
 
-from __future__ import annotations
-
 import ast
 import symtable
 

@@ -4,8 +4,6 @@ The rules read what the code does, so that a function is not exempt just because
 `check_quorum`. A refusal such as NotLeader answers valid input, and is not exempt.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Collection, Iterator

@@ -4,8 +4,6 @@
 is reached only when it takes effect.
 """
 
-from __future__ import annotations
-
 import ast
 import operator
 from collections.abc import Callable, Iterator, Sized

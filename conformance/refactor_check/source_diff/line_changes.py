@@ -4,8 +4,6 @@ Unlike a diff of the text, this leaves out comments, layout, types, names that w
 everywhere, and functions that have only moved. What remains of a large refactor is often short.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field

@@ -4,8 +4,6 @@ Such a name is gone, and another one is new. The pairs are a guess, but a wrong 
 nothing: a statement is unchanged only if its whole text is the same with the new names.
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 import re

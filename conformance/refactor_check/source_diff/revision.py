@@ -1,7 +1,5 @@
 """Reads the Python files of a git revision, and those of the working tree. It changes neither."""
 
-from __future__ import annotations
-
 import io
 import subprocess
 from collections.abc import Collection, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The functions and statements of an implementation, without comments, layout and types."""
 
-from __future__ import annotations
-
 import ast
 import copy
 from collections.abc import Iterable, Iterator

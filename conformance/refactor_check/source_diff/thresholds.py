@@ -4,8 +4,6 @@ A bug behind a threshold shows only in a run that crosses it. A number is follow
 all constants, and through the assignments, calls and results of the changed statements.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ The working tree is compared with HEAD, so it does not matter what is staged or 
 depends on the result: if git cannot answer, there are no changes to show.
 """
 
-from __future__ import annotations
-
 import os
 
 from ionian.conformance.refactor_check.source_diff.line_changes import Change, line_changes

@@ -5,8 +5,6 @@ A small action delivers only the messages that it causes. All others stay on the
 action asks for old messages. So messages outlive terms and restarts.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from random import Random

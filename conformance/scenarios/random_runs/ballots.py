@@ -6,8 +6,6 @@ matter. So each round here draws both halves. Replies arrive one by one, and onl
 are asked as necessary, because a spare reply would make a miscounted quorum a real one.
 """
 
-from __future__ import annotations
-
 from enum import Enum, auto
 from random import Random
 

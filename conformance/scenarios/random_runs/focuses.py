@@ -1,7 +1,5 @@
 """The focuses of random runs that do not depend on the implementation. `runs.py` has the rest."""
 
-from __future__ import annotations
-
 from random import Random
 from typing import Any
 

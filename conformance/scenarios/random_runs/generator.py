@@ -4,8 +4,6 @@ A new schedule focuses on one kind of action, and mixes in others with its own w
 A variation replays the path to a rarely covered state, and continues differently from there.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Hashable, Mapping, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Runs whose ids come from the whole range that their protocol allows."""
 
-from __future__ import annotations
-
 from random import Random
 
 from ionian.conformance.scenarios.cluster import ScriptedCluster

@@ -5,8 +5,6 @@ Here a leader's last entries reach few nodes or none. So logs and configurations
 leaders may not know that they are deposed, and the same nodes lead again before a lease has ended.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from random import Random
 

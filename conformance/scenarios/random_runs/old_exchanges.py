@@ -5,8 +5,6 @@ can make the node wait again, and the old replies then look like a quorum. Examp
 a read with its confirmations, an election, and a snapshot with its acknowledgement.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from itertools import dropwhile, takewhile
 from random import Random

@@ -13,8 +13,6 @@ present state does nothing, and an episode demands nothing: the usual checks app
 `python -m benchmarks.pairs` counts the pairs of pending work and ending event that the runs reach.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from random import Random
 from typing import Any, NamedTuple, TypeAlias

@@ -1,7 +1,5 @@
 """Quorum systems for random runs."""
 
-from __future__ import annotations
-
 from collections.abc import Set as AbstractSet
 from dataclasses import dataclass
 from functools import cached_property

@@ -4,8 +4,6 @@ If each node has every role, the three lists of a Config are equal, and code tha
 works. A node's learner then also hides that its proposer never learns the value.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from random import Random

@@ -1,7 +1,5 @@
 """Draws single events: anything may happen at any time."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Sequence
 from itertools import accumulate

@@ -5,8 +5,6 @@ first node is the leader, unless a random run has none at that moment, and the s
 node. Nodes may be down.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from itertools import product
 from typing import Any

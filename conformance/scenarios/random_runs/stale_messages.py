@@ -1,7 +1,5 @@
 """Delivers copies of old messages much later: after elections, truncations and restarts."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable
 from functools import cache
 from random import Random

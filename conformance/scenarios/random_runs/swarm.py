@@ -4,8 +4,6 @@ With one mix for all runs, events undo each other: restarts hide what a long upt
 compactions hide long logs. So the weights differ widely, and some kinds do not happen at all.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from random import Random
 

@@ -1,7 +1,5 @@
 """One run for each kind of disturbance. The cluster's seed draws its sizes and rates."""
 
-from __future__ import annotations
-
 from math import inf
 
 from ionian.conformance.scenarios.cluster import ScriptedCluster

@@ -1,7 +1,5 @@
 """A network whose links carry a limited number of bytes in a tick. The rest waits in a queue."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Callable
 from functools import partial

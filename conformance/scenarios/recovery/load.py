@@ -1,7 +1,5 @@
 """Clients that use a third of each link, and the bounds on a recovery under that load."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from contextlib import contextmanager

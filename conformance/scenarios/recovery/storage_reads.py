@@ -1,7 +1,5 @@
 """Counts what the nodes of Raft read from their storages."""
 
-from __future__ import annotations
-
 from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.impl.host.disk import MemoryDisk
 from ionian.impl.raft import Entries, MemoryStorage, Snapshot

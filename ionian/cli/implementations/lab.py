@@ -1,7 +1,5 @@
 """`ionian lab`: copy a lab, and grade its stages."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """`ionian run raft --real` and `--virtual`: run replicas, and check their history and trace."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 import shutil

@@ -1,7 +1,5 @@
 """One run of `ionian run`: draws a cluster and its faults from a seed, and simulates them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """`--set NAME=VALUE`, which gives an option of a core's Config one value."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

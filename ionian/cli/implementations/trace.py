@@ -1,7 +1,5 @@
 """`ionian trace validate FILE...`: did an implementation follow the rules of Raft?"""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

@@ -1,7 +1,5 @@
 """`ionian check --witness` and `--invariant`: reads the question, and reports the answer."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import click

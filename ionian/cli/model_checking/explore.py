@@ -1,7 +1,5 @@
 """`ionian explore SPEC` and `ionian play SPEC`: a protocol in the browser, step by step."""
 
-from __future__ import annotations
-
 import importlib
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

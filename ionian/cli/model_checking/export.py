@@ -1,7 +1,5 @@
 """`ionian export tla SPEC -o DIR`: a spec, at a scope, as a TLA+ module."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """`ionian list`: the specs that come with Ionian, and the contents of one."""
 
-from __future__ import annotations
-
 import re
 
 import click

@@ -1,7 +1,5 @@
 """What a long check suggests instead: the nearest scope that ends, and the proof."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 

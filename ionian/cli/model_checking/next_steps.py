@@ -1,7 +1,5 @@
 """The commands that the report of `check` suggests, if it has no run to show."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ionian.cli.model_checking.long_check import quicker_commands

@@ -3,8 +3,6 @@
 `ionian refine impl NAME` is in `../implementations/refine_impl.py`.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

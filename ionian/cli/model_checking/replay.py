@@ -1,7 +1,5 @@
 """`ionian replay FILE`: show a saved trace. CPython checks each step again."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import click

@@ -1,7 +1,5 @@
 """The work of one `ionian check`, with its progress: the searches, the proof and further walks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Decides from the options of `check` whether it searches one scope, or those of the spec."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """`ionian prove SPEC --liveness`: prove the liveness theorems of a spec."""
 
-from __future__ import annotations
-
 from functools import partial
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The solver's options, which `prove` and `why` share."""
 
-from __future__ import annotations
-
 import click
 
 from ionian.cli.shared.files import together

@@ -1,7 +1,5 @@
 """`ionian prove SPEC --suggest`: find the lemmas that a proof lacks."""
 
-from __future__ import annotations
-
 import time
 
 from ionian.model_check.prove.solving.prover import Limits

@@ -1,7 +1,5 @@
 """`ionian why NAME`: explain a name of a proof on one screen."""
 
-from __future__ import annotations
-
 from contextlib import nullcontext, suppress
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The answers of `ionian why`: explains a property, a lemma, a rule, a definition or a run."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from pathlib import Path

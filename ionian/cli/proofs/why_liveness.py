@@ -1,7 +1,5 @@
 """`ionian why NAME --liveness`: explain a theorem, a stage or a lemma of a liveness proof."""
 
-from __future__ import annotations
-
 from functools import partial
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Reports a mistake in a command line, an input file or an edit of `impl/`, with status 2."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import sys

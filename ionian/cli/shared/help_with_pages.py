@@ -1,7 +1,5 @@
 """Commands whose help names a page of the manual."""
 
-from __future__ import annotations
-
 import copy
 
 import click

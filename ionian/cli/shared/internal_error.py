@@ -3,8 +3,6 @@
 The user gets one message, the traceback in a file, and a status that no verdict has.
 """
 
-from __future__ import annotations
-
 import platform
 import sys
 import tempfile

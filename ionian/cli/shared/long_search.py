@@ -1,7 +1,5 @@
 """The options of `check` and `refine` for long searches: a folder, a cluster and a time limit."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path

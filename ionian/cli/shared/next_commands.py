@@ -1,7 +1,5 @@
 """The commands that come after a passing check. Each covers more than the one before."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from ionian.language.unedited import is_unedited

@@ -1,7 +1,5 @@
 """Groups the options in a command's help: the common ones first, the engine's switches last."""
 
-from __future__ import annotations
-
 import re
 import textwrap
 from collections.abc import Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The end of a search: its report and its files, and the options for both."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, fields
 from functools import wraps

@@ -5,8 +5,6 @@ history would be lost, and the check would pass without it. Yet a script must be
 the same file on every run. So the file's contents decide, and earlier output is always replaced.
 """
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Sequence

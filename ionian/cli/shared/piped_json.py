@@ -4,8 +4,6 @@ This is decided before click parses the command line, because parsing imports th
 the spec may print.
 """
 
-from __future__ import annotations
-
 import io
 import os
 import sys

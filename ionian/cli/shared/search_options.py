@@ -1,7 +1,5 @@
 """The options that searches share: the engine, the reductions, the limits and the start."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

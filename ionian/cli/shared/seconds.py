@@ -1,7 +1,5 @@
 """The type of every option that is a time limit."""
 
-from __future__ import annotations
-
 import math
 
 import click

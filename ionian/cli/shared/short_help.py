@@ -1,7 +1,5 @@
 """The two levels of help: `-h` fits a terminal of 80 by 24, and `--help` has everything."""
 
-from __future__ import annotations
-
 import inspect
 import re
 

@@ -1,7 +1,5 @@
 """Finds the option for a size that the user has called by another protocol's word."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 _SAME_SIZE = (

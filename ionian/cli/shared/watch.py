@@ -4,8 +4,6 @@ Each run is a process of its own, so no class or module of an earlier version su
 a run that is still busy.
 """
 
-from __future__ import annotations
-
 import importlib.util
 import re
 import subprocess

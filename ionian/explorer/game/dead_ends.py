@@ -4,8 +4,6 @@ Each function returns the reason, or nothing. A reason is always true, but some 
 So the page also offers to begin again at any time.
 """
 
-from __future__ import annotations
-
 from ionian.explorer.game.goals import (
     DUEL,
     N1,

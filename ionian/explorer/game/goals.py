@@ -3,8 +3,6 @@
 The spec's properties would not do: a run can break one without doing the task, and the reverse.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sized
 
 from ionian.spec.abstract.voting import Acceptor

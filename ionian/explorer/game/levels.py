@@ -1,7 +1,5 @@
 """The story, the task and the set-up of each level."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial

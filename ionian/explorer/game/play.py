@@ -1,7 +1,5 @@
 """A level as a page: where it starts, and whether the player has done it."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from functools import cache, cached_property
 

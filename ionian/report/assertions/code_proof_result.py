@@ -1,7 +1,5 @@
 """The result of `prove_impl`, as a Python value, as JSON and in a notebook."""
 
-from __future__ import annotations
-
 import io
 from dataclasses import dataclass
 from typing import Any

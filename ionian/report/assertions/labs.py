@@ -1,7 +1,5 @@
 """`assert_stage("my_raft.py", "elections")`, for a teacher's tests."""
 
-from __future__ import annotations
-
 import io
 import os
 from pathlib import Path

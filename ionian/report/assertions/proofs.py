@@ -5,8 +5,6 @@ even one that no other process could import. Z3 is imported on the first call, s
 `import *` stays quick.
 """
 
-from __future__ import annotations
-
 import io
 import os
 from collections.abc import Collection

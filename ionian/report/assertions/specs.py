@@ -3,8 +3,6 @@
 A failure prints the counterexample.
 """
 
-from __future__ import annotations
-
 import io
 import sys
 from collections.abc import Collection

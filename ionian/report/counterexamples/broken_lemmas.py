@@ -1,7 +1,5 @@
 """Prints the order in which a run breaks the lemmas."""
 
-from __future__ import annotations
-
 from rich.console import Console
 
 from ionian.model_check.explain_proofs.broken_lemmas import BrokenLemmas

@@ -3,8 +3,6 @@
 The page of a run and the explorer both use the HTML.
 """
 
-from __future__ import annotations
-
 import textwrap
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Sequence

@@ -1,7 +1,5 @@
 """Prints a run of a spec, and why it violates a property or a refinement."""
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Callable, Collection, Iterator, Sequence

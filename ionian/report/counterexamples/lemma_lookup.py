@@ -1,7 +1,5 @@
 """Decides whether to show the lemmas that a run breaks. Imports Z3 only if there are lemmas."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from rich.console import Console

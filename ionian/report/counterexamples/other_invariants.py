@@ -3,8 +3,6 @@
 A search stops at the first false one, which may say the least about the bug.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

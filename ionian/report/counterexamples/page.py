@@ -6,8 +6,6 @@ The page needs no network: `page.html` is the template with its script, `columns
 steps, and the states are put into it as JSON.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator, Mapping, Sequence

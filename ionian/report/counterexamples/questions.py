@@ -4,8 +4,6 @@ Many reports contain a run, often several calls deep. So the expressions are set
 command, and not passed through each of those calls.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager

@@ -3,8 +3,6 @@
 Pages show it, and ITF files hold it.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Mapping

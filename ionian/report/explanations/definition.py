@@ -1,7 +1,5 @@
 """The reports of `ionian why` for a definition, and for words with several meanings."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from rich.console import Console

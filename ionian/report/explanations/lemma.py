@@ -3,8 +3,6 @@
 It shows a counterexample to induction, and then the lemma's place in the proof.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The report of `ionian why` without a name: what can be explained."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from rich.console import Console

@@ -1,7 +1,5 @@
 """Keeps a report on one screen."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 

@@ -1,7 +1,5 @@
 """The report of `ionian why PROPERTY`: the argument, its rules, and a run without one."""
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Mapping, Sequence
 from itertools import zip_longest

@@ -1,7 +1,5 @@
 """The report of `ionian why RULE`: the rule in the paper, spec, code and proof."""
 
-from __future__ import annotations
-
 import re
 import textwrap
 from collections.abc import Iterable

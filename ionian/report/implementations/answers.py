@@ -1,7 +1,5 @@
 """The columns of `--show` for the run of an implementation, whose report has no table of states."""
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Iterator, Sequence
 from itertools import pairwise

@@ -1,7 +1,5 @@
 """The report of `ionian prove impl`."""
 
-from __future__ import annotations
-
 import io
 import time
 from collections import Counter

@@ -1,7 +1,5 @@
 """The report of `ionian refine impl` on a run that diverges from the spec."""
 
-from __future__ import annotations
-
 import io
 import re
 import traceback

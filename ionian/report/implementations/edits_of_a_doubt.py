@@ -4,8 +4,6 @@ The line at which a path ends is often an old one, which only uses a new field. 
 the uncommitted changes in the functions that the obligation has entered.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

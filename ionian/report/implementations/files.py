@@ -1,7 +1,5 @@
 """What the reports on traces and on histories share."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from rich.console import Console

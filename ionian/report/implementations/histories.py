@@ -3,8 +3,6 @@
 It shows an order of the operations, the response that does not fit, and the verdict.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 

@@ -5,8 +5,6 @@ cause may be missing from the run's own events. It is often near the moment at w
 accepted the request that is late.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from ionian.conformance.oracles.driven_cluster import Move

@@ -1,7 +1,5 @@
 """The report of `ionian latency`: the answer in sentences, and all figures as tables."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from rich.console import Console

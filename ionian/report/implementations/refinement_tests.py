@@ -1,7 +1,5 @@
 """The report of `ionian refine impl`: the verdict, and what the runs have covered."""
 
-from __future__ import annotations
-
 import io
 from collections.abc import Sequence
 from pathlib import Path

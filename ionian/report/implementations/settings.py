@@ -1,7 +1,5 @@
 """Options of a core's Config, as a user types them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from enum import Enum
 

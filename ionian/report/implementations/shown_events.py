@@ -1,7 +1,5 @@
 """Chooses the events of a failing run that a short report shows."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from functools import partial
 from itertools import groupby

@@ -1,7 +1,5 @@
 """The result of `ionian run` in a simulated cluster, and its report."""
 
-from __future__ import annotations
-
 import traceback
 from collections import Counter
 from collections.abc import Sequence

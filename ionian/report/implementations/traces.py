@@ -3,8 +3,6 @@
 It shows the invalid line, what the node did wrong, the rule of Raft, and then the verdict.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Sequence

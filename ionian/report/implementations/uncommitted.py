@@ -1,7 +1,5 @@
 """The part of a DIVERGES report that lists the user's uncommitted changes."""
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Sequence
 

@@ -1,7 +1,5 @@
 """What the reports of the tests and of the proof say about a variant."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from rich.console import Console

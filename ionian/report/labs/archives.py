@@ -1,7 +1,5 @@
 """Finds out whether an archive has been unpacked beside itself, as the download of a class is."""
 
-from __future__ import annotations
-
 import lzma
 import os
 import tarfile

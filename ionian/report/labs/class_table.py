@@ -1,7 +1,5 @@
 """The grades of a class, for a terminal, a spreadsheet and a program."""
 
-from __future__ import annotations
-
 import csv
 import io
 from collections.abc import Sequence

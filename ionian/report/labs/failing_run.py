@@ -1,7 +1,5 @@
 """Repeats a failing run, and describes each event with what it has changed and printed."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field

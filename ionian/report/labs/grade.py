@@ -1,7 +1,5 @@
 """Grades a stage of a lab, and prints the report."""
 
-from __future__ import annotations
-
 import io
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace

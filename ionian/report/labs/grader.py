@@ -4,8 +4,6 @@ It prints a line of JSON for each stage. The student's code runs in this process
 lines too. So the reader (`grader_process.py`) checks them, and never uses pickle.
 """
 
-from __future__ import annotations
-
 import io
 import json
 import os

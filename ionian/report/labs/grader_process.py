@@ -4,8 +4,6 @@ The process is no fork, because a fork would have the teacher's variables and th
 grades in its memory.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -1,7 +1,5 @@
 """A student's failing run as the page of `refine impl`, in the terms of the skeleton."""
 
-from __future__ import annotations
-
 from bisect import bisect
 from collections.abc import Sequence
 from dataclasses import replace

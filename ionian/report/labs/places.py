@@ -1,7 +1,5 @@
 """Finds the student's lines behind an event, by repeating the run with a line trace."""
 
-from __future__ import annotations
-
 import linecache
 from collections.abc import Collection
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Applies `prove impl paxos` to the handlers of a student, and prints the report."""
 
-from __future__ import annotations
-
 import ast
 import pkgutil
 import re

@@ -1,7 +1,5 @@
 """The rule that a student's code has broken, and the chapter that explains it."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

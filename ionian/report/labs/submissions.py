@@ -1,7 +1,5 @@
 """The submissions in the folder of a class, and their grades."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Finds the solution in what a student has uploaded: a file or a folder. It runs no code."""
 
-from __future__ import annotations
-
 import ast
 import os
 import re

@@ -1,7 +1,5 @@
 """The report of `check --witness` and `check --invariant`: the run, and then yes or no."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from rich.console import Console

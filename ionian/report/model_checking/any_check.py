@@ -1,7 +1,5 @@
 """Chooses the report for the result of `check`."""
 
-from __future__ import annotations
-
 from rich.console import Console
 
 from ionian.model_check.checking.answers import Checked

@@ -1,7 +1,5 @@
 """The reports of `ionian bmc` and `ionian induct`."""
 
-from __future__ import annotations
-
 import io
 import itertools
 from collections.abc import Callable

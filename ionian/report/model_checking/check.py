@@ -1,7 +1,5 @@
 """The reports of `check`, `refine` and `simulate`: what was searched, and with which result."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Reports how CPython has cross-checked a solver's result, and any violation that it found."""
 
-from __future__ import annotations
-
 from rich.console import Console
 
 from ionian.model_check.cross_check import CrossCheck, Refutation, Searched

@@ -1,7 +1,5 @@
 """Puts what weakens a passing verdict into its first line, which may be all that somebody reads."""
 
-from __future__ import annotations
-
 from ionian.model_check.checking.several_scopes import SeveralScopes
 from ionian.model_check.checking.vacuity import Witnesses, empty_scopes
 from ionian.model_check.explore.confirm.result import Result

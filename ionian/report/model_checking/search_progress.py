@@ -1,7 +1,5 @@
 """The figures of an unfinished search, and how large it will be."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from time import monotonic

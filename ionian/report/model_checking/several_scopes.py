@@ -1,7 +1,5 @@
 """The report of a `check` without sizes: each scope once, the walks, and then one verdict."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from rich.console import Console

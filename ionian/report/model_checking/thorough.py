@@ -1,7 +1,5 @@
 """The report of `check --thorough`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from functools import partial
 

@@ -1,7 +1,5 @@
 """A console whose output is the HTML of one cell."""
 
-from __future__ import annotations
-
 import io
 import re
 from collections.abc import Sequence

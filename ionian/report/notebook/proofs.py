@@ -1,7 +1,5 @@
 """A proof in a cell: its report, and the graph of its lemmas."""
 
-from __future__ import annotations
-
 from ionian.model_check.prove.lemma_dependencies.graph import OWN, Graph, proof_graph, topics_of
 from ionian.model_check.prove.lemma_dependencies.picture import draw
 from ionian.model_check.prove.result import Proof

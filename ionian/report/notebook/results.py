@@ -1,7 +1,5 @@
 """The report of each public result, as text and as a cell."""
 
-from __future__ import annotations
-
 import io
 
 from rich.console import Console

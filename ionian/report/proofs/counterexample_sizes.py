@@ -4,8 +4,6 @@ If that counterexample has two values, then a check with one value cannot show i
 send the user to look for a lemma, although the claim is false.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ionian.language import ir

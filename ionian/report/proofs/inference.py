@@ -1,7 +1,5 @@
 """The report of `ionian prove --suggest`: lemmas to paste, and the prover's verdict on them."""
 
-from __future__ import annotations
-
 import inspect
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The reports of `ionian prove --liveness` and `ionian why --liveness`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from rich.console import Console

@@ -3,8 +3,6 @@
 For an open obligation, a counterexample to induction shows why it is open.
 """
 
-from __future__ import annotations
-
 import io
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Liveness theorems in words, the runs that refute them, and the report of their check."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import partial
 from typing import TYPE_CHECKING

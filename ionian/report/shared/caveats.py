@@ -4,8 +4,6 @@ If a caveat rules out a passing verdict, it is printed as the reason. Every othe
 its own: first the findings, and then the routine limits.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 

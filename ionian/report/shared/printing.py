@@ -1,7 +1,5 @@
 """What all reports share: the console, wrapped text, the verdict and the next command."""
 
-from __future__ import annotations
-
 import io
 import os
 import re

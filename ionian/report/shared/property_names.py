@@ -1,7 +1,5 @@
 """Names the properties of a passing verdict, on the lines below it."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from rich.console import Console

@@ -1,7 +1,5 @@
 """The labels for the sizes of a scope, in the reports, the help and the explorer."""
 
-from __future__ import annotations
-
 from ionian.language.types import SeqType, SortType, sorts_of
 from ionian.model_check.shared.running.trace import Origin, scope_option
 from ionian.model_check.shared.words.wording import counted

@@ -1,7 +1,5 @@
 """A console that escapes the control characters in users' text, and prints paths that open."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Any
 

@@ -1,7 +1,5 @@
 """All that is known about one rule of a proved spec."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

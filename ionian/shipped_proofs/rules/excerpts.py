@@ -1,7 +1,5 @@
 """The lines that enforce a rule: guards in a spec, and marked statements in `impl/`."""
 
-from __future__ import annotations
-
 import ast
 import linecache
 import re

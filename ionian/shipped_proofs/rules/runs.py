@@ -4,8 +4,6 @@
 `python -m ionian.shipped_proofs.rules.runs [SPEC...]` searches for all of them again.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 from collections.abc import Iterator, Sequence

@@ -6,8 +6,6 @@ An element plus a number is an element, which may be beyond the scope (`scope_bo
 A number plus an element is a number.
 """
 
-from __future__ import annotations
-
 import ast
 from dataclasses import replace
 from typing import NoReturn

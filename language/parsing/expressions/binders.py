@@ -1,7 +1,5 @@
 """Parses new sets, and the `for ... in ... if ...` of comprehensions, quantifiers and loops."""
 
-from __future__ import annotations
-
 import ast
 import inspect
 import itertools

@@ -1,7 +1,5 @@
 """Parses function and method calls in a spec into IR: `max(a, b)`, `all(...)`, `log.append(x)`."""
 
-from __future__ import annotations
-
 import ast
 import builtins
 import dataclasses

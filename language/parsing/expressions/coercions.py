@@ -1,7 +1,5 @@
 """Gives an expression the type that its place needs, such as `Term` for `0`, or says why not."""
 
-from __future__ import annotations
-
 import ast
 from dataclasses import replace
 from typing import NoReturn

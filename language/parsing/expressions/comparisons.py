@@ -1,7 +1,5 @@
 """Parses comparisons: `a < b`, `x is None`, `m in self.sent`, `(a, b) <= (c, d)`."""
 
-from __future__ import annotations
-
 import ast
 import enum
 from dataclasses import replace

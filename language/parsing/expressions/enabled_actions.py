@@ -9,8 +9,6 @@ decided in the state before the step. So two kinds of guards are refused:
   never reach that guard.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import NoReturn

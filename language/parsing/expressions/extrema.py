@@ -1,7 +1,5 @@
 """Parses `min` and `max`, with a default or a key, and `next`, which is a `max` without a key."""
 
-from __future__ import annotations
-
 import ast
 from dataclasses import replace
 from operator import attrgetter, itemgetter

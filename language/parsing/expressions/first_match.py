@@ -11,8 +11,6 @@ The second pass is undefined exactly if Python raises an error. Otherwise, both 
 the match, so the first pass was right.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from ionian.language import ir

@@ -7,8 +7,6 @@ and a digest of the IR changes with them.
 A fixed value cannot hold an element of an unordered sort. Symmetry and the prover rely on this.
 """
 
-from __future__ import annotations
-
 import ast
 import enum
 from collections.abc import Callable, Iterable, Sequence

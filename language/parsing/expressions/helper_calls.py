@@ -1,7 +1,5 @@
 """Parses the calls of a spec's own methods and functions, and the reads of a `@property`."""
 
-from __future__ import annotations
-
 import ast
 import dataclasses
 import inspect

@@ -1,7 +1,5 @@
 """Finds the sort keys of each bound variable. `../orders.py` says what they are for."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Sequence
 from dataclasses import replace

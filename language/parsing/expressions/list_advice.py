@@ -3,8 +3,6 @@
 The error of one side alone would suggest a set there, and a list equals no set.
 """
 
-from __future__ import annotations
-
 import ast
 
 from ionian.language.errors import SpecError

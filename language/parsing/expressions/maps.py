@@ -1,7 +1,5 @@
 """Parses new maps: `Map({k: value for k in Node})`, `Map({Node(0): a, ...})` and `Map.filled`."""
 
-from __future__ import annotations
-
 import ast
 from dataclasses import replace
 

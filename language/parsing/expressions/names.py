@@ -1,7 +1,5 @@
 """Parses literals, names, fields and entries: `None`, `m.term`, `self.log[n][i]`."""
 
-from __future__ import annotations
-
 import ast
 import enum
 import inspect

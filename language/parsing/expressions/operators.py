@@ -1,7 +1,5 @@
 """Parses conditions, `and`, `or` and `a if c else b`, and gives two operands one type."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Callable
 from dataclasses import replace

@@ -4,8 +4,6 @@ Positions count from 1, and Python's indices from 0. Both count alike from the e
 from the end is accepted, and one that could mean two things is refused.
 """
 
-from __future__ import annotations
-
 import ast
 
 from ionian.language import ir, values

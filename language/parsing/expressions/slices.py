@@ -8,8 +8,6 @@ Cuts are computed with positions instead of plain numbers where possible, becaus
 only the order of a sort.
 """
 
-from __future__ import annotations
-
 import ast
 from dataclasses import replace
 

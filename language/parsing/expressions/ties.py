@@ -12,8 +12,6 @@ choice, such as `self.accepted[best][slot]`. A local name and a helper's result 
 unread. Any other use reads the whole member.
 """
 
-from __future__ import annotations
-
 import ast
 import inspect
 from collections.abc import Callable

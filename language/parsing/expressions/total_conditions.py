@@ -7,8 +7,6 @@ The result equals the original wherever that is defined. Elsewhere, its value do
 A condition that is defined anyway stays as it is.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from typing import Any
 

@@ -3,8 +3,6 @@
 A refusal of another form must not say that the function itself is unsupported.
 """
 
-from __future__ import annotations
-
 import ast
 
 from ionian.language.parsing.idioms.position_advice import ONE_HIGHER

@@ -1,7 +1,5 @@
 """Parses a `lambda` or a `def` within a method. Each call is inlined."""
 
-from __future__ import annotations
-
 import ast
 from contextlib import suppress
 

@@ -5,8 +5,6 @@ the earlier values of the module's names. At a call, the same text may mean some
 stored value decides, and the text is used only if it still gives that value.
 """
 
-from __future__ import annotations
-
 import ast
 import enum
 from collections.abc import Callable

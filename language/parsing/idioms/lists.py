@@ -8,8 +8,6 @@ If a set replaces the list, another note has its order, because `==` and `next` 
 A declared type converts the value: that of a variable, a field, a parameter, a result or a name.
 """
 
-from __future__ import annotations
-
 import ast
 import enum
 from dataclasses import dataclass, replace

@@ -6,8 +6,6 @@ entries as in Python. So to put a position in the place of `log.index(x)` would 
 advice here either has Python's value, or says where the number must be corrected.
 """
 
-from __future__ import annotations
-
 import ast
 import itertools
 from typing import NoReturn

@@ -4,8 +4,6 @@ The idioms are calls such as `x.copy()` and `sorted(s)[k]`, operators such as `{
 `x or 0`, and changes in place such as `x[a][b] = v` and `x.pop()`.
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 import copy

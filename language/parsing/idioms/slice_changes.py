@@ -1,7 +1,5 @@
 """Reads `del log[n:]` as an assignment, and gives advice on slices and on other uses of `del`."""
 
-from __future__ import annotations
-
 import ast
 
 from ionian.language.errors import SpecWarning

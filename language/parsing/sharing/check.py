@@ -1,7 +1,5 @@
 """Checks all definitions of a protocol for collections that Python would share."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Iterator
 from dataclasses import replace
 from typing import TypeAlias

@@ -1,7 +1,5 @@
 """Evaluates an expression to a symbol and to the objects in its value, and checks what it reads."""
 
-from __future__ import annotations
-
 import itertools
 from collections import Counter
 from collections.abc import Hashable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Symbolic values, and what the guards and conditions on a path say about their equality."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Iterator
 from typing import NamedTuple, TypeAlias
 

@@ -1,7 +1,5 @@
 """The holders of objects during a step. A change through one leaves the others out of date."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Hashable, Iterator
 from contextlib import contextmanager

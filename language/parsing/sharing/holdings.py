@@ -1,7 +1,5 @@
 """The objects within a value: which collection is at which keys, under which conditions."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Iterator
 from typing import NamedTuple, TypeAlias
 

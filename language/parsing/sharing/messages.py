@@ -1,7 +1,5 @@
 """Says which lines share a collection, change it and read it, and what to write instead."""
 
-from __future__ import annotations
-
 import linecache
 
 from ionian.language import ir

@@ -1,7 +1,5 @@
 """What the IR would forget about Python's objects: names, copies, and changes in place."""
 
-from __future__ import annotations
-
 import ast
 import copy
 import functools

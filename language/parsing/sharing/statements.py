@@ -1,7 +1,5 @@
 """Runs the statements of an action on a heap."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Sequence
 

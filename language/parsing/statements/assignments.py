@@ -1,7 +1,5 @@
 """Parses the statements that change variables: `=`, `|=`, `a, b = b, a` and `.add(x)`."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Callable
 from dataclasses import replace

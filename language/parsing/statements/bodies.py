@@ -1,7 +1,5 @@
 """Parses the body of a method: into statements for an action, and into one value for a helper."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator
 from contextlib import contextmanager

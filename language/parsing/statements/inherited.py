@@ -5,8 +5,6 @@ property is inlined where it is called, like that of an `@inline` helper. So no 
 either.
 """
 
-from __future__ import annotations
-
 import ast
 
 from ionian.language import ir

@@ -5,8 +5,6 @@ set. So such a name is valid below the `if`, and no engine needs a local that is
 A name that is set again becomes a new name in the IR.
 """
 
-from __future__ import annotations
-
 import ast
 import inspect
 from dataclasses import replace

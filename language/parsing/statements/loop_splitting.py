@@ -9,8 +9,6 @@ commute: they all add members, all remove members, or all store the same value. 
 also read and then set its own entry of an inner map, such as `self.match[n][p]` for each p.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any

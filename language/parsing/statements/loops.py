@@ -5,8 +5,6 @@ entries. A loop over a set of elements becomes such a loop with an `if` inside. 
 split (`loop_splitting.py`).
 """
 
-from __future__ import annotations
-
 import ast
 import itertools
 from dataclasses import replace

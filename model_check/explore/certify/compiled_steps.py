@@ -1,7 +1,5 @@
 """The successors of a state by the checker's generated code, which the audit tests."""
 
-from __future__ import annotations
-
 import itertools
 
 from ionian.model_check.explore.certify.checker.checking import Checker

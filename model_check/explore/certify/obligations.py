@@ -5,8 +5,6 @@ proved. A bug there could drop a property, so their choices count only as hints,
 here.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Lets the cross-check ask the checker of rounds about single members of a box."""
 
-from __future__ import annotations
-
 import functools
 
 import numpy as np

@@ -1,7 +1,5 @@
 """Chooses the terms on which a search by rounds, or its checker, may start workers."""
 
-from __future__ import annotations
-
 import sys
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """The stage `certify`: checks a finished search before its result becomes a verdict."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Arranges the searches of the native engine: their trials, repetitions and side tasks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Makes an entry of the list, and says why the options rule out decision diagrams."""
 
-from __future__ import annotations
-
 import functools
 from functools import partial
 

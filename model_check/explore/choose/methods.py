@@ -1,7 +1,5 @@
 """The table of the methods: when each applies, how it searches, and the words of its reports."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Decides whether the search by rounds applies, and whether plain boxes go before it."""
 
-from __future__ import annotations
-
 import math
 from contextlib import suppress
 from dataclasses import replace

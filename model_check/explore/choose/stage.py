@@ -1,7 +1,5 @@
 """The stage `choose`: the ordered list of searches."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from functools import partial

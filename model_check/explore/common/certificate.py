@@ -15,8 +15,6 @@ live at some node, or if it may make some node send an absent message. So beside
 only messages that no longer matter. The effects are claims, which the checker verifies.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 

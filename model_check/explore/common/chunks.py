@@ -3,8 +3,6 @@
 It keeps the rows of a level in chunks, and a link from each state to its parent.
 """
 
-from __future__ import annotations
-
 import uuid
 import weakref
 from concurrent.futures import Executor

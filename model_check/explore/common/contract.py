@@ -23,8 +23,6 @@ The order is breadth-first. It is the same in every engine and for every number 
    count as one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace

@@ -5,8 +5,6 @@ subsets is an exception: its state is one small set, and one evaluation takes CP
 unit is one node of the IR. The estimate assumes that no loop ends early.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterable
 

@@ -5,8 +5,6 @@ in *nominal seconds*, which never come from a clock. A `SideTask` gets its turns
 effort, and may end the search: a limit does, and so do walks that find a violation.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Generator, Iterator
 from contextlib import AbstractContextManager, contextmanager

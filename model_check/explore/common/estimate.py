@@ -7,8 +7,6 @@ million states, the range was right after 148 of 151 levels. After as many other
 to say.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import pairwise
 from math import exp, log

@@ -1,7 +1,5 @@
 """Copies parts of the IR, with values in place of names."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Mapping
 from dataclasses import replace

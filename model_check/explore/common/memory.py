@@ -1,7 +1,5 @@
 """The memory that this process holds, the most that it may hold, and how many workers fit."""
 
-from __future__ import annotations
-
 import functools
 import mmap
 import os

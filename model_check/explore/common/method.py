@@ -1,7 +1,5 @@
 """The methods of searching. `../choose/methods.py` has the table of what each one does."""
 
-from __future__ import annotations
-
 from enum import IntEnum
 
 _FLAGS = ("diagrams", "eager", "cover", "boxes", "rounds")

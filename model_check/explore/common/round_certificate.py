@@ -3,8 +3,6 @@
 `certify/checker/rounds/__init__.py` defines the terms, and explains why this proves anything.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from enum import IntEnum
 from typing import TYPE_CHECKING, NamedTuple, TypeAlias

@@ -9,8 +9,6 @@ A variant inherits the list, also if it has a `default_scope` or further sorts. 
 counter would hide the bug of Figure 8, which needs more terms than the default scope has.
 """
 
-from __future__ import annotations
-
 import math
 import sys
 from collections.abc import Collection, Iterable, Iterator, Sequence

@@ -5,8 +5,6 @@ terms, with four terms and with four nodes all have the same small scope, so one
 three. The outcome only affects their speed, because every choice is sound.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar

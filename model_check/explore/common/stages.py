@@ -1,7 +1,5 @@
 """The records that pass between the stages of `../pipeline.py`, and the interface of a search."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import StrEnum

@@ -1,7 +1,5 @@
 """Selects the temporal properties to check. Every command imports this, so it avoids NumPy."""
 
-from __future__ import annotations
-
 from ionian.language import ir
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.shared.running.fairness import Fairness

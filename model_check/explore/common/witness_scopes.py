@@ -4,8 +4,6 @@ If a variant or an edited copy misses such a witness in a scope that is no small
 is its own change, and its check does not pass. `tests/spec/test_witnesses.py` confirms the table.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from ionian.spec.language import Protocol, Scope

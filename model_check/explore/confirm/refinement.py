@@ -1,7 +1,5 @@
 """The result of `refine`, and the abstract states of its counterexample."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Any

@@ -1,7 +1,5 @@
 """The result of a search, with its caveats: what it never reached, and what it left out."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from typing import Any

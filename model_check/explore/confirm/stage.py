@@ -1,7 +1,5 @@
 """The stage `confirm`: CPython replays a violation, and the result is built."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Names the reductions that an unfinished search could have used."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Iterator
 from contextlib import suppress

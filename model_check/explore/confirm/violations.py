@@ -1,7 +1,5 @@
 """CPython replays what a search has found, and explains it. Nothing else is called a violation."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Evaluates properties and refinement mappings under CPython."""
 
-from __future__ import annotations
-
 from functools import cached_property
 
 from ionian.language import ir

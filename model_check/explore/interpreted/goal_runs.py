@@ -1,7 +1,5 @@
 """Finds runs to witnesses and actions that lie too deep for a breadth-first search."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """Renames the elements of unordered sorts, as symmetry reduction does."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Mapping
 from dataclasses import fields, is_dataclass

@@ -14,8 +14,6 @@ The walks form *batches* of a fixed size. Each batch has its own guide and its o
 which follow from the seed. So a seed gives the same walks in every engine, on any number of cores.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """Shortens a counterexample under CPython. The result need not be the shortest."""
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Iterable, Sequence
 from contextlib import suppress

@@ -16,8 +16,6 @@ Both engines run the functions after `new_guide`, so these use only what
 not wait for NumPy. In `simulation/walk_kernel.py`, they get records with the same fields.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from dataclasses import dataclass, field
 from typing import Any

@@ -7,8 +7,6 @@ mypy checks that no annotation is missing, and tells numbers, truth values and a
 compiler checks signs and widths at each call and result (`native/compiling/signatures.py`).
 """
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, NoReturn, Protocol, TypeAlias, TypeVar
 
 import numpy as np

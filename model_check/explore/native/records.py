@@ -22,8 +22,6 @@ they are called on, and its parameter. The compiler chooses a method or a field 
 class, so a class has one base, and overrides nothing.
 """
 
-from __future__ import annotations
-
 import functools
 from annotationlib import ForwardRef
 from collections.abc import Iterable, Iterator, Mapping

@@ -8,8 +8,6 @@ in a run is never one of a proved property alone.
 A witness needs only one run, which a random walk may find. What is not decided stays in the search.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace

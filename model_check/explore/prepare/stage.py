@@ -1,7 +1,5 @@
 """The stage `prepare`: all that is decided once, whichever search answers."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from ionian.language import ir

@@ -5,8 +5,6 @@ those of their properties that a user had written in `spec/` or `proofs/`. A fol
 digest still resumes. That is safe, because no search reads the properties of an abstract spec.
 """
 
-from __future__ import annotations
-
 from ionian.language import ir
 from ionian.language.errors import is_shipped
 from ionian.model_check.explore.common.contract import Save

@@ -20,8 +20,6 @@ Checkpoints end between two levels. So a resumed search gives the same statistic
 counterexample as an uninterrupted one.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import socket

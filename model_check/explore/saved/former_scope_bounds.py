@@ -4,8 +4,6 @@ In those releases, a step ended at the first value beyond its sort. That made no
 step would have stored this value in the next state anyway.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ionian.language import ir

@@ -9,8 +9,6 @@ one. That differs in two ways:
   To continue so is sound: tied entries must agree, so any of them equals the first.
 """
 
-from __future__ import annotations
-
 import functools
 import zlib
 from types import FunctionType

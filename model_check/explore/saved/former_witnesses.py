@@ -8,8 +8,6 @@ imports no spec.
 # ruff: noqa: F821
 # mypy: disable-error-code="name-defined"
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import Any

@@ -8,8 +8,6 @@ In two cases, the states are computed once more, into a folder within the old on
   continues with those ties (`former_specs.py`), until it meets entries that tie but differ.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 

@@ -1,7 +1,5 @@
 """Reads which search a folder holds, without opening that search."""
 
-from __future__ import annotations
-
 import json
 import zlib
 from pathlib import Path

@@ -8,8 +8,6 @@ If a release has corrected a witness, the search continues with the former body 
 What that body reaches says nothing about the present one, so the result does not count it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from ionian.language.introspection.parse_record import reading_of

@@ -1,7 +1,5 @@
 """A digest of what a spec means: its IR, without positions, comments and captions."""
 
-from __future__ import annotations
-
 import hashlib
 import inspect
 from collections.abc import Callable, Collection

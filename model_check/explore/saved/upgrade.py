@@ -6,8 +6,6 @@ levels are computed once more, into a folder within it, and must have the saved 
 files stay as they are.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from contextlib import closing
 from dataclasses import replace

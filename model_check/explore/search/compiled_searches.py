@@ -2,8 +2,6 @@
 
 # ruff: noqa: PLC0415  # each search loads LLVM, and a check needs only one of them
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Tells from the outcome of a search how that search has ended."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from functools import partial
 

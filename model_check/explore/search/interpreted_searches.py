@@ -1,7 +1,5 @@
 """The searches that CPython runs, with the interface `Search`."""
 
-from __future__ import annotations
-
 from ionian.model_check.explore.common import effort
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.common.stages import Cause, Ending, Search, Unsuited, Violated

@@ -6,8 +6,6 @@ The order of the search is the contract in `explore/common/contract.py`. It is b
 so counterexamples are the shortest.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -2,8 +2,6 @@
 
 # ruff: noqa: PLC0415  # each program loads LLVM
 
-from __future__ import annotations
-
 from ionian.model_check.explore.common.contract import Options
 from ionian.spec.language import Protocol
 

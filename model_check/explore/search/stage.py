@@ -1,7 +1,5 @@
 """The stage `search`: runs one entry of the list within its time limit."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from contextlib import nullcontext
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Finds the candidates that are true, inductive, and needed for a proof."""
 
-from __future__ import annotations
-
 import random
 from collections import deque
 from collections.abc import Mapping, Sequence

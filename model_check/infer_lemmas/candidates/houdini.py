@@ -4,8 +4,6 @@ Each action must preserve a candidate if all remaining ones hold (Flanagan and L
 "Houdini, an Annotation Assistant for ESC/Java").
 """
 
-from __future__ import annotations
-
 from collections import deque
 from dataclasses import replace
 

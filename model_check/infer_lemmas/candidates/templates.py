@@ -7,8 +7,6 @@ set. The third is a clause of up to three facts about one element: its status, i
 decision of the whole cluster.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Clauses: for all values of some variables, at least one of a few literals is true."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from functools import cached_property
 

@@ -1,7 +1,5 @@
 """Builds the few kinds of expressions that predicates and lemmas consist of."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from typing import TypeAlias, TypeVar, cast

@@ -4,8 +4,6 @@ If a test asks for `self.last_ballot[n] == b`, a later ballot destroys the evide
 passed. A history variable keeps all nodes that have ever voted, for each choice of the parameters.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Says what it means to be a member of a set that an expression builds."""
 
-from __future__ import annotations
-
 from ionian.language import ir
 from ionian.language.scope_bounds.conditions import compare
 from ionian.language.types import BOOL, RecordType

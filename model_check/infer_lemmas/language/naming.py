@@ -1,7 +1,5 @@
 """Names lemmas after what they say, in as few words as tell them apart."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Collection, Iterator, Sequence
 

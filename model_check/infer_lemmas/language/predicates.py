@@ -1,7 +1,5 @@
 """The predicates that follow from the types of a spec's variables. They suit any protocol."""
 
-from __future__ import annotations
-
 import enum
 import itertools
 from collections.abc import Iterator, Sequence

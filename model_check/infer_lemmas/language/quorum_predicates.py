@@ -8,8 +8,6 @@ Nothing here checks that a variable really grows, or keeps a node from voting. T
 the lemmas that a wrong guess leads to.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import TypeGuard

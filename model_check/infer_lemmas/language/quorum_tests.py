@@ -5,8 +5,6 @@ It has two parts: the *vote*, a condition on one node such as `Accepted(n, b, v)
 and the rule for when the voters are enough.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace

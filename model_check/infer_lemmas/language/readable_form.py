@@ -4,8 +4,6 @@
 fields take the place of variables.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 

@@ -4,8 +4,6 @@ What an action asks of a quorum is one predicate, "there is such a quorum". It o
 after the step, and then explains the step's effect.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from ionian.language import ir

@@ -1,7 +1,5 @@
 """Writes expressions as text of the spec language."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace

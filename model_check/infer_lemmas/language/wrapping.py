@@ -1,7 +1,5 @@
 """Breaks long source into lines, as a formatter would."""
 
-from __future__ import annotations
-
 import itertools
 import re
 

@@ -1,7 +1,5 @@
 """Evaluates a circuit for thousands of states at once: bit i of each number belongs to state i."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterable, Sequence
 

@@ -1,7 +1,5 @@
 """Asks a SAT solver for counterexamples to induction in one instance."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """A spec in one small scope as a circuit: any state, one step from it, and all predicates."""
 
-from __future__ import annotations
-
 import functools
 import itertools
 from collections.abc import Iterable, Iterator, Sequence

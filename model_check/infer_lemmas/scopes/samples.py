@@ -1,7 +1,5 @@
 """States in which every lemma must be true, and the test of a clause in all of them."""
 
-from __future__ import annotations
-
 import functools
 import operator
 from collections.abc import Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Chooses the small scopes in which lemmas are sought."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator
 from dataclasses import replace

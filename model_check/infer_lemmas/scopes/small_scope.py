@@ -1,7 +1,5 @@
 """One small scope with all that the search needs of it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import cached_property
 

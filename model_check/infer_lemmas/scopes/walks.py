@@ -1,7 +1,5 @@
 """Random walks of an instance, thousands at a time."""
 
-from __future__ import annotations
-
 import random
 
 import numpy as np

@@ -5,8 +5,6 @@ pair of literals. They are the bits of one number, and each row of the samples e
 are false in it. As in `universal_clauses.py`, a clause that fails in the samples gives new rows.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace

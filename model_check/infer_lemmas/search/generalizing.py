@@ -1,7 +1,5 @@
 """Makes a clause stronger: a variable becomes two wherever the samples allow it."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """A proof in small scopes as it grows: the candidates, and which of them each goal needs."""
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Callable, Sequence
 

@@ -1,7 +1,5 @@
 """The shapes of clauses, from simple to rich. Each level of the search adds some."""
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Shortens a complete proof, and keeps the inductive part of an incomplete one."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ionian.model_check.infer_lemmas.scopes.induction import Counterexample, Goal

@@ -8,8 +8,6 @@ its successors. They join the samples, and refute the candidates that cannot be 
 violate a property, the level has no proof.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 import numpy as np

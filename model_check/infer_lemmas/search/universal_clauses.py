@@ -6,8 +6,6 @@ many points. The search keeps a few of them, as *rows*, and tests each solution 
 A solution that fails there gives new rows.
 """
 
-from __future__ import annotations
-
 import bisect
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """All literals over a few variables, and their truth values at a point."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator, Mapping, Sequence
 

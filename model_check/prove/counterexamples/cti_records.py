@@ -4,8 +4,6 @@ The file is next to the proof hints: `lock.steps.json` for `lock.py`. Nothing in
 step counts only while CPython confirms it with the present spec, lemmas and supports.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from contextlib import suppress

@@ -3,8 +3,6 @@
 A question has one action and few lemmas, so its circuit is built only when it is asked.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Collection, Iterator, Sequence
 

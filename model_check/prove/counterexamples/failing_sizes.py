@@ -4,8 +4,6 @@
 arithmetic (`encoding/thresholds/sizes.py`), not from the spec's default scope.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace

@@ -12,8 +12,6 @@ An obligation that resists the solver tells which lemma to suspect. That one lem
 compiling: `LemmaSearch` gives it to the exhaustive search of `check`, for a limited time.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Collection, Iterable
 from contextlib import suppress

@@ -7,8 +7,6 @@ of the same action and lemmas, with two or three elements of each sort, answers 
 step found there is also a step of the unbounded encoding, because a scope only removes steps.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterable, Sequence
 from contextlib import suppress

@@ -5,8 +5,6 @@ whole cluster, which misleads a reader. The third node is in its initial state, 
 another node. The example counts only if CPython confirms it again.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Equality and membership of symbolic values as first-order formulas."""
 
-from __future__ import annotations
-
 import z3
 
 from ionian.language.types import BoolType, EnumType, Type

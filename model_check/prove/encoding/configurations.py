@@ -9,8 +9,6 @@ passes the test. Groups are the names of all sets. This is right if the test sta
 set grows, which `proof_obligations/counting.py` proves, too.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 

@@ -3,8 +3,6 @@
 It holds the meaning of names in a state, known facts about constants, and names for terms.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace

@@ -5,8 +5,6 @@ polarity is known, each related value can be bound by a universal quantifier, an
 ground formula claims to exist become constants. This avoids needless alternations of quantifiers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from typing import NoReturn

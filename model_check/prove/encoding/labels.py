@@ -3,8 +3,6 @@
 No formula depends on them, and the prover never reads them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import Enum, auto

@@ -5,8 +5,6 @@ These are the `min` and `max` of many values, and neighbours in a ring.
 Each gets a name, and a fact that only this element satisfies. So no query needs a number.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import z3

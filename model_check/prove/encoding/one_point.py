@@ -4,8 +4,6 @@ With the quantifier, each index would make Z3 invent another one, without end. T
 equivalence, so it also applies below `not`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import z3

@@ -1,7 +1,5 @@
 """Finds the helpers whose bodies first-order formulas do not enter; see `configurations.py`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from ionian.language import ir

@@ -1,7 +1,5 @@
 """The error for a construct that has no first-order form."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from ionian.language import ir

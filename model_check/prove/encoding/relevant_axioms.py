@@ -1,7 +1,5 @@
 """Which axioms a query needs. Leaving an axiom out can make a proof fail, but never succeed."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import z3

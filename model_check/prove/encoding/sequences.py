@@ -1,7 +1,5 @@
 """Translates the operations that make sequences and windows."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING
 
 from ionian.language import ir

@@ -12,8 +12,6 @@ A sequence fits if the sort has its last position. A scope also demands the posi
 the formulas allow more steps, which is safe, except where history must be shown to fit.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Collection, Iterator
 from dataclasses import replace

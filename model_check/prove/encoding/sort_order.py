@@ -9,8 +9,6 @@ of its keys, and a relation otherwise. The default order is: terms or ballots, n
 values. If a map holds sequences, their positions must come after the map's keys.
 """
 
-from __future__ import annotations
-
 from ionian.language import ir
 from ionian.language.types import SeqType, SortType, WindowType, closure
 from ionian.model_check.prove.encoding.thresholds.inventory import inventory_of

@@ -5,8 +5,6 @@ strictly below all its keys, else a relation. So functions only lead downwards, 
 functions of most queries.
 """
 
-from __future__ import annotations
-
 import contextlib
 import functools
 import itertools

@@ -6,8 +6,6 @@ Each updated variable is an expression over the state before the step. So there 
 of variables and no frame axioms. A path forks at `if`, at a local truth value and at `first`.
 """
 
-from __future__ import annotations
-
 import functools
 import sys
 from collections.abc import Callable, Iterator

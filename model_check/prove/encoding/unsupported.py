@@ -3,8 +3,6 @@
 First-order formulas over unbounded sorts can compare elements, but cannot add them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ionian.language import ir

@@ -5,8 +5,6 @@ sorts. Any other value is *related*: a relation describes it, which holds for ex
 It gets a name only if a step needs one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import TypeAlias

@@ -5,8 +5,6 @@ guards: `advance_commit` is a leader's step, and its hints rely on this. The `us
 name the lemmas that say the same of any node, and the user's own lemmas say why the step is right.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 

@@ -4,8 +4,6 @@ After that comes a search for a counterexample, and then one among all lemmas. W
 inherited lemmas, these take minutes for an obligation that needs only two more.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 

@@ -1,7 +1,5 @@
 """The proof as a graph: each property and lemma points to the lemmas that its obligations need."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from types import MappingProxyType

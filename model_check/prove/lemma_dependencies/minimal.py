@@ -3,8 +3,6 @@
 If neither happens, the lemma stays in the support, and is only said to be used.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace

@@ -6,8 +6,6 @@ CPython confirms that step. A support is minimal if the obligation needs all of 
 support may exist.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping

@@ -4,8 +4,6 @@ The protocol's properties are at the top, and each topic has a band. Lines lead 
 to those that it needs.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass

@@ -9,8 +9,6 @@ proof: the proof covers every size of that sort, and each run of the spec fits o
 does history that no claim reads: the proof leaves it out, as a search does.
 """
 
-from __future__ import annotations
-
 from ionian.language import ir
 from ionian.language.parsing.parser import with_sorts
 from ionian.model_check.shared.running.history import ir_without_history, unread_history

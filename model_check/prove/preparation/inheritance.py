@@ -1,7 +1,5 @@
 """What a proof inherits from the proof of a base class."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """A proof without counting facts leaves out the parts of its spec that it could never prove."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from itertools import combinations

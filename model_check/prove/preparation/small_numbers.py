@@ -5,8 +5,6 @@ Formulas have 0, `x + 1` and `x - 1`, but no numbers. So the term `2` becomes `0
 numbers that remain must be counts (`../encoding/thresholds/`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from operator import add, eq, ge, gt, le, lt, ne, sub

@@ -4,8 +4,6 @@
 which stops at the first. So a trial translation continues past each of them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import partial

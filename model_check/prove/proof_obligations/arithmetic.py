@@ -1,7 +1,5 @@
 """The obligations that do not depend on a state: facts about sets, and about real numbers."""
 
-from __future__ import annotations
-
 import functools
 import itertools
 from collections.abc import Callable, Collection

@@ -5,8 +5,6 @@ has an unknown number of elements, and every set expression is a union of region
 the fact, with the spec's own helpers in it, becomes linear arithmetic, which Z3 decides.
 """
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Callable, Mapping
 from itertools import count, product

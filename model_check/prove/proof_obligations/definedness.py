@@ -11,8 +11,6 @@ The same obligation shows that history stops no step: if the rest of the next st
 the history.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Callable, Sequence
 

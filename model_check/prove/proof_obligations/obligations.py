@@ -8,8 +8,6 @@ must be unsatisfiable together: the axioms, the lemmas before the step, the path
 lemma after it. Then the obligation is discharged.
 """
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field

@@ -10,8 +10,6 @@ Leaving out terms can make a proof fail, but never succeed, because each rejecte
 one more assumption of a query that must be unsatisfiable.
 """
 
-from __future__ import annotations
-
 import functools
 import itertools
 from collections.abc import Callable, Iterator, Sequence

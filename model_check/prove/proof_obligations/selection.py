@@ -1,7 +1,5 @@
 """Selects the obligations of a proof by lemma and by action."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

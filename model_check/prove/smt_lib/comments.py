@@ -1,7 +1,5 @@
 """The words of an exported query: its claim, and what each of its assertions is."""
 
-from __future__ import annotations
-
 import ast
 import functools
 import linecache

@@ -1,7 +1,5 @@
 """Writes the queries of a proof and their index into a folder, which may have other files too."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The index of a folder of queries, in Markdown: why they are a proof, and which file is which."""
 
-from __future__ import annotations
-
 import re
 import textwrap
 from collections import defaultdict

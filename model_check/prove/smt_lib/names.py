@@ -5,8 +5,6 @@ The encoding numbers its constants, as in `term!4`. If that is the term of the `
 expression, such as `|current_term[n] + 1|`.
 """
 
-from __future__ import annotations
-
 import itertools
 import re
 from collections.abc import Container, Hashable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Prints a formula with indentation."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """The file of each query: which formulas it asserts, in which order, and under which heading."""
 
-from __future__ import annotations
-
 from collections import ChainMap
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace

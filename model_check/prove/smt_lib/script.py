@@ -1,7 +1,5 @@
 """Writes one SMT-LIB script: a heading, the declarations, and assertions with their comments."""
 
-from __future__ import annotations
-
 import functools
 import textwrap
 from collections.abc import Hashable, Iterator, Mapping, Sequence

@@ -4,8 +4,6 @@
 in the same way, and writes the Python expression for each part. The arguments are a, b, c, ...
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 Each call of Z3's Python API is slow, and most formulas occur in many queries, so each is read once.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import TypeAlias
 

@@ -9,8 +9,6 @@ Formulas are compared as SMT-LIB text with all declarations. A name alone is nev
 may have been edited, and an enumeration may have gained a member.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 from collections.abc import Callable, Collection, Iterable, Sequence

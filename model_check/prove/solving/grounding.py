@@ -4,8 +4,6 @@ Only the search for a support uses this, so nothing here is trusted. Unlike the 
 `bounded`, it starts from the solver's own formulas, and so can ask about one path of an action.
 """
 
-from __future__ import annotations
-
 import copy
 import itertools
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Runs provers in several processes. If a process dies, only its obligation is lost."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Generator, Mapping, Sequence
 from contextlib import closing

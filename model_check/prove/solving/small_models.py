@@ -4,8 +4,6 @@ A SAT solver does that in a fraction of a second. These lemmas mostly suffice fo
 is quick with so few. The answer only suggests a support: Z3 must still refute the query with it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 
 import z3

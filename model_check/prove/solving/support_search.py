@@ -1,7 +1,5 @@
 """Suggests supports for a hard query, one after another. Nothing here is trusted."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 

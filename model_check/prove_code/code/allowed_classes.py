@@ -8,8 +8,6 @@ For example, a `__del__` or a metaclass could change a node at a moment that no 
 `loaded_code.py` applies these checks to each class and global before a proof begins.
 """
 
-from __future__ import annotations
-
 import abc
 import dataclasses
 import enum

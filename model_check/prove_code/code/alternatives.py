@@ -4,8 +4,6 @@ If the code calls `print`, the proof refuses, and its message ends with the advi
 No verdict depends on the table.
 """
 
-from __future__ import annotations
-
 from ionian.model_check.prove_code.values.signals import PLAINER
 
 _BY_ADVICE = {

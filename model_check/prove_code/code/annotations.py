@@ -5,8 +5,6 @@ Linters move an import there if only annotations use it. Python then never defin
 module itself stays as it is: code that uses such a name at run time still raises a NameError.
 """
 
-from __future__ import annotations
-
 import ast
 import sys
 from contextlib import suppress

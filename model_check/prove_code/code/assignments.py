@@ -5,8 +5,6 @@ field that is only set to 0 and raised by `+= 1`, for example, is probably a nat
 file collects that evidence. It also finds the line of a field or a global, for reports.
 """
 
-from __future__ import annotations
-
 import ast
 import inspect
 import re

@@ -5,8 +5,6 @@ find it with `hasattr`, it would behave differently in the proof than in a real 
 shows only the attributes that its real class has too, and any other is refused.
 """
 
-from __future__ import annotations
-
 import logging
 from types import ModuleType
 from typing import Any

@@ -7,8 +7,6 @@ A claim holds trivially of code that never runs. If the proof's states never had
 entry, any `Log._truncate` would be proved. The marks expose that as a line that no path reaches.
 """
 
-from __future__ import annotations
-
 import ast
 import copy
 from collections.abc import Sequence

@@ -7,8 +7,6 @@ The code may call only its own functions and classes, and what has a model. Any 
 refused, because it could tell a symbolic value from a plain one, read a clock, or keep a state.
 """
 
-from __future__ import annotations
-
 import bisect
 import dataclasses
 import functools

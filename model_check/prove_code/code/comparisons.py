@@ -7,8 +7,6 @@ For example, `self.promised` and `self.accepted` may hold the same ballot object
 builds one for each field. `is` would then always be false, and the other branch would go unchecked.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import enum
 import itertools

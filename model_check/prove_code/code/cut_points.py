@@ -10,8 +10,6 @@ append the next entry of a membership change. A second call would skip that part
 assume so: it makes the second call, and stops it before any change.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from types import CodeType, FrameType, FunctionType, MethodType

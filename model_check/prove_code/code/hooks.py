@@ -9,8 +9,6 @@ report each change of an object, and each block that is reached. And they keep t
 and `finally` from swallowing an error that comes from the engine.
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 import dataclasses

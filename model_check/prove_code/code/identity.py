@@ -7,8 +7,6 @@ So during a proof, each such class gets an `__eq__` and a `__hash__` that refuse
 could depend on that sharing.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import inspect
 from collections.abc import Iterable, Iterator

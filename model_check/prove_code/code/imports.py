@@ -8,8 +8,6 @@ any use of a library that is not known to give the same results everywhere, and 
 refuses.
 """
 
-from __future__ import annotations
-
 import ast
 import sys
 from collections.abc import Iterable, Iterator

@@ -9,8 +9,6 @@ item, and `sum` some number. The real result is among those, so this is sound. A
 to prefer the real result in a counterexample, so that the replay agrees. No proof assumes a wish.
 """
 
-from __future__ import annotations
-
 import bisect
 import functools
 import itertools

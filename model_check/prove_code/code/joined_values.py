@@ -9,8 +9,6 @@ new object replaces both. An object may have only one partner. So two names shar
 the join exactly if they do on the branch that is taken. No container is ever part of a choice.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import enum
 from typing import Any, cast

@@ -12,8 +12,6 @@ A *script* is the list of decisions that leads along a branch. A later path that
 join follows the recorded scripts, and does not search for the branches again.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass

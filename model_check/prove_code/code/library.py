@@ -6,8 +6,6 @@ reduced to models that exist already: `heapq.nlargest(n, xs)` becomes
 that reduction. `callee` is the hook that gives the model of any other function.
 """
 
-from __future__ import annotations
-
 import copy
 import heapq
 import itertools

@@ -11,8 +11,6 @@ So a proof is about what would run. It also sees a function that was replaced af
   that function, wherever it is stored, runs the rewritten body.
 """
 
-from __future__ import annotations
-
 import collections.abc
 import hashlib
 import importlib

@@ -7,8 +7,6 @@ The same holds for each test of a global such as `_DEBUG = logger.isEnabledFor(l
 file finds those globals in the source, and replaces them during the proof.
 """
 
-from __future__ import annotations
-
 import ast
 import logging
 import sys

@@ -35,8 +35,6 @@ The second rule is the usual induction with a loop invariant, and is called a *c
    is refused if it has changed anything else. The other path continues after the loop.
 """
 
-from __future__ import annotations
-
 import inspect
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence

@@ -9,8 +9,6 @@ The first two are exact. If the code has another effect or may raise, they fall 
 fork. The third allows more runs than Python does, and never fewer.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, NamedTuple
 

@@ -10,8 +10,6 @@ calls `started`, which runs the body up to the loop, as Python would at that mom
 rewritten function hands over `(a for a in ... if ...)`, which has a model.
 """
 
-from __future__ import annotations
-
 import inspect
 import sys
 from contextvars import ContextVar

@@ -13,8 +13,6 @@ that returns `(node,)` or None, which `rewriting.py` applies to the nodes. This 
 syntax. When that function runs, the model refuses it if it has an effect or may raise.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Collection
 from dataclasses import dataclass

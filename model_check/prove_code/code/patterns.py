@@ -7,8 +7,6 @@ which ask the models for classes, lengths and attributes. `case Vote(term=t):` b
     captures(subject, instance(lambda: Vote, "term", named("t", test(lambda _: True))))
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from typing import Any
 

@@ -13,8 +13,6 @@ The functions from `fills` on handle an ordinary container that a loop or an `ex
 item for each node.
 """
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Callable
 from dataclasses import fields, replace

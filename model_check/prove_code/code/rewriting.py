@@ -24,8 +24,6 @@ PROVED assumes that each rewrite keeps Python's meaning, including the order of 
 and the replays of paths in plain CPython check that on examples.
 """
 
-from __future__ import annotations
-
 import ast
 import functools
 from collections.abc import Callable

@@ -5,8 +5,6 @@ import, and the proof would then be about other code than what runs. So the file
 and a definition is used only if its bytecode equals that of the running function.
 """
 
-from __future__ import annotations
-
 import ast
 import hashlib
 import pickle

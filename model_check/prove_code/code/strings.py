@@ -9,8 +9,6 @@ A logger formats its arguments only if its level is enabled. So a call of a logg
 doing nothing, and is refused if that formatting could raise or have an effect.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import enum
 import logging

@@ -6,8 +6,6 @@ which names a statement assigns, which ones a closure reads, and whether an expr
 all.
 """
 
-from __future__ import annotations
-
 import ast
 import itertools
 from collections.abc import Iterable, Iterator

@@ -8,8 +8,6 @@ repeated. Comments and docstrings do not count.
 a proof reads, such as an alias within a quoted type. The source omits no such edit.
 """
 
-from __future__ import annotations
-
 import ast
 import hashlib
 from functools import lru_cache

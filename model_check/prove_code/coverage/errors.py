@@ -10,8 +10,6 @@ functions, or those that the package defines. `proofs/trusted-base.md` lists thi
 for the getters that a user adds.
 """
 
-from __future__ import annotations
-
 import ast
 import sys
 from collections import OrderedDict, deque

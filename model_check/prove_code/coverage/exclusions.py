@@ -5,8 +5,6 @@ of functions, or by a kind, such as error handling. `unreached_in` applies those
 present source, so they need no line numbers, and survive a refactor.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field

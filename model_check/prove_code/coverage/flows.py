@@ -6,8 +6,6 @@ After `DESCRIBE = {Vote: describe_vote}`, that function is called wherever `DESC
 that field for a constant.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Collection, Iterable, Iterator
 

@@ -9,8 +9,6 @@ In the index, `x` is a read of that name, and `x=` an assignment to it. A `Marke
 tree of one function, with a name of the form `module:Class.method`.
 """
 
-from __future__ import annotations
-
 import ast
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence

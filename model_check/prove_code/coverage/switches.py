@@ -9,8 +9,6 @@ such as None. The body of `if self.tracer is not None:` is then dead. So is that
 matched by name, so a field or a parameter of that name that may get another value does not count.
 """
 
-from __future__ import annotations
-
 import ast
 import operator
 from collections.abc import Callable, Iterator, Mapping, Sequence

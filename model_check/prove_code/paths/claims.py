@@ -4,8 +4,6 @@ A claim waits until `settle`. It is proved if Z3 finds no input that satisfies t
 the claim. A claim about all indexes is proved for one index of which nothing is known.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from ionian.model_check.prove_code.paths.facts import WithFacts

@@ -8,8 +8,6 @@ The module that a field names says why its use is sound. In this folder, no fact
 depends on these fields.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from types import CodeType

@@ -8,8 +8,6 @@ and [a, not b]. This covers all branches only if a second run meets the same con
 order. So each decision records its condition, and a mismatch leaves the proof open.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from math import prod

@@ -4,8 +4,6 @@ Each fact must hold for all inputs that take the path. One fact too many would p
 inputs that break them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass

@@ -7,8 +7,6 @@ A *hint* is a note from an earlier proof, such as "these ten facts proved that c
 in a file, so it names each formula by a hash of its structure.
 """
 
-from __future__ import annotations
-
 import re
 from hashlib import blake2s
 from typing import TypeAlias

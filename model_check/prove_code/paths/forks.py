@@ -12,8 +12,6 @@ Python cannot copy a running function. So a later path starts from the beginning
 only its expression. The `search` holds what all paths of an obligation share, such as the solvers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any

@@ -9,8 +9,6 @@ Z3's `sat` shows that a path is possible. It could leave an obligation open, so 
 then tries again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass
 from typing import TypeAlias

@@ -8,8 +8,6 @@ The result is only a candidate, because Z3 has seen the facts about all indexes 
 The replay checks each assumption again.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import z3

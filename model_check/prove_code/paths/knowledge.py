@@ -6,8 +6,6 @@ have added. If only the branch for `c` has the fact or the claim `x > 0`, the re
 x > 0". So neither branch borrows a fact from the other, and no claim is lost.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field, fields
 from functools import partial

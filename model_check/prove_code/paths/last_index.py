@@ -7,8 +7,6 @@ Raft needs this for "the last configuration entry in the log". The result is a v
 facts: it passes the test or is the lower bound, and no later index in the range passes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ionian.model_check.prove_code.paths.fingerprints import fingerprint, fingerprint_of_words

@@ -4,8 +4,6 @@ None of this becomes a fact, or decides whether a claim holds. A wrong note can 
 a counterexample or good advice.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, field
 

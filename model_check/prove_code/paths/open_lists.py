@@ -8,8 +8,6 @@ symbolic call can represent all real ones only if the function has no effect, so
 refused. A search also stops where the function would raise, so no error is hidden.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -5,8 +5,6 @@ an assumption, it is instantiated for the pairs of points that the path reads, w
 false. As a claim, it is proved for two variables of which nothing is known, and so for all pairs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any

@@ -6,8 +6,6 @@ each of which uses only the earlier ones: `state.py`, `facts.py`, `claims.py`, `
 `open_lists.py`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

@@ -6,8 +6,6 @@ implements it by looking up each input by its name, and by testing each conditio
 is a statement about many values, such as all indexes of a list, and supplies its own test.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections import Counter

@@ -5,8 +5,6 @@ and each fork adds another. The paths share their solvers and caches, and collec
 verdict needs: the blocks that were reached, and the lemmas that were used.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Hashable, Iterator
 from dataclasses import dataclass, field

@@ -8,8 +8,6 @@ A core from an earlier process is only a *hint*, which Z3 checks again (`Refuter
 `unknown` never counts as `unsat`.
 """
 
-from __future__ import annotations
-
 import operator
 from functools import partial
 from itertools import takewhile

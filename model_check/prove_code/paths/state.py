@@ -18,8 +18,6 @@ The rest of a path's state is sorted by the harm that a wrong value could do:
 - `notes.py` has what only replays and reports read.
 """
 
-from __future__ import annotations
-
 import sys
 import traceback
 from collections import Counter

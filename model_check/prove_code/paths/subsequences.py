@@ -12,8 +12,6 @@ Each is true of Python's result, so no behaviour is lost. The result's items are
 so a clause about each old item also holds for each new one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import partial

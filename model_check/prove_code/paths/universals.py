@@ -5,8 +5,6 @@ about the variable INDEX, with the *shifts* -1 and 0 at which it reads. If a pat
 Z3 gets the two *instances* that mention it: those for k and for k + 1.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TypeAlias

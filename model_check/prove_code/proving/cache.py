@@ -5,8 +5,6 @@ constants of the code, on the functions that some path has entered, and on the n
 No other function can matter: every path of the old code is then a path of the new one.
 """
 
-from __future__ import annotations
-
 import functools
 import hashlib
 import sys

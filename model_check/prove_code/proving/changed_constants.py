@@ -8,8 +8,6 @@ caller's process does not have. Both checks compare digests of the package's glo
 after. That of the imports needs a fresh interpreter, and so runs this file as a program.
 """
 
-from __future__ import annotations
-
 import importlib
 import json
 import os

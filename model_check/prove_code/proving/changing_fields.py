@@ -8,8 +8,6 @@ Likewise, a field without an annotation that begins as None first counts as an o
 a call stores a Ballot there, the next proof gives it any Ballot.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 from functools import partial

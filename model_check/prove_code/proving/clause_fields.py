@@ -5,8 +5,6 @@ So the replay evaluates the clause once more, and records each attribute that it
 properties and helpers. No verdict depends on this file.
 """
 
-from __future__ import annotations
-
 import enum
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress

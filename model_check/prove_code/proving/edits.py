@@ -5,8 +5,6 @@ just the code that it is about: a Config, a message, a public name, a trusted fi
 a verdict names these. The comparison only informs: it changes no verdict.
 """
 
-from __future__ import annotations
-
 import ast
 import hashlib
 import importlib

@@ -4,8 +4,6 @@ After that doubt, the prover tries other ways and looks for a counterexample, wh
 minutes. The user can often act on the first one. No verdict depends on this.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from multiprocessing import Pipe
 from multiprocessing.connection import Connection

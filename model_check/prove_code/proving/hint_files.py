@@ -7,8 +7,6 @@ A *hint* is what an earlier proof has found out, such as the few facts that a cl
 the next proof ask Z3 a small question in place of a large one. A wrong hint costs only time.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path

@@ -20,8 +20,6 @@ A new name needs no obligation if using it changes no node, because it then adds
 and not proved. So the verdict lists each such function as an assumption.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import importlib
 import inspect

@@ -12,8 +12,6 @@ A proof is a `ProofTarget`: a package, and its list of `Obligation`s. The body o
 claim. `proofs/code` has the proofs that are written this way.
 """
 
-from __future__ import annotations
-
 import inspect
 import traceback
 from abc import ABC, abstractmethod

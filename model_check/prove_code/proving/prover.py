@@ -16,8 +16,6 @@ needs an edit is only repeated on the inputs of its own path. If it recurs there
 hints have caused it, and the obligation is given up.
 """
 
-from __future__ import annotations
-
 import math
 import pathlib
 import random

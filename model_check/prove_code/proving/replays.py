@@ -8,8 +8,6 @@ A model might also be wrong. So some passing paths are replayed too, and the res
 are compared (`plain_form`, `difference`).
 """
 
-from __future__ import annotations
-
 import enum
 import itertools
 import logging

@@ -6,8 +6,6 @@ obligation, unreached code without an exclusion, a variant whose spec is not pro
 that contradicts the proof.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass, field

@@ -8,8 +8,6 @@ This is sound because an obligation is proved only if one whole attempt at it le
 Success for the instances never proves an obligation for any size.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 from dataclasses import replace
 

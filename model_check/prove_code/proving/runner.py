@@ -5,8 +5,6 @@ then checks the coverage: each block of the code must be reached by some proved 
 belong to an exclusion. Any other block is a *gap*, which prevents PROVED.
 """
 
-from __future__ import annotations
-
 import gc
 import time
 from collections.abc import Callable, Container, Generator, Iterable

@@ -11,8 +11,6 @@ Options have the same gap. So `any_accepted` runs the real constructor of a `Con
 arguments, and a proof then demands that each accepted one is covered or excluded.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import importlib
 import math

@@ -4,8 +4,6 @@ After an edit of one handler, a user may want only its obligations, without the 
 proof. Such a run ends as `partly_proved` at best.
 """
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Sequence
 

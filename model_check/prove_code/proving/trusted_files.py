@@ -4,8 +4,6 @@ They are found by following imports, so a trusted file cannot get an input that 
 The cache and `--against` both use them.
 """
 
-from __future__ import annotations
-
 import importlib.util
 import re
 from collections.abc import Iterable, Iterator

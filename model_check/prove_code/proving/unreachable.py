@@ -9,8 +9,6 @@ the `assert` from Z3 back into Python, as a clause that the user can add. Neithe
 pass.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from typing import Any

@@ -24,8 +24,6 @@ A wrong "no" only leaves the proof open. So an object whose content is not known
 only itself, and a reviewer needs to check just that no listed class has a further visible part.
 """
 
-from __future__ import annotations
-
 import enum
 import math
 from collections import deque

@@ -8,8 +8,6 @@ same gap from the other side: they leave the proof open if a refactor gives a fi
 than the one with which the obligations build that object.
 """
 
-from __future__ import annotations
-
 import dataclasses
 from functools import cache
 from types import UnionType

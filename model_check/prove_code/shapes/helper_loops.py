@@ -18,8 +18,6 @@ an iteration that changes anything else. A container is renewed in place, so who
 sees the arbitrary content too. Hence the choice of this frame needs no trust.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 

@@ -9,8 +9,6 @@ Two real fields may hold the same tuple, while `any` makes two. No code can tell
 changes, and `is` between two that may be equal is refused (`code/comparisons.py`).
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from ionian.model_check.prove_code.shapes.kinds import NUMBER, ListOf, Shape

@@ -8,8 +8,6 @@ A proof for a given number of nodes has one for each node. A proof for any numbe
 such as "acceptor", only tells groups of nodes apart. `lowest` is the least allowed id, or None.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import combinations, pairwise
 

@@ -8,8 +8,6 @@ constant, and `self.sent += 1` suggests a natural number. If a call then breaks 
 prover may try again with a wider one (`known_to_change`).
 """
 
-from __future__ import annotations
-
 import enum
 import pkgutil
 import sys

@@ -9,8 +9,6 @@ must be able to give each value that `has` accepts. Otherwise a call could end i
 no call was proved.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import inspect
 import math

@@ -5,8 +5,6 @@ depend. `inference.py` gives them these shapes, which allow any content, so that
 clause about them. In each class, `any` makes an arbitrary value, and `has` tests one.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from ionian.model_check.prove_code.shapes.kinds import NUMBER, Guessed, Shape, Table

@@ -35,8 +35,6 @@ Objects are looked up by `id`, since `==` and `hash` would run the code's own me
 stays alive in `_Made` or in the node, so no id is reused. `now` is the path or replay in progress.
 """
 
-from __future__ import annotations
-
 from collections import Counter, deque
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress

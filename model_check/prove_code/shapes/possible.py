@@ -5,8 +5,6 @@ earlier form of the code. If such a state differs from what the code declares, a
 the fault of the proof, and refutes nothing.
 """
 
-from __future__ import annotations
-
 import copy
 import re
 from collections import deque

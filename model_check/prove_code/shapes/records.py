@@ -10,8 +10,6 @@ nothing false. But it could refute correct code, so a replay that reads such a r
 nothing. A position in a tuple is no guess if the code itself names it, as in `index, term = pair`.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple, get_args

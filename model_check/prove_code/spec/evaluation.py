@@ -12,8 +12,6 @@ The method `_Member` evaluates `ir.Member`, and so on. A node without a method l
 open.
 """
 
-from __future__ import annotations
-
 import itertools
 import operator
 from collections.abc import Callable, Iterator, Mapping

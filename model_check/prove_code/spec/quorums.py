@@ -10,8 +10,6 @@ arbitrary, so the same holds for each unseen one. Only then does it assume the b
 number.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from ionian.model_check.prove_code.values.clusters import Cluster, Subset, Tally, at_most

@@ -9,8 +9,6 @@ the node agrees with them.
 action's guards, and `write` sets a variable without any action. Their callers must justify them.
 """
 
-from __future__ import annotations
-
 import copy
 import linecache
 from collections.abc import Callable, Collection, Iterator

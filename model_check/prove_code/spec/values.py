@@ -10,8 +10,6 @@ such a set. `Group` and `Quorum` are sets of nodes whose size is known, too.
 `Universe` says which values of the code represent each sort of the spec, and makes arbitrary ones.
 """
 
-from __future__ import annotations
-
 import dataclasses
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass

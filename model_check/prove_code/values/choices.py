@@ -12,8 +12,6 @@ holds, because `resolve` takes the last case without a test.
 This file also has the versions of `type`, `is`, `==` and `bool` that see through choices.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import enum
 import inspect

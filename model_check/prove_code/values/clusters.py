@@ -14,8 +14,6 @@ an unknown number from 0 to the number of unseen nodes. To show that each counte
 voted, the proof claims it of the last watched node, which may be any of them.
 """
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -7,8 +7,6 @@ the *fence* and the *journal* that this method consults.
 Items are annotated as `object`, so that mypy makes a model test an item's class before use.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator
 from typing import ClassVar, NoReturn, cast

@@ -5,8 +5,6 @@ arbitrary integer, and any key may be present or absent. That includes whatever 
 answer, because only integers may be stored. If safety does depend on a counter, the proof fails.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from typing import ClassVar
 

@@ -8,8 +8,6 @@ An `OpenDict` represents a dict of any size, of which the obligation lists a few
 each use of another key, and each read of all keys, so no result depends on an unlisted entry.
 """
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import Self, cast

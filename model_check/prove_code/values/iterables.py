@@ -8,8 +8,6 @@ For example, code that reads `voters` twice works for a list, but finds an itera
 time. A proof that passed only lists would miss that bug.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from itertools import compress

@@ -10,8 +10,6 @@ passes a test (`Run.first`). Sorting an unsorted open list allows more results t
 What has no such model is refused.
 """
 
-from __future__ import annotations
-
 import operator
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Sized

@@ -6,8 +6,6 @@ their number. That is sound only if the code cannot read, change or remove them.
 refused.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import NoReturn, Self, cast
 

@@ -9,8 +9,6 @@ up. It may ask for a position only in a sorted list, as Raft does to find the in
 has reached, or if the proof is for a fixed number of nodes (a *bounded* cluster).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import replace
 from itertools import compress

@@ -8,8 +8,6 @@ Setting or removing one unseen node's entry is refused, because the model could 
 change. So is reading it, unless the obligation supplies an arbitrary value (`of_unseen`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 from dataclasses import replace
 from itertools import chain

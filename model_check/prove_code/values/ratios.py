@@ -6,8 +6,6 @@ Most code only compares such a *ratio* with constants. So it is represented by a
 arithmetic, a ratio becomes a real number (`reals.py`).
 """
 
-from __future__ import annotations
-
 import math
 import numbers
 import operator

@@ -12,8 +12,6 @@ the code's own formula is at least as large for all their values, the path gets 
 that is at least `Timing.needed`. That forgets the exact value, and assumes nothing false.
 """
 
-from __future__ import annotations
-
 import math
 import numbers
 import operator

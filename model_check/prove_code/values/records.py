@@ -6,8 +6,6 @@ take records apart and rebuild them. An object counts as a record only if that l
 and if its class does not opt out of `==`.
 """
 
-from __future__ import annotations
-
 import dataclasses
 from collections.abc import Iterable, Iterator
 from functools import cache

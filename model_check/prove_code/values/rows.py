@@ -9,8 +9,6 @@ The comprehension never runs for an unseen node. That is sound because it is ref
 raise or have an effect for a watched node, and the last watched node is arbitrary (`clusters.py`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import nullcontext, suppress
 from dataclasses import dataclass, replace

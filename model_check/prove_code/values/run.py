@@ -11,8 +11,6 @@ On a path, `index` is a variable, and Z3 proves the claim. In a replay, it is a 
 counterexample, and CPython evaluates the claim. `../paths` implements both kinds of `Run`.
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager

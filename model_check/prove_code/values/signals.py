@@ -5,8 +5,6 @@ A run ends early if the code does something without a model (`Undecided`), if a 
 to combine branches. The records at the top describe a failure for the report.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 PLAINER = (

@@ -11,8 +11,6 @@ with effects. Taking an item counts as a change of the iterator. Where the model
 left of an iterator, it refuses each further use.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from functools import partial
 from types import FrameType, GeneratorType

@@ -8,8 +8,6 @@ The engine assumes that a summary is right. The proof that supplies it must chec
 real function in another obligation, as `proofs/code/raft/membership` does.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Protocol
 

@@ -9,8 +9,6 @@ operation ensures that at most one of them is present, so that nothing is counte
 Python's order of the items is unknown, a loop forks into every order.
 """
 
-from __future__ import annotations
-
 import enum
 import operator
 from collections.abc import Callable, Iterable, Iterator

@@ -11,8 +11,6 @@ Python's `and`, `or`, `not` and `if` need a plain bool, so they fork the path. C
 defaults would be unsound: `==` would compare the wrappers, and each wrapper would count as true.
 """
 
-from __future__ import annotations
-
 import math
 import operator
 from collections.abc import Callable

@@ -4,8 +4,6 @@ A tuple of known length needs no model: a plain one can hold symbolic items. One
 an open list reuses the model of that list, with each change refused.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import NoReturn
 

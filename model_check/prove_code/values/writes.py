@@ -10,8 +10,6 @@ Two more checks use the same hook. Both tell older objects from newer ones by a 
 - A *journal* records the old values, so that a join can undo one branch and run the other.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, is_dataclass

@@ -4,8 +4,6 @@ Z3 may free a bare result at its next call. So each one is wrapped at once, whic
 reference count.
 """
 
-from __future__ import annotations
-
 import ctypes
 import operator
 from collections.abc import Callable, Sequence

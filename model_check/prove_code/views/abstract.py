@@ -11,8 +11,6 @@ the value through the view. A mark such as `Public` limits the view: callers rea
 from the real node, so the view must not show the proof another value.
 """
 
-from __future__ import annotations
-
 import enum
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass

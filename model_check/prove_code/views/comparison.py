@@ -5,8 +5,6 @@ all that code can observe. `1` differs from `True`, and a list from a deque with
 Where this file has no rule, two values are equal only if they are the same object.
 """
 
-from __future__ import annotations
-
 import enum
 from collections import deque
 from collections.abc import Callable, Iterator

@@ -5,8 +5,6 @@ the node could repair a bug. One that raised an error or looped forever in an un
 keep that state from reaching its claims. Each of these leaves the proof open, with the view's line.
 """
 
-from __future__ import annotations
-
 import traceback
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, nullcontext

@@ -7,8 +7,6 @@ For example, if `term` and `vote` have become the fields of one record `state`, 
 reader for each, and a builder for `state`. Old and new fields are paired by their types and names.
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 import copy

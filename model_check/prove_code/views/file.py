@@ -10,8 +10,6 @@ only:
 - Imports from the package under proof, and of a few harmless names.
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 import enum

@@ -29,8 +29,6 @@ What a holder is compared with must be fixed before the call. If it were looked 
 afterwards, a new holder would be compared with itself.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping, Sequence
 from typing import NamedTuple
 

@@ -17,8 +17,6 @@ assumption, and the subject of an exclusion. The trusted files derive those from
 have their own constants.
 """
 
-from __future__ import annotations
-
 import importlib
 import pkgutil
 from collections.abc import Callable, Mapping

@@ -5,8 +5,6 @@ renamed. So types are reduced to coarse *kinds*, which ignore what a refactor of
 a list that becomes a deque. A property that only returns another field is a further clue.
 """
 
-from __future__ import annotations
-
 import ast
 import inspect
 import textwrap

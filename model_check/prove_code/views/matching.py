@@ -15,8 +15,6 @@ and position. If a needed field is still missing, the proof stops at once, and s
 add. The result is a `Placement` for each class; `placement.py` defines *path* and *holder*.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from difflib import get_close_matches

@@ -8,8 +8,6 @@ whether an abstract field is stored at some path or computed by a reader, and wh
 builder makes. A `View` has one for each class.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar

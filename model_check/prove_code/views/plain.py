@@ -5,8 +5,6 @@ names after a refactor, and the view translates. A reader gets a copy of the nod
 checks here that it has no effect.
 """
 
-from __future__ import annotations
-
 import copy
 import enum
 from collections import deque

@@ -10,8 +10,6 @@ are shared. It tells the builders' objects from the code's by their *birth*, a t
 clock.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager

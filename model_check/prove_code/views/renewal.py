@@ -9,8 +9,6 @@ an iteration may replace it too. Nobody then knows whether the old value and the
 container. So neither container may change any more, and the old one may not return to the node.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, NoReturn
 

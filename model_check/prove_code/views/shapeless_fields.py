@@ -4,8 +4,6 @@ Such a field counts as a constant, and `values/writes.py` refuses the change. Th
 the dict or the object, so its advice would be to copy it. This one only rewords the refusal.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 

@@ -14,8 +14,6 @@ a helper's methods run like all others. If one writes another field, the claims 
 its answer decides what the node does, the claims must hold for each possible answer.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from ionian.model_check.prove_code.code.assignments import declared_type

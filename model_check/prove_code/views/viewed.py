@@ -6,8 +6,6 @@ arbitrary one before the call, and the reader's result after it. `snapshot` make
 these fields that a builder gets, without the built ones.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from typing import Any
 

@@ -9,8 +9,6 @@ This is the interface that obligations use. It follows the argument in `__init__
 `rebuild` do the same as the first two for an arbitrary iteration of a loop.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from functools import partial

@@ -8,8 +8,6 @@ which changes it describes. The exception is a property of a shipped spec, whose
 written to explain it. There, only the variables that a subclass has added are shown.
 """
 
-from __future__ import annotations
-
 import os
 from collections import Counter
 from collections.abc import Collection, Iterator

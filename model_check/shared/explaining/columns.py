@@ -6,8 +6,6 @@ state of one element. A caption says what happened. Both come from the spec, or 
 variables and steps. A row also lists changes that no cell shows; `changes.py` decides which.
 """
 
-from __future__ import annotations
-
 import copy
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator

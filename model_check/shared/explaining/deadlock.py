@@ -1,7 +1,5 @@
 """Explains a deadlock: for each action, the guard that a step comes closest to passing."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from ionian.language import ir

@@ -5,8 +5,6 @@
 method gets a reason of its own, so that the two sets of local names stay apart.
 """
 
-from __future__ import annotations
-
 import ast
 import linecache
 from collections.abc import Iterator, Sequence

@@ -5,8 +5,6 @@ operand, a false `all` to the first values of its variables that falsify it, and
 helper to the helper's body.
 """
 
-from __future__ import annotations
-
 import ast
 import inspect
 import itertools

@@ -4,8 +4,6 @@ A helper may be a method of the spec or of a record, a `@property`, a function o
 function within a method.
 """
 
-from __future__ import annotations
-
 import ast
 import inspect
 from collections.abc import Callable

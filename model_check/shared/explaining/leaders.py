@@ -8,8 +8,6 @@ in Paxos, a ballot represents its leader, and messages have no receiver. So the 
 - If a spec has no messages, a node's step gets an arrow to the leader among its arguments.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, fields, is_dataclass
 from typing import Any

@@ -4,8 +4,6 @@ A method with `if` and `for` often ends in `return False`, which says nothing by
 is in the tests that led there, and in the local names.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Sequence
 from dataclasses import dataclass, field

@@ -3,8 +3,6 @@
 It finds the part of the guard that fails, and the values that make it false.
 """
 
-from __future__ import annotations
-
 import ast
 import dataclasses
 import functools

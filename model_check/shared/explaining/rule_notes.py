@@ -3,8 +3,6 @@
 Each step is taken again, from the same state, with all rules in force.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Finds the step of a trace that sent each message which a step receives from a channel."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -6,8 +6,6 @@ real bug violates the same property with the same assignment. So the advice is t
 helper runs in place of the assignment, and must remove the violation by what it records.
 """
 
-from __future__ import annotations
-
 import itertools
 import sys
 from collections.abc import Iterator

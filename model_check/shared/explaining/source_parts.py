@@ -1,7 +1,5 @@
 """Evaluates and quotes parts of a spec's methods, outside a call of the method."""
 
-from __future__ import annotations
-
 import ast
 import linecache
 from collections.abc import Iterable

@@ -5,8 +5,6 @@ at all, because `in_force` may stand anywhere. So each attempt notes the rules t
 about. Removing any other rule cannot change that attempt, so only the noted ones are tried next.
 """
 
-from __future__ import annotations
-
 import copy
 import math
 from collections.abc import Set as AbstractSet

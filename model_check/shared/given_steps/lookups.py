@@ -5,8 +5,6 @@ So a run visits only `self.promises.where(("ballot",), b)`. The cost of a step t
 members that it needs, not on all messages ever sent.
 """
 
-from __future__ import annotations
-
 import ast
 import functools
 from collections.abc import Callable, Iterator, Mapping

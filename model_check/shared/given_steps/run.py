@@ -6,8 +6,6 @@ CPython runs the spec's own methods over values that change in place (`run_value
 of a step depends on what it changes, not on the size of the state.
 """
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Mapping
 from dataclasses import dataclass
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """The values that `Run` changes in place, and how each change is undone."""
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Callable, Collection, Iterable
 from operator import attrgetter

@@ -1,7 +1,5 @@
 """Detects the format of a file from its contents. The first recognizable line decides."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 from enum import Enum

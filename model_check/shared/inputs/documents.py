@@ -4,8 +4,6 @@ The readers take one object in each line, so each object becomes one. It gets th
 line in which it begins. If that number is taken, as in an array on one line, it gets the next one.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Separates the fields in and around a record into those of its format and the others."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Normalizes the field names and values of a logged object to those of its format."""
 
-from __future__ import annotations
-
 import functools
 import re
 from collections.abc import Collection, Iterable

@@ -1,7 +1,5 @@
 """A user's file as text, however it is compressed or encoded, and wherever it comes from."""
 
-from __future__ import annotations
-
 import gzip
 import io
 import json

@@ -1,7 +1,5 @@
 """What the readers of traces and histories share: strict JSON, and errors with file and line."""
 
-from __future__ import annotations
-
 import functools
 import gzip
 import json

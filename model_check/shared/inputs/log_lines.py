@@ -4,8 +4,6 @@ An object may fill its line, follow a prefix, or be in a field of the logger's o
 quoted message. A line without such an object is other output, unless it has fragments of one.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import sys

@@ -4,8 +4,6 @@ Translations have shortcuts and default cases, which a new kind of node would pa
 names the kinds that it knows, and checks the whole spec before it begins.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ionian.language import ir

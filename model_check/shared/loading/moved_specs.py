@@ -1,7 +1,5 @@
 """Finds a shipped spec or proof that has moved since a stored run named it by its path."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from ionian.folders import PACKAGE, source_of

@@ -1,7 +1,5 @@
 """Reports a spec that is nested too deeply for a translation."""
 
-from __future__ import annotations
-
 import traceback
 from collections.abc import Iterator
 from contextlib import contextmanager

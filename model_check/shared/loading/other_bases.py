@@ -5,8 +5,6 @@ the two bases of one class, in which the variant's `super()` reaches the steps o
 The command line names that class `variant.py@durable-raft`.
 """
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Callable, Iterable
 

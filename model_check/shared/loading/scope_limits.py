@@ -1,7 +1,5 @@
 """The greatest scopes that a search accepts from Python."""
 
-from __future__ import annotations
-
 from ionian.errors import IonianError
 from ionian.language import ir
 from ionian.language.errors import ScopeError

@@ -1,7 +1,5 @@
 """Instances of the classes that a check derives from a protocol."""
 
-from __future__ import annotations
-
 from ionian.spec.language import Protocol
 
 

@@ -1,7 +1,5 @@
 """Which variables an action writes, and for which node, according to the IR."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from ionian.language import ir

@@ -6,8 +6,6 @@ All parts of the checker that run a spec's own methods use this module: explorin
 simulating, explaining.
 """
 
-from __future__ import annotations
-
 import itertools
 import re
 import sys

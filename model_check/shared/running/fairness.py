@@ -7,8 +7,6 @@ An action may appear in several entries, so a step may meet several conditions. 
 its action, with each argument that some entry names. A label represents a set of conditions.
 """
 
-from __future__ import annotations
-
 import itertools
 import re
 from collections.abc import Iterator, Mapping

@@ -21,8 +21,6 @@ evaluated. If they read history, or the line is more than one plain update, that
 if one is undefined. The verdict names those that may be (`unevaluated_updates`).
 """
 
-from __future__ import annotations
-
 import ast
 import itertools
 from collections.abc import Iterator

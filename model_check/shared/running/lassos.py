@@ -1,7 +1,5 @@
 """Infinite behaviours: whether a loop at the end of a trace violates a temporal property."""
 
-from __future__ import annotations
-
 import itertools
 from dataclasses import dataclass
 from typing import Any

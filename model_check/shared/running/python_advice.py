@@ -1,7 +1,5 @@
 """Rewrites the options in a check's advice as arguments, for a caller in Python."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import contextmanager

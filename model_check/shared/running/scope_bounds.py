@@ -1,7 +1,5 @@
 """Finds where a spec may exceed the bounds of its scope (`language/scope_bounds`)."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Finds the sorts of which a spec needs a greatest element."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from ionian.language import ir

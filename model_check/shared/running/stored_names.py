@@ -1,7 +1,5 @@
 """The lemmas, variables and records that stored runs and proof hints know by another name."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from ionian.language.introspection.added_properties import name_in

@@ -1,7 +1,5 @@
 """Caveats, errors and values for the optional parts that a scope has switched off."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from ionian.language import ir

@@ -1,7 +1,5 @@
 """Traces: behaviours of a protocol from an initial state. Only CPython builds and checks them."""
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Callable, Sequence

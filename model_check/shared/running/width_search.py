@@ -9,8 +9,6 @@ runs go first.
 The work is counted, so every machine finds the same runs. The caller says what it looks for.
 """
 
-from __future__ import annotations
-
 import heapq
 import itertools
 from collections.abc import Hashable, Iterable, Iterator

@@ -15,8 +15,6 @@ The conditions are:
 - Every run has a verdict, and the scope is the one that the user asked for.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 

@@ -5,8 +5,6 @@ a form has the statements of each procedure in place of its call, and the meanin
 place of the name. It omits the changes of the history, but no read of it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Hashable, Sequence
 from dataclasses import dataclass, fields, is_dataclass
 from typing import Any

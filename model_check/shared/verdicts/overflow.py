@@ -5,8 +5,6 @@ properties that do not read this history get a search without it. The others get
 it bounds the runs. That search can find a violation, but never gives a passing verdict.
 """
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Says what a verdict assumes about quorums."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from ionian.language import ir

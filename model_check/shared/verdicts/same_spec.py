@@ -8,8 +8,6 @@ A proof may add lemmas, and *history* variables, which record the past and which
 reads. Recording them changes the text of the actions, so their normal forms are compared.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, fields
 

@@ -1,7 +1,5 @@
 """The caveats that follow from the spec itself. Every engine's result has them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from ionian.language import ir

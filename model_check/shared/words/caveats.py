@@ -4,8 +4,6 @@ Every result has one list of caveats. The gate, the terminal, JSON and the `asse
 this list and add nothing to it, so they cannot disagree.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Literal, TypeAlias

@@ -1,7 +1,5 @@
 """Shows a user's value as JSON in its own script, but with control characters escaped."""
 
-from __future__ import annotations
-
 import json
 import re
 

@@ -6,8 +6,6 @@ looked up by name, and only when a user shows a result. No engine does.
 A report may run beside an engine, so it uses neither Z3 nor an entry that takes the engines' lock.
 """
 
-from __future__ import annotations
-
 from importlib import import_module
 
 _REPORTS = "ionian.report.notebook.results"

@@ -1,7 +1,5 @@
 """Numbers, counts, lists and durations in a readable form."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 

@@ -5,8 +5,6 @@ that forbids it, the spec's node gets the values that the line shows, and a mess
 line says. So later lines are compared with what the node has really done.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from ionian.language.values import rule_id

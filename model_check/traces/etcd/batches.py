@@ -3,8 +3,6 @@
 The library logs each proposal before it appends the batch, and an acknowledgement after it.
 """
 
-from __future__ import annotations
-
 from functools import partial
 
 from ionian.model_check.traces.etcd.lines import Event

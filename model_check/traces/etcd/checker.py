@@ -14,8 +14,6 @@ for them. A trace that is found invalid in this way is checked a second time wit
 `search_budget.py` limits both searches.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace

@@ -3,8 +3,6 @@
 It finds the nodes, their names in trace and spec, and what later lines of each node show.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections import Counter

@@ -1,7 +1,5 @@
 """Explains the lines of etcd/raft about roles, terms and votes."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ionian.model_check.traces.etcd.lines import Event

@@ -8,8 +8,6 @@ message that waited for it arrives. A leader drops entries when it sends a snaps
 It learns of a lost message when it sends again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import Any

@@ -4,8 +4,6 @@ Nearly all lines of a trace have this form. The general reader takes several tim
 all other lines, and reports every error.
 """
 
-from __future__ import annotations
-
 import re
 
 from ionian.model_check.traces.etcd.lines import (

@@ -3,8 +3,6 @@
 The node's first lines show whether its disk is empty or prepared.
 """
 
-from __future__ import annotations
-
 from itertools import dropwhile, islice
 from typing import Any
 

@@ -6,8 +6,6 @@ Each line gives one event, or an error that names the line and the field.
 output, and are skipped.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Extracts the trace lines of etcd's library from a log, and normalizes their fields."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

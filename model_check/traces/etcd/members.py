@@ -1,7 +1,5 @@
 """Explains the lines of etcd/raft that apply a membership change, from an entry or a snapshot."""
 
-from __future__ import annotations
-
 from functools import partial
 from itertools import count
 from typing import Any

@@ -1,7 +1,5 @@
 """Says why a line of etcd/raft is invalid, in Raft's terms and with the trace's names."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ionian.model_check.shared.given_steps.run import Run

@@ -1,7 +1,5 @@
 """Explains the lines of etcd/raft about messages, commits and Readys."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 from typing import Any

@@ -3,8 +3,6 @@
 Those that fit the node's next lines best come first.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import Any

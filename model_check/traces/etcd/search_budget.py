@@ -9,8 +9,6 @@ waits in the log. For such a failure the search continues, and tries each choice
 not if other lines rule out the failing one: then no choice can make the trace valid.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 It may start for the first time, after a crash, or with founding members.
 """
 
-from __future__ import annotations
-
 from functools import partial
 
 from ionian.model_check.traces.etcd.lines import Event

@@ -3,8 +3,6 @@
 It keeps the run of the spec and each node's unfinished work, and compares the state with a line.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace

@@ -4,8 +4,6 @@ The spec's node gets the state that the line shows, and the network gets the mes
 is wrong in itself is reported later, not what follows from this line.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from ionian.model_check.traces.ionian.initial_disks import MAX_ENTRIES

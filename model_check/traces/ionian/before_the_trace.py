@@ -4,8 +4,6 @@ The first states are taken as given, and messages from before need no `send`. No
 has seen either. So they must fit each other, and no later leader may contradict them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ionian.model_check.traces.ionian.initial_disks import GivenDisk

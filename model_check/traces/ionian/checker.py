@@ -8,8 +8,6 @@ with an AppendEntries before it, because its AppendEntries may leave while it wr
 dissertation, section 10.2.1).
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from operator import attrgetter

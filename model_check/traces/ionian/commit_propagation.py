@@ -12,8 +12,6 @@ If the trace begins in the middle of a run, the first states replace the lines b
 spec's step `learn_commit` then checks that the node's entry is the committed one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Reversible
 from dataclasses import dataclass
 

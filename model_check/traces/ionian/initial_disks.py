@@ -7,8 +7,6 @@ log that has the entry. Where the messages leave a choice, the node's own steps 
 (`initial_logs.py`). What no line mentions can be anything: nothing is ever compared with it.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Iterable, Sequence

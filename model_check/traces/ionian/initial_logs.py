@@ -4,8 +4,6 @@ A node that accepts an AppendEntries holds the entry before it. A node that dele
 holds another entry than the message. This only chooses among the logs that the messages allow.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from ionian.model_check.traces.ionian.lines import Line, Message, Shown

@@ -11,8 +11,6 @@ its last log in each term. If the entries were never there together, the message
 changed while a thread read it. Such a message can overwrite committed entries.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from typing import NamedTuple
 

@@ -5,8 +5,6 @@ An error names the line and the field.
 `docs/reference/file-formats.md` describes the format.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any, Final, NamedTuple, TypeAlias

@@ -1,7 +1,5 @@
 """Reads a trace in Ionian's format as a logger has written it. `lines.py` knows the plain form."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

@@ -9,8 +9,6 @@ still a majority: a term must have only one leader. The spec gets these as its q
 proof does not cover them.
 """
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Iterable, Sequence
 from itertools import combinations, product

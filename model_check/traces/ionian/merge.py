@@ -9,8 +9,6 @@ of the trace, or what a crash has left of a write. Such a line waits as long as 
 continue.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack

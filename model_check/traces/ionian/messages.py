@@ -1,7 +1,5 @@
 """Says why a message in Ionian's format cannot have been sent or received."""
 
-from __future__ import annotations
-
 import dataclasses
 import json
 from collections.abc import Iterable, Mapping, Sequence

@@ -1,7 +1,5 @@
 """A node's lines that have not taken effect, because its disk still writes."""
 
-from __future__ import annotations
-
 from collections import deque
 from dataclasses import dataclass, field
 

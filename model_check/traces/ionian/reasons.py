@@ -3,8 +3,6 @@
 The line shows a forbidden step, or a wrong state.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import TYPE_CHECKING, Any
 

@@ -8,8 +8,6 @@ what was found. The spec has steps for crashes, which explain it. The last entry
 identify the log, so every explanation leads to the same state.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from ionian.model_check.traces.ionian.lines import Line, Message, Shown

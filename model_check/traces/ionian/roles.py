@@ -1,7 +1,5 @@
 """Finds the steps by which a Raft node reaches a term and a role, if only these two are known."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

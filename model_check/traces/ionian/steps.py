@@ -3,8 +3,6 @@
 The first step handles the received message, and the others lead to the state shown.
 """
 
-from __future__ import annotations
-
 import functools
 import re
 from collections.abc import Iterator, Mapping, Sequence

@@ -4,8 +4,6 @@ A line shows the length of a log, but no term of an entry. A node reveals its lo
 votes, and when it acknowledges all of it to a leader. A restart hides the log again.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ionian.model_check.traces.etcd.lines import Event

@@ -1,7 +1,5 @@
 """Tells the safety monitor what the lines in Ionian's own format say."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 
 from ionian.model_check.traces.ionian.lines import Header, Line, Message, Shown, ShownEntry

@@ -4,8 +4,6 @@ Every log is a prefix of some leader's log (Raft, section 5.3, Log Matching). So
 log, and a few numbers for each term say how the leaders' logs continue each other.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """The three rules of the safety monitor, and its report."""
 
-from __future__ import annotations
-
 from bisect import bisect_left, bisect_right, insort
 from collections.abc import Hashable
 from dataclasses import dataclass

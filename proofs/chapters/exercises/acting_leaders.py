@@ -1,7 +1,5 @@
 """The exercise of chapter 1: no two nodes act as leaders of one term. Write the missing lemma."""
 
-from __future__ import annotations
-
 from ionian.proofs.chapters.elections import Stage7
 from ionian.proofs.raft.history import Vote  # noqa: F401  # for your answer
 from ionian.spec.language import invariant, is_quorum, lemma  # noqa: F401  # for your answer

@@ -1,7 +1,5 @@
 """The exercise of chapter 7: when a follower may answer a read. Write the missing guard."""
 
-from __future__ import annotations
-
 from ionian.proofs.chapters.local_guard import require_local
 from ionian.proofs.chapters.unfinished import UnfinishedReads
 from ionian.spec.abstract.one_page_raft import Node

@@ -1,7 +1,5 @@
 """The exercise of chapter 8: why some answer is still to come. Write the missing lemma."""
 
-from __future__ import annotations
-
 from ionian.proofs.chapters.unfinished import UnfinishedProgress
 from ionian.spec.language import Set, is_quorum, lemma  # noqa: F401  # for your answer
 from ionian.spec.raft import Node  # noqa: F401  # for your answer

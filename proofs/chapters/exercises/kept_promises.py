@@ -1,7 +1,5 @@
 """The exercise of chapter 5: why a report stays true. Write the missing lemma."""
 
-from __future__ import annotations
-
 from ionian.proofs.chapters.unfinished import UnfinishedPaxos
 from ionian.spec.abstract.voting import Acceptor, Ballot  # noqa: F401  # for your answer
 from ionian.spec.language import lemma

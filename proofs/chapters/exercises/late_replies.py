@@ -1,7 +1,5 @@
 """The exercise of chapter 4: what a late reply still proves. Write the missing lemma."""
 
-from __future__ import annotations
-
 from ionian.proofs.raft.one_page.proof import OnePageRaftProof
 from ionian.spec.abstract.one_page_raft import Node
 from ionian.spec.abstract.replicated_log import Index, Term

@@ -1,7 +1,5 @@
 """The exercise of chapter 3: why `elect` cannot start a term twice. Write the missing lemma."""
 
-from __future__ import annotations
-
 from ionian.proofs.chapters.unfinished import UnfinishedRaft
 from ionian.spec.abstract.one_page_raft import Node  # noqa: F401  # for your answer
 from ionian.spec.abstract.replicated_log import Term  # noqa: F401  # for your answer

@@ -1,7 +1,5 @@
 """The exercise of chapter 6: which nodes use the base configuration. Write the missing lemma."""
 
-from __future__ import annotations
-
 from ionian.proofs.chapters.unfinished import UnfinishedMembership
 from ionian.spec.language import lemma
 from ionian.spec.raft import Node  # noqa: F401  # for your answer

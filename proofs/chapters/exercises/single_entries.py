@@ -1,7 +1,5 @@
 """The exercise of chapter 2: Log Matching with one entry per message. Write the missing lemma."""
 
-from __future__ import annotations
-
 from ionian.spec.abstract.replicated_log import Index, Term
 from ionian.spec.language import (
     Map,

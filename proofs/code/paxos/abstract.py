@@ -7,8 +7,6 @@ The marks limit the view. Callers read a `Public` field, so the real machine mus
 value. A `Stored` one may move, but not be computed. No clause reads an `Unread` one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any, get_args

@@ -6,8 +6,6 @@ This is `flexible-paxos`, or a user's variant of it or of `paxos`.
 fail: one that changes a safety property, or in which the wrong role votes or proposes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from functools import cache, cached_property

@@ -4,8 +4,6 @@ The proof does not depend on this. It helps to write a clause: one that is false
 here within seconds, and shows that the clause is wrong, not the code.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import cache
 from typing import Any

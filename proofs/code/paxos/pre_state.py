@@ -15,8 +15,6 @@ message, step 1 assumes what step 4 claims of its sender, the spec's lemmas, and
 assumptions about delivery and the size of numbers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping, Sequence
 from functools import partial
 from typing import Any, get_args

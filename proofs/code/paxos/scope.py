@@ -4,8 +4,6 @@ The obligations, the verdict and `docs/explanation/evidence.md` come from this f
 here, run `python -m ionian.generate`.
 """
 
-from __future__ import annotations
-
 from dataclasses import fields, replace
 from typing import Any
 

@@ -8,8 +8,6 @@ and its entry into phase 2 is a `phase_2a`. An acceptor that changes its state o
 `phase_1b` for a Prepare, and `phase_2b` for an Accept. A learner takes no shipped step.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from typing import Any

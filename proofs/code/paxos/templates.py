@@ -8,8 +8,6 @@ refuse those arguments ends, because no such machine exists.
 this file also makes such unlisted machines, whose constructors may refuse to start.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial

@@ -9,8 +9,6 @@ A `Stored` one may move, but not be computed. No clause reads an `Unread` one, a
 one that is marked `IfPresent`.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable
 from pathlib import Path

@@ -7,8 +7,6 @@ iteration of a loop, so it would miss what the others do to them. Therefore `Bas
 variant's own steps what a loop must leave unchanged, and which sets may have grown meanwhile.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar

@@ -9,8 +9,6 @@ are the reserved contexts with which a node asks whether it was removed. A clien
 these bytes too, so the proof must not assume that its strings differ from them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from itertools import pairwise
 from types import BuiltinMethodType

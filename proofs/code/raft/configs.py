@@ -7,8 +7,6 @@ Skipping the checks can only add Configs. That none is missing is the obligation
 `data_classes.py`.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import fields
 

@@ -5,8 +5,6 @@ pre-states include each Config that a caller can make, apart from excluded ones,
 methods of `Entries` return what its lists hold.
 """
 
-from __future__ import annotations
-
 from ionian.impl.raft import Config, ConfigError, Entries
 from ionian.model_check.prove_code.proving.obligations import result
 from ionian.model_check.prove_code.proving.scope import any_accepted

@@ -6,8 +6,6 @@ it carries (`../mapped.py`). Everything else that the proof knows about it comes
 spec's proof. The proof assumes nothing about any other message.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

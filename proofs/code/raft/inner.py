@@ -8,8 +8,6 @@ would break the proof when a refactor moves or renames that class. Each `Like` d
 object, by its kind and by some of its members, types or values, so that it can be recognized.
 """
 
-from __future__ import annotations
-
 import re
 from enum import Enum, EnumType
 from pathlib import Path

@@ -9,8 +9,6 @@ A read may arrive twice, because the network duplicates its request. The spec be
 a leader's term, and each answer must be right for that beginning.
 """
 
-from __future__ import annotations
-
 from ionian.impl.raft import Role
 from ionian.model_check.prove_code.values.run import now
 from ionian.model_check.prove_code.values.signals import Claim

@@ -18,8 +18,6 @@ history, so a variant could satisfy them by recording nothing. Therefore it must
 properties, and each write and initial value of the history.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from enum import Enum, auto

@@ -9,8 +9,6 @@ Here the proof plays the caller. `ready` takes a Ready from the real node, and a
 in this order, and that its storage acts like `MemoryStorage`, is assumed.
 """
 
-from __future__ import annotations
-
 import copy
 from dataclasses import replace
 from typing import Any

@@ -4,8 +4,6 @@ This is the entry of the package. An unsafe event, or an error from within the c
 fault. A node that is no pre-state, or any other error, is the proof's. Either prevents PROVED.
 """
 
-from __future__ import annotations
-
 import traceback
 from contextlib import suppress
 from importlib import import_module

@@ -7,8 +7,6 @@ node. `==` cannot tell: it equates 1 and True, and never equates two closures. S
 goes through classes, fields, items and closures, and names the first part that differs.
 """
 
-from __future__ import annotations
-
 import ast
 import inspect
 import sys

@@ -5,8 +5,6 @@ would never show that gap. So the draws include values at and just below each de
 `inputs_of_options` then names the drawn values as a pre-state expects them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from random import Random
 from typing import Any

@@ -9,8 +9,6 @@ duplicates and restarts. After each event, `_Machine.check` compares the machine
 pre-states, and `Safety` checks each chosen value.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace

@@ -6,8 +6,6 @@ the same class and the same fields: within the shape where the pre-state has an 
 equal to the pre-state's everywhere else. `Viewer.check`, which ends each path, takes no part.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterator
 from contextlib import contextmanager

@@ -5,8 +5,6 @@ smallest quorums that work. After each event, `_Node.check` compares the node wi
 pre-states, and `Safety` checks its state and its committed entries. No spec takes part.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass

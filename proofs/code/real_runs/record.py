@@ -4,8 +4,6 @@ A run announces each event to its `Record`, which ends the run when its events a
 that is no pre-state does not end it: the run continues, because the code may also turn out unsafe.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 

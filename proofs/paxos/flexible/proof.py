@@ -4,8 +4,6 @@ The proof of Paxos needs a common member only once: in `proposals_are_safe`, bet
 has promised and one that could choose. So its lemmas hold as they are.
 """
 
-from __future__ import annotations
-
 from ionian.proofs.paxos.proof import PaxosProof
 from ionian.spec.paxos_family.flexible_paxos import FlexiblePaxos
 

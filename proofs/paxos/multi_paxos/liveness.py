@@ -3,8 +3,6 @@
 The argument is that of Paxos. With leases, the leader first waits for the older ones to end.
 """
 
-from __future__ import annotations
-
 from ionian.proofs.paxos.multi_paxos.proof import MultiPaxosProof
 from ionian.spec.abstract.consensus import Value
 from ionian.spec.abstract.consensus_log import Slot

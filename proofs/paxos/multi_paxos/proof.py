@@ -11,8 +11,6 @@ lasts. The reader has applied what its own ballot has committed. And in every qu
 reports whatever a lower ballot commits, even if that commit comes later.
 """
 
-from __future__ import annotations
-
 from ionian.spec.abstract.consensus import Value
 from ionian.spec.abstract.consensus_log import Slot
 from ionian.spec.abstract.voting import Acceptor, Ballot

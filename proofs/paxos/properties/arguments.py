@@ -1,7 +1,5 @@
 """The safety properties of Single-Decree Paxos, after Lamport's "Paxos Made Simple" (2001)."""
 
-from __future__ import annotations
-
 from ionian.model_check.explain_proofs.property_record import (
     Claim,
     CodeNote,

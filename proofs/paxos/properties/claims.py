@@ -3,8 +3,6 @@
 A test lets Z3 derive each from the lemmas that its claim names, as for Raft's claims.
 """
 
-from __future__ import annotations
-
 from ionian.proofs.paxos.proof import PaxosProof
 from ionian.spec.abstract.consensus import Value
 from ionian.spec.abstract.voting import Ballot

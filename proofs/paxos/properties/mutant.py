@@ -1,7 +1,5 @@
 """Paxos with an injected bug. No removed rule breaks validity, but this new action does."""
 
-from __future__ import annotations
-
 from ionian.spec.abstract.consensus import Value
 from ionian.spec.abstract.voting import Acceptor, Ballot
 from ionian.spec.language import action, require

@@ -5,8 +5,6 @@ The lemmas form an inductive invariant of `spec/abstract/voting.py`.
 Lamport, "Paxos Made Simple" (2001), section 2.2, and the proof that goes with `Voting.tla`.
 """
 
-from __future__ import annotations
-
 from ionian.spec.abstract.consensus import Value
 from ionian.spec.abstract.voting import Acceptor, Ballot, Vote, Voting
 from ionian.spec.language import lemma, quorums

@@ -1,7 +1,5 @@
 """Why AnyRaft is safe: its additional steps preserve the lemmas of DeployedRaft."""
 
-from __future__ import annotations
-
 from ionian.proofs.raft.deployed.proof import DeployedRaftProof
 from ionian.proofs.raft.history import Vote
 from ionian.spec.abstract.replicated_log import Index

@@ -11,8 +11,6 @@ The history variables `shared` and `spoiler` identify that first entry and that 
 the proof needs no second induction.
 """
 
-from __future__ import annotations
-
 from ionian.proofs.raft.deployed.configurations import DeployedConfigurations
 from ionian.proofs.raft.deployed.history import Count
 from ionian.spec.abstract.replicated_log import Index, Term

@@ -5,8 +5,6 @@ consensus away, or is the one single-server change that the entry's leader chose
 that are near the same entry `meet`, which implies that their quorums intersect.
 """
 
-from __future__ import annotations
-
 from ionian.proofs.raft.deployed.logs import DeployedLogs
 from ionian.spec.abstract.replicated_log import Entry, Index, Term
 from ionian.spec.language import Seq, Set, lemma

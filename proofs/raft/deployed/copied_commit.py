@@ -1,7 +1,5 @@
 """Like `../copied_commit.py`, with the further history of DeployedRaft."""
 
-from __future__ import annotations
-
 from ionian.proofs.raft.deployed.history import DeployedHistory
 from ionian.spec.abstract.replicated_log import Index
 from ionian.spec.language import action

@@ -5,8 +5,6 @@
 `lease / (1 - drift)`, and no wait is shorter. This module proves both over the real numbers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import z3

@@ -1,7 +1,5 @@
 """History variables for the proof of DeployedRaft, and the definitions that its lemmas use."""
 
-from __future__ import annotations
-
 from ionian.language.declarations.copied_actions import HistoryOfCopies
 from ionian.proofs.raft.proof import RaftProof
 from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value

@@ -12,8 +12,6 @@ Snapshots and lost writes change three things from Figure 2:
 - A term may have a log before it has a leader: committed entries that a follower has passed on.
 """
 
-from __future__ import annotations
-
 from ionian.proofs.raft.deployed.history import DeployedHistory
 from ionian.proofs.raft.history import Vote
 from ionian.spec.abstract.replicated_log import Index, Term

@@ -3,8 +3,6 @@
 The lemmas are in the other modules of this folder, and `README.md` explains them.
 """
 
-from __future__ import annotations
-
 from ionian.proofs.raft.deployed.drift import margin_covers_drift
 from ionian.proofs.raft.deployed.reads import DeployedReads
 

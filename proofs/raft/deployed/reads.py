@@ -6,8 +6,6 @@ the next leader then confirm no read, and the later leader has waited until the 
 This holds for a read at an entry of the leader's term, and not below its `commit_bound`.
 """
 
-from __future__ import annotations
-
 from ionian.proofs.raft.deployed.commits import DeployedCommits
 from ionian.spec.abstract.replicated_log import Index, Term
 from ionian.spec.language import History, Map, action, lemma

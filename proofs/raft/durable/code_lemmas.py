@@ -5,8 +5,6 @@ messages and nodes, with at most one index variable. None reads a history variab
 Each is a theorem: it follows from the other lemmas.
 """
 
-from __future__ import annotations
-
 from ionian.proofs.raft.durable.reads import DurableReads
 from ionian.spec.language import lemma
 from ionian.spec.raft import Leadership, Node, Role

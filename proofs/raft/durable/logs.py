@@ -4,8 +4,6 @@ A leader counts only acknowledgements that are on a disk, and no write touches a
 that the disk has acknowledged.
 """
 
-from __future__ import annotations
-
 from ionian.proofs.raft.durable.votes import DurableVotes
 from ionian.spec.abstract.replicated_log import Term
 from ionian.spec.language import action_property, lemma

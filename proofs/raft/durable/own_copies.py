@@ -3,8 +3,6 @@
 `durable-raft` itself does not need it, so only `variant.py@durable-raft` gets this class.
 """
 
-from __future__ import annotations
-
 from ionian.proofs.raft.durable.proof import DurableRaftProof
 from ionian.spec.abstract.replicated_log import Entry, Index, Term
 from ionian.spec.language import Seq, inline, lemma

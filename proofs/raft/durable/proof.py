@@ -5,8 +5,6 @@ say that a crash keeps them true: each has a form for the last Ready and one for
 Configurations need no such form, because a node's configuration follows from its log.
 """
 
-from __future__ import annotations
-
 from ionian.proofs.raft.deployed.drift import rates_bound_the_timers
 from ionian.proofs.raft.deployed.proof import DeployedRaftProof
 from ionian.proofs.raft.durable.code_lemmas import FactsForTheCode

@@ -9,8 +9,6 @@ For leases, the lemmas of DeployedRaft require that a new leader commits only af
 its log have ended. Its wait began after those leases, and no clock lets a lease outlast a wait.
 """
 
-from __future__ import annotations
-
 from ionian.proofs.raft.durable.logs import DurableLogs
 from ionian.spec.abstract.replicated_log import Index, Term
 from ionian.spec.language import History, Map, Set, action, lemma

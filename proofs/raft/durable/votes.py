@@ -1,7 +1,5 @@
 """Why a term has one leader, although a crash undoes the votes that were not written."""
 
-from __future__ import annotations
-
 from ionian.proofs.raft.durable.history import DurableHistory
 from ionian.spec.language import lemma
 from ionian.spec.raft import Node, Role

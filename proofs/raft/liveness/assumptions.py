@@ -11,8 +11,6 @@ The spec has no clock. So the assumptions about time restrict the order of steps
 - Timers do fire. Any live node may time out first, even if its log is stale.
 """
 
-from __future__ import annotations
-
 from ionian.proofs.raft.liveness.commit import RaftCommit
 from ionian.spec.abstract.replicated_log import Term
 from ionian.spec.language import Quorum, is_quorum, quorums, steps_of

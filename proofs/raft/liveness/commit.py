@@ -1,7 +1,5 @@
 """A stable leader commits its log, even if followers keep restarting and clients keep writing."""
 
-from __future__ import annotations
-
 from ionian.proofs.raft.liveness.figure_2 import RaftFigure2
 from ionian.proofs.raft.liveness.lemmas import ABOUT_ENTRIES, Sending
 from ionian.spec.abstract.replicated_log import Index, Term

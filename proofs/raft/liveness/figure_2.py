@@ -3,8 +3,6 @@
 In all helpers, `leader` is the node that is to lead in `term`.
 """
 
-from __future__ import annotations
-
 from ionian.proofs.raft.liveness.lemmas import ABOUT_VOTES, RaftLemmas
 from ionian.spec.abstract.replicated_log import Term
 from ionian.spec.language import Quorum, Set, liveness, meanwhile, rises, stage, steps_of

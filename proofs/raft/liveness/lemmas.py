@@ -5,8 +5,6 @@ so a single refusal would do the whole back-off. Here a message is due once for 
 sent, and only a due message must arrive. No guard reads these variables.
 """
 
-from __future__ import annotations
-
 from ionian.proofs.raft.proof import RaftProof
 from ionian.spec.abstract.replicated_log import Index, Term, Value
 from ionian.spec.language import History, Quorum, Set, action, lemma, quorums, record

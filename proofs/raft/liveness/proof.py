@@ -5,8 +5,6 @@ candidate that cannot lose. `election` makes that candidate the leader. `first_e
 are in `commit.py`. `assumptions.py` says what is assumed.
 """
 
-from __future__ import annotations
-
 from ionian.proofs.raft.liveness.assumptions import RaftAssumptions as Given
 from ionian.proofs.raft.liveness.lemmas import ABOUT_ENTRIES, ABOUT_VOTES
 from ionian.spec.abstract.replicated_log import Index, Term

@@ -4,8 +4,6 @@ The lemmas form an inductive invariant of `spec/abstract/one_page_raft.py`. Most
 the proof of `spec/raft.py`. `proofs/chapters/3-leader-completeness.md` explains them.
 """
 
-from __future__ import annotations
-
 from ionian.spec.abstract.one_page_raft import Node, OnePageRaft
 from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
 from ionian.spec.language import Quorum, Seq, lemma, quorums

@@ -1,7 +1,5 @@
 """The two endings of Figure 8 in Raft without messages, for the chapter on Leader Completeness."""
 
-from __future__ import annotations
-
 from ionian.model_check.explain_proofs.property_record import Phase, Scenario
 from ionian.spec.language import Scope
 

@@ -1,7 +1,5 @@
 """The five properties of Figure 3 in the extended Raft paper (Ongaro and Ousterhout, 2014)."""
 
-from __future__ import annotations
-
 from ionian.model_check.explain_proofs.property_record import Claim, CodeNote, Property
 from ionian.proofs.chapters import terms
 from ionian.proofs.raft.properties import counterexamples

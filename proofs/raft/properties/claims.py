@@ -6,8 +6,6 @@ claim about a step is an action property. Where a lemma says exactly what the cl
 names that lemma as its formula.
 """
 
-from __future__ import annotations
-
 from ionian.proofs.raft.history import Vote
 from ionian.proofs.raft.proof import RaftProof
 from ionian.spec.abstract.replicated_log import Index, Term

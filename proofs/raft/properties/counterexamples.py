@@ -1,7 +1,5 @@
 """Runs of three nodes that break the properties of Raft."""
 
-from __future__ import annotations
-
 from ionian.model_check.explain_proofs.property_record import Phase, Scenario
 from ionian.spec.rules import raft as rules
 from ionian.spec.rules.raft import ONE_TERM, TWO_TERMS

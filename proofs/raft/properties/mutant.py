@@ -1,7 +1,5 @@
 """Raft with a bug. No removed rule breaks Leader Append-Only, but this new action does."""
 
-from __future__ import annotations
-
 from ionian.spec.abstract.replicated_log import Index
 from ionian.spec.language import action, require
 from ionian.spec.raft import Node, Raft, Role

@@ -1,7 +1,5 @@
 """Validates requests without looking at the store. The checks run in etcd's order."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from enum import IntEnum
 from typing import Any

@@ -1,7 +1,5 @@
 """etcd's errors. Clients recognize them by their text."""
 
-from __future__ import annotations
-
 from enum import Enum, IntEnum
 
 

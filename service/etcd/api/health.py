@@ -1,7 +1,5 @@
 """The messages of gRPC's standard health service."""
 
-from __future__ import annotations
-
 from enum import IntEnum
 
 from ionian.service.etcd.api.schema import Message, compiled, tag

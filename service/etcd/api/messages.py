@@ -3,8 +3,6 @@
 Only the names and numbers of fields reach a client. So messages of one shape share a class.
 """
 
-from __future__ import annotations
-
 from enum import IntEnum
 
 from ionian.service.etcd.api.schema import Message, Unsigned, Unsigned32, compiled, tag

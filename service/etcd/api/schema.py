@@ -4,8 +4,6 @@ Generated code would tie Ionian to one release of protobuf. These classes are ma
 a pool of their own, so a client library can declare the same names in the same process.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import IntEnum

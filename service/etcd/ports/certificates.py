@@ -1,7 +1,5 @@
 """TLS for clients, from files that may be renewed while the member runs."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 import ssl

@@ -1,7 +1,5 @@
 """The header `grpc-timeout`, which calls by gRPC and by JSON may have."""
 
-from __future__ import annotations
-
 import re
 
 from ionian.service.etcd.api.errors import CallError, Code

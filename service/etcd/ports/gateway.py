@@ -1,7 +1,5 @@
 """etcd's JSON gateway, as an ASGI application."""
 
-from __future__ import annotations
-
 import asyncio
 import json
 import re

@@ -1,7 +1,5 @@
 """Sockets for clients."""
 
-from __future__ import annotations
-
 import math
 import socket
 

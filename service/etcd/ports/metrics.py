@@ -1,7 +1,5 @@
 """What `/metrics` shows. The names are etcd's, so its dashboards and alerts find them."""
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The pages for monitoring: `/health`, `/livez`, `/readyz`, `/version` and `/metrics`."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Mapping
 from functools import partial
 from typing import TypeAlias

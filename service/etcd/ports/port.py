@@ -1,7 +1,5 @@
 """Runs an ASGI application at a socket: accepts clients, enforces timeouts, and stops."""
 
-from __future__ import annotations
-
 import asyncio
 import socket
 from collections.abc import AsyncIterator, Sequence

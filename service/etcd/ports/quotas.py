@@ -1,7 +1,5 @@
 """Bounds what the clients of a member can make it hold: calls, and parts of requests."""
 
-from __future__ import annotations
-
 import asyncio
 
 from starlette.types import Receive

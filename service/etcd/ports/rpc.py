@@ -5,8 +5,6 @@ and four for its length. The status follows in trailers, so the server must offe
 `http.response.trailers`. Most calls are short, and come and go in one piece.
 """
 
-from __future__ import annotations
-
 import asyncio
 import zlib
 from collections.abc import AsyncIterator, Awaitable, Sequence

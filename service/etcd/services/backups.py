@@ -4,8 +4,6 @@ Such a file is a backup of the replica, zeros up to a multiple of 512 bytes, and
 both. etcdctl requires that length, and does not look further.
 """
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import os

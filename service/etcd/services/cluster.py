@@ -4,8 +4,6 @@ A new member never votes before it runs: it is added as a learner, and promotes 
 start. So a mistyped URL cannot cost the cluster its majority.
 """
 
-from __future__ import annotations
-
 import asyncio
 import secrets
 import time

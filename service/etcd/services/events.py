@@ -1,7 +1,5 @@
 """Turns changes into the responses for a watcher."""
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterator
 from dataclasses import dataclass, field
 from itertools import groupby

@@ -4,8 +4,6 @@ It counts a lease's time from the moment at which it sees the renewal, on its ow
 So a lease may end late, but never early. A new leader restarts all timers.
 """
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import suppress
 from itertools import islice

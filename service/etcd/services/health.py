@@ -4,8 +4,6 @@ As in etcd, it does not ask for a majority. Clients send nothing to a member tha
 and Kubernetes may restart it. But a member without a majority still answers serializable reads.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """The service KV."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable
 
 from ionian.service.etcd.api import checks

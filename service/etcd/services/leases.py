@@ -1,7 +1,5 @@
 """The service Lease. A renewal is a command, so no leader can end a lease that was renewed."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import secrets

@@ -1,7 +1,5 @@
 """The service Maintenance."""
 
-from __future__ import annotations
-
 import asyncio
 
 from ionian.service.etcd.api import messages as pb

@@ -1,7 +1,5 @@
 """One member: its replica with etcd's errors, and its local state."""
 
-from __future__ import annotations
-
 import asyncio
 import hashlib
 import logging

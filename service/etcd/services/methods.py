@@ -1,7 +1,5 @@
 """The methods that Ionian serves, and what happens before and after each call."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
 from dataclasses import dataclass, field

@@ -4,8 +4,6 @@ All keys of a range begin with some bytes, its stem; for the range of a prefix, 
 So a key needs one look-up for each length that a stem has, however many ranges there are.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left, insort
 from typing import NamedTuple
 

@@ -5,8 +5,6 @@ answers adds the rest. It must not append a second header: Go and Python would m
 protobuf.js keeps only the last one. Node's client would then see revision 0, and elect everybody.
 """
 
-from __future__ import annotations
-
 import asyncio
 from io import BytesIO
 

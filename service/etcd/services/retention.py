@@ -3,8 +3,6 @@
 Each member keeps its own record of when it had which revision, and only the leader acts on it.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import AsyncIterator

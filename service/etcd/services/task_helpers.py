@@ -1,7 +1,5 @@
 """Helpers for asyncio: run tasks until the first one ends, and yield during long work."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Coroutine
 from time import monotonic

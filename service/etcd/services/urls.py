@@ -1,7 +1,5 @@
 """etcd writes addresses as URLs."""
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from dataclasses import dataclass

@@ -8,8 +8,6 @@ A progress notification promises that all events up to its revision were sent. K
 lists from its cache on that promise, and clients resume after that revision when they reconnect.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import AsyncIterator, Awaitable, Callable

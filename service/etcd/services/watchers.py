@@ -4,8 +4,6 @@
 short turns. Neither waits for a client.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import defaultdict, deque
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ Unit files and container images set many of them, so they only get a warning. Bu
 run with less security or durability than its operator has asked for.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Mapping
 

@@ -1,7 +1,5 @@
 """Checks etcd's flags before anything is opened. Each error names the flag to change."""
 
-from __future__ import annotations
-
 import os
 import re
 import ssl

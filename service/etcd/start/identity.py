@@ -5,8 +5,6 @@ what they have decided; the replica has the folder `raft` beside it. Unlike etcd
 later flags with which it would serve beside the cluster that they describe.
 """
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import suppress
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`--local N`: a cluster to try, with one process for each member."""
 
-from __future__ import annotations
-
 import logging
 import multiprocessing
 import os

@@ -1,7 +1,5 @@
 """The process of a member: its logs, its signals and its event loop."""
 
-from __future__ import annotations
-
 import asyncio
 import gc
 import logging

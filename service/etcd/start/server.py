@@ -1,7 +1,5 @@
 """A running member: the replica, the services and the ports."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from contextlib import AbstractAsyncContextManager, AsyncExitStack, suppress

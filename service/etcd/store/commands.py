@@ -1,7 +1,5 @@
 """The commands in the log. A tag keeps its meaning forever. Times are seconds since 1970."""
 
-from __future__ import annotations
-
 from typing import TypeAlias
 
 from msgspec import Struct, msgpack

@@ -4,8 +4,6 @@ One call into C holds the GIL to its end, even in a thread. With a million recor
 miss its heartbeats.
 """
 
-from __future__ import annotations
-
 import heapq
 from collections.abc import Callable, Iterable, Iterator
 from itertools import islice

@@ -5,8 +5,6 @@ take little memory, and give the garbage collector nothing to do. The history is
 revision is the current one without the later changes.
 """
 
-from __future__ import annotations
-
 import heapq
 from array import array
 from bisect import bisect_left

@@ -1,7 +1,5 @@
 """The leases. The store does not know when they end: the leader says so, by a command."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from itertools import takewhile

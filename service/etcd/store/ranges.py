@@ -1,7 +1,5 @@
 """Range: the records of some keys at some revision, filtered, sorted and cut."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from itertools import islice
 from operator import attrgetter

@@ -1,7 +1,5 @@
 """The state machine: it applies commands, and answers Range and Txn without changes."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 from typing import TypeAlias, TypedDict

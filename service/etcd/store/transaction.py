@@ -1,7 +1,5 @@
 """Put, DeleteRange and Txn. Each is checked before it changes anything, and takes one revision."""
 
-from __future__ import annotations
-
 import operator
 from collections.abc import Callable
 from typing import Any

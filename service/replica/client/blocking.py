@@ -1,7 +1,5 @@
 """`BlockingClient`: a client for programs with threads."""
 
-from __future__ import annotations
-
 from collections.abc import Awaitable, Callable, Iterable
 from typing import Any, Self
 

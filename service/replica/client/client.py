@@ -1,7 +1,5 @@
 """`Client`: commands and reads from a process that is no member."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 import os

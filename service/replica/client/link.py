@@ -4,8 +4,6 @@ A late answer does not prove a lag: `apply` may be slow on all members, or the c
 change. So the link then sends an empty read, and moves only if another member answers one first.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 from collections import deque

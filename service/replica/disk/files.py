@@ -1,7 +1,5 @@
 """Durable changes of the files in one folder, and reading them."""
 
-from __future__ import annotations
-
 import errno
 import os
 from collections.abc import Callable

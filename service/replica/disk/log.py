@@ -4,8 +4,6 @@ Each record is a MessagePack list of changes. The first record holds the whole s
 when the file was made. A node reads from a copy in memory.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sized
 from typing import TypeAlias
 

@@ -3,8 +3,6 @@
 A release that does not know such a file ignores it.
 """
 
-from __future__ import annotations
-
 from contextlib import closing
 
 from msgspec import msgpack

@@ -8,8 +8,6 @@ A header's checksum starts from the file's salt plus the record's offset. So a r
 in its own place, and a command that looks like a record is not mistaken for one.
 """
 
-from __future__ import annotations
-
 import struct
 from pathlib import Path
 from zlib import crc32

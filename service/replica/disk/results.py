@@ -7,8 +7,6 @@ some entries unchecked, so reading stops there without an error.
 The first record is the folder's name in the roster. The file may be left from another folder.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ionian.service.replica.disk import records

@@ -4,8 +4,6 @@ The first record is the file's label, each later one is a part, and an empty one
 A snapshot's label is its file's name. Raft sees only that name as the state of a snapshot.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, closing, suppress

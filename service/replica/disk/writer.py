@@ -1,7 +1,5 @@
 """The thread that waits for the log's disk, so that the event loop need not."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 

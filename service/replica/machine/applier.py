@@ -4,8 +4,6 @@ The object may lag behind the host (requirement 3 of the caller's contract). So 
 a thread writes a large snapshot, or while a long log is applied.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import Callable, Iterator

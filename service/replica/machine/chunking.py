@@ -14,8 +14,6 @@ The first byte of a part says what the rest is:
 Between `(` and `)`, a value is one item. The items of a dict are its keys and values in turn.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from enum import Enum, auto
 from itertools import chain, islice

@@ -1,7 +1,5 @@
 """Describes what a member can decode: the schemas (`Shape`) of its classes, and its time zones."""
 
-from __future__ import annotations
-
 import zlib
 from collections.abc import Collection
 from datetime import datetime, time

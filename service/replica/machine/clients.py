@@ -7,8 +7,6 @@ evicted. A command of an evicted session is refused, since it may be a duplicate
 The spec is `spec/raft_family/client_sessions.py`.
 """
 
-from __future__ import annotations
-
 from collections import OrderedDict
 from dataclasses import dataclass
 from typing import Any

@@ -4,8 +4,6 @@ The codec makes several Python calls for each dataclass. Here, the values of one
 column, which one call encodes, and each record is a template that is filled with such bytes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from enum import Enum

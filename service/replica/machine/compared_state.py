@@ -5,8 +5,6 @@ return different values for the same state. Only the user knows that, and declar
 fields of dataclasses or through `apply_version`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from zlib import crc32

@@ -4,8 +4,6 @@ Python has no hook for an omitted argument, so this wraps the class's `__init__`
 to a class whose defaults differ from the log's. Outside of `call_with`, the wrapper does nothing.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import inspect
 from collections.abc import Callable, Mapping

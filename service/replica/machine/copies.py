@@ -1,7 +1,5 @@
 """Copies of results and answers, so that a caller shares nothing mutable with the user's object."""
 
-from __future__ import annotations
-
 import dataclasses
 from collections import OrderedDict
 from collections.abc import Collection, Mapping

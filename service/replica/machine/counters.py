@@ -9,8 +9,6 @@ An object takes part through a method `_raise_counters`, which gets a function f
 value to its new one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

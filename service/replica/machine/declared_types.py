@@ -4,8 +4,6 @@ Only a declared class is ever made from bytes. It is known by its name alone, si
 program may be `__main__` in one process and a module in another.
 """
 
-from __future__ import annotations
-
 import dataclasses
 from collections.abc import Callable, Collection, Iterable
 from contextlib import suppress

@@ -8,8 +8,6 @@ If a member cannot read one of these, the writer picks another. See `default_cho
 `replica/rolling_upgrades/`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping
 from functools import partial
 from typing import Any

@@ -19,8 +19,6 @@ a later default. Nobody could fill these in again, so the baseline then marks th
 a class that has the field cannot restore that snapshot or any that descends from it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Generator, Iterable, Iterator, Mapping
 from contextlib import contextmanager, suppress
 from contextvars import ContextVar

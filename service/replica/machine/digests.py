@@ -7,8 +7,6 @@ The origin is 0, unless the node began from a backup, or from an old snapshot wi
 digest. Nodes then have different origins, until they `adopt` the earliest one.
 """
 
-from __future__ import annotations
-
 from array import array
 from collections.abc import Iterable
 

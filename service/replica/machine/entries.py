@@ -5,8 +5,6 @@ types, or from clients need a version, which precedes the batch. In format 2, th
 highest bit set.
 """
 
-from __future__ import annotations
-
 from enum import IntFlag
 from hashlib import blake2b
 from zlib import crc32

@@ -3,8 +3,6 @@
 As for results, the order within sets and dicts does not count, and classes may change.
 """
 
-from __future__ import annotations
-
 from enum import Flag
 from hashlib import blake2b
 from typing import Any

@@ -1,7 +1,5 @@
 """Tracks the log's format, and the classes and canonical forms with which a node reads it."""
 
-from __future__ import annotations
-
 import math
 from contextvars import ContextVar
 from functools import lru_cache

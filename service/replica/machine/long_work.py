@@ -1,7 +1,5 @@
 """Work on the user's object that would block the event loop, and with it the heartbeats."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from concurrent.futures import Future
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Finds the recorded defaults in what is committed, but not yet applied."""
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field

@@ -6,8 +6,6 @@ first default of each field, and the first number of each member. An undeclared 
 only after its first result; until then, each node uses its own values.
 """
 
-from __future__ import annotations
-
 from decimal import Decimal
 from enum import Enum, Flag
 from typing import Any, TypeAlias

@@ -13,8 +13,6 @@ other object, only the class name is compared. The comparison goes 16 levels dee
 65,536 items; for a larger container, it covers only the length.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import math
 from collections import deque

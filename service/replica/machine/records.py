@@ -5,8 +5,6 @@ A new field needs a *fixed* default, which is the same on all nodes. That is a v
 fixed defaults and no `__post_init__`; a function that uses only such classes, enums and literals.
 """
 
-from __future__ import annotations
-
 import builtins
 import dataclasses
 import dis

@@ -13,8 +13,6 @@ Two kinds of other results are no error:
   Then the operator has decided that the peer was right, and has rolled back this node's code.
 """
 
-from __future__ import annotations
-
 from array import array
 from bisect import bisect_left, bisect_right
 from collections.abc import Collection, Iterable

@@ -8,8 +8,6 @@ entries, and get a snapshot instead.
 A snapshot has the same form as in the oldest folders until an entry with a version was applied.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Collection, Generator, Iterable, Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Rejects an object that a replica has already used, since the log would be applied to it twice."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from weakref import WeakValueDictionary
 

@@ -8,8 +8,6 @@ A function counts only if code names it. A string does not name one, and a speci
 `__repr__` that Python calls implicitly does not count: any edit of it would excuse a real bug.
 """
 
-from __future__ import annotations
-
 import dis
 import sys
 from collections.abc import Iterator, Sized

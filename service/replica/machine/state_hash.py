@@ -14,8 +14,6 @@ Forms are computed one at a time, as their container reads them. So a container 
 `tuples` when it yields its form, and the container around it takes the mark from there at once.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from enum import Enum, Flag

@@ -15,8 +15,6 @@ A difference is real if the outlines are equal and the contents are not. Neither
 makes two states equal.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from hashlib import blake2b
 from zlib import crc32

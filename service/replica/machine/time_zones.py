@@ -1,7 +1,5 @@
 """Times with their zones as plain values. Machines differ in the zones that they have."""
 
-from __future__ import annotations
-
 import zoneinfo
 from datetime import datetime, time, timedelta, timezone, tzinfo
 from functools import cache

@@ -11,8 +11,6 @@ Two forms are extensions of those in the oldest folders, which therefore decode 
 - A `Flag` is the map `{class: names of members, number: other bits}`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Hashable, Iterable
 from functools import lru_cache
 from typing import Any

@@ -1,7 +1,5 @@
 """Checks handshakes: which peers to accept, and whether this node has the wrong folder."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from msgspec.structs import replace

@@ -1,7 +1,5 @@
 """Mutual TLS from three files, which may be renewed while the process runs."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import re

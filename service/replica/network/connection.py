@@ -5,8 +5,6 @@ Each frame is preceded by its length (4 bytes) and its CRC-32 (4 bytes).
 A frame has at most 8 MiB, and the first one at most 256 KiB. At most 32 MiB wait for one peer.
 """
 
-from __future__ import annotations
-
 import asyncio
 import struct
 from collections import deque

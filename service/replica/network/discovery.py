@@ -1,7 +1,5 @@
 """Asks a running node who belongs to its cluster. A new node learns its own id this way."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Addresses, and how connections to them are protected."""
 
-from __future__ import annotations
-
 import asyncio
 import ipaddress
 import re

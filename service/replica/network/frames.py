@@ -4,8 +4,6 @@ A later release may add fields with defaults at the end. `message_frames.py` has
 Raft's messages, with the tags 2, 16 to 23, and those from 65,536 on.
 """
 
-from __future__ import annotations
-
 from functools import reduce
 from operator import or_
 from typing import Annotated, Literal, TypeAlias

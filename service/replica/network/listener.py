@@ -1,7 +1,5 @@
 """Accepts connections, without letting unidentified ones exhaust the file descriptors."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Coroutine
 from functools import partial

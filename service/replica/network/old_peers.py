@@ -4,8 +4,6 @@ No handshake names its release. Up to 0.5.0, the roster has a lower level. In 0.
 lacks its last field. From 0.7.0 on, the handshakes have the same form, so those peers pass.
 """
 
-from __future__ import annotations
-
 from msgspec import Raw, Struct, field, msgpack
 
 from ionian.service.replica.roster import LEVEL_OF_0_12

@@ -1,7 +1,5 @@
 """Keeps a node connected to its peers."""
 
-from __future__ import annotations
-
 import asyncio
 import logging
 from collections.abc import Awaitable, Callable, Collection, Iterator, Mapping

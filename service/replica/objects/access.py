@@ -1,7 +1,5 @@
 """One interface to a replica or a client."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Coroutine
 from dataclasses import dataclass

@@ -4,8 +4,6 @@
 have no public way to list them.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Iterable, Iterator
 from types import CoroutineType

@@ -8,8 +8,6 @@ The first cancellation comes after 85 % of the claim's time. From 90 %, every `a
 is cancelled, including tasks in `gather`, `wait_for` or a `TaskGroup`, but not in `asyncio.wait`.
 """
 
-from __future__ import annotations
-
 import asyncio
 from typing import Self
 

@@ -13,8 +13,6 @@ After a restore, a new holder waits until the cluster is `seconds` old, so that 
 ended. A member that restarts or joins in that time derives the cluster's age from the time of day.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 from collections.abc import AsyncIterator, Awaitable

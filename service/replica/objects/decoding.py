@@ -5,8 +5,6 @@ it in a hidden dict, with the ordinary commands of a dict. Readers do not cache 
 because a restore from a backup may undo them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Hashable
 from contextvars import ContextVar
 from dataclasses import dataclass, field

@@ -4,8 +4,6 @@ A handle is cheap, so make as many as you like. `kind` is the type of the values
 that class, and those of its fields; plain values need none.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 from collections.abc import AsyncIterator, Collection, Hashable

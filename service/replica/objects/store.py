@@ -4,8 +4,6 @@ A lock is a queue with one item that always comes back. Both are taken by a clai
 renews. Old logs have claims without owners, which were taken without joining the wait queue.
 """
 
-from __future__ import annotations
-
 import math
 from collections import deque
 from collections.abc import Callable

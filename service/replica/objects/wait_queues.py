@@ -8,8 +8,6 @@ A waiter renews nothing, so waiting costs no commands. If the first one does not
 later one skips it. A live waiter that was skipped returns to its old place.
 """
 
-from __future__ import annotations
-
 import math
 from dataclasses import dataclass, replace
 from typing import NamedTuple

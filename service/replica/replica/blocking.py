@@ -1,7 +1,5 @@
 """`BlockingReplica`: a replica for programs with threads."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping
 from typing import Any, Self, Unpack

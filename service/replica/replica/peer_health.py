@@ -5,8 +5,6 @@ node redelivers the peer's last such message. Raft allows any message to arrive 
 election begins, and no leader steps down, because a link is slow.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable
 

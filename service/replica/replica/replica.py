@@ -1,7 +1,5 @@
 """`Replica`: a Python object that is replicated by Raft."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Mapping
 from contextlib import ExitStack

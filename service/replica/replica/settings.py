@@ -1,7 +1,5 @@
 """The arguments of a replica, checked before anything is opened."""
 
-from __future__ import annotations
-
 import difflib
 import inspect
 import math

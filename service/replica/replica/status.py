@@ -1,7 +1,5 @@
 """What a replica knows of itself and of its cluster."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from ionian.impl.raft import membership

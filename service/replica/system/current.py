@@ -1,7 +1,5 @@
 """The system on which the running task runs. Tasks and callbacks inherit it with their context."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable
 from contextvars import ContextVar

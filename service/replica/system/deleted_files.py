@@ -4,8 +4,6 @@ Once a program has seen a file's times, Linux 6.13 and later store a new time at
 write. So an `fstat` after each sync would make each sync write the inode, too.
 """
 
-from __future__ import annotations
-
 import ctypes
 import os
 import sys

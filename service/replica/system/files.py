@@ -4,8 +4,6 @@ A file is named within the descriptor of its folder, never by a path: the path m
 folder by now.
 """
 
-from __future__ import annotations
-
 import errno
 import math
 import os

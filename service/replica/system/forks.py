@@ -4,8 +4,6 @@ A lock and a port last until the last copy of their descriptor is closed. So an 
 keep a killed node from starting again, and keep its connections open.
 """
 
-from __future__ import annotations
-
 import os
 import socket
 from contextlib import suppress

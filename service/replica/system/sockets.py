@@ -1,7 +1,5 @@
 """The system calls for TCP. Each may raise OSError."""
 
-from __future__ import annotations
-
 import asyncio
 import errno
 import socket

@@ -4,8 +4,6 @@ Python's pools are unsuitable. The program may keep them busy, and they take no 
 main thread has returned.
 """
 
-from __future__ import annotations
-
 import asyncio
 import errno
 import os

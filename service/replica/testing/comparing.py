@@ -1,7 +1,5 @@
 """What can be seen of a user's object after a command, in a form that can be compared."""
 
-from __future__ import annotations
-
 import reprlib
 import sys
 from collections import deque

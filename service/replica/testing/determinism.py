@@ -5,8 +5,6 @@ equal it after each command. Faults bring snapshots only now and then, so two mo
 one before every command: a new object, and one that has an older state.
 """
 
-from __future__ import annotations
-
 import reprlib
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager, suppress

@@ -3,8 +3,6 @@
 It ends with that input, so it does not outlive its parent.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sys
 from typing import Any, Literal

@@ -3,8 +3,6 @@
 Pickle only passes the name of the user's class from a test to its own child process.
 """
 
-from __future__ import annotations
-
 import os
 import pickle
 import subprocess

@@ -1,7 +1,5 @@
 """Replicas as child processes on loopback. Peers reach each through a relay that can cut links."""
 
-from __future__ import annotations
-
 import asyncio
 import os
 import sys

@@ -3,8 +3,6 @@
 The seed chooses the faults and the operations. Their timing is the machine's, so no run repeats.
 """
 
-from __future__ import annotations
-
 import asyncio
 import signal
 from collections import Counter

@@ -3,8 +3,6 @@
 Sections are those of Ongaro's dissertation (2014).
 """
 
-from __future__ import annotations
-
 from ionian.spec.abstract.replicated_log import Index, Term
 from ionian.spec.language import (
     Set,

@@ -3,8 +3,6 @@
 They say what must hold, what must be possible, and what bounds a search.
 """
 
-from __future__ import annotations
-
 from ionian.spec.language import Scope, Set, action_property, column, constraint, invariant, witness
 from ionian.spec.raft_family.etcd_raft.members import EtcdMembers
 from ionian.spec.raft_family.etcd_raft.records import Kind, Node, Role

@@ -1,7 +1,5 @@
 """The sorts, messages and other records of `spec/raft_family/etcd_raft/`."""
 
-from __future__ import annotations
-
 from enum import Enum
 
 from ionian.spec.abstract.replicated_log import Index, Term

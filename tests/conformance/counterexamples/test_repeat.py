@@ -1,7 +1,5 @@
 """A run without some of its events: the other events still mean the same."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from io import StringIO
 

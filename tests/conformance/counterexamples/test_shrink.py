@@ -1,7 +1,5 @@
 """Leaving out events: what is left fails, and needs every event."""
 
-from __future__ import annotations
-
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st

@@ -1,7 +1,5 @@
 """What is said of a run that diverges from the spec, and that the Python shown repeats it."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -3,8 +3,6 @@
 Run `python -m tests.conformance.mutants.catalogue [--write] [NAME...]`.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

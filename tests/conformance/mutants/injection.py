@@ -5,8 +5,6 @@ If a refactor removes the function, or a private name that the change uses, its 
 so. A skipped test would check nothing, and a guess at the new name could inject another bug.
 """
 
-from __future__ import annotations
-
 import pkgutil
 import shutil
 import sys

@@ -5,8 +5,6 @@ The bugs are those that could hide behind what the checker tolerates: late, lost
 messages. A change replaces methods while a test runs, so it does not depend on the lines of `impl`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from random import Random

@@ -4,8 +4,6 @@ A bug whose function a refactor has removed fails its test; inject it in the new
 survives is a defect of the refinement tests, not of `impl/`.
 """
 
-from __future__ import annotations
-
 from unittest import SkipTest
 
 import pytest

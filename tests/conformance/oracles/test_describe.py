@@ -1,7 +1,5 @@
 """Events, messages and faults in words."""
 
-from __future__ import annotations
-
 import pytest
 
 from ionian.conformance.oracles.describe import (

@@ -2,8 +2,6 @@
 explained.
 """
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import nullcontext
 from itertools import combinations, permutations

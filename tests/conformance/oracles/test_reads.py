@@ -1,7 +1,5 @@
 """After a read arrives, its node must hear from a member of each quorum."""
 
-from __future__ import annotations
-
 import pytest
 
 from ionian.conformance.oracles.reads import Reads

@@ -1,7 +1,5 @@
 """A rename never weakens the check in silence: the report lists it, or the command refuses."""
 
-from __future__ import annotations
-
 from random import Random
 
 import pytest

@@ -1,7 +1,5 @@
 """Changes of examples/small_raft.py: some leave it a correct Raft, some do not."""
 
-from __future__ import annotations
-
 import random
 from pathlib import Path
 

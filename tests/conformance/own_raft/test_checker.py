@@ -2,8 +2,6 @@
 it breaks.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from ionian.cli.main import run

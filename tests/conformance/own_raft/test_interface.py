@@ -1,7 +1,5 @@
 """What a user's Raft gets, and what the user is told if it does not fit."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -3,8 +3,6 @@
 `pip install --target FOLDER pysyncobj==0.3.14`, and put the folder on PYTHONPATH.
 """
 
-from __future__ import annotations
-
 from importlib.metadata import version
 from pathlib import Path
 

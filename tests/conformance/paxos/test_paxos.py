@@ -2,8 +2,6 @@
 written, and bugs are found.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Correct changes of `impl/raft` pass."""
 
-from __future__ import annotations
-
 import sys
 from contextlib import ExitStack
 from dataclasses import replace

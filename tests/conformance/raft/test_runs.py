@@ -1,7 +1,5 @@
 """Seeded runs of `impl/raft`, each event of which is some steps of the spec, or none."""
 
-from __future__ import annotations
-
 from collections import Counter
 from random import Random
 

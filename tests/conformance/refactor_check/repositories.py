@@ -1,7 +1,5 @@
 """A temporary git repository with a copy of `impl`, in which the command runs."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

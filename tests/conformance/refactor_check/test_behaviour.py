@@ -1,7 +1,5 @@
 """The current code beside an old version, which is the current one with an edit."""
 
-from __future__ import annotations
-
 from types import SimpleNamespace
 
 import pytest

@@ -1,7 +1,5 @@
 """`ionian refine impl NAME --against REV`, as a user runs it in a repository."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

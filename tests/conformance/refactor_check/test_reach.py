@@ -1,7 +1,5 @@
 """Which statements and branches count as changed, and which of them were not reached."""
 
-from __future__ import annotations
-
 from textwrap import dedent, indent
 
 import pytest

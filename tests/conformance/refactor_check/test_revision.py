@@ -1,7 +1,5 @@
 """Reading a revision, and what is said if there is none."""
 
-from __future__ import annotations
-
 import os
 import shutil
 

@@ -1,7 +1,5 @@
 """Limits in the code become small for one run, and only for this run."""
 
-from __future__ import annotations
-
 import importlib
 import sys
 from textwrap import dedent

@@ -3,8 +3,6 @@
 There is none, unless a bug is injected.
 """
 
-from __future__ import annotations
-
 import inspect
 import re
 from random import Random

@@ -1,7 +1,5 @@
 """Hosts of Multi-Paxos and of Single-Decree Paxos, in scripted runs."""
 
-from __future__ import annotations
-
 import random
 from functools import partial
 

@@ -1,7 +1,5 @@
 """A Raft host, in scripted runs: its disk, its crashes, its state machine."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

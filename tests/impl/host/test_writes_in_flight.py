@@ -1,7 +1,5 @@
 """What a node has acknowledged stays on its disk, whatever arrives while it writes."""
 
-from __future__ import annotations
-
 from contextlib import closing
 from itertools import permutations
 

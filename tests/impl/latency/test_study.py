@@ -3,8 +3,6 @@
 A seed reproduces them, and injected bugs change them.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

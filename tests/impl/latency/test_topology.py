@@ -2,8 +2,6 @@
 name and the key.
 """
 
-from __future__ import annotations
-
 import contextlib
 from pathlib import Path
 from typing import Any

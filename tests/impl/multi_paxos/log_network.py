@@ -5,8 +5,6 @@ two steps of their caller, and a prefix of the pending writes survives. What is 
 here from the votes on the disks, not by the nodes under test.
 """
 
-from __future__ import annotations
-
 import contextlib
 import random
 

@@ -1,7 +1,5 @@
 """Single nodes in the states from which tests start."""
 
-from __future__ import annotations
-
 import random
 from typing import Any
 

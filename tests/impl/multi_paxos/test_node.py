@@ -1,7 +1,5 @@
 """Multi-Paxos without faults: its guarantees, the caller's contract, and invalid input."""
 
-from __future__ import annotations
-
 import random
 from typing import Any
 

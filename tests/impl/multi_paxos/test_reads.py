@@ -1,7 +1,5 @@
 """Reads by a quorum, and the no-ops with which a leader fills the slots that they wait for."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

@@ -1,7 +1,5 @@
 """Agreement and liveness on hostile networks with torn writes. The same runs find each mutant."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from pathlib import Path

@@ -4,8 +4,6 @@ Messages are lost, duplicated and reordered; nodes crash and come back with what
 What is chosen is counted here from the votes that were sent, not by the learners under test.
 """
 
-from __future__ import annotations
-
 import random
 from dataclasses import dataclass, field
 

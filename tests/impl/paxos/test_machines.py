@@ -1,7 +1,5 @@
 """Each role by itself: the paper's rules, the caller's contract, and invalid input."""
 
-from __future__ import annotations
-
 import random
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Agreement, validity and stability on hostile networks."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from pathlib import Path

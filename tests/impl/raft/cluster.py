@@ -3,8 +3,6 @@
 It follows the caller's contract exactly.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 

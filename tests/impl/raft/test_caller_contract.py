@@ -1,7 +1,5 @@
 """Each numbered requirement of the caller's contract, and what happens if it is violated."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A configuration that makes no cluster is refused with the setting's name."""
 
-from __future__ import annotations
-
 import pytest
 
 from ionian.impl.raft import Config, ConfigError

@@ -1,7 +1,5 @@
 """Leader election. Section numbers are the paper's; those with a D are the dissertation's."""
 
-from __future__ import annotations
-
 import pytest
 
 from ionian.impl.raft import Entries, HardState, Role

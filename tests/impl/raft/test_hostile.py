@@ -2,8 +2,6 @@
 changed state and an error.
 """
 
-from __future__ import annotations
-
 import copy
 from dataclasses import fields
 

@@ -2,8 +2,6 @@
 compaction: safety at every step.
 """
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 

@@ -1,7 +1,5 @@
 """Linearizable reads by ReadIndex (dissertation, section 6.4)."""
 
-from __future__ import annotations
-
 import pytest
 
 from ionian.impl.raft import NotLeader, ReadState, Role, UsageError

@@ -1,7 +1,5 @@
 """A new leader replaces the end of a write in flight. The rest of that write must count."""
 
-from __future__ import annotations
-
 import pytest
 
 from ionian.impl.host import RaftHost

@@ -1,7 +1,5 @@
 """How entries get to followers, and when they are committed; section numbers are the paper's."""
 
-from __future__ import annotations
-
 import pytest
 
 from ionian.impl.raft import (

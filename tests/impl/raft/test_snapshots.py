@@ -1,7 +1,5 @@
 """Log compaction: snapshots made, sent, received and restored (section 7)."""
 
-from __future__ import annotations
-
 import pytest
 
 from ionian.impl.raft import Entries, MemoryStorage, Role, Snapshot, StorageError

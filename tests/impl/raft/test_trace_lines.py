@@ -1,7 +1,5 @@
 """The lines that the tracer of Ionian's trace format writes."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """What a tracer sees of a node, and when."""
 
-from __future__ import annotations
-
 from ionian.impl.raft import Entries, Event, Role
 from ionian.impl.raft.messages import AppendEntries, AppendReply, InstallSnapshot, RequestVote
 from ionian.impl.raft.storage import Snapshot

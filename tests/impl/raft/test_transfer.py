@@ -1,7 +1,5 @@
 """Leadership transfer (dissertation, section 3.10)."""
 
-from __future__ import annotations
-
 import pytest
 
 from ionian.impl.raft import NotLeader, Role, UsageError

@@ -1,7 +1,5 @@
 """Runs whose events a test can look at."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterable
 

@@ -1,7 +1,5 @@
 """Correct clusters give linearizable histories under faults, and mutants do not."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

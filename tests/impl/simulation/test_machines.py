@@ -1,7 +1,5 @@
 """The replicated objects, and sessions that carry out each command once."""
 
-from __future__ import annotations
-
 import pytest
 
 from ionian.impl.simulation.machines import KEY_VALUE, REGISTER, Reply, Request, Sessions, decode

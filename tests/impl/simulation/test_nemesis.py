@@ -1,7 +1,5 @@
 """Fault schedules: drawn from a seed, and readable."""
 
-from __future__ import annotations
-
 import pytest
 
 from ionian.impl.host.host import CommandLog

@@ -1,7 +1,5 @@
 """Times and links: what is drawn has the distribution that is asked for."""
 
-from __future__ import annotations
-
 from random import Random
 from statistics import mean
 

@@ -2,8 +2,6 @@
 truth.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

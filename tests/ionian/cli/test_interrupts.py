@@ -5,8 +5,6 @@ Every signal goes to a process of its own. One that reached pytest a moment too 
 whole run of the tests.
 """
 
-from __future__ import annotations
-
 import itertools
 import json
 import os

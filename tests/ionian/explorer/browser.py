@@ -3,8 +3,6 @@
 Each function returns when the next page has loaded, so no test depends on how fast the machine is.
 """
 
-from __future__ import annotations
-
 import os
 import urllib.error
 import urllib.request

@@ -1,7 +1,5 @@
 """The explorer as users start it, and a headless Chromium to look at its pages."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -3,8 +3,6 @@
 `draw` shows how a spec adds its own picture to the explorer.
 """
 
-from __future__ import annotations
-
 import enum
 
 from ionian import (

@@ -3,8 +3,6 @@
 Those of levels with a rule are possible only without it.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from ionian.explorer.game.play import Game, take_captions

@@ -1,7 +1,5 @@
 """Runs as files: what the commands write can be opened, and what a page saves can be replayed."""
 
-from __future__ import annotations
-
 import gzip
 import json
 import re

@@ -2,8 +2,6 @@
 response that does not fit.
 """
 
-from __future__ import annotations
-
 import itertools
 import json
 from pathlib import Path

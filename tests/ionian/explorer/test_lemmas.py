@@ -1,7 +1,5 @@
 """A broken property leads to its lemmas, and a run shows which lemma became false first."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Every level can be done, and those with a rule only without it."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import networkx as nx

@@ -1,7 +1,5 @@
 """A spec of a user's own: its drawing, and the graph of its states."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """The explorer in a browser: steps, back, links, keys; and what the server refuses."""
 
-from __future__ import annotations
-
 import random
 import re
 import statistics

@@ -2,8 +2,6 @@
 marked, and the reader can branch off.
 """
 
-from __future__ import annotations
-
 import gzip
 import json
 import random

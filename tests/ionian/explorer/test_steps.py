@@ -2,8 +2,6 @@
 other one.
 """
 
-from __future__ import annotations
-
 import random
 import time
 from dataclasses import replace

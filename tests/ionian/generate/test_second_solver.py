@@ -1,7 +1,5 @@
 """Obligations as SMT-LIB scripts: complete, read back by Z3, and confirmed by a second solver."""
 
-from __future__ import annotations
-
 from itertools import islice
 
 import pytest

@@ -1,7 +1,5 @@
 """What a run says while it is busy, and that a short one says nothing."""
 
-from __future__ import annotations
-
 import io
 import time
 

@@ -2,8 +2,6 @@
 step of it.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from ionian.proofs import OF_THE_PAPERS, shipped_proof

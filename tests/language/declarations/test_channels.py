@@ -3,8 +3,6 @@
 Random protocols compare the engines on them.
 """
 
-from __future__ import annotations
-
 import itertools
 
 import pytest

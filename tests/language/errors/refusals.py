@@ -4,8 +4,6 @@ In each case `«` marks where the message must point; a case without one points 
 file. A case has its text, its message, and then how a reader follows the advice (`check_case`).
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Callable

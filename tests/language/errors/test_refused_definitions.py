@@ -1,7 +1,5 @@
 """The variables and methods that the language refuses. `«` marks the place."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.language.errors.refusals import (

@@ -1,7 +1,5 @@
 """What the language refuses of fixed values, literal maps, chosen maps and `enabled`."""
 
-from __future__ import annotations
-
 from textwrap import indent
 
 import pytest

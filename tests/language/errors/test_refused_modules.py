@@ -1,7 +1,5 @@
 """The classes and functions that the language refuses, and how it lists the errors of a file."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 from textwrap import indent

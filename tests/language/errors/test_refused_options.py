@@ -1,7 +1,5 @@
 """An Option is a value only below a guard that excludes None. `«` marks the place."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from textwrap import indent
 from types import ModuleType

@@ -1,7 +1,5 @@
 """The statements and expressions that the language refuses, each with its whole message. `«` marks the place."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.language.errors.refusals import (

@@ -1,7 +1,5 @@
 """`enabled` is true where an action has a step, or only the scope prevents one."""
 
-from __future__ import annotations
-
 import itertools
 import random
 import sys

@@ -3,8 +3,6 @@
 Each attempt is accepted, or refused with advice that works. All engines then agree on it.
 """
 
-from __future__ import annotations
-
 import os
 import random
 import sys

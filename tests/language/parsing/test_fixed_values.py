@@ -3,8 +3,6 @@
 `test_first_attempts.py` compares the engines on each form.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

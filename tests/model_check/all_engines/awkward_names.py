@@ -1,7 +1,5 @@
 """Gives the parts of a spec names that Python, Ionian, its generated code, Z3 or TLA+ also use."""
 
-from __future__ import annotations
-
 import ast
 
 _WORDS = """items diff keys values new cls tag index count name value type state row out at last

@@ -3,8 +3,6 @@
 Most leave a harmless decoy where a reader of the text would look.
 """
 
-from __future__ import annotations
-
 import ast
 import copy
 import re

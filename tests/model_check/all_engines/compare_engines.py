@@ -11,8 +11,6 @@ many of which `prove` refuses. No spec has an `any` or `all` over a set whose co
 for some members: both stop early, so the set's order would decide whether CPython meets the error.
 """
 
-from __future__ import annotations
-
 import argparse
 import gc
 import json

@@ -3,8 +3,6 @@
 AssertionError if one contradicts the oracle, or if a witness has to step in.
 """
 
-from __future__ import annotations
-
 import os
 from collections import Counter
 from collections.abc import Callable

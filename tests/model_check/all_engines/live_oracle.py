@@ -3,8 +3,6 @@
 The generator says which names are actions and properties. Python says what they do.
 """
 
-from __future__ import annotations
-
 import inspect
 import itertools
 from dataclasses import dataclass, field, replace

@@ -2,8 +2,6 @@
 exactly this.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import enum
 import itertools

@@ -4,8 +4,6 @@ Most random properties fail at once, which tests nothing. So the oracle searches
 more lines delete all false properties but the one that fails last, or put a needle in their place.
 """
 
-from __future__ import annotations
-
 import ast
 import random
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Adds to random specs what TLA+ users write: fixed tables, literal and chosen maps, `enabled`."""
 
-from __future__ import annotations
-
 import re
 
 from random_protocols import Generator

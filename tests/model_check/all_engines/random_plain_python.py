@@ -6,8 +6,6 @@ conversions share is found, too. For more seeds:
     python tests/model_check/all_engines/random_plain_python.py 0 1000
 """
 
-from __future__ import annotations
-
 import random
 import re
 import sys

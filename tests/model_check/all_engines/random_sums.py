@@ -3,8 +3,6 @@
 python tests/model_check/all_engines/random_sums.py 0 1000
 """
 
-from __future__ import annotations
-
 import os
 import random
 import sys

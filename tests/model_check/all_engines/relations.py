@@ -8,8 +8,6 @@ and caveats must stay the same, except that `prove` may refuse a reserved name. 
 fixed tables, literal or initial maps, or `enabled`.
 """
 
-from __future__ import annotations
-
 import ast
 import io
 import random

@@ -3,8 +3,6 @@
 Each changes a module in place, and returns the new names that it has given.
 """
 
-from __future__ import annotations
-
 import ast
 
 from awkward_names import rename

@@ -1,7 +1,5 @@
 """The text of a random spec, from one of several families. Its protocol is called P."""
 
-from __future__ import annotations
-
 import random
 import re
 from collections.abc import Callable

@@ -3,8 +3,6 @@
 `compare_engines.py` runs more seeds.
 """
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Any name will do, in every engine and report: the verdict and the statistics stay the same."""
 
-from __future__ import annotations
-
 import io
 import re
 import sys

@@ -6,8 +6,6 @@ constants. *Solved*: the state is arbitrary but required to equal the given one,
 lists all steps and decides all properties.
 """
 
-from __future__ import annotations
-
 import random
 import sys
 from pathlib import Path

@@ -2,8 +2,6 @@
 arbitrary states.
 """
 
-from __future__ import annotations
-
 import random
 import sys
 from collections.abc import Callable

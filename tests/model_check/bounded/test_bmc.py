@@ -2,8 +2,6 @@
 counterexamples of the same length.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

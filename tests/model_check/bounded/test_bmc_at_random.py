@@ -2,8 +2,6 @@
 verdicts and witnesses, at the same depths.
 """
 
-from __future__ import annotations
-
 import random
 import sys
 from collections import Counter

@@ -3,8 +3,6 @@
 What was covered so far is reported, and no process is left behind.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

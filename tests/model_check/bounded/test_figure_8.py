@@ -5,8 +5,6 @@ Four elections lie between the initial state and the violation, too many to unro
 begins where the figure does, at (c); and induction needs no way to it at all.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -2,8 +2,6 @@
 is called.
 """
 
-from __future__ import annotations
-
 import itertools
 import json
 import re

@@ -2,8 +2,6 @@
 scope.
 """
 
-from __future__ import annotations
-
 import io
 from dataclasses import replace
 

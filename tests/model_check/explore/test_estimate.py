@@ -1,7 +1,5 @@
 """How large a search will be, estimated from its first levels, and compared with what it was."""
 
-from __future__ import annotations
-
 import pytest
 
 from ionian.cli.main import run

@@ -3,8 +3,6 @@
 Statistics are kept when it ends a search.
 """
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Random walks: the generator, how a walk is drawn, and what the interpreter's walks count."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 import numpy as np

@@ -2,8 +2,6 @@
 is one value.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Sequence
 from pathlib import Path

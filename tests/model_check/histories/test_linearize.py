@@ -1,7 +1,5 @@
 """The command: its report, its JSON, and the exit status of the worst file."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -2,8 +2,6 @@
 part of the repository.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

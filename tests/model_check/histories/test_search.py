@@ -3,8 +3,6 @@
 The same comparison finds each mutant of the checker.
 """
 
-from __future__ import annotations
-
 import math
 import random
 import sys

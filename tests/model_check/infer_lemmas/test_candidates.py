@@ -1,7 +1,5 @@
 """Lemmas suggested: Paxos's own, deleted and offered among others, are found again."""
 
-from __future__ import annotations
-
 import ast
 import itertools
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Fairness of several actions together: `weakly_fair = ("left or right",)`."""
 
-from __future__ import annotations
-
 import os
 
 import pytest

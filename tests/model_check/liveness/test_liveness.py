@@ -2,8 +2,6 @@
 two shipped specs.
 """
 
-from __future__ import annotations
-
 import io
 import itertools
 import random

@@ -3,8 +3,6 @@
 No solver may accept them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from textwrap import indent
 from types import ModuleType

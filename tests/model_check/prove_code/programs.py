@@ -1,7 +1,5 @@
 """Small programs for the engine: written to a file, then run on symbolic values."""
 
-from __future__ import annotations
-
 import copy
 import importlib.util
 import itertools

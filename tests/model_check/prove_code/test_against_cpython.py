@@ -1,7 +1,5 @@
 """Hypothesis compares the symbolic values and containers with CPython, on random programs."""
 
-from __future__ import annotations
-
 import random
 import re
 import textwrap

@@ -1,7 +1,5 @@
 """The rebuild of a view calls two values equal only if code cannot tell them apart."""
 
-from __future__ import annotations
-
 import itertools
 import random
 

@@ -1,7 +1,5 @@
 """A path's copies and stand-ins answer as the real objects do, or the question is refused."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import dataclass
 

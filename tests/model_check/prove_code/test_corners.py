@@ -1,7 +1,5 @@
 """In the corners of Python, the engine has the result of CPython or refuses the program."""
 
-from __future__ import annotations
-
 import textwrap
 from contextlib import suppress
 

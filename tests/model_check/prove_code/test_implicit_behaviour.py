@@ -1,7 +1,5 @@
 """What Python does without a call in the source gives CPython's result, or is refused."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 import pytest

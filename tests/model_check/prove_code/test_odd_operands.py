@@ -1,7 +1,5 @@
 """With huge numbers and unusual methods, a model has the result of CPython or refuses."""
 
-from __future__ import annotations
-
 from dataclasses import make_dataclass
 from unittest.mock import ANY
 

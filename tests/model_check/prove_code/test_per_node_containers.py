@@ -1,7 +1,5 @@
 """A path for any size allows what CPython does in a real cluster, whichever node it watches."""
 
-from __future__ import annotations
-
 import itertools
 import random
 import re

@@ -1,7 +1,5 @@
 """Hypothesis compares lists of records, their bisection, and times with CPython."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import make_dataclass
 from fractions import Fraction

@@ -1,7 +1,5 @@
 """The models of searches through lists have the results of CPython, for all small inputs."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from itertools import product
 from unittest.mock import Mock

@@ -1,7 +1,5 @@
 """The prover on a small program: what it proves, what it refutes, and what it leaves open."""
 
-from __future__ import annotations
-
 import os
 import sys
 from contextlib import contextmanager

@@ -2,8 +2,6 @@
 shows.
 """
 
-from __future__ import annotations
-
 import json
 import shlex
 import time

@@ -2,8 +2,6 @@
 the step at which a removed rule was needed.
 """
 
-from __future__ import annotations
-
 import io
 import re
 

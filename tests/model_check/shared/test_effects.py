@@ -3,8 +3,6 @@
 The refinement check relies on this.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from ionian.language.ir import written

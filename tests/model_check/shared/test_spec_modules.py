@@ -1,7 +1,5 @@
 """A spec and the files that it imports are read from their current text, and each only once."""
 
-from __future__ import annotations
-
 import importlib
 import os
 import py_compile

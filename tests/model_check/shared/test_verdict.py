@@ -2,8 +2,6 @@
 verdict.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """The TLA+ export: every module parses, TLC's counts are ours, and what the text says."""
 
-from __future__ import annotations
-
 import os
 import re
 from dataclasses import asdict, replace

@@ -2,8 +2,6 @@
 same action or property.
 """
 
-from __future__ import annotations
-
 import os
 import random
 import re

@@ -3,8 +3,6 @@
 A plain `LET` does not ensure this.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections import Counter

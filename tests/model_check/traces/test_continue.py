@@ -2,8 +2,6 @@
 next.
 """
 
-from __future__ import annotations
-
 import gzip
 import json
 import os

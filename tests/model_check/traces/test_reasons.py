@@ -1,7 +1,5 @@
 """What a report says about an invalid line: the sentence, and the rule of Raft behind it."""
 
-from __future__ import annotations
-
 import json
 import os
 from pathlib import Path

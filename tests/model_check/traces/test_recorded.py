@@ -1,7 +1,5 @@
 """Traces of other Rafts: each is valid, or invalid at its line for its reason."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -2,8 +2,6 @@
 this process.
 """
 
-from __future__ import annotations
-
 import importlib
 import pkgutil
 import tempfile

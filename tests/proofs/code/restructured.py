@@ -1,8 +1,6 @@
 """Correct refactors that change the fields of a core, each with the lines that its view needs."""
 
 # ruff: noqa: E501  # an edit is easier to read on one line
-from __future__ import annotations
-
 import re
 import shutil
 import textwrap

@@ -1,7 +1,5 @@
 """The proof for any number of nodes misses no bug, whatever size it needs."""
 
-from __future__ import annotations
-
 import logging
 
 import pytest

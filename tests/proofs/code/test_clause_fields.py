@@ -8,8 +8,6 @@ the clause "The allowance is never negative." The proof refutes that clause, and
 The usual lines of a report show only the shipped fields, so they would hide the cause.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from ionian.impl.paxos import Proposer

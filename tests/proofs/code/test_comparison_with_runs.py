@@ -1,7 +1,5 @@
 """Real runs refuse a proof that omits a node or an assumption, and accept each correct refactor."""
 
-from __future__ import annotations
-
 import io
 import os
 import re

@@ -1,7 +1,5 @@
 """Safety bugs are refuted, each with a counterexample that plain Python repeats."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 import pytest

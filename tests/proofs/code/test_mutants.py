@@ -1,7 +1,5 @@
 """Of the bugs that are injected for the random runs, none within the proof's scope is proved."""
 
-from __future__ import annotations
-
 import pytest
 
 from ionian.conformance.code_proofs import PROVABLE, subject_of

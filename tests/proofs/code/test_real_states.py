@@ -1,7 +1,5 @@
 """The random runs evaluate the invariant of the proof in real states."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

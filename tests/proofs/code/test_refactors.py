@@ -1,7 +1,5 @@
 """Correct code is proved: unchanged, and after refactors that need no change to the proof."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """A renamed or moved inner name keeps the proof, and no line of the view hides an unsafe edit."""
 
-from __future__ import annotations
-
 import re
 from enum import EnumType
 from types import FunctionType

@@ -1,7 +1,5 @@
 """The scope is closed, the manual states it, and real clusters lie inside it."""
 
-from __future__ import annotations
-
 import asyncio
 import dataclasses
 import multiprocessing

@@ -1,7 +1,5 @@
 """A refactor needs at most an edit of the view, and no view hides an unsafe edit."""
 
-from __future__ import annotations
-
 import ast
 import os
 import re

@@ -1,7 +1,5 @@
 """`ionian prove multi-paxos` proves the spec of `impl/multi_paxos`, and needs each of its rules."""
 
-from __future__ import annotations
-
 import json
 import re
 from dataclasses import replace

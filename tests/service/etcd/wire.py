@@ -4,8 +4,6 @@ Python's protobuf hides what other libraries trip over. It merges a field that o
 cannot tell a zero that was sent from one that was left out.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from io import BytesIO
 

@@ -2,8 +2,6 @@
 reached on purpose.
 """
 
-from __future__ import annotations
-
 import itertools
 from typing import Any
 

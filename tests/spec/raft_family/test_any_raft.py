@@ -1,7 +1,5 @@
 """AnyRaft: what correct implementations do beyond Figure 2 breaks no property of Raft."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from dataclasses import replace

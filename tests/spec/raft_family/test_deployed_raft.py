@@ -1,7 +1,5 @@
 """DeployedRaft: the steps that implementations add to Raft keep all of its properties."""
 
-from __future__ import annotations
-
 import pytest
 
 from ionian.language import ir

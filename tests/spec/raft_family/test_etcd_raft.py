@@ -4,8 +4,6 @@ its majorities mean.
 `test_etcd_raft_rules.py` shows what each rule prevents.
 """
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable
 from pathlib import Path

@@ -5,8 +5,6 @@ These behaviours are too deep for a search from the beginning. CPython takes eac
 the properties.
 """
 
-from __future__ import annotations
-
 import contextlib
 import sys
 from collections.abc import Callable

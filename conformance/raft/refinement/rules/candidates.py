@@ -14,8 +14,6 @@ There are three exceptions:
 election, and when a leader may step down within its term.
 """
 
-from __future__ import annotations
-
 from ionian.conformance.oracles.checks import (
     promise,
 )

@@ -5,8 +5,6 @@ of a follower, a leader sends it nothing over and over. Each further message the
 its own, such as a command, a commit or a read.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Hashable, Iterable
 from dataclasses import fields

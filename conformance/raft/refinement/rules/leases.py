@@ -4,8 +4,6 @@ Each node is checked against its own clock, as if the other clocks drifted as ba
 allows. So a wait that is a little too short is found without a run in which it does harm.
 """
 
-from __future__ import annotations
-
 from math import inf
 
 from ionian.conformance.oracles.checker import WrongEvent

@@ -1,7 +1,5 @@
 """Which configuration a node must use, apply and put into a snapshot."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import cached_property

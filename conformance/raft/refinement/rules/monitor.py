@@ -1,7 +1,5 @@
 """Passes each event of a run to the rules of this folder. They raise WrongEvent."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from math import inf
 

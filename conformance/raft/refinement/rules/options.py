@@ -4,8 +4,6 @@
 `candidates.py` has whom a node ignores, and `leases.py` has `max_drift`.
 """
 
-from __future__ import annotations
-
 from ionian.conformance.oracles.checker import WrongEvent
 from ionian.conformance.oracles.checks import (
     promise,

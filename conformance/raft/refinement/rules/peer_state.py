@@ -15,8 +15,6 @@ the view of its proof says where. Otherwise the report says so.
 The spec has neither pre-votes nor numbers of rounds. So these are compared with the messages.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Mapping
 from typing import Any, NamedTuple

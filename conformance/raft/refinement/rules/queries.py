@@ -4,8 +4,6 @@
 demands it only if the node has acted on that message.
 """
 
-from __future__ import annotations
-
 from typing import Any, NamedTuple
 
 from ionian.conformance.oracles.checker import WrongEvent

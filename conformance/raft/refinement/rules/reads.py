@@ -12,8 +12,6 @@ leader as of its last Ready, and may not know yet that it can. Such an answer ha
 the node has really heard from a quorum.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Collection
 from dataclasses import dataclass, field

@@ -3,8 +3,6 @@
 The spec cannot tell: it has no refusals and no pre-votes, and it may lose any message.
 """
 
-from __future__ import annotations
-
 from ionian.conformance.oracles.checks import (
     promise,
 )

@@ -20,8 +20,6 @@ Without CheckQuorum, it always stays.
 A leader whose removal is committed steps down within two timeouts.
 """
 
-from __future__ import annotations
-
 from functools import partial
 
 from ionian.conformance.oracles.checks import (

@@ -4,8 +4,6 @@ A transfer ends when another one replaces it, when its target is no voter any mo
 latest after two election timeouts. A leader that is no voter picks its own successor.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from ionian.conformance.oracles.checks import (

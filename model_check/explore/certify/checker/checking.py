@@ -1,7 +1,5 @@
 """Establishes the assumptions, and then checks all entries of a certificate on several threads."""
 
-from __future__ import annotations
-
 import gc
 import threading
 import time

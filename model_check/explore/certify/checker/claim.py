@@ -1,7 +1,5 @@
 """What a certificate must prove."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from ionian.language import ir

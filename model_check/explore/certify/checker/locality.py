@@ -4,8 +4,6 @@ A variable is *local* if its first key is a node. The others are *shared*, or ho
 A *term* is a parameter or a bound variable, or a field of one. It names one node at a time.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace

@@ -9,8 +9,6 @@ value. So more messages must neither give it a value, nor keep it from being eva
 might, the enclosing expression counts as moving either way.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from enum import Flag
 

@@ -3,8 +3,6 @@
 Actions or properties with the same footprint form a *group*, which is evaluated as one.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 from ionian.language import ir

@@ -3,8 +3,6 @@
 The initial states need not be symmetric, because the checker looks up each of them.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator, Sequence
 

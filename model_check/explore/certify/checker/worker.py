@@ -1,7 +1,5 @@
 """Describes a claim to the loops, in the memory of one worker (`kernel/records.py`)."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterable, Sequence
 from typing import Any

@@ -1,7 +1,5 @@
 """What the cross-check asks the checker about one state of a box."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Protocol
 

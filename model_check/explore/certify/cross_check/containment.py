@@ -1,7 +1,5 @@
 """Looks for a box that has a given state of a sorted run, under any renaming of the nodes."""
 
-from __future__ import annotations
-
 import functools
 from collections import defaultdict
 from collections.abc import Sequence

@@ -5,8 +5,6 @@ whose maps have only the keys of node 0. Unlike a row, a part has no zeros for w
 so renaming it cannot change anything else.
 """
 
-from __future__ import annotations
-
 import functools
 import itertools
 import math

@@ -1,7 +1,5 @@
 """Draws states from the boxes, and compares what CPython and the checker say about them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any

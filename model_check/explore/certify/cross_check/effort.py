@@ -1,7 +1,5 @@
 """Counts the work of a cross-check. A unit is about a microsecond of CPython."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 _UNITS_PER_POLL = 20_000

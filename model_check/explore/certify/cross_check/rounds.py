@@ -1,7 +1,5 @@
 """Runs the cross-check of a certificate from a search by rounds."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Sized
 from contextlib import suppress

@@ -4,8 +4,6 @@ If all steps were as likely, timeouts and restarts would end nearly every electi
 delivers the new messages first, and then prefers an action that all runs have seldom taken.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
 

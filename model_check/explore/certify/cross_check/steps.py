@@ -1,7 +1,5 @@
 """Random steps of a spec under CPython that belong to a given round."""
 
-from __future__ import annotations
-
 import dataclasses
 import random
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Writes the address arithmetic for the records and lists of `../records.py`."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Callable
 from typing import Any

@@ -5,8 +5,6 @@ llvmlite allows one call at a time. The main thread never compiles: Ctrl-C betwe
 cause memory to be freed twice.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 import threading

@@ -13,8 +13,6 @@ sources (`identity.py`). So an unchanged program is not lowered again.
 compiles nothing, for a debugger.
 """
 
-from __future__ import annotations
-
 import ctypes
 import functools
 import hashlib

@@ -5,8 +5,6 @@ so, the caller tests that field, and returns too. Which functions may is known o
 translated, because some are recursive. So the tests are inserted last.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Translates the expressions of a compiled function, and its calls."""
 
-from __future__ import annotations
-
 import ast
 import builtins
 from collections.abc import Callable, Sequence

@@ -5,8 +5,6 @@ holds a called function, and also when a function or a constant is replaced in m
 layout of each class of records that a function names or declares, and of those in their fields.
 """
 
-from __future__ import annotations
-
 import functools
 import hashlib
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """Writes LLVM's instructions for single operations on numbers and arrays."""
 
-from __future__ import annotations
-
 import ast
 import functools
 import itertools

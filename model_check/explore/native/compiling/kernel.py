@@ -12,8 +12,6 @@ With `GRAPH`, the search also makes the graph for liveness. A step's label is th
 plus 1, and a fair step that would leave the scope gives a row without words.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import numpy as np

@@ -21,8 +21,6 @@ a shift counts modulo 64. Everything else is refused. The text has no names of l
 numbers, so an edit of a spec changes only the text that it concerns.
 """
 
-from __future__ import annotations
-
 import ast
 import inspect
 from collections.abc import Callable, Sequence

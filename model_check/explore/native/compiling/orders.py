@@ -4,8 +4,6 @@ An *order* has 4 bits for each place, the first place lowest. Bit i of its *ties
 elements at the places i and i + 1 have equal signatures.
 """
 
-from __future__ import annotations
-
 from ionian.model_check.explore.native.compiling.runtime import count_bits, lowest_bit
 from ionian.model_check.explore.native.kernel_types import Array, Hash, Word
 

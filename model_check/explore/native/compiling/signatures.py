@@ -4,8 +4,6 @@ The functions that a spec is translated to have no annotations, and take the typ
 All others need them, or mypy fails.
 """
 
-from __future__ import annotations
-
 import functools
 import inspect
 import itertools

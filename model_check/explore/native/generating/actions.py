@@ -1,7 +1,5 @@
 """Writes the actions of a protocol as functions that write the rows of successors."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import replace
 

@@ -4,8 +4,6 @@ It keeps the indentation, fresh names, constant tables, and the places of expres
 be undefined.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 `values.py` has those without binders; here binders become loops.
 """
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager

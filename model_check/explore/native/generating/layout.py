@@ -20,8 +20,6 @@ many possible members for a mask. Each member is a word with the number of its v
 These words are in ascending order.
 """
 
-from __future__ import annotations
-
 import itertools
 import math
 from collections.abc import Set as AbstractSet

@@ -1,7 +1,5 @@
 """Writes the functions that evaluate properties."""
 
-from __future__ import annotations
-
 from ionian.language import ir
 from ionian.language.types import SetType
 from ionian.model_check.explore.native.generating.actions import BEFORE, NEXT, define

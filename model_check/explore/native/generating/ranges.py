@@ -7,8 +7,6 @@ An element is within the scope if it comes from a state or a binder, or if the g
 caps it, as after `x + 1`. That leaves the elements that a spec writes as numbers.
 """
 
-from __future__ import annotations
-
 import math
 import operator
 from collections.abc import Iterable

@@ -6,8 +6,6 @@ equal (a stutter), or if the second is an abstract successor of the first. Nothi
 nothing is cached.
 """
 
-from __future__ import annotations
-
 from ionian.language import ir
 from ionian.language.errors import short_path
 from ionian.model_check.explore.common.contract import NotCompilable

@@ -3,8 +3,6 @@
 It moves negation inwards, finds tests on fields, and replaces calls of helpers by their bodies.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from typing import Any
 

@@ -5,8 +5,6 @@ to one element, or to none. The acceptors of Paxos are an example. Two such stat
 each other exactly if their elements have the same multiset of parts. A sum of hashes shows that.
 """
 
-from __future__ import annotations
-
 from ionian.language.types import RecordType, SetType, SortType, sorts_of
 from ionian.model_check.explore.native.generating.layout import Layout, Slot
 from ionian.model_check.explore.native.generating.signatures import held_type

@@ -5,8 +5,6 @@ the values that mention the element. In the generated code, `F[e]` hashes the ow
 `G[e]` is its signature, and `w` identifies the position of a value.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Callable, Sequence
 

@@ -7,8 +7,6 @@ are permuted. This choice is the same for every state of an orbit. If swapping t
 the state unchanged, only one of their orders is tried.
 """
 
-from __future__ import annotations
-
 import itertools
 import math
 from collections.abc import Sequence

@@ -7,8 +7,6 @@ expression needs, such as definedness checks. They are placed in the branches in
 would evaluate the expression.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from ionian.language import ir

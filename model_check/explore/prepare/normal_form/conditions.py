@@ -12,8 +12,6 @@ choice moves with its test, but each knows `and`, `or` and `not`. A sum of eleme
 scope, so each analysis treats it as a possible error, but a comparison never needs the sum itself.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

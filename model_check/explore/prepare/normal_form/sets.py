@@ -1,7 +1,5 @@
 """Rewrites expressions so that they visit the members of a large set, and never build the set."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import reduce

@@ -1,7 +1,5 @@
 """Rewrites the statements of actions, and makes the protocol that a search explores."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Any

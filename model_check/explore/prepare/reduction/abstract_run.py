@@ -8,8 +8,6 @@ unknown. So the result includes whatever a real step does to the cells. Elements
 are only compared for equality, so a result for some of them holds for all.
 """
 
-from __future__ import annotations
-
 import functools
 import operator
 from collections.abc import Iterable, Mapping

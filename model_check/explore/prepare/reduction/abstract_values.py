@@ -5,8 +5,6 @@ value is one of a few: a parameter, a field of a message, or a cell. It is chose
 matters, and then kept.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any, TypeAlias

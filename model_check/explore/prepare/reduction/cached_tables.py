@@ -5,8 +5,6 @@ dead messages are always rebuilt from the runs. The certificate checker never se
 wrong entry can only get a certificate rejected.
 """
 
-from __future__ import annotations
-
 import functools
 import json
 import time

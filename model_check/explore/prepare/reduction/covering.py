@@ -9,8 +9,6 @@ The search *saturates* a state before it keeps it: it takes all steps that only 
 paths lack these steps. `replay` puts back those that a counterexample needs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

@@ -14,8 +14,6 @@ its dead messages has the same future as the state with them, apart from message
 `messages.py`.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Callable, Iterator, Mapping
 from functools import cached_property, lru_cache, partial

@@ -4,8 +4,6 @@ False is less than true, and sets are ordered by inclusion. The checker of certi
 its own, so that one wrong rule cannot give a certified HOLDS. A test compares the two.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from enum import Enum, auto

@@ -3,8 +3,6 @@
 These guards decide which sets are sets of messages, and so what the saved boxes mean.
 """
 
-from __future__ import annotations
-
 from ionian.language import ir
 from ionian.language.ir import reads
 

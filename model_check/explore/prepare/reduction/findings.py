@@ -7,8 +7,6 @@ A finding depends on certain messages. Its `Case`s constrain any two of them, an
 `observed_messages.py` which messages must not be dropped yet. Cases are over-approximations.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from typing import Any

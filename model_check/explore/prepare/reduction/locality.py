@@ -4,8 +4,6 @@ The search over boxes (`search/boxes/`) requires this analysis. A variable is *l
 first key is a node, and *shared* if it is neither local nor a set of messages.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace

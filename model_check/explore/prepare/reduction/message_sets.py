@@ -1,7 +1,5 @@
 """Finds the reducible sets of messages (`messages.py`), and says why other sets do not qualify."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 

@@ -21,8 +21,6 @@ The explored states are reachable, apart from dead messages. So a violation is r
 the same steps again with all messages. But the counterexample may send more messages than it needs.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator
 from typing import Any

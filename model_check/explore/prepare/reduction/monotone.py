@@ -5,8 +5,6 @@ Such a guard asks for messages, and never for their absence: `any(... for m in s
 these guards on sets of messages. The rules are those for properties (`directions.py`).
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from ionian.language import ir

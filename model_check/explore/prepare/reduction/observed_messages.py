@@ -15,8 +15,6 @@ finding. Like `dead_messages.py`, the analysis tracks a few cells of one node, a
 as unknown.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace

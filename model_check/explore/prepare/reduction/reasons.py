@@ -1,7 +1,5 @@
 """Names the expression of an action that keeps a set of messages from being reduced."""
 
-from __future__ import annotations
-
 import ast
 from typing import NamedTuple
 

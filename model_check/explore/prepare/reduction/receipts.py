@@ -1,7 +1,5 @@
 """The tables of dead messages, as the searches read them. `dead_messages.py` computes them."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any
 

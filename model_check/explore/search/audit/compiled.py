@@ -1,7 +1,5 @@
 """Compares what compiled code says about some states with what CPython says."""
 
-from __future__ import annotations
-
 import itertools
 from dataclasses import dataclass
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Tests on a sample what symmetry and partial-order reduction assume. CPython does all of it."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """What CPython says about a state: the spec's own methods give its steps and its properties."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from functools import cached_property
 

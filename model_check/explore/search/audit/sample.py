@@ -1,7 +1,5 @@
 """Picks the states that an audit repeats, and counts its work."""
 
-from __future__ import annotations
-
 import itertools
 import random
 from collections.abc import Callable, Iterator

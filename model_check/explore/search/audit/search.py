@@ -1,7 +1,5 @@
 """The parts of the audit that follow a search of any engine."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ionian.model_check.explore.common.contract import AuditError, Options, Outcome

@@ -1,7 +1,5 @@
 """Chooses what to over-approximate, by trials at a small scope. Every choice is sound."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from contextlib import suppress
 from dataclasses import replace

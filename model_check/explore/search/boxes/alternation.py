@@ -5,8 +5,6 @@ finish if the violation is real and deep. So they get equal effort, in parts tha
 attempts.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass

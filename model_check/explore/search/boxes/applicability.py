@@ -1,7 +1,5 @@
 """Decides from the spec and the options whether a search can keep boxes."""
 
-from __future__ import annotations
-
 import math
 
 from ionian.language import ir

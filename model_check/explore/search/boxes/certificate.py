@@ -1,7 +1,5 @@
 """Turns a finished search over boxes into a certificate. Nothing here is trusted."""
 
-from __future__ import annotations
-
 import itertools
 from dataclasses import replace
 from typing import TypeAlias

@@ -4,8 +4,6 @@ Some specs have about as many shared values as boxes. A task then takes less tim
 to hand it out, so tasks are columns of tables, and workers get the small ones in batches.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import numpy as np

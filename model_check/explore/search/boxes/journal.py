@@ -9,8 +9,6 @@ and reads each saved result instead of running its task. Seals, locks and checks
     *.boxes    for each task: the rows that it has kept, then those that it has sent
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterable, Iterator
 from dataclasses import astuple, replace

@@ -1,7 +1,5 @@
 """Writes the functions that classify one message: its status at a node, and its kind."""
 
-from __future__ import annotations
-
 import itertools
 from contextlib import ExitStack
 

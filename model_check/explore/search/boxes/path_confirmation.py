@@ -4,8 +4,6 @@ An over-approximate path omits the steps that send relaxed messages. So this sea
 few at first. Its boxes are exact and never renamed, so whatever it finds is reachable.
 """
 
-from __future__ import annotations
-
 import functools
 import heapq
 import itertools

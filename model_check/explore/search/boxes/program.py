@@ -1,7 +1,5 @@
 """The generated program of a search over boxes. It only evaluates the spec on single rows."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator
 from dataclasses import dataclass, field

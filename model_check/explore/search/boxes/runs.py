@@ -5,8 +5,6 @@ follows one local state of each node to the start. A message is sent only if a l
 it.
 """
 
-from __future__ import annotations
-
 import heapq
 import itertools
 import math

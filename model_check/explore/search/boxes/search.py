@@ -1,7 +1,5 @@
 """Runs a search over boxes: an over-approximate sweep if useful, then an exact one if needed."""
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """A heap as Python sees it: describes the spec to the loops, calls them, and reads records."""
 
-from __future__ import annotations
-
 import functools
 import itertools
 from collections.abc import Iterable, Iterator, Sequence

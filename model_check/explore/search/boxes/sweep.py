@@ -1,7 +1,5 @@
 """One pass over all boxes, in rounds. A round has a task for each shared value that rows reach."""
 
-from __future__ import annotations
-
 import math
 import random
 import sys

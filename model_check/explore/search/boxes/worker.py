@@ -1,7 +1,5 @@
 """A worker runs tasks. A result depends on its task alone, so any worker may run it."""
 
-from __future__ import annotations
-
 import time
 from collections import deque
 from collections.abc import Callable, Iterable, Sequence

@@ -1,7 +1,5 @@
 """Assigns tasks to workers: threads of this process, or processes on other machines."""
 
-from __future__ import annotations
-
 import time
 import traceback
 from collections import deque

@@ -1,7 +1,5 @@
 """The memory of one worker of a breadth-first search."""
 
-from __future__ import annotations
-
 import numpy as np
 
 from ionian.model_check.explore.common.chunks import Chunk, Positions

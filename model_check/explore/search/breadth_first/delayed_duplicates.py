@@ -3,8 +3,6 @@
 The older states are on disk or on another machine.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass

@@ -8,8 +8,6 @@ parent's successors. States are numbered in breadth-first order, so these two ar
 path back.
 """
 
-from __future__ import annotations
-
 import time
 
 import numpy as np

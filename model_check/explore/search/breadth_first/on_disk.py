@@ -6,8 +6,6 @@ back (`visited.py`). States that turn out to be old are taken out of the level, 
 statistics.
 """
 
-from __future__ import annotations
-
 import copy
 import itertools
 import time

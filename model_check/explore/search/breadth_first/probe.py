@@ -3,8 +3,6 @@
 The probe calls the very function that the search has called, so nothing is compiled for it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Asks whether a given state is reachable."""
 
-from __future__ import annotations
-
 from ionian.model_check.explore.common.contract import Options, Outcome
 from ionian.model_check.explore.search.breadth_first.explorer import Explorer
 from ionian.spec.language import Protocol, State

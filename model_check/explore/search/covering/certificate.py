@@ -1,7 +1,5 @@
 """Turns a finished search with covering into a certificate. Nothing here is trusted."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace

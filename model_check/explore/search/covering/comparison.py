@@ -1,7 +1,5 @@
 """Writes the key of a core, and the test whether the row S covers the row C."""
 
-from __future__ import annotations
-
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
 from ionian.model_check.explore.native.generating.actions import define
 from ionian.model_check.explore.native.generating.emitter import Writer

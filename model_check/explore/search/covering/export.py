@@ -4,8 +4,6 @@ A certificate lists all messages, also those that are dead as soon as they are s
 notes what its steps send, in a hash table that begins at `notes[SENT]`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import numpy as np

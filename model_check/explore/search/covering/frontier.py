@@ -5,8 +5,6 @@ So its successors catch up with those of the retired state, and retire them befo
 expanded. Any order is sound. This one expands few states that are retired later.
 """
 
-from __future__ import annotations
-
 from collections import deque
 
 import numpy as np

@@ -8,8 +8,6 @@ of a successor is key << 32 | the order of its elements, or 0 if it needs no loo
 the hash of its row. The label in its origin holds the ties of that order.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 import numpy as np

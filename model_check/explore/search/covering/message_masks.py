@@ -11,8 +11,6 @@ Members of the tail have no bits, and some tables are too large. The cover mask 
 it has only the messages that are there, and a missing one is looked up in its table.
 """
 
-from __future__ import annotations
-
 import math
 from contextlib import ExitStack
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The generated program of a search with covering."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from ionian.language import ir

@@ -1,7 +1,5 @@
 """Runs a search with covering: its rounds, limits and statistics, and the path to a violation."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace

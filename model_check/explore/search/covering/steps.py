@@ -4,8 +4,6 @@ Most steps of a saturated state change nothing. These are counted and leave no r
 step uses the same copy of the state. A message that the cover mask has is not sent again.
 """
 
-from __future__ import annotations
-
 from ionian.language import ir
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
 from ionian.model_check.explore.native.generating.actions import (

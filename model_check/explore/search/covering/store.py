@@ -1,7 +1,5 @@
 """The memory of a search with covering: kept rows, the successors of a round, and the workers."""
 
-from __future__ import annotations
-
 import numpy as np
 
 from ionian.model_check.explore.common.chunks import Words

@@ -7,8 +7,6 @@ A row is a *view* here: the bits that must be set, followed by those that may be
 on the shared variables, so ordinary code can read these.
 """
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, ExitStack, contextmanager

@@ -4,8 +4,6 @@ A small search ends before the code for diagrams would be compiled. If the diagr
 explicit-state search resumes.
 """
 
-from __future__ import annotations
-
 import math
 from dataclasses import replace
 

@@ -4,8 +4,6 @@ Random runs of CPython must stay within the diagrams. For their states, and for 
 picked from the diagrams, CPython must find all properties true, and the steps that a task finds.
 """
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from collections.abc import Sequence

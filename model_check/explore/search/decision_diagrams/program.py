@@ -1,7 +1,5 @@
 """Writes the program that evaluates a spec for a task, and emits queries (`Question`)."""
 
-from __future__ import annotations
-
 import enum
 from dataclasses import dataclass, replace
 

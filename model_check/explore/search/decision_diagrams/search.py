@@ -1,7 +1,5 @@
 """Searches with decision diagrams: one sweep with saturation, and after a violation one without."""
 
-from __future__ import annotations
-
 import random
 import time
 from contextlib import closing

@@ -1,7 +1,5 @@
 """Divides the bits of a state among the nodes and the shared value."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """A set of states with one shared value, as Python keeps it between tasks."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """The rounds of tasks, and the threads that do them."""
 
-from __future__ import annotations
-
 import queue
 import threading
 from collections import Counter, defaultdict

@@ -1,7 +1,5 @@
 """Does one task in a heap: calls the kernel and the program of the spec, and reads the results."""
 
-from __future__ import annotations
-
 import math
 import random
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """Runs the tasks of a search over boxes (`../boxes/worker_pool.py`) on remote workers."""
 
-from __future__ import annotations
-
 import typing
 from collections.abc import Callable, Sequence
 from contextlib import ExitStack

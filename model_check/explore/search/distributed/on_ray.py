@@ -1,7 +1,5 @@
 """A group of Ray actors, on this machine or on the cluster that `RAY_ADDRESS` names."""
 
-from __future__ import annotations
-
 import os
 import signal
 import threading

@@ -1,7 +1,5 @@
 """One worker's part of a search. It is independent of the network and the other workers."""
 
-from __future__ import annotations
-
 import platform
 import time
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """The coordinator's loop over the levels of a distributed search."""
 
-from __future__ import annotations
-
 import itertools
 import time
 import typing

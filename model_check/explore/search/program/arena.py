@@ -1,7 +1,5 @@
 """Allocates the records of compiled loops from Python."""
 
-from __future__ import annotations
-
 import itertools
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Writes the source of a program from a protocol and its layout: actions, properties, kernel."""
 
-from __future__ import annotations
-
 import inspect
 from types import ModuleType
 
@@ -125,7 +123,7 @@ class Program:
         parts = [
             f'"""{self.protocol.ir.name}({self.protocol.scope!r}), compiled; '
             'rules, properties and constraints are chosen as it runs."""',
-            "from __future__ import annotations\n\nimport numpy as np",
+            "import numpy as np",
             "\n".join(
                 f"from {module.__name__} import *"
                 for module in dict.fromkeys((*self.libraries, kernel, *self.loops))

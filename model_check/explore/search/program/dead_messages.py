@@ -7,8 +7,6 @@ program serves all rules. For each receipt in order, `notes` has its answers (th
 variable and the message's code), then its table.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

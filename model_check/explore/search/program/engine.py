@@ -1,7 +1,5 @@
 """What native search and random walks share: the compiled program, and the decoding of rows."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """What breadth-first search and covering share: threads, the clock, witnesses and progress."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Sequence
 from concurrent.futures import wait

@@ -4,8 +4,6 @@ In such a state, each step that leaves the scope still has a guard ahead
 (`running/scope_bounds.py`). A worker has one bit for each state of a slice.
 """
 
-from __future__ import annotations
-
 import numpy as np
 import numpy.typing as npt
 

@@ -11,8 +11,6 @@ run by all workers:
    the next frontier, in order.
 """
 
-from __future__ import annotations
-
 import numpy as np
 
 from ionian.model_check.explore.native.compiling.kernel import (

@@ -1,7 +1,5 @@
 """What both kinds of compiled random walk share: a run, its last state, and random numbers."""
 
-from __future__ import annotations
-
 from ionian.model_check.explore.native.compiling.kernel import FIXED_WORDS, same_rows
 from ionian.model_check.explore.native.kernel_types import Hash, Word
 from ionian.model_check.explore.native.records import List, array_of, copy_items

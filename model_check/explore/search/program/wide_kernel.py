@@ -6,8 +6,6 @@ A Bloom filter with three bits in one word holds the fingerprints of one level. 
 rate is about 1 %.
 """
 
-from __future__ import annotations
-
 from ionian.model_check.explore.native.compiling.runtime import (
     extra_at,
     fingerprint_at,

@@ -8,8 +8,6 @@ A step is known by its *origin*, which is one word:
 So origins have the order in which a breadth-first search takes the steps.
 """
 
-from __future__ import annotations
-
 from ionian.model_check.explore.native.compiling.kernel import (
     FIXED_WORDS,
     NONE,

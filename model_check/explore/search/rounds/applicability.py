@@ -1,7 +1,5 @@
 """Decides from the form of a spec whether a search may go round by round. This does not load Z3."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection
 from contextlib import suppress

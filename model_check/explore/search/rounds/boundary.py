@@ -1,7 +1,5 @@
 """Chooses the boxes with which a round begins: those that no renaming of another one contains."""
 
-from __future__ import annotations
-
 import functools
 from collections import defaultdict
 from collections.abc import Callable, Sequence

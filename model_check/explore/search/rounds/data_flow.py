@@ -3,8 +3,6 @@
 A wrong guess can cause a false violation or more boxes, but no wrong verdict.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from ionian.language import ir

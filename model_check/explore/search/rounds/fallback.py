@@ -1,7 +1,5 @@
 """Tells the user why a large search does not go round by round, and what to do instead."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from ionian.language.unedited import is_unedited

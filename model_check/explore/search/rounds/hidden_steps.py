@@ -3,8 +3,6 @@
 In a box, a node may start an election at any time. In a run, it must first collect its pre-votes.
 """
 
-from __future__ import annotations
-
 import dataclasses
 from collections.abc import Iterator
 from typing import TypeAlias

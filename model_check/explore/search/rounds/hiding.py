@@ -1,7 +1,5 @@
 """Guesses which sets of messages and which variables a plan can hide without a false violation."""
 
-from __future__ import annotations
-
 from ionian.language import ir
 from ionian.language.scope_bounds.flow import Change
 from ionian.model_check.explore.certify.checker.rounds.guards import with_receipt

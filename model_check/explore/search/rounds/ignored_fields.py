@@ -8,8 +8,6 @@ Without the hint, they are one message again, and the debt stays.
 A wrong answer can cause a false violation, but no wrong verdict.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from ionian.language.types import sorts_of

@@ -4,8 +4,6 @@ A set is closed under plain steps, and what a local state may have *sent* grows 
 *owes* shrinks along all steps, and is the same in every set. Distances guide `runs.py`.
 """
 
-from __future__ import annotations
-
 from ionian.model_check.explore.certify.checker.kernel.memory import pair
 from ionian.model_check.explore.certify.checker.rounds.kernel.commands import Command, execute
 from ionian.model_check.explore.certify.checker.rounds.kernel.labels import (

@@ -3,8 +3,6 @@
 Nothing here is trusted: the checker establishes all conditions again for the plan that is chosen.
 """
 
-from __future__ import annotations
-
 import functools
 import itertools
 from collections.abc import Callable, Iterable, Iterator

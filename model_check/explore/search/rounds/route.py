@@ -1,7 +1,5 @@
 """Works backwards along a path of boxes, to find the local states that can still reach its end."""
 
-from __future__ import annotations
-
 import functools
 import random
 from collections.abc import Iterator, Sequence

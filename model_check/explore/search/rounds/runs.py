@@ -5,8 +5,6 @@ keeps it on the route, and mostly takes one that brings it closer to its goal. T
 say which other steps make a needed message appear, so those are random. An attempt may fail.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace

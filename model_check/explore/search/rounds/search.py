@@ -1,7 +1,5 @@
 """Runs a search by rounds: plans it, chooses a sweep, and builds the outcome."""
 
-from __future__ import annotations
-
 import itertools
 import random
 import time

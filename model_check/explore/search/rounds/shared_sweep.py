@@ -14,8 +14,6 @@ attempt at that round will probably meet one too, so it searches further before 
 workers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Sequence
 from contextlib import closing, suppress
 from dataclasses import dataclass, replace

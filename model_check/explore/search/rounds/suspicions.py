@@ -1,7 +1,5 @@
 """Tries to confirm the possible violations of the rounds, also beside a later search."""
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """One pass through all rounds."""
 
-from __future__ import annotations
-
 import functools
 import itertools
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """Copies sets of local states from one heap to another, where they have other addresses."""
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Iterable
 from dataclasses import dataclass

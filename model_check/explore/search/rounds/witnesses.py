@@ -5,8 +5,6 @@ a witness may need an order of steps that a sorted run does not have. `checking/
 decides which runs to ask for.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Iterator, Sequence
 from contextlib import suppress

@@ -7,8 +7,6 @@ arena in which it lies.
 The certificate checker has containers of its own, so that no mistake here can deceive it.
 """
 
-from __future__ import annotations
-
 from typing import Any, Generic
 
 import numpy as np

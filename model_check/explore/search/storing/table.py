@@ -1,7 +1,5 @@
 """The hash table of fingerprints, in memory-mapped pages."""
 
-from __future__ import annotations
-
 import mmap
 import sys
 from collections.abc import Callable

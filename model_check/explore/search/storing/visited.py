@@ -3,8 +3,6 @@
 Its fingerprints have 96 bits, and are looked up among those on disk.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from typing import Any
 

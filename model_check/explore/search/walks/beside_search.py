@@ -4,8 +4,6 @@ A breadth-first search may need days to reach a violation that is forty steps de
 find one in seconds. They run on as many threads as the search has.
 """
 
-from __future__ import annotations
-
 import itertools
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Random walks that only look for a violation. `corpus_kernel.py` says how they choose steps."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterator, Sequence
 from functools import partial

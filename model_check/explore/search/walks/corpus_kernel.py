@@ -9,8 +9,6 @@ A step costs little, because only the steps of one random action are computed.
 A step's word in a path is `position among its action's steps << 8 | action`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ionian.model_check.explore.native.compiling.kernel import (

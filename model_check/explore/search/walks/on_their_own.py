@@ -5,8 +5,6 @@ order. The first job in the list that finds a violation counts. So the result do
 the number of threads, or on their speed.
 """
 
-from __future__ import annotations
-
 import math
 import threading
 from collections import deque

@@ -4,8 +4,6 @@ Each form below has exactly the truth value of its comparison, in the sense of `
 conjunction of several forms has it, too, and gives the solver more to work with.
 """
 
-from __future__ import annotations
-
 import itertools
 from collections.abc import Sequence
 from dataclasses import dataclass, replace

@@ -5,8 +5,6 @@ a *pair* of sets: first one within the larger count, then one outside the smalle
 function here gives its forms from the strongest to the weakest.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from ionian.model_check.prove.encoding.thresholds.facts import Conclusion, Covers, Has, Region

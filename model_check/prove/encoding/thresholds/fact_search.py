@@ -10,8 +10,6 @@ false fact leaves its own obligation open, and a missing one leaves some other o
 the strongest true form is kept, and not even that if a fact about fewer or smaller sets implies it.
 """
 
-from __future__ import annotations
-
 import itertools
 import string
 from collections.abc import Iterator, Sequence

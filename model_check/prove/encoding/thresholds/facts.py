@@ -5,8 +5,6 @@ of arithmetic: the sets divide their sort into the cells of a Venn diagram, and 
 unknown number of elements. Its *axiom* says the same without numbers.
 """
 
-from __future__ import annotations
-
 import functools
 import hashlib
 import itertools

@@ -4,8 +4,6 @@ Only the assumptions are trusted. A threshold that the list lacks has no facts, 
 proof fail, but never succeed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field

@@ -4,8 +4,6 @@
 have no initial state, so its verdict must state them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 

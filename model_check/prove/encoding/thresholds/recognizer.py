@@ -4,8 +4,6 @@
 property is a question for Z3, so `2 * len(s) > n` and `n - len(s) < q` need no rules of their own.
 """
 
-from __future__ import annotations
-
 import itertools
 from dataclasses import dataclass, replace
 from typing import TypeGuard

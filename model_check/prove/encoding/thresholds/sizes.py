@@ -3,8 +3,6 @@
 A counterexample with other sizes would mislead, because `init` has no state there.
 """
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace

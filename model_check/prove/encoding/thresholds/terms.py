@@ -3,8 +3,6 @@
 They are expressions of the IR without locals, helpers or state, so they can be compared and cached.
 """
 
-from __future__ import annotations
-
 import ast
 import functools
 import operator

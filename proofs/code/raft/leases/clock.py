@@ -4,8 +4,6 @@
 within one `step`. `__init__.py` says how the readings relate to the spec's true time.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Any, cast
 

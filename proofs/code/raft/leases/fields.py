@@ -7,8 +7,6 @@ relates them to the spec. The helpers here adapt the shapes to a refactor, such 
 of a deque.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from contextlib import suppress
 from functools import partial

@@ -5,8 +5,6 @@ its wait ends no sooner. Each call assumes them, and must restore them. `w.node`
 and `w.mine` its variables in the spec. The first line of a clause's docstring appears in reports.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from math import inf
 from typing import Any

@@ -5,8 +5,6 @@ may equal `t`. So this obligation runs real nodes on extreme clocks, and compare
 with exact fractions.
 """
 
-from __future__ import annotations
-
 from fractions import Fraction
 from itertools import product
 from typing import Any

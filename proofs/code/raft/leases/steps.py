@@ -6,8 +6,6 @@ directly, from what the node's clock has shown. That rests on the argument in `_
 the assumption that clocks keep within `max_drift`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any, cast
 

@@ -9,8 +9,6 @@ map a log index to a configuration. So a bug in those methods can show only here
 the base of this induction, and each method is a step.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from typing import Any
 

@@ -8,8 +8,6 @@ to the configuration there, if any. Facts about that need only the index.
 `configurations_contract.py` proves that each real method does what its summary in `Methods` does.
 """
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Callable
 from dataclasses import dataclass, replace

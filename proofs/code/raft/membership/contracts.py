@@ -7,8 +7,6 @@ arbitrary groups or commands, and claim that it agrees with the formula that rep
 is only a test on examples, so the verdict lists its result as an assumption.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 from itertools import combinations, product

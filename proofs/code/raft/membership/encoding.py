@@ -25,8 +25,6 @@ The proof holds for all such functions, and so for the real ones. For a countere
 turns Z3's choices back into real bytes, which `impl/raft/members.py` then reads.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import cache, reduce

@@ -5,8 +5,6 @@ method has run. `Layout` finds the private lists by the types of their items, so
 rename or merge them without an edit of the proof.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any

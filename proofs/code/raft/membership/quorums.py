@@ -8,8 +8,6 @@ nodes is given as `Flags`: one truth value for each watched id. Any number of a 
 may count too, so the real count is always among those that a path considers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from functools import reduce

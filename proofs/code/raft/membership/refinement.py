@@ -7,8 +7,6 @@ As there, the steps are chosen from what the real call has changed, and each of 
 claim. So a wrong choice can fail correct code, but cannot pass wrong code.
 """
 
-from __future__ import annotations
-
 from typing import TypeVar
 
 from ionian.conformance.raft.refinement.rules.removal_contexts import REMOVAL_ANSWER

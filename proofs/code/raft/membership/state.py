@@ -10,8 +10,6 @@ lists it. `SnapshotsWithMembers` says which configuration a snapshot must carry 
 it replaces.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any, cast

@@ -7,8 +7,6 @@ the code would prove a node that does not exist. So each has a contract, and any
 not cover either runs the real code or leaves the proof open.
 """
 
-from __future__ import annotations
-
 import inspect
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass

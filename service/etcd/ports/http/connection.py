@@ -1,7 +1,5 @@
 """One client's connection: its version of HTTP, its deadline, and its end."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 from collections.abc import Callable

@@ -7,8 +7,6 @@ request, and the application gets the real headers. All other frames pass unchan
 The formats are those of RFC 9113, sections 4.1 and 6.2, and of RFC 7541, section 6.
 """
 
-from __future__ import annotations
-
 import struct
 from functools import lru_cache
 

@@ -1,7 +1,5 @@
 """HTTP/1.0 and 1.1 on one connection. h11 implements the protocol."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 from email.utils import formatdate

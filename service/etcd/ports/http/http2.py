@@ -1,7 +1,5 @@
 """HTTP/2 on one connection. libnghttp2 handles frames, stream states and flow control."""
 
-from __future__ import annotations
-
 import asyncio
 import math
 from contextlib import suppress

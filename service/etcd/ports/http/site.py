@@ -1,7 +1,5 @@
 """What the connections of one port share: the application, its limits and its running calls."""
 
-from __future__ import annotations
-
 import asyncio
 import re
 from collections.abc import Awaitable, Callable, Sequence

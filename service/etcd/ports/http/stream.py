@@ -1,7 +1,5 @@
 """One stream of HTTP/2, as a call of the application."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable
 from contextlib import suppress

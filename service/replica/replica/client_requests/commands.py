@@ -5,8 +5,6 @@ in a batch, after which only its result tells what happened. A suspect result is
 divergence check (`Comparison`) confirms it. A result may also wait for the `Recorder`.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections import deque
 from collections.abc import Callable

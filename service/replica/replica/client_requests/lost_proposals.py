@@ -6,8 +6,6 @@ the node checks its log at once. Under the same leader, it first asks where the 
 That request follows the proposals on their connection, so the answer covers them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 

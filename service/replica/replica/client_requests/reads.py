@@ -7,8 +7,6 @@ is confirmed. But the object may be behind then. So what it saw counts only if i
 at the round's index, or later.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 from collections import deque

@@ -10,8 +10,6 @@ Then the node proposes a no-op entry, and both hash their states there. If those
 node takes the peer's digest. The peer's snapshot would have given it the same.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

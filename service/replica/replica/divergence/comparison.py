@@ -8,8 +8,6 @@ has raised an exception. That costs a round trip, plus the time that a majority 
 commands. Other results do not wait, and neither do lease reads.
 """
 
-from __future__ import annotations
-
 import math
 from collections import defaultdict
 from collections.abc import Callable

@@ -5,8 +5,6 @@ and then refuses its vote to all others. But it sends no snapshot. So it is *stu
 voters need entries that it has compacted. Only the operator can decide to trust its state then.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from ionian.impl.host import events

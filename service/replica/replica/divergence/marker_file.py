@@ -7,8 +7,6 @@ majority's. So the verdict is cleared if a majority of the other nodes now agree
 The file is deleted when the node's state at that index is confirmed.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from ionian.service.replica.disk import markers

@@ -18,8 +18,6 @@ it is *releasable*: the node answers stale reads, and a start with `on_differenc
 The file `quarantined-releasable` marks that with the same index. Release 0.12.0 ignores it.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from functools import partial

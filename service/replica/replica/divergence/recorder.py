@@ -10,8 +10,6 @@ Only results that count are stored. Otherwise a node that has briefly computed a
 nobody saw, could not return to the right one. `Comparison.undoubted_index` decides that.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 from contextlib import ExitStack, closing
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 Without the file, each start would find that out again by a long pause.
 """
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import suppress
 from functools import partial

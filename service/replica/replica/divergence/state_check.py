@@ -9,8 +9,6 @@ Automatic comparisons are at least 10 election timeouts apart, and at least 400 
 of a hash. An idle cluster makes no further ones, unless a member was too slow for the last.
 """
 
-from __future__ import annotations
-
 import logging
 import math
 from collections.abc import Callable

@@ -4,8 +4,6 @@ Two members are equal if their hashes are. Otherwise they differ, unless they de
 releases; then the answer is unknown.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from itertools import combinations, product

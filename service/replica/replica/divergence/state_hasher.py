@@ -16,8 +16,6 @@ The hashing itself runs beside the commands, in a thread that often sleeps. Othe
 would have to wait for the GIL after each system call, and on all nodes at the same time.
 """
 
-from __future__ import annotations
-
 import math
 import time
 from collections.abc import Callable

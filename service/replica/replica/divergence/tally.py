@@ -17,8 +17,6 @@ run are a majority only with it, calls may see what all of those have: that is *
 out of snapshots, since a snapshot would overrule a correct voter that is down now.
 """
 
-from __future__ import annotations
-
 from bisect import bisect_left
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Turns the event loop's time into ticks and heartbeat intervals."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 

@@ -4,8 +4,6 @@ All of this runs in the event loop. While the disk writes, calls and entries gat
 write: that is the group commit. Any unexpected error stops the node, which then sends nothing more.
 """
 
-from __future__ import annotations
-
 import asyncio
 import math
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Passes each frame that is not a message of Raft to the part of the node that it is meant for."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 

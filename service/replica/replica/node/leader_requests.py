@@ -5,8 +5,6 @@ open connection shows none of this, and on an idle cluster not even a heartbeat 
 first appends a no-op entry, and continues only when those nodes have stored it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 from contextlib import suppress
 from dataclasses import dataclass

@@ -5,8 +5,6 @@ the first path reads nothing. Any other path must hold the same backup, or else 
 restore it. The file `raft-origin` keeps the first path, and the roster keeps the backup's hash.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 from contextlib import suppress

@@ -9,8 +9,6 @@ it only announces a commit, and its peer has had no recent calls. That peer appl
 correspondingly later.
 """
 
-from __future__ import annotations
-
 import asyncio
 
 from ionian.impl.raft.messages import AppendEntries, InstallSnapshot, Message

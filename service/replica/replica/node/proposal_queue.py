@@ -4,8 +4,6 @@ Raft refuses these. A follower learns that only after half an election timeout, 
 leader's own callers have taken the room again. So all proposals wait here, in the order of arrival.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Callable
 from contextlib import suppress

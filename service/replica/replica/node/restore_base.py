@@ -6,8 +6,6 @@ compacted the entry, and they then join with the raised counters. If they are a 
 a cluster of their own, and this node stops.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from ionian.impl.raft import Raft

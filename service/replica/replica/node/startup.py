@@ -1,7 +1,5 @@
 """The start of a replica: from its folder, from nothing, from a backup, or by joining."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import ExitStack, closing
 from dataclasses import dataclass

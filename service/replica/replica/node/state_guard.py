@@ -4,8 +4,6 @@
 `StateCheck` compares whole states. The quarantine and the marker files keep what they have found.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Records a trace: one file for each incarnation of a node, with hashes in place of commands."""
 
-from __future__ import annotations
-
 import os
 from contextlib import suppress
 from hashlib import blake2b

@@ -1,7 +1,5 @@
 """Says why calls get no answer, for the errors and the status of a node."""
 
-from __future__ import annotations
-
 from ionian.impl.raft import Raft
 from ionian.service.replica.network.peers import Peers
 from ionian.service.replica.replica.divergence.comparison import Comparison

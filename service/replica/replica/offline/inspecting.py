@@ -1,7 +1,5 @@
 """Says what a folder holds. It takes no lock and changes nothing, so the node may run."""
 
-from __future__ import annotations
-
 import os
 from contextlib import closing, suppress
 from dataclasses import dataclass, field

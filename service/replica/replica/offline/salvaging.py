@@ -1,7 +1,5 @@
 """Makes a backup from one folder, for a cluster that has lost its majority."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from contextlib import ExitStack
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Writes a backup of a running node, once a majority has confirmed its state."""
 
-from __future__ import annotations
-
 import asyncio
 from contextlib import ExitStack, closing
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The port for clients. It accepts only calls, so no client can act as a member."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from contextlib import closing

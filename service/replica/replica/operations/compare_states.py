@@ -1,7 +1,5 @@
 """Compares the members' states on request: for a caller, or for `ionian inspect`."""
 
-from __future__ import annotations
-
 import math
 
 from msgspec import json

@@ -1,7 +1,5 @@
 """Membership changes, address changes and leadership transfers, requested at any node."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Submits a command to a running node, once all members support its version."""
 
-from __future__ import annotations
-
 import asyncio
 from typing import Any
 

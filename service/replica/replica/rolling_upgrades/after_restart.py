@@ -7,8 +7,6 @@ Both steps constrain the other members. So both wait until the node has shown th
 whole log.
 """
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Callable
 from contextlib import suppress

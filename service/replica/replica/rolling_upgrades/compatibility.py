@@ -7,8 +7,6 @@ outcome: for at most an election timeout, or up to 5 s if it would otherwise be 
 upgraded member is down, the others also accept what its previous classes could read.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 

@@ -4,8 +4,6 @@ A node that cannot construct a default stops, and by then the entry is committed
 chooses among the defaults that it knows: its own, the recorded one, and those of the other members.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import dataclass, field
 

@@ -4,8 +4,6 @@ A record is final, because each node replays another part of the log, and all mu
 value. So the new field cannot get a record of its own, and its release is refused instead.
 """
 
-from __future__ import annotations
-
 from ionian.impl.raft import Raft
 from ionian.service.replica.disk.log import Log
 from ionian.service.replica.errors import Outdated

@@ -1,7 +1,5 @@
 """Admits commands of a new version of `apply` only when every member can run them."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Mapping
 from typing import Any

@@ -7,8 +7,6 @@ A quarantined node sends no snapshot, so it needs no confirmation. But it compac
 late: until then, a restart can still repair it, and it can pass its entries on.
 """
 
-from __future__ import annotations
-
 import asyncio
 import time
 from collections.abc import Callable

@@ -5,8 +5,6 @@ the leader, which lets one go at a time. A turn expires unless it is renewed. Sa
 on turns.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Literal

@@ -5,8 +5,6 @@ outlives a failed attempt. However an attempt ends, the leader is told (requirem
 caller's contract).
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 from contextlib import ExitStack, closing

@@ -3,8 +3,6 @@
 No `Outage` describes such faults, so the caller names the healthy nodes.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Sequence
 from random import Random

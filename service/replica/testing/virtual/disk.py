@@ -1,7 +1,5 @@
 """A disk with one folder. It can hang, be full, and lose its power at any call."""
 
-from __future__ import annotations
-
 import errno
 import math
 import os

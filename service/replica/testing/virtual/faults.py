@@ -1,7 +1,5 @@
 """The faults of a simulated run. Each lasts until `heal`."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Sequence
 from itertools import product

@@ -1,7 +1,5 @@
 """Connects simulated replicas to the liveness oracle."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
 

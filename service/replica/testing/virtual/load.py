@@ -1,7 +1,5 @@
 """The clients of a simulated run, and the history of their calls."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Iterable
 from contextlib import suppress

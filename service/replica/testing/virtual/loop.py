@@ -1,7 +1,5 @@
 """An event loop whose time jumps to the next timer. It has no I/O."""
 
-from __future__ import annotations
-
 import asyncio
 import heapq
 from collections import deque

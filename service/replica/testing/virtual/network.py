@@ -1,7 +1,5 @@
 """TCP between simulated computers: ordered bytes, with bandwidth, delay, cuts and silence."""
 
-from __future__ import annotations
-
 import asyncio
 from collections import defaultdict
 from contextvars import Context

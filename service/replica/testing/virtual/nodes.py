@@ -1,7 +1,5 @@
 """The replicas of a simulated run: starts, kills, and what may stop each."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """An episode in which everything but a quorum stays broken, checked by the liveness oracle."""
 
-from __future__ import annotations
-
 from random import Random
 
 from ionian.impl.liveness_oracle.guarantee import Outage, draw_outage

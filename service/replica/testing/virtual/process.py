@@ -1,7 +1,5 @@
 """One process on a simulated computer, from its start to its death."""
 
-from __future__ import annotations
-
 import asyncio
 import errno
 import logging

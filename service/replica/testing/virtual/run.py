@@ -4,8 +4,6 @@ The faults of an episode affect a minority of the nodes, or leave a majority con
 until every other node, and the operator's call, has passed the liveness checks.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager

@@ -3,8 +3,6 @@
 The checker itself compares only what an event can have changed.
 """
 
-from __future__ import annotations
-
 from ionian.conformance.oracles.violation import NO_MESSAGE, Difference
 from ionian.conformance.raft import RaftCluster
 from ionian.conformance.raft.refinement.mapping import NodeState

@@ -1,7 +1,5 @@
 """The comparison sees a change of any variable, on the side of the implementation."""
 
-from __future__ import annotations
-
 import pytest
 
 from ionian.conformance.oracles.checker import Unreadable

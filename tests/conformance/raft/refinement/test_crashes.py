@@ -1,7 +1,5 @@
 """A node may do many things between two Readys, and crash after any part of their write."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import nullcontext
 

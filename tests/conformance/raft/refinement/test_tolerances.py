@@ -3,8 +3,6 @@
 Bugs that try to hide behind this are found all the same.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """What a node must do: `impl/raft` does it, and a node that forgets what it was told is found."""
 
-from __future__ import annotations
-
 import pytest
 
 from ionian.conformance.oracles.violation import ContractViolation

@@ -1,7 +1,5 @@
 """The contract of a storage: the example keeps it, and wrong storages are found."""
 
-from __future__ import annotations
-
 import io
 import pickle
 from contextlib import nullcontext

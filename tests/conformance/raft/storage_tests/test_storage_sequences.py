@@ -1,7 +1,5 @@
 """The contract finds storages that go wrong only after a certain sequence of writes."""
 
-from __future__ import annotations
-
 import sys
 from collections import Counter
 from dataclasses import replace

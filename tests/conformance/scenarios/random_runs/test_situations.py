@@ -2,8 +2,6 @@
 its clients.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from ionian.conformance import raft

@@ -1,7 +1,5 @@
 """`ionian run`: verdicts, files, and what a reader sees of a bug in the implementation."""
 
-from __future__ import annotations
-
 import json
 import re
 

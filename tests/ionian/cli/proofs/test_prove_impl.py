@@ -1,7 +1,5 @@
 """`ionian prove impl`, and the function `prove_impl`."""
 
-from __future__ import annotations
-
 import json
 import multiprocessing
 import os

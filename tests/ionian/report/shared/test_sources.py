@@ -1,7 +1,5 @@
 """A command checks the files around it, or says which others it checks."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

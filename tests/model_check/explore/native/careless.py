@@ -1,7 +1,5 @@
 """A spec with an expression that is undefined in its initial state."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from ionian.spec.language import Protocol, Scope

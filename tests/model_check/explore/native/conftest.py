@@ -1,7 +1,5 @@
 """The tests of this folder run optimized machine code, however short their searches are."""
 
-from __future__ import annotations
-
 import pytest
 
 

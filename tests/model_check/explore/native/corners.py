@@ -2,8 +2,6 @@
 None may represent.
 """
 
-from __future__ import annotations
-
 from ionian.spec.language import (
     Map,
     Option,

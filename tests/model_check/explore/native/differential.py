@@ -5,8 +5,6 @@ With `IONIAN_PROGRAM=python` the generated programs run as plain Python, which a
 outside an array.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import itertools
 import os

@@ -5,8 +5,6 @@ They have a class of their own, so that the protocols of `random_protocols.py` s
 for each seed.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 

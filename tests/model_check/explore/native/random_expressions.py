@@ -1,7 +1,5 @@
 """Random expressions of a given type."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 from contextlib import contextmanager

@@ -2,8 +2,6 @@
 without it.
 """
 
-from __future__ import annotations
-
 import random
 import re
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """Random protocols with temporal properties and fairness."""
 
-from __future__ import annotations
-
 import random
 
 from random_protocols import Generator

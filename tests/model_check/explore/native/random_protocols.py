@@ -7,8 +7,6 @@ of the `loose` protocols consist of short actions whose parts fail, some without
 out of the scope, so that the order of evaluation decides.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 

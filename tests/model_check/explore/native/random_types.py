@@ -1,7 +1,5 @@
 """Types of random protocols, as tuples: drawing them, and writing them as annotations."""
 
-from __future__ import annotations
-
 import random
 
 Kind = tuple[object, ...]

@@ -1,7 +1,5 @@
 """The shipped protocols at scopes small enough for the interpreter."""
 
-from __future__ import annotations
-
 from ionian.spec.abstract.consensus import Consensus
 from ionian.spec.abstract.consensus_log import ConsensusLog
 from ionian.spec.abstract.replicated_log import ReplicatedLog

@@ -2,8 +2,6 @@
 Options as values.
 """
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

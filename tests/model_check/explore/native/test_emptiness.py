@@ -1,7 +1,5 @@
 """Whether a computed set is empty, where it has too many possible members for a word."""
 
-from __future__ import annotations
-
 import numpy as np
 import pytest
 

@@ -1,7 +1,5 @@
 """Heaps are committed as they are used, and a search copes with a system that refuses memory."""
 
-from __future__ import annotations
-
 import ctypes
 import gc
 import itertools

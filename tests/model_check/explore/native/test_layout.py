@@ -2,8 +2,6 @@
 `sort_key`.
 """
 
-from __future__ import annotations
-
 import random
 import sys
 import tempfile

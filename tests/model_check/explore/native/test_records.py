@@ -1,7 +1,5 @@
 """Records and lists mean the same in machine code and under CPython, and kinds are checked."""
 
-from __future__ import annotations
-
 import inspect
 import random
 import subprocess
@@ -20,7 +18,6 @@ from ionian.model_check.explore.search.boxes.kernel.records import BoxRow, Link
 from tests.model_check.explore.native.test_compiler import either  # noqa: F401
 
 DECLARATIONS = """
-from __future__ import annotations
 from collections.abc import Iterator
 from typing import Any, Self
 from ionian.model_check.explore.native.kernel_types import Array, Word

@@ -2,8 +2,6 @@
 and witnesses.
 """
 
-from __future__ import annotations
-
 import random
 import sys
 from pathlib import Path

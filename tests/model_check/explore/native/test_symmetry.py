@@ -1,7 +1,5 @@
 """Symmetry: two states have one fingerprint exactly if a permutation takes one to the other."""
 
-from __future__ import annotations
-
 import re
 import sys
 from pathlib import Path

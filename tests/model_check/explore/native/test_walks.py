@@ -1,7 +1,5 @@
 """Random walks by compiled code: the interpreter's walks, step by step."""
 
-from __future__ import annotations
-
 import sys
 from pathlib import Path
 

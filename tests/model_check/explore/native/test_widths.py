@@ -1,7 +1,5 @@
 """What the native engine keeps in few bits is refused where it does not fit, never cut off."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from types import ModuleType
 

@@ -2,8 +2,6 @@
 statistics, verdict, counterexample.
 """
 
-from __future__ import annotations
-
 import errno
 import itertools
 import os

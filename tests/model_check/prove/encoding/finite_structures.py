@@ -7,8 +7,6 @@ drawn at random). `Formula` compiles a Z3 formula to Python. `Solutions` finds a
 path's constants that make its facts true.
 """
 
-from __future__ import annotations
-
 import functools
 import itertools
 import operator

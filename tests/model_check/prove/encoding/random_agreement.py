@@ -6,8 +6,6 @@ state that satisfies all invariants to one that does not. The obligation that sa
 stay open.
 """
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from collections.abc import Iterator

@@ -5,8 +5,6 @@ loop, and has no guard in `init`. These protocols have one sort, two maps and th
 procedures and keys often meet in one entry.
 """
 
-from __future__ import annotations
-
 import random
 from textwrap import indent
 

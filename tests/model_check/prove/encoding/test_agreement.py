@@ -7,8 +7,6 @@ invariant as an assumption, as a denial and as a goal to refute has the value th
 States are reachable ones, ones drawn at random, and both mixed.
 """
 
-from __future__ import annotations
-
 import random
 import sys
 from pathlib import Path

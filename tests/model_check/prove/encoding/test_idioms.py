@@ -2,8 +2,6 @@
 false counterparts.
 """
 
-from __future__ import annotations
-
 import pytest
 
 from ionian import Scope, ScopeError, SpecError, check

@@ -1,7 +1,5 @@
 """The prover agrees with the explorer on loops over maps with two keys, and on guards in `init`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from types import ModuleType
 

@@ -2,8 +2,6 @@
 nothing that CPython finds false.
 """
 
-from __future__ import annotations
-
 import random
 import sys
 from collections import Counter

@@ -1,7 +1,5 @@
 """The proof graph: edges from supports, and its picture."""
 
-from __future__ import annotations
-
 import itertools
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """What the prover cannot translate is refused with its place, and never proved."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from types import ModuleType

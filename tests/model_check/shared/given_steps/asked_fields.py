@@ -2,8 +2,6 @@
 looked up, and in some in which they must not be.
 """
 
-from __future__ import annotations
-
 from ionian.spec.language import (
     Map,
     Option,

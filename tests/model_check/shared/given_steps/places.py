@@ -1,7 +1,5 @@
 """Protocols whose values could come to share a place in a run's cells, or be seen half-changed."""
 
-from __future__ import annotations
-
 from ionian.spec.language import (
     Map,
     Option,

@@ -1,7 +1,5 @@
 """A run's steps held against CPython's, for every choice of arguments in a state."""
 
-from __future__ import annotations
-
 import random
 import re
 from typing import Any

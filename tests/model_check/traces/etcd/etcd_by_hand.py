@@ -2,8 +2,6 @@
 something else is said.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from pathlib import Path

@@ -3,8 +3,6 @@
 It changes one field, or drops, repeats or moves one line.
 """
 
-from __future__ import annotations
-
 import copy
 import gzip
 import json

@@ -4,8 +4,6 @@ Each trace must be valid. With `false` set, the test falsifies it slightly, and 
 then be rejected.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Real traces of etcd/raft with one falsified place are rejected, unless they are still valid."""
 
-from __future__ import annotations
-
 import random
 from collections import Counter
 from pathlib import Path

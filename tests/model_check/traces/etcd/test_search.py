@@ -1,7 +1,5 @@
 """Backtracking in a trace of etcd/raft: which choices the search revisits, and which it skips."""
 
-from __future__ import annotations
-
 from functools import partial
 from pathlib import Path
 

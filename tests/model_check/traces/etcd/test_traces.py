@@ -1,7 +1,5 @@
 """Correct traces of etcd/raft are valid. Mutants and falsified lines fail where they first show."""
 
-from __future__ import annotations
-
 import gzip
 import json
 import os

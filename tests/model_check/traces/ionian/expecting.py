@@ -1,7 +1,5 @@
 """What the tests of scripted traces expect of the validator."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from tests.model_check.traces.ionian.ionian_traces import (

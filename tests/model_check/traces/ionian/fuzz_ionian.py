@@ -7,8 +7,6 @@ Whatever a file holds, there is a verdict, or an error that names the line. FOLD
 and begins with a few traces.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 import tempfile

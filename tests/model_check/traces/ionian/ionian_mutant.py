@@ -4,8 +4,6 @@ tests.model_check.traces.ionian.ionian_mutant NODES LONG SEED...`.
 Writes, as JSON, the first verdict that is not `valid`, and its invalid line.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 import tempfile

@@ -1,7 +1,5 @@
 """Traces in Ionian's own format: of simulated clusters, and small scripted ones."""
 
-from __future__ import annotations
-
 import gzip
 import json
 from collections.abc import Iterable

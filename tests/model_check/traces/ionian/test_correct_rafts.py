@@ -6,8 +6,6 @@ The traces are in `tests/data/correct-rafts`. They are small models of what hash
 SOFAJRaft, willemt/raft and others do.
 """
 
-from __future__ import annotations
-
 import gzip
 import json
 import random

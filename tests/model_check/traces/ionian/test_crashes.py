@@ -1,7 +1,5 @@
 """After a crash in a trace, a node has what it wrote to its disk, and nothing else."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

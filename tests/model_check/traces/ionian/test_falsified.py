@@ -2,8 +2,6 @@
 correct behaviour: the table says which.
 """
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """What no correct node does is invalid at the line where it shows."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from tests.model_check.traces.ionian.expecting import FOLLOWS, X, assert_refused

@@ -1,7 +1,5 @@
 """Any malformed trace in Ionian's format gives an error that names the line and the field."""
 
-from __future__ import annotations
-
 import contextlib
 import gzip
 import importlib.util

@@ -1,7 +1,5 @@
 """Membership changes: each node's log determines the voters, and every rule is checked."""
 
-from __future__ import annotations
-
 import gzip
 from pathlib import Path
 

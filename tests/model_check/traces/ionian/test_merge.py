@@ -2,8 +2,6 @@
 from standard input.
 """
 
-from __future__ import annotations
-
 import gzip
 import io
 import json

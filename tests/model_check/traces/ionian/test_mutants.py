@@ -1,7 +1,5 @@
 """The traces of mutants of `impl/raft` are rejected by the expected step of the spec."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

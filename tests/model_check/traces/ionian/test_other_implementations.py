@@ -3,8 +3,6 @@
 Each is paired with the bug that resembles it.
 """
 
-from __future__ import annotations
-
 from itertools import product
 from pathlib import Path
 

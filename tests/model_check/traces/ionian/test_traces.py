@@ -1,7 +1,5 @@
 """Correct runs in Ionian's own format are valid, and the command reports on them."""
 
-from __future__ import annotations
-
 import gzip
 import json
 from collections import Counter

@@ -5,8 +5,6 @@ state represents each combination of parts. A property is always evaluated as a 
 of the box. If it holds there, its conjuncts for the chosen nodes hold in all of the combination.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from ionian.model_check.explore.native.kernel_types import Array, Word

@@ -10,8 +10,6 @@ The calls go `check_closure` > `exits_of` > `enabled_steps` > `steps_of` > `rece
 step is first seen. `leads_inside` > `contains` then looks for a box for each exit.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ionian.model_check.explore.native.compiling.runtime import numbers_in

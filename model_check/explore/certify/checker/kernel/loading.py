@@ -1,7 +1,5 @@
 """Reads renamed boxes from the certificate, as interned values."""
 
-from __future__ import annotations
-
 from ionian.model_check.explore.native.kernel_types import Array, Word
 from ionian.model_check.explore.native.records import NULL, Items, List, Packed, PackedList
 

@@ -1,7 +1,5 @@
 """Allocation, lists, sets of bits and hash tables. Equality never depends on a hash alone."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any, Generic, Self
 

@@ -7,8 +7,6 @@ each box, and in each `Obligation.one_of`. A matrix of effects is `Memory.effect
 end to end. It begins with the live messages, so it also serves as their set.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from ionian.model_check.explore.native.compiling.kernel import Notes

@@ -1,7 +1,5 @@
 """Evaluates the spec on one state, `H.row`, and converts between rows and sets of messages."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ionian.model_check.explore.native.compiling.runtime import (

@@ -4,8 +4,6 @@ Successors are looked up in batches, so that the processor can fetch their memor
 `Wanted` records lie end to end in `H.waiting`, and `H.queue` lists them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ionian.model_check.explore.native.compiling.orders import NO_ORDER, matching, next_order

@@ -10,8 +10,6 @@ Any other guard with an unknown read is dropped, and so is each change of a hidd
 `Conditions.approximations_keep_steps` proves that the result has all steps of the original.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from typing import Any

@@ -1,7 +1,5 @@
 """What follows from one box: its exits, and what the next round sees of it."""
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Hashable, Iterator
 from dataclasses import dataclass

@@ -5,8 +5,6 @@ each job in an empty heap, and loads only the boxes that it needs. All heaps agr
 state owes, because the job `_Beginnings` loads every box, and so meets any state with two debts.
 """
 
-from __future__ import annotations
-
 import ctypes
 import functools
 import multiprocessing

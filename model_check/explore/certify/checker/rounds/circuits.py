@@ -3,8 +3,6 @@
 These states have no messages. A step may receive any message at all, and lists what it sends.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 

@@ -4,8 +4,6 @@ Each query asks for a state, reachable or not, that satisfies the invariants and
 condition. The spec is symmetric, so it is enough to look at the steps of nodes 0 and 1.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from ionian.language.types import BOOL, SeqType, SortType, Type

@@ -3,8 +3,6 @@
 Each test may only err towards yes. Then more exits must be followed than are real.
 """
 
-from __future__ import annotations
-
 import functools
 import itertools
 from collections import Counter

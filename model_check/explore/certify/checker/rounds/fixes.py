@@ -1,7 +1,5 @@
 """What a user can write instead, for each condition of the search by rounds that a spec breaks."""
 
-from __future__ import annotations
-
 from enum import StrEnum
 
 

@@ -3,8 +3,6 @@
 That code knows a set, a list or a local state by its address, and a row as one large number.
 """
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Callable, Iterable, Sequence
 from typing import Any, TypeAlias

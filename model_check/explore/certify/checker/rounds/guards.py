@@ -3,8 +3,6 @@
 It is also undefined wherever that is, since no rewriting skips an expression that may be undefined.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
 

@@ -4,8 +4,6 @@ A conjunct reads at most two nodes. They are renamed to 0 and 1, and the rest of
 from the initial state. If the whole invariant holds there, so does each conjunct for these nodes.
 """
 
-from __future__ import annotations
-
 import functools
 import itertools
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Which messages a node of a box may receive."""
 
-from __future__ import annotations
-
 import functools
 import itertools
 import math

@@ -1,7 +1,5 @@
 """The steps of single states by the generated code. The audit compares them with CPython."""
 
-from __future__ import annotations
-
 import functools
 import itertools
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ Threads would mostly wait for the GIL. A fork inherits the program. A spawned pr
 spec again, because its classes cannot be sent, and works only if it then has the same program.
 """
 
-from __future__ import annotations
-
 import gc
 import multiprocessing
 import time

@@ -1,7 +1,5 @@
 """Generates the code of a spec for the loops in `kernel/`: the steps of node 0, and renamings."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, ExitStack, contextmanager
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Establishes what a search by rounds needs of the form of a spec. Z3 establishes the rest."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import dataclass, replace
 

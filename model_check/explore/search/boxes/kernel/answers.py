@@ -1,7 +1,5 @@
 """Handles the calls from the loops. Each spec's program includes the source of these functions."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import numpy as np

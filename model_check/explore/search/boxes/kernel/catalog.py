@@ -5,8 +5,6 @@ their offsets, and to the catalog by its id. The entry of a message set lists la
 to 64 of the messages.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from ionian.model_check.explore.native.compiling.runtime import numbers_in

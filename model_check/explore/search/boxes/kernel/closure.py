@@ -1,7 +1,5 @@
 """Closes the sets of a box under silent steps, and collects the other steps as *exits*."""
 
-from __future__ import annotations
-
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import NULL, List, PackedList
 from ionian.model_check.explore.search.storing.heap import MAX_ITEMS, Cell, Failure, clear

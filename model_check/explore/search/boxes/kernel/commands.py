@@ -1,7 +1,5 @@
 """The one function that Python calls, so that the loops are compiled once."""
 
-from __future__ import annotations
-
 from ionian.model_check.explore.native.kernel_types import Array, Int32, Word
 from ionian.model_check.explore.native.records import NULL, List
 from ionian.model_check.explore.search.storing.heap import clear

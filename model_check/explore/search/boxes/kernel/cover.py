@@ -7,8 +7,6 @@ boxes, and a summary word for each *superblock* of 64 blocks.
 - Each full block says for each message which boxes have it in their cover mask.
 """
 
-from __future__ import annotations
-
 from ionian.model_check.explore.native.compiling.runtime import numbers_in
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import Items, copy_items

@@ -4,8 +4,6 @@ Such a step is tried for each combination of the other nodes' views. In the box 
 nodes keep only the local states whose views allowed the step. Nothing is approximated.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The *cover mask* of a box: the messages that it has or that are dead in all its states."""
 
-from __future__ import annotations
-
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import copy_items
 from ionian.model_check.explore.search.storing.heap import clear

@@ -5,8 +5,6 @@ nodes. The other nodes keep their samples. So the whole property is evaluated, a
 of the box. Only the absence of a flag is remembered, since a sample may be the cause of a flag.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from ionian.model_check.explore.native.compiling.runtime import count_bits, numbers_in

@@ -3,8 +3,6 @@
 Values are hash-consed: a heap has one copy of each, so equal values are the same record.
 """
 
-from __future__ import annotations
-
 from typing import Any, TypeVar
 
 from ionian.model_check.explore.native.compiling.kernel import Notes

@@ -8,8 +8,6 @@ a step. So the spec is asked once, with all the messages of the box that these s
 messages are called *counted*.
 """
 
-from __future__ import annotations
-
 from ionian.model_check.explore.native.compiling.runtime import count_bits, numbers_in
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import NULL, copy_items

@@ -4,8 +4,6 @@ It first follows the exits that keep the shared value, to their end. Only the bo
 uncovered then send rows to other shared values.
 """
 
-from __future__ import annotations
-
 from ionian.model_check.explore.native.compiling.runtime import numbers_in
 from ionian.model_check.explore.native.kernel_types import Array, Int32, Word
 from ionian.model_check.explore.native.records import NULL, copy_items

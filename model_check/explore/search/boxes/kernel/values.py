@@ -4,8 +4,6 @@ Outside a heap, a message is its *word*: that of a row's tail, or the complement
 Within a heap it has a number. An *order* is the number of a renaming; 0 changes nothing.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -4,8 +4,6 @@ Ordinary generated code needs plain values. So it runs once for each *case*: `de
 the first time, and no in a later run, and a trail keeps the states that fit all answers so far.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ionian.model_check.explore.native.kernel_types import Array, Word

@@ -1,7 +1,5 @@
 """The phases of a task, behind one function, so that the kernel is compiled once."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ionian.model_check.explore.native.kernel_types import Array, Word

@@ -3,8 +3,6 @@
 If a count may not fit into a word, Python asks for its remainders by several moduli of 31 bits.
 """
 
-from __future__ import annotations
-
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import List
 from ionian.model_check.explore.search.storing.heap import Words, clear

@@ -4,8 +4,6 @@ Nothing is freed before the task ends. After a failure, results are meaningless 
 every loop ends soon.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from ionian.model_check.explore.native.kernel_types import Word

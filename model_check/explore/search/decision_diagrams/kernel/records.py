@@ -1,7 +1,5 @@
 """The records of the search, and the layout of a task's heap."""
 
-from __future__ import annotations
-
 from typing import TYPE_CHECKING, Any, NewType
 
 from ionian.model_check.explore.native.kernel_types import Word

@@ -1,7 +1,5 @@
 """Copies diagrams out of one task and into another, which numbers its local states differently."""
 
-from __future__ import annotations
-
 from ionian.model_check.explore.native.compiling.runtime import count_bits
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import NULL, List, copy_items

@@ -4,8 +4,6 @@ Many vertices divide the local states in the same way. So what depends on the nu
 is done once for each partition, and the cost of a vertex is proportional to its number of children.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from ionian.model_check.explore.native.kernel_types import Word

@@ -1,7 +1,5 @@
 """Finds the local states of a task, and takes silent steps in all states of a diagram."""
 
-from __future__ import annotations
-
 from ionian.model_check.explore.native.compiling.runtime import count_bits, lowest_bit
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import NULL, Items, array_of, copy_items

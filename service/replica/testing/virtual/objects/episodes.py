@@ -7,8 +7,6 @@ commands per item. In the episodes of `upgrades.py`, no stored value may change,
 must accept commands.
 """
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable, Collection
 from functools import partial

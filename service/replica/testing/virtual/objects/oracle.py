@@ -3,8 +3,6 @@
 `SampleApplication` itself finds late commands, and `Nodes` finds a healthy node that stops.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 

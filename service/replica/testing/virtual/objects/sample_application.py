@@ -1,7 +1,5 @@
 """The built-in objects, and a typed command whose classes change from generation to generation."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import make_dataclass
 from enum import Flag

@@ -1,7 +1,5 @@
 """Episodes in which nodes run different releases of a program, whose class `Account` changes."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Callable
 from dataclasses import asdict, field, make_dataclass

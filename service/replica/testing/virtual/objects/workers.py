@@ -1,7 +1,5 @@
 """The users of the objects. They time out, are cancelled, fail, and ignore cancellations."""
 
-from __future__ import annotations
-
 import asyncio
 from collections.abc import Awaitable, Callable
 from contextlib import suppress

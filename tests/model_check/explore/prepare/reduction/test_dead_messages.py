@@ -2,8 +2,6 @@
 overlooks something loses something.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Iterator
 from pathlib import Path

@@ -2,8 +2,6 @@
 verdict.
 """
 
-from __future__ import annotations
-
 import sys
 from collections import Counter
 from pathlib import Path

@@ -2,8 +2,6 @@
 if it were for others.
 """
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Paxos as users write it: with other messages, other guards, and more roles."""
 
-from __future__ import annotations
-
 from enum import Enum
 
 from ionian import (

@@ -1,7 +1,5 @@
 """Searches on two simulated machines. These tests need the extra `ray`; `.ci/ray` runs them."""
 
-from __future__ import annotations
-
 import os
 import random
 import re

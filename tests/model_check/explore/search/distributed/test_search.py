@@ -1,7 +1,5 @@
 """A distributed search agrees with a local one: statistics, coverage, witnesses, counterexample."""
 
-from __future__ import annotations
-
 import functools
 import itertools
 from dataclasses import replace

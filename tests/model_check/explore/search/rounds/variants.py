@@ -1,7 +1,5 @@
 """Raft with leadership transfer, and with the messages of PreVote. Neither fits into rounds."""
 
-from __future__ import annotations
-
 from ionian.spec.abstract.replicated_log import Index, Term
 from ionian.spec.language import Map, Set, Volatile, action, is_quorum, record, require
 from ionian.spec.raft import Node, Raft, Role

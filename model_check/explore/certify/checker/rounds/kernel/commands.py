@@ -1,7 +1,5 @@
 """The commands that both the checker and the search need."""
 
-from __future__ import annotations
-
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import List
 

@@ -1,7 +1,5 @@
 """The steps of a set of local states that may leave their box."""
 
-from __future__ import annotations
-
 from ionian.model_check.explore.certify.checker.kernel.memory import pair
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import NULL, List, PackedList

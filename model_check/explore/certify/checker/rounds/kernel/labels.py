@@ -1,7 +1,5 @@
 """Sets of labels, and the calls of the generated program."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ionian.model_check.explore.certify.checker.kernel.memory import Failure, pair

@@ -1,7 +1,5 @@
 """The records of the loops, and the layout of their heap. Equal values are the same record."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ionian.model_check.explore.certify.checker.kernel.memory import (

@@ -1,7 +1,5 @@
 """Operations on sets of local states."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from ionian.model_check.explore.certify.checker.kernel.memory import Scratch, pair

@@ -4,8 +4,6 @@ A set of local states includes all renamings of its members' peers. So one order
 represents the others, and each edge records the renaming that leads to its target's order.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from ionian.model_check.explore.certify.checker.kernel.memory import pair

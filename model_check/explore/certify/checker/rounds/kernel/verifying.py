@@ -1,7 +1,5 @@
 """Loads the sets of a certificate, and verifies what it says about their local states."""
 
-from __future__ import annotations
-
 from ionian.model_check.explore.certify.checker.kernel.memory import (
     ADDRESS_BITS,
     MAX_WORDS,
