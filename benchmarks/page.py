@@ -17,7 +17,7 @@ import time
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import Any, TypeAlias
+from typing import Any
 
 import psutil
 
@@ -34,7 +34,7 @@ Windows has no such figure.
 """
 _QUIET_LOAD = 0.5
 
-Row: TypeAlias = Sequence[str]
+type Row = Sequence[str]
 
 
 class BenchmarkError(Exception):

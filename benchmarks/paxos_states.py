@@ -13,7 +13,7 @@ from collections import Counter
 from collections.abc import Iterator
 from itertools import accumulate, combinations, product
 
-Votes = tuple[tuple[int, int], ...]
+type Votes = tuple[tuple[int, int], ...]
 """The ballot and the value of each acceptor's last vote."""
 
 _NO_VOTE = (-1, -1)

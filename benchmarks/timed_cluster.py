@@ -12,11 +12,11 @@ from itertools import count
 from math import inf
 from random import Random
 from types import ModuleType
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from ionian.conformance.scenarios.contract import commands_in
 
-Release: TypeAlias = Callable[[str], ModuleType]
+type Release = Callable[[str], ModuleType]
 """Imports a module of that release, such as `ionian.impl.host`."""
 
 NODES = (1, 2, 3)

@@ -1,8 +1,9 @@
 """Reads annotations, so that no result depends on `from __future__ import annotations`.
 
 With that import, an annotation is a string. Without it, Python evaluates the annotation when it is
-first read, and raises NameError for a name that only type checkers import. So no other module reads
-`__annotations__`, or the `type` of a dataclass's field.
+first read, and raises NameError for a name that only type checkers import. So do not read
+`__annotations__`, or the `type` of a dataclass's field. The cores call `get_type_hints` themselves,
+because they import nothing else of Ionian.
 """
 
 import inspect

@@ -9,7 +9,7 @@ import math
 import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
-from typing import Any, ClassVar, TypeAlias
+from typing import Any, ClassVar
 
 from ionian.language.values import ChannelSlot, Ordered, Position, Sort, elements
 from ionian.language.values.tuples import FIELDS, tuple_class
@@ -166,7 +166,7 @@ class WindowType(Type):
         return f"Window[{self.index}, {self.of}]"
 
 
-KeyType: TypeAlias = SortType | EnumType
+KeyType = SortType | EnumType
 """The types of a map's keys."""
 
 

@@ -18,7 +18,7 @@ from collections.abc import Callable
 from contextlib import suppress
 from itertools import chain
 from random import Random
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from ionian.conformance.oracles.driven_cluster import Move
 from ionian.conformance.scenarios.limits import limits_restored
@@ -34,7 +34,7 @@ _CONNECTIONS = ("disconnect", "keep_connection")
 _BETWEEN = ("deliver", "redeliver", "lose", "transfer", "report", *_CONNECTIONS, *_OFFERS)
 """The methods of ScriptedCluster whose first two arguments are nodes."""
 
-Name: TypeAlias = tuple[type, int, int]
+type Name = tuple[type, int, int]
 """A message's kind, the step that caused it, and its number within that step, kind and link."""
 
 

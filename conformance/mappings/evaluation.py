@@ -96,7 +96,7 @@ class Holds(NamedTuple):
     """As in `Member`."""
 
 
-Effect = Step | Member | Holds
+type Effect = Step | Member | Holds
 
 
 def _no_variables(name: str, keys: tuple[int, ...]) -> object:

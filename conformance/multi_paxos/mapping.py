@@ -13,7 +13,7 @@ checks what they claim.
 """
 
 from collections.abc import Callable, Iterator, Sequence
-from typing import Any, Protocol, TypeAlias
+from typing import Any, Protocol
 
 from ionian.conformance.oracles.checker import Cells, WrongEvent
 from ionian.conformance.oracles.describe import describe_ballot
@@ -26,7 +26,7 @@ from ionian.spec.abstract.voting import Acceptor, Ballot
 from ionian.spec.paxos import Prepare, Proposal
 from ionian.spec.paxos_family.multi_paxos import Accept, Accepted, LeaseGrant, Promise, Time
 
-SpecMessage: TypeAlias = Prepare | Promise | Accept | Accepted | LeaseGrant
+type SpecMessage = Prepare | Promise | Accept | Accepted | LeaseGrant
 
 
 class CheckedNode(Protocol):

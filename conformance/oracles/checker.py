@@ -5,7 +5,7 @@ It compares the spec's state with that of an implementation, and describes what 
 
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Collection, Mapping, Sequence
-from typing import Any, TypeAlias
+from typing import Any
 
 from ionian.conformance.oracles.checks import (
     EVERY_PROTOCOL,
@@ -36,9 +36,9 @@ REFINEMENT = safety("refinement", "Each event matches steps of the spec.", of=EV
 CHECK_OFF = "a check is off: "
 """Counted in `Outcome.covered`, followed by the name of that check."""
 
-Cells: TypeAlias = Mapping[tuple[str, tuple[Any, ...]], object]
+type Cells = Mapping[tuple[str, tuple[Any, ...]], object]
 """Values by variable and keys."""
-Sent: TypeAlias = Collection[tuple[str, Any]]
+type Sent = Collection[tuple[str, Any]]
 """Messages in terms of the spec, each with the variable that holds it."""
 
 

@@ -1,14 +1,14 @@
 """Hosts and the links between them. Every event is a method call, which is recorded."""
 
 from collections.abc import Callable, Mapping
-from typing import Any, ClassVar, TypeAlias
+from typing import Any, ClassVar
 
 from ionian.conformance.oracles.elections import Elections
 from ionian.conformance.oracles.promises import Promises
 from ionian.impl.host import Host, LogHost, events
 from ionian.platforms.engine_lock import exclusive_methods
 
-Move: TypeAlias = tuple[Any, ...]
+type Move = tuple[Any, ...]
 """The name of a method of a cluster, and its arguments."""
 
 

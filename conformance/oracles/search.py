@@ -5,7 +5,7 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass
 from itertools import islice, product
-from typing import Any, ClassVar, TypeAlias
+from typing import Any, ClassVar
 
 from ionian.language import ir
 from ionian.model_check.shared.explaining.refusal import Refusal
@@ -19,7 +19,7 @@ _BRIEF = 100
 _TRIED = 64
 """Choices of arguments tried for one action."""
 
-Candidates: TypeAlias = Mapping[type, Sequence[Any]]
+type Candidates = Mapping[type, Sequence[Any]]
 """Arguments to try, by their class."""
 
 

@@ -11,9 +11,9 @@ import tempfile
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
-from typing import Any, Protocol, TypeAlias, runtime_checkable
+from typing import Any, Protocol, runtime_checkable
 
-Message: TypeAlias = Mapping[str, Any]
+type Message = Mapping[str, Any]
 """A message as in a trace: `kind`, `from`, `to`, `term` and the fields of Figure 2.
 In `own`, it may carry the message of the implementation.
 """

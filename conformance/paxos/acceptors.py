@@ -32,7 +32,7 @@ from collections import Counter, defaultdict
 from collections.abc import Callable, Iterable
 from functools import partial
 from itertools import compress, islice
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from ionian.conformance.oracles.checker import (
     Cells,
@@ -67,7 +67,7 @@ from ionian.spec.abstract.voting import Acceptor, Ballot
 from ionian.spec.language import Step as TakenStep
 from ionian.spec.paxos import Prepare
 
-Step: TypeAlias = tuple[Ballot, str, Any]
+type Step = tuple[Ballot, str, Any]
 """A ballot, an action, and the message that a proposer sends or an acceptor answers."""
 PREPARE, PROMISE, PROPOSE, VOTE = "phase_1a", "phase_1b", "phase_2a", "phase_2b"
 OUR_PACKAGES = ("builtins", "conformance", "language", "model_check", "spec")

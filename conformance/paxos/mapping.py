@@ -9,7 +9,7 @@ The spec has a variable for each of these:
   which only makes a proposer retry sooner.
 """
 
-from typing import Any, Protocol, TypeAlias
+from typing import Any, Protocol
 
 from ionian.conformance.oracles.checker import Cells
 from ionian.conformance.paxos.translation import Translation
@@ -18,7 +18,7 @@ from ionian.impl.host.paxos_host import PaxosNode, PaxosStorage
 from ionian.impl.paxos import messages
 from ionian.spec.paxos import Accept, Accepted, Prepare, Promise
 
-SpecMessage: TypeAlias = Prepare | Promise | Accept | Accepted
+type SpecMessage = Prepare | Promise | Accept | Accepted
 
 
 class CheckedNode(Protocol):

@@ -54,7 +54,7 @@ class LastingWorld:
         c.recover(world)
 
 
-Continuation = LateElection | LastingWorld
+type Continuation = LateElection | LastingWorld
 
 
 def continuations(c: ScriptedCluster, is_scripted: bool) -> list[Continuation]:

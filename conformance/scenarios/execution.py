@@ -3,7 +3,7 @@
 from collections import Counter
 from collections.abc import Callable
 from dataclasses import replace
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from ionian.conformance.oracles.describe import place_of
 from ionian.conformance.oracles.promises import promises_of
@@ -16,7 +16,7 @@ from ionian.conformance.scenarios.outcome import Failure, Outcome
 from ionian.conformance.scenarios.replay import Play
 from ionian.errors import IonianError
 
-Scenario: TypeAlias = Callable[[Any], None]
+type Scenario = Callable[[Any], None]
 """A scripted run. Its argument is a new cluster."""
 SCRIPTED = "scripted runs"
 """Counted in `Outcome.covered`."""

@@ -13,7 +13,6 @@ from contextlib import ExitStack, contextmanager
 from copy import deepcopy
 from pathlib import Path
 from types import CodeType, FunctionType, ModuleType
-from typing import TypeAlias
 
 from ionian.conformance.scenarios.large_numbers import (
     LARGE,
@@ -25,7 +24,7 @@ from ionian.conformance.scenarios.large_numbers import (
 from ionian.folders import path_of
 from ionian.platforms import engine_lock
 
-Small: TypeAlias = frozenset[tuple[int, int]]
+type Small = frozenset[tuple[int, int]]
 """Pairs of a number in the code and its current value."""
 
 _WRAPPED = ("__wrapped__", "fget", "fset", "func")

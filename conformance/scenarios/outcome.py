@@ -3,7 +3,6 @@
 from collections import Counter
 from collections.abc import Callable, Hashable, Mapping
 from dataclasses import dataclass, field, replace
-from typing import TypeAlias
 
 from ionian.conformance.oracles.checks import (
     Check,
@@ -13,7 +12,7 @@ from ionian.conformance.oracles.promises import BrokenPromise
 from ionian.conformance.scenarios.random_runs.generator import Schedule
 from ionian.conformance.scenarios.replay import Play
 
-States: TypeAlias = Mapping[Hashable, Schedule]
+type States = Mapping[Hashable, Schedule]
 
 
 @dataclass(frozen=True)

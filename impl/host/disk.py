@@ -1,13 +1,10 @@
 """A disk: stable storage, and queued writes that are not synced yet."""
 
 from collections.abc import Callable, Iterable, Sized
-from typing import Protocol, TypeVar
-
-Storage_co = TypeVar("Storage_co", covariant=True)
-Write_contra = TypeVar("Write_contra", contravariant=True)
+from typing import Protocol
 
 
-class Disk(Protocol[Storage_co, Write_contra]):
+class Disk[Storage, Write](Protocol):
     """The interface between a host and its disk.
 
     The host queues writes at BeginWrite, and then calls `sync` at FinishWrite. In between, another
@@ -16,10 +13,10 @@ class Disk(Protocol[Storage_co, Write_contra]):
     """
 
     @property
-    def storage(self) -> Storage_co:
+    def storage(self) -> Storage:
         """The synced state."""
 
-    def write(self, write: Write_contra, /) -> None:
+    def write(self, write: Write, /) -> None:
         """Queue a write, without waiting. Writes must become durable in this order."""
 
     @property

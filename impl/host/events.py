@@ -6,7 +6,7 @@ what has happened by then.
 
 from collections.abc import Callable
 from dataclasses import dataclass, field
-from typing import Any, TypeAlias
+from typing import Any
 
 
 @dataclass(slots=True)
@@ -119,5 +119,5 @@ class Resume(Restart):
     """The host has started again from its disk, and its state machine has survived the crash."""
 
 
-Observer: TypeAlias = Callable[[Event], None]
-FailureObserver: TypeAlias = Callable[[Event, Exception], None]
+type Observer = Callable[[Event], None]
+type FailureObserver = Callable[[Event, Exception], None]

@@ -5,7 +5,6 @@ The numbered requirements are those of the caller's contract in `impl/paxos/__in
 
 from collections.abc import Callable
 from dataclasses import dataclass
-from typing import TypeAlias
 
 from ionian.impl.host import events
 from ionian.impl.host.disk import Disk, MemoryDisk
@@ -27,7 +26,7 @@ from ionian.impl.paxos import (
 )
 from ionian.impl.paxos.machine import Ready
 
-Write: TypeAlias = AcceptorState | ProposerState
+type Write = AcceptorState | ProposerState
 
 
 @dataclass(slots=True)

@@ -48,7 +48,7 @@ def draw(studies: Sequence[Study], title: str, path: Path) -> None:
         )
 
 
-Series = dict[str, list[Figure]]
+type Series = dict[str, list[Figure]]
 """The entries of the legend, each with a figure for each group of bars."""
 
 

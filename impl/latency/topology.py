@@ -24,7 +24,7 @@ _NOISE = 100
 _FOLDER = Path(__file__).with_name("topologies")
 _KEYS = ("regions", "round_trip_ms", "jitter_ms", "placement")
 
-Matrix = tuple[tuple[int, ...], ...]
+type Matrix = tuple[tuple[int, ...], ...]
 """A time in microseconds for each pair of regions. The matrix is symmetric."""
 
 

@@ -4,13 +4,12 @@ from collections.abc import Callable, Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 from itertools import combinations
 from random import Random
-from typing import TypeAlias
 
 from ionian.impl.raft import Members
 
-Link: TypeAlias = tuple[int, int]
+type Link = tuple[int, int]
 """A sender and a receiver."""
-IsQuorum: TypeAlias = Callable[[frozenset[int]], bool]
+type IsQuorum = Callable[[frozenset[int]], bool]
 
 
 @dataclass(frozen=True)

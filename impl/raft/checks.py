@@ -188,7 +188,7 @@ def _shown(value: object) -> str:
     )
 
 
-_Validator = Callable[[object], str]
+type _Validator = Callable[[object], str]
 _BY_TYPE: dict[object, _Validator] = {
     int: _natural,
     bool: _flag,

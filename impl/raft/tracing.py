@@ -8,7 +8,7 @@ a tracer, an event costs one comparison with None.
 
 from collections.abc import Callable
 from enum import Enum
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
     from ionian.impl.raft.state import State
@@ -40,4 +40,4 @@ class Event(Enum):
     """
 
 
-Tracer: TypeAlias = Callable[[Event, "State", object], None]
+type Tracer = Callable[[Event, State, object], None]

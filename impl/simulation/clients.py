@@ -7,7 +7,7 @@ client asks the leader.
 
 from collections.abc import Callable
 from random import Random
-from typing import Any, Protocol, TypeAlias
+from typing import Any, Protocol
 
 from ionian.impl import multi_paxos, raft
 from ionian.impl.host.events import Event, Propose, Read
@@ -16,7 +16,7 @@ from ionian.impl.simulation.history import Operation
 from ionian.impl.simulation.machines import Reply, Request
 from ionian.impl.simulation.workload import READS, Requests, Workload
 
-Handler: TypeAlias = Callable[[int, Any], None]
+type Handler = Callable[[int, Any], None]
 
 
 class Run(Protocol):

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from random import Random
-from typing import Any, Final, TypeAlias
+from typing import Any, Final
 
 from ionian.impl import multi_paxos, paxos, raft
 from ionian.impl.host.events import FailureObserver, Observer
@@ -16,7 +16,7 @@ from ionian.impl.raft import Tracer
 from ionian.impl.simulation.latency import MILLISECOND, Exponential, Latency
 from ionian.impl.simulation.network import Link, Way
 
-Machine: TypeAlias = Callable[[], StateMachine]
+type Machine = Callable[[], StateMachine]
 PROTOCOLS: Final = ("raft", "multi-paxos", "paxos")
 """The protocols, by their names on the command line."""
 CONFIGS: Final[Mapping[str, type]] = {

@@ -47,5 +47,5 @@ class Uniform:
         return self.low + int(random.random() * (self.high - self.low + 1))
 
 
-Latency = Constant | Uniform | Exponential
+type Latency = Constant | Uniform | Exponential
 """A distribution of times."""

@@ -9,9 +9,9 @@ A client numbers its commands, and repeats a command with the same number until 
 import json
 from collections.abc import Callable, Mapping
 from functools import lru_cache
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, NamedTuple
 
-Value: TypeAlias = int | str | None
+type Value = int | str | None
 
 
 class Request(NamedTuple):
@@ -44,7 +44,7 @@ def decode(command: bytes) -> Request:
     return Request(client, sequence, operation, key, tuple(arguments))
 
 
-Operation: TypeAlias = Callable[..., tuple[Value, Value]]
+type Operation = Callable[..., tuple[Value, Value]]
 """Maps the current value and the arguments to the next value and the result."""
 
 

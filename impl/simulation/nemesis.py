@@ -35,7 +35,7 @@ after it.
 INTERVALS: Final = (50 * MILLISECOND, 800 * MILLISECOND)
 """The range for the mean time between two faults. Each schedule has its own."""
 
-_Draw = Callable[[Random, tuple[int, ...], int, int], Fault]
+type _Draw = Callable[[Random, tuple[int, ...], int, int], Fault]
 """Creates a fault from a random source, the hosts, and the times of its beginning and end."""
 
 

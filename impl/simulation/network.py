@@ -6,7 +6,7 @@ from random import Random
 
 from ionian.impl.simulation.latency import Constant, Exponential, Latency
 
-Way = tuple[int, int]
+type Way = tuple[int, int]
 """A directed link: sender and receiver."""
 
 _DETOUR = 8

@@ -9,7 +9,7 @@ import tempfile
 import zlib
 from dataclasses import replace
 from pathlib import Path
-from typing import Any, TypeAlias
+from typing import Any
 
 from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
@@ -49,7 +49,7 @@ A file can name no other, so it cannot make the server load a user's code. They 
 demand, because reading them all would delay each reload after an edit by seconds.
 """
 
-Opened: TypeAlias = RecordedBehaviours | Result | Runs
+type Opened = RecordedBehaviours | Result | Runs
 
 
 def is_small_enough(content_length: str) -> bool:

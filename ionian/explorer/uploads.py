@@ -35,7 +35,7 @@ class Upload:
         return hashlib.sha256(self.data + " ".join(options).encode()).hexdigest()[:16]
 
 
-Uploads = dict[str, Upload]
+type Uploads = dict[str, Upload]
 """The files by their digests, the oldest first."""
 
 

@@ -27,7 +27,7 @@ from ionian.spec.language import IonianError, Protocol
 if TYPE_CHECKING:
     from ionian.explorer.site import Site
 
-Load = Callable[[], Protocol]
+type Load = Callable[[], Protocol]
 """Builds the protocol of the command line from the present files. It must be picklable."""
 
 

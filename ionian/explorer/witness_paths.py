@@ -19,7 +19,7 @@ _WANTED, _MAX_TRIED, _MAX_STEPS = 2, 6000, 20
 A longer path is not drawn.
 """
 
-Steps = tuple[tuple[Step, State], ...]
+type Steps = tuple[tuple[Step, State], ...]
 
 
 @dataclass(frozen=True)

@@ -45,7 +45,7 @@ from ionian.proofs import find_proof
 from ionian.shipped_proofs.inherited import prove_with_inherited, shipped_base
 from ionian.spec.language import IonianError, Protocol
 
-FileOf = Callable[[type[Protocol]], Path]
+type FileOf = Callable[[type[Protocol]], Path]
 
 QUICK, PATIENCE = 1.0, 2.0
 """An existing support is kept if it takes at most QUICK processor seconds.

@@ -19,13 +19,12 @@ from enum import Enum
 from multiprocessing import resource_tracker
 from multiprocessing.connection import Connection
 from multiprocessing.process import BaseProcess
-from typing import TypeAlias
 
 from ionian.errors import InternalError, IonianError
 from ionian.platforms import progress
 from ionian.platforms.forks import allow_forks_beside, may_fork
 
-Main: TypeAlias = Callable[[Connection], None]
+type Main = Callable[[Connection], None]
 """What a child does, given its end of the pipe. Only a fork can run one that is not picklable."""
 
 _STOPS = (signal.SIGINT, signal.SIGTERM)

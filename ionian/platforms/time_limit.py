@@ -176,10 +176,10 @@ class TimeLimit:
 def _may_interrupt(thread: int) -> bool:
     """Whether a thread is at a point at which `threading` survives an exception.
 
-    In Python 3.11, a new thread has its parent's id until it first runs. It would get the
-    interrupt and die, and its parent would wait in `Thread.start` forever. A callback may start
-    threads too, so the stack decides. And an exception in `Condition.__enter__` or `__exit__`
-    leaves the lock of a future held, for which a worker then waits forever.
+    An exception within `Thread.start` would leave a running thread that its caller does not know
+    of. A callback may start threads too, so the stack decides. And an exception in
+    `Condition.__enter__` or `__exit__` leaves the lock of a future held, for which a worker then
+    waits forever.
     """
     innermost = sys._current_frames().get(thread)
     if innermost is None:

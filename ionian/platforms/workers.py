@@ -12,7 +12,7 @@ from contextlib import closing, suppress
 from contextvars import Context, copy_context
 from functools import partial
 from multiprocessing.connection import Connection, wait
-from typing import TypeVar, cast
+from typing import cast
 
 from ionian.errors import InternalError, IonianError
 from ionian.platforms.children import (
@@ -24,9 +24,6 @@ from ionian.platforms.children import (
 )
 from ionian.platforms.forks import may_fork
 from ionian.platforms.reasons import LackOfMemory
-
-Job = TypeVar("Job")
-Result = TypeVar("Result")
 
 MEMORY_ADVICE = "allow more memory (--max-memory), or use fewer --workers"
 _POLL_SECONDS = 0.1
@@ -161,7 +158,7 @@ class WorkerDied(Exception):
     """The process of a job has died twice."""
 
 
-class _Fork(Worker[Job, Result]):
+class _Fork[Job, Result](Worker[Job, Result]):
     """A fork that ends after one job."""
 
     _start_method = staticmethod(lambda: StartMethod.FORK)

@@ -33,7 +33,7 @@ from ionian.proofs import SHIPPED, proof_under_variants, shipped_proof
 from ionian.spec.language import Protocol, SpecError
 from ionian.type_hints import annotations_of
 
-Load = Callable[[], type[Protocol]]
+type Load = Callable[[], type[Protocol]]
 
 
 def prove_with_inherited(load: Load, **options: Any) -> Proof:

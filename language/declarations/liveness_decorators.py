@@ -7,12 +7,12 @@ meaning.
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import Any, TypeAlias, overload
+from typing import Any, overload
 
 from ionian.language.introspection.marks import Mark
 
-Method: TypeAlias = Callable[..., Any]
-Methods: TypeAlias = Method | tuple[Method, ...]
+type Method = Callable[..., Any]
+type Methods = Method | tuple[Method, ...]
 
 
 @dataclass(frozen=True)

@@ -228,7 +228,7 @@ class QuorumKind:
         return self.cls.__name__
 
 
-Meeting = tuple[QuorumDomain, ...]
+type Meeting = tuple[QuorumDomain, ...]
 """Some kinds of quorum. Any quorums, one for each, have a member in common."""
 
 

@@ -16,7 +16,7 @@ from ionian.language.parsing.orders import SortKey
 from ionian.language.parsing.tuples import is_split, rebuilt, split
 from ionian.language.types import Type
 
-Known = frozenset[ir.Expr]
+type Known = frozenset[ir.Expr]
 """Expressions of an Option type that are not None here, and listings that are up to date."""
 
 

@@ -50,7 +50,7 @@ class Unordered:
     """A set, a map and a `Sort` have no first member."""
 
 
-Order = Direction | AsListed | Varying | Unordered
+type Order = Direction | AsListed | Varying | Unordered
 
 
 @dataclass(frozen=True)

@@ -15,7 +15,7 @@ from ionian.language.rewriting.desugaring import stored_names, used_as, without_
 from ionian.language.rewriting.origins import ORIGINS, Origin, copy_node, origin_of
 from ionian.language.rewriting.templates import assignment, expression, names_in, union_of
 
-Loops = list[ast.comprehension]
+type Loops = list[ast.comprehension]
 
 
 class _Result(NamedTuple):

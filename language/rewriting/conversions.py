@@ -42,7 +42,7 @@ class Conversion(NamedTuple):
     function: Callable[[Any], Any]
 
 
-Edits = Mapping[Site, Conversion | ast.stmt | ast.expr]
+type Edits = Mapping[Site, Conversion | ast.stmt | ast.expr]
 """For an expression, its conversion. For a statement, the assignment that it means."""
 REPLACED = "="
 """As `Site.local` of an expression: the edit is the simpler expression that it means."""

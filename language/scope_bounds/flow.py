@@ -3,15 +3,15 @@
 import functools
 from collections.abc import Iterator
 from dataclasses import replace
-from typing import Any, TypeAlias
+from typing import Any
 
 from ionian.language import ir
 from ionian.language.scope_bounds.inlining import Inliner, with_parts
 from ionian.language.types import SeqType, SortType, sorts_of
 
-Sorts: TypeAlias = frozenset[SortType]
-Block: TypeAlias = tuple[ir.Statement, ...]
-Change: TypeAlias = ir.Store | ir.Insert | ir.Remove
+type Sorts = frozenset[SortType]
+type Block = tuple[ir.Statement, ...]
+Change = ir.Store | ir.Insert | ir.Remove
 _NONE: Sorts = frozenset()
 
 

@@ -23,7 +23,7 @@ from ionian.language.values.context import Context
 
 MAX_ROOM = 4096
 """No engine but the interpreter gives a sort more headroom."""
-Reasons = Mapping[SortType, ir.Place]
+type Reasons = Mapping[SortType, ir.Place]
 
 
 def roomy_sorts(protocol: ir.ProtocolIR, sums: Sums = Sums.COUNTED) -> Reasons:

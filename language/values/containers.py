@@ -9,7 +9,7 @@ import functools
 import itertools
 import math
 from collections.abc import Iterator, Mapping
-from typing import TYPE_CHECKING, Any, Self, TypeVar, cast, overload
+from typing import TYPE_CHECKING, Any, Self, cast, overload
 
 from ionian.language.element_names import initial_of, shown_prefix
 from ionian.language.errors import EmptyChannel
@@ -22,10 +22,6 @@ if TYPE_CHECKING:
 
     from ionian.language.values.static_types import PlainNumber, Set
 
-T = TypeVar("T")
-I = TypeVar("I", bound=Position)  # noqa: E741  # I for index, as in Seq[Index, Entry]
-K = TypeVar("K")
-V = TypeVar("V")
 
 _MAX_LISTED = 1 << 16
 
@@ -216,7 +212,7 @@ def _ascending_positions(keys: tuple[Any, ...], classes: object) -> list[int] | 
     return None if positions == sorted(positions) else positions
 
 
-class SparseMap(Map[K, V]):
+class SparseMap[K, V](Map[K, V]):
     """A map with too many keys to list, as in a recorded run.
 
     Its items are those that differ from `default`.
@@ -320,7 +316,7 @@ class _Positioned[I: Position, T]:
         return hash((int(self.after), self.entries))
 
 
-class Window(_Positioned[I, T]):
+class Window[I: Position, T](_Positioned[I, T]):
     """A slice of a sequence that keeps the positions of its entries: after+1..last."""
 
     __slots__ = ()
@@ -332,7 +328,7 @@ class Window(_Positioned[I, T]):
         return f"[{inner}]" if inner else f"[after {self.after!r}]"
 
 
-class Seq(_Positioned[I, T]):
+class Seq[I: Position, T](_Positioned[I, T]):
     """A sequence at positions 1..last.
 
     Its operations return new sequences, as `Append(s, e)` in TLA+.

@@ -12,7 +12,7 @@ from typing import Any
 from ionian.language.errors import ScopeError
 from ionian.platforms.thread_state import pass_on_to_own_threads
 
-QuorumSystem = Callable[[int], tuple[frozenset[int], ...]]
+type QuorumSystem = Callable[[int], tuple[frozenset[int], ...]]
 """Given the number of members, the minimal quorums as sets of member numbers."""
 
 

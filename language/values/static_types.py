@@ -10,10 +10,7 @@ from typing import TYPE_CHECKING
 if TYPE_CHECKING:
     from collections.abc import Iterable
     from collections.abc import Set as AbstractSet
-    from typing import Any, Protocol, Self, TypeVar
-
-    T = TypeVar("T")
-    U = TypeVar("U")
+    from typing import Any, Protocol, Self
 
     class PlainNumber(Protocol):
         """An `int` that is no element. Else an `Index` would pass for a `Term`, as an `int`.
@@ -36,7 +33,7 @@ if TYPE_CHECKING:
 
         def __gt__(self, other: int, /) -> bool: ...
 
-    class Set(frozenset[T], set[T]):  # type: ignore[misc]  # it is both, as far as a spec can tell
+    class Set[T](frozenset[T], set[T]):  # type: ignore[misc]  # it is both, as far as a spec can tell
         """A `frozenset` that an action may also change like a `set`."""
 
         def __new__(cls, members: Iterable[T] = ..., /) -> Self: ...  # noqa: D102
@@ -47,13 +44,13 @@ if TYPE_CHECKING:
 
         def __set__(self, state: object, value: AbstractSet[T] | None) -> None: ...
 
-        def __or__(self, other: AbstractSet[U], /) -> Set[T | U]: ...
+        def __or__[U](self, other: AbstractSet[U], /) -> Set[T | U]: ...
 
         def __and__(self, other: AbstractSet[object], /) -> Set[T]: ...
 
         def __sub__(self, other: AbstractSet[object], /) -> Set[T]: ...
 
-        def __xor__(self, other: AbstractSet[U], /) -> Set[T | U]: ...
+        def __xor__[U](self, other: AbstractSet[U], /) -> Set[T | U]: ...
 
-    class Quorum(Set[T], Any):  # type: ignore[misc]  # see below
+    class Quorum[T](Set[T], Any):  # type: ignore[misc]  # see below
         """It passes for any kind of quorum, because a variant's action may choose another kind."""

@@ -12,7 +12,7 @@ import time
 from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import wait
 from contextvars import ContextVar
-from typing import Any, TypeAlias
+from typing import Any
 
 import z3
 
@@ -23,7 +23,7 @@ from ionian.platforms.z3_context import allow_frees_from_any_thread
 
 allow_frees_from_any_thread()
 
-Literal: TypeAlias = int
+type Literal = int
 
 TRUE: Literal = 1
 FALSE: Literal = -1

@@ -17,7 +17,7 @@ import itertools
 import math
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from typing import Any, TypeAlias
+from typing import Any
 
 from ionian.language.scope_bounds.headroom import sizes_with_room, too_much_room
 from ionian.language.types import (
@@ -121,8 +121,8 @@ class Table:
     entries: tuple[tuple[tuple[int, ...], Value], ...]
 
 
-Value: TypeAlias = Truth | Element | Number | Optional | Record | Mask | Slots | Entries | Table
-Variables: TypeAlias = dict[str, Value]
+type Value = Truth | Element | Number | Optional | Record | Mask | Slots | Entries | Table
+type Variables = dict[str, Value]
 """A state: each variable's value."""
 
 

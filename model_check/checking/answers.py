@@ -39,7 +39,7 @@ from ionian.platforms.engine_lock import exclusive
 from ionian.platforms.time_limit import in_time
 from ionian.spec.language import IonianError, Protocol, ScopeError
 
-Checked = Result | DefaultCheckResult | ThoroughResult
+type Checked = Result | DefaultCheckResult | ThoroughResult
 
 
 @dataclass(frozen=True, kw_only=True, repr=False)

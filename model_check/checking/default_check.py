@@ -39,7 +39,7 @@ MAX_SECONDS = 30.0
 SECONDS_FOR_LARGER = 3.0
 """The same for a scope that no spec lists, and which may therefore be far too large."""
 
-Search = Callable[[Protocol], Result]
+type Search = Callable[[Protocol], Result]
 
 
 @dataclass(kw_only=True, repr=False)

@@ -21,7 +21,7 @@ from ionian.spec.language import IonianError, Protocol, Scope
 MAX_SECONDS = 10.0
 """The nominal seconds of each search of a parent."""
 
-Search = Callable[[Protocol, Result], Result]
+type Search = Callable[[Protocol, Result], Result]
 """Searches a protocol for its witnesses, with the engine and the reductions of a result."""
 
 

@@ -4,7 +4,7 @@ networkx also draws the graph, and writes it for other programs.
 """
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TYPE_CHECKING
 
 from ionian.model_check.shared.loading.scope_limits import searchable
 from ionian.model_check.shared.running.evaluation import successors
@@ -14,7 +14,7 @@ from ionian.spec.language import IonianError, Protocol, State
 if TYPE_CHECKING:
     import networkx as nx
 
-    Graph: TypeAlias = nx.MultiDiGraph[int]
+    type Graph = nx.MultiDiGraph[int]
 
 
 @exclusive

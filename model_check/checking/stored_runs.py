@@ -22,7 +22,7 @@ from ionian.spec.language import Protocol, Sort, State, Step
 _WORD = re.compile(r"\w+")
 _SET_OR_MAP = re.compile(r"\{[^{}]*\}")
 
-_Substitutions = Callable[[list[Sort]], Iterable[tuple[Sort, Sort]]]
+type _Substitutions = Callable[[list[Sort]], Iterable[tuple[Sort, Sort]]]
 """For the nodes that a step names: pairs of one of them, and another that repeats its part."""
 
 

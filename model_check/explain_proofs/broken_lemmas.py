@@ -21,7 +21,7 @@ from ionian.model_check.prove.solving.prover import Discharge
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.spec.language import Protocol, State, Step
 
-ProofHints = Mapping[Obligation, Discharge]
+type ProofHints = Mapping[Obligation, Discharge]
 
 
 @dataclass(frozen=True)

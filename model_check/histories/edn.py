@@ -6,9 +6,9 @@ symbols and sets in an error, are read as `Other`.
 
 import re
 from dataclasses import dataclass
-from typing import Final, TypeAlias
+from typing import Final
 
-Edn: TypeAlias = "bool | int | str | Keyword | Other | list[Edn] | dict[str, Edn] | None"
+type Edn = bool | int | str | Keyword | Other | list[Edn] | dict[str, Edn] | None
 
 _SPACE = re.compile(r"(?>(?:[\s,\ufeff]+|;[^\n]*)*)")
 _TOKEN = re.compile(

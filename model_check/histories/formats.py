@@ -41,7 +41,7 @@ from ionian.page_paths import with_paths
 MAX_OPERATIONS = 1_000_000
 _LINES_SEARCHED, _FIELDS_SHOWN = 100, 10
 
-Lines = Iterable[tuple[int, str]]
+type Lines = Iterable[tuple[int, str]]
 
 
 def read_history(

@@ -3,14 +3,14 @@
 import math
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from ionian.model_check.shared.inputs.file import Skipped
 from ionian.model_check.shared.words import printable
 from ionian.model_check.shared.words.caveats import Caveat
 
-Value: TypeAlias = "str | int | float | None"
-Outcome: TypeAlias = Literal["ok", "fail", "unknown"]
+type Value = str | int | float | None
+type Outcome = Literal["ok", "fail", "unknown"]
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from copy import copy
 from enum import Enum
 from itertools import pairwise
-from typing import ClassVar, Final, Literal, NamedTuple, Self, TypeAlias
+from typing import ClassVar, Final, Literal, NamedTuple, Self
 
 from ionian.model_check.histories.history import Operation, Value, shown
 from ionian.page_paths import with_paths
@@ -25,10 +25,10 @@ class _Refusal(Enum):
 
 
 REFUSED: Final = _Refusal.REFUSED
-Next = Value | Literal[_Refusal.REFUSED]
+type Next = Value | Literal[_Refusal.REFUSED]
 
 
-Update: TypeAlias = tuple[str, tuple[Value, ...]]
+type Update = tuple[str, tuple[Value, ...]]
 """The effect of an operation, without its client: the function and its arguments."""
 
 

@@ -17,7 +17,7 @@ from contextlib import suppress
 from dataclasses import replace
 from functools import reduce
 from operator import and_
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from ionian.model_check.histories.first_value import possible_models
 from ionian.model_check.histories.history import Operation
@@ -33,7 +33,7 @@ from ionian.model_check.histories.search import (
 
 _FIRST_STEPS, _FIRST_RESPONSES, _GROWTH = 1_000, 8, 3
 
-_Reached: TypeAlias = dict[int, tuple[int, ...]]
+type _Reached = dict[int, tuple[int, ...]]
 """For each state, the sets of unknown operations that lead there, as bits."""
 
 

@@ -13,7 +13,7 @@ from ionian.model_check.shared.running.fairness import Fairness, moves_from
 from ionian.model_check.shared.running.lassos import instances
 from ionian.spec.language import Protocol, State, Step
 
-Numbers = npt.NDArray[np.signedinteger[Any]]
+type Numbers = npt.NDArray[np.signedinteger[Any]]
 OUTSIDE = -1
 """The target of a step that would leave the scope."""
 

@@ -8,7 +8,7 @@ import numpy.typing as npt
 
 from ionian.model_check.liveness.graph import Graph, Numbers
 
-Mask = npt.NDArray[np.bool_]
+type Mask = npt.NDArray[np.bool_]
 
 
 _WORD = 62

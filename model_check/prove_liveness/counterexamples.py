@@ -25,7 +25,7 @@ from ionian.model_check.prove_liveness.semantics import settings_of, with_all_va
 from ionian.model_check.prove_liveness.theorems import Steps, of_step
 from ionian.spec.language import Protocol, Scope
 
-Names = Mapping[str, Value]
+type Names = Mapping[str, Value]
 
 
 @dataclass(frozen=True)

@@ -30,7 +30,7 @@ from ionian.spec.language import Protocol, SpecError
 
 _PROVABLE = ("leads_to", "eventually", "infinitely_often")
 _A_THEOREM = "name a method with @leads_to, @eventually, @infinitely_often or @liveness"
-Binders = tuple[ir.Binder, ...]
+type Binders = tuple[ir.Binder, ...]
 
 
 def theorems_of(spec: type[Protocol]) -> dict[str, Theorem]:

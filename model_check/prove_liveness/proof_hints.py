@@ -5,7 +5,6 @@ Like the hints of a safety proof, they only say what to try first.
 
 import json
 from pathlib import Path
-from typing import TypeAlias
 
 import msgspec
 
@@ -15,7 +14,7 @@ from ionian.spec.language import IonianError, Protocol
 
 FORMER_ENDING = ".progress.json"
 
-Hints: TypeAlias = dict[str, tuple[Support, ...]]
+type Hints = dict[str, tuple[Support, ...]]
 
 
 def hints_file_of(spec: type[Protocol]) -> Path:

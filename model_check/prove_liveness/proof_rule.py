@@ -48,7 +48,7 @@ from ionian.model_check.prove_liveness.theorems import (
     of_step,
 )
 
-Claims = Iterator[Claim]
+type Claims = Iterator[Claim]
 
 
 def claims_of(protocol: ir.ProtocolIR, theorem: Theorem) -> list[Claim]:

@@ -28,7 +28,7 @@ from ionian.model_check.prove_liveness.theorems import Steps, of_step
 
 _FIRST_NAME = 1_000_000
 """Paths and lemmas number their constants from 0. Those of claims must differ."""
-Names = Mapping[str, Value]
+type Names = Mapping[str, Value]
 
 
 @dataclass(frozen=True)

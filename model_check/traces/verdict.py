@@ -3,7 +3,7 @@
 import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal
 
 from ionian.model_check.shared.inputs.file import Skipped, caveats_of_reading
 from ionian.model_check.shared.running.trace import Trace
@@ -13,7 +13,7 @@ from ionian.model_check.shared.words.caveats import Caveat, naming
 from ionian.model_check.shared.words.shown import Shown
 from ionian.model_check.traces.monitor.rules import MonitorReport
 
-Verdict: TypeAlias = Literal["valid", "invalid", "undecided"]
+type Verdict = Literal["valid", "invalid", "undecided"]
 
 CLIENTS_NOT_CHECKED = Caveat(
     "skipped", "not covered: whether clients are served, and what they read", fix="ionian linearize"
@@ -72,7 +72,7 @@ class InvalidLine:
     presumed: bool = False
 
 
-Findings = tuple[Verdict, int, InvalidLine | None]
+type Findings = tuple[Verdict, int, InvalidLine | None]
 """The verdict on a trace, the number of valid events, and the first invalid line."""
 
 

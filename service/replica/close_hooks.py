@@ -2,9 +2,8 @@
 
 import asyncio
 from collections.abc import Callable
-from typing import TypeAlias
 
-CloseHook: TypeAlias = Callable[[], "asyncio.Future[None] | None"]
+type CloseHook = Callable[[], asyncio.Future[None] | None]
 """Called before closing. It may return a future to wait for."""
 _SECONDS = 1.0
 

@@ -10,7 +10,7 @@ from typing import Annotated
 from msgspec import Meta, Struct, field
 from msgspec.structs import replace
 
-NodeId = Annotated[int, Meta(gt=0, le=2**63 - 1)]
+type NodeId = Annotated[int, Meta(gt=0, le=2**63 - 1)]
 
 LEVEL_OF_0_12 = 2
 LEVEL = LEVEL_WITH_BASE = 3

@@ -8,11 +8,11 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from contextvars import Context
 from itertools import count
-from typing import Any, NamedTuple, NoReturn, TypeAlias, cast
+from typing import Any, NamedTuple, NoReturn, cast
 
 from ionian.errors import IonianError
 
-_Function: TypeAlias = Callable[..., object]
+type _Function = Callable[..., object]
 
 _START = 1_000.0
 _SHORTEST_SLEEP = 1e-6

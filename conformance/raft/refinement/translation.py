@@ -12,8 +12,8 @@ from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
 from ionian.spec.language import Window
 from ionian.spec.raft import AppendEntries, AppendReply, Node, RequestVote, VoteReply
 
-SpecMessage = RequestVote | VoteReply | AppendEntries | AppendReply
-Translated = tuple[str, SpecMessage] | None
+type SpecMessage = RequestVote | VoteReply | AppendEntries | AppendReply
+type Translated = tuple[str, SpecMessage] | None
 """A message of the spec and the variable that holds it.
 None for a message that the spec does not have, and for refusals: they convey only a term.
 """

@@ -11,7 +11,7 @@ from contextlib import contextmanager
 from copy import deepcopy
 from pathlib import Path
 from random import Random
-from typing import Any, Protocol, TypeAlias
+from typing import Any, Protocol
 
 from ionian.impl.raft import Entries, HardState, MemoryStorage, Snapshot, Storage
 from ionian.platforms.syncing import syncs_replaced_by
@@ -19,9 +19,9 @@ from ionian.platforms.syncing import syncs_replaced_by
 RUNS, _WRITES, _CUTS = 8, 12, 2
 """Random runs, the writes in each, and how often a crash cuts a file that a write changes."""
 
-Write: TypeAlias = tuple[str, Any]
+type Write = tuple[str, Any]
 """A method that writes, and its arguments."""
-Files: TypeAlias = dict[str, tuple[int, bytes]]
+type Files = dict[str, tuple[int, bytes]]
 """The files in a folder by their names, each with its inode and its content."""
 
 

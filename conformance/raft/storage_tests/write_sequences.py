@@ -11,7 +11,6 @@ from dataclasses import dataclass, replace
 from enum import Enum
 from functools import partial
 from pathlib import Path
-from typing import TypeAlias
 from unittest import SkipTest
 
 from ionian.conformance.raft.storage_tests.random_writes import (
@@ -24,7 +23,7 @@ from ionian.conformance.raft.storage_tests.random_writes import (
 )
 from ionian.impl.raft import Entries, HardState, MemoryStorage, Snapshot, Storage
 
-Open: TypeAlias = Callable[[Path], AbstractContextManager[WritableStorage]]
+type Open = Callable[[Path], AbstractContextManager[WritableStorage]]
 
 _START: Write = "set_hard_state", (HardState(1000),)
 """It comes before each sequence. So each write can have a new term, without another write."""

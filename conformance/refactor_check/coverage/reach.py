@@ -2,12 +2,11 @@
 
 from collections.abc import Callable, Collection
 from dataclasses import dataclass, replace
-from typing import TypeAlias
 
 from ionian.conformance.refactor_check.coverage.probes import Probes
 from ionian.conformance.refactor_check.source_diff.changes import Changes, Target
 
-ProvedLines: TypeAlias = Callable[[str], Collection[int]]
+type ProvedLines = Callable[[str], Collection[int]]
 """The lines of a file that the proof has reached."""
 
 

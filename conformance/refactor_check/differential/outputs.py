@@ -4,7 +4,6 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, fields, is_dataclass
 from enum import Enum
 from functools import cache
-from typing import TypeAlias
 
 import msgspec
 
@@ -12,7 +11,7 @@ from ionian.folders import path_of
 from ionian.impl.host.events import BeginWrite, Compact, Deliver, Event, FinishWrite, Tick
 from ionian.impl.host.host import Host
 
-Outputs: TypeAlias = dict[str, Sequence[object]]
+type Outputs = dict[str, Sequence[object]]
 """A host's outputs, keyed by a verb such as `sends`."""
 
 _ADDRESS = ("sender", "receiver")

@@ -5,11 +5,10 @@ import subprocess
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TypeAlias
 
 from ionian.spec.language import IonianError
 
-Files: TypeAlias = Mapping[str, bytes]
+type Files = Mapping[str, bytes]
 """The content of each file, by a path such as `impl/raft/log.py`."""
 
 _FOLDERS = ("impl", "conformance", "spec", "language", "proofs/code")

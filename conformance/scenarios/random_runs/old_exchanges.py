@@ -8,12 +8,12 @@ a read with its confirmations, an election, and a snapshot with its acknowledgem
 from collections.abc import Hashable
 from itertools import dropwhile, takewhile
 from random import Random
-from typing import Any, TypeAlias
+from typing import Any
 
 from ionian.conformance.scenarios.cluster import MAX_TICKS, ScriptedCluster
 from ionian.conformance.scenarios.random_runs.stale_messages import kind_of
 
-Exchange: TypeAlias = list[list[Any]]
+type Exchange = list[list[Any]]
 """Messages by hop: the first ones, those that they caused, and so on."""
 
 _HOPS = 4

@@ -15,12 +15,12 @@ present state does nothing, and an episode demands nothing: the usual checks app
 
 from collections.abc import Callable, Sequence
 from random import Random
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from ionian.conformance.oracles.liveness import leader_of
 from ionian.conformance.scenarios.log_cluster import LogCluster
 
-Choices: TypeAlias = dict[Callable[[], object], float]
+type Choices = dict[Callable[[], object], float]
 """Steps with their weights."""
 
 _EPISODES = 3

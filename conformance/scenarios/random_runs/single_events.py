@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Callable, Sequence
 from itertools import accumulate
 from random import Random
-from typing import Any, TypeAlias
+from typing import Any
 
 from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.conformance.scenarios.limits import limits_of
@@ -22,7 +22,7 @@ _FULL = 20
 _LIMITS = (1, 2, 3)
 """What a limit in the code may become."""
 
-Situation: TypeAlias = Callable[[Any, int, int], None]
+type Situation = Callable[[Any, int, int], None]
 """A scripted sequence of events that rarely occurs by chance.
 Its arguments: the cluster, its leader, another node.
 """

@@ -8,7 +8,6 @@ from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import TypeAlias
 
 from rich.console import Console
 from rich.text import Text
@@ -36,7 +35,7 @@ from ionian.service.replica.testing import real_run
 from ionian.service.replica.testing.real_run import Outcome
 from ionian.service.replica.testing.virtual import run as virtual_run
 
-Plan: TypeAlias = real_run.Plan | virtual_run.Plan
+type Plan = real_run.Plan | virtual_run.Plan
 
 _EVENT_LOG = "story.txt"
 _HISTORY = "history.ndjson"

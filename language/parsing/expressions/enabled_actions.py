@@ -26,7 +26,7 @@ from ionian.language.scope_bounds.conditions import (
 from ionian.language.scope_bounds.lookups import may_lack_entry
 from ionian.language.types import BOOL
 
-Register = Callable[[ir.Helper], ir.Helper]
+type Register = Callable[[ir.Helper], ir.Helper]
 """Gives a new helper a name that no other one has."""
 
 

@@ -47,7 +47,7 @@ from ionian.language.values.tuples import FIELDS
 EMPTY = SetType(NoneType())
 NAMED_ELEMENTS = "to name them, declare `class {0}(Ordered)` or an enumeration"
 _COLLECTIONS = (set, frozenset, tuple, list, dict)
-_Entries = Sequence[tuple[tuple[ir.Expr, ...], ir.Expr]]
+type _Entries = Sequence[tuple[tuple[ir.Expr, ...], ir.Expr]]
 
 
 class FixedValues(Part):

@@ -2,7 +2,6 @@
 
 from collections.abc import Hashable, Iterable, Iterator
 from dataclasses import replace
-from typing import TypeAlias
 
 from ionian.language import ir
 from ionian.language.errors import SpecError, SpecWarning
@@ -13,7 +12,7 @@ from ionian.language.parsing.sharing.messages import error_for, warning_for
 from ionian.language.parsing.sharing.notes import Changed
 from ionian.language.parsing.sharing.statements import Runner
 
-Changes: TypeAlias = dict[tuple[str, int], Changed]
+type Changes = dict[tuple[str, int], Changed]
 """For a variable and a number of keys, a line that changes the collection there in place."""
 
 

@@ -1,7 +1,7 @@
 """Symbolic values, and what the guards and conditions on a path say about their equality."""
 
 from collections.abc import Hashable, Iterable, Iterator
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 
 class Symbol:
@@ -35,7 +35,7 @@ class Fact(NamedTuple):
     is_equal: bool
 
 
-Facts: TypeAlias = frozenset[Fact]
+type Facts = frozenset[Fact]
 NO_FACTS: Facts = frozenset()
 
 

@@ -1,7 +1,7 @@
 """The objects within a value: which collection is at which keys, under which conditions."""
 
 from collections.abc import Hashable, Iterable, Iterator
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from ionian.language import ir
 from ionian.language.parsing.sharing.facts import (
@@ -16,7 +16,7 @@ from ionian.language.parsing.sharing.facts import (
 from ionian.language.parsing.sharing.notes import COLLECTION, Changed, Named
 from ionian.language.types import MapType, RecordType, SeqType, Type, WindowType, content_of
 
-Path: TypeAlias = tuple[Symbol, ...]
+type Path = tuple[Symbol, ...]
 """The keys, positions and fields that lead from a value to a part of it."""
 
 _MAX_FACTS = 24
@@ -64,7 +64,7 @@ class Holding(NamedTuple):
     read_as: Named | None = None
 
 
-Holdings: TypeAlias = frozenset[Holding]
+type Holdings = frozenset[Holding]
 NOTHING: Holdings = frozenset()
 
 

@@ -22,7 +22,7 @@ from ionian.language.parsing.sharing.holdings import (
     without,
 )
 
-Block = Sequence[ir.Statement]
+type Block = Sequence[ir.Statement]
 
 
 class Runner(Evaluator):

@@ -29,7 +29,7 @@ from ionian.language.scope_bounds.flow import Block, Change
 from ionian.language.scope_bounds.inlining import Inliner, substituted, with_parts
 from ionian.language.types import BOOL, SetType
 
-_Iterations = tuple[ir.Binder, ...]
+type _Iterations = tuple[ir.Binder, ...]
 """The iterations of a loop that reach a statement."""
 
 

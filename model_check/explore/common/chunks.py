@@ -15,11 +15,11 @@ import numpy.typing as npt
 
 from ionian.spec.language import IonianError
 
-Words = npt.NDArray[np.int64]
-Positions = npt.NDArray[np.uint16]
-Marks = npt.NDArray[np.bool_]
+type Words = npt.NDArray[np.int64]
+type Positions = npt.NDArray[np.uint16]
+type Marks = npt.NDArray[np.bool_]
 FINGERPRINT = np.dtype("V12")
-Fingerprints = npt.NDArray[np.void]
+type Fingerprints = npt.NDArray[np.void]
 """Wide fingerprints, as they are in files and on the network. Compiled code sees three numbers of
 32 bits for each.
 """

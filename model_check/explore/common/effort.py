@@ -9,7 +9,6 @@ import math
 from collections.abc import Callable, Generator, Iterator
 from contextlib import AbstractContextManager, contextmanager
 from contextvars import ContextVar
-from typing import TypeAlias
 
 from ionian.model_check.explore.common.contract import Stopped, Violation
 
@@ -20,9 +19,9 @@ BOX, BOX_OF_ROUNDS = 30, 2000
 EFFORT_SPENT = "the effort for this scope is used up"
 OVERTAKEN = "a violation was found beside it"
 
-Finding: TypeAlias = Callable[[], Violation]
+type Finding = Callable[[], Violation]
 """Builds a counterexample, once the search has ended."""
-Turns: TypeAlias = Generator[float, None, Finding | None]
+type Turns = Generator[float, None, Finding | None]
 """Work beside a search. It yields the nominal seconds of searching at which it continues."""
 
 

@@ -5,7 +5,7 @@
 
 from dataclasses import dataclass, field
 from enum import IntEnum
-from typing import TYPE_CHECKING, NamedTuple, TypeAlias
+from typing import TYPE_CHECKING, NamedTuple
 
 from ionian.language.types import SortType
 
@@ -100,9 +100,9 @@ class Plan:
         return self.splitting | {each.action for each in self.decisions}
 
 
-Demand: TypeAlias = frozenset[int]
+Demand = frozenset[int]
 """The words of some messages that one node must have sent to another. They are named 0 and 1."""
-Debts: TypeAlias = frozenset[tuple[Demand, ...]]
+type Debts = frozenset[tuple[Demand, ...]]
 """Alternatives. Each lists demands that different nodes must meet."""
 
 

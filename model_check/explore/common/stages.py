@@ -3,7 +3,6 @@
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from enum import StrEnum
-from typing import TypeAlias
 
 from ionian.language import ir
 from ionian.model_check.explore.common.certificate import Certificate
@@ -16,10 +15,10 @@ from ionian.model_check.shared.verdicts.verdict import EngineError
 from ionian.platforms.time_limit import TimeLimit
 from ionian.spec.language import IonianError, Protocol, State
 
-Claims: TypeAlias = Sequence[ir.Property]
-Prover: TypeAlias = Callable[[Protocol, Claims, Claims], tuple[str, ...]]
+type Claims = Sequence[ir.Property]
+type Prover = Callable[[Protocol, Claims, Claims], tuple[str, ...]]
 """Returns those of the given properties that it can prove from the other invariants."""
-StepsAgree: TypeAlias = Callable[[State, set[State]], bool]
+type StepsAgree = Callable[[State, set[State]], bool]
 """Says whether compiled code finds exactly these successors of a state."""
 
 
@@ -95,8 +94,8 @@ class Unsuited:
         return cls(Cause.AUDIT, error.finding, error.warning, error)
 
 
-Ending: TypeAlias = Violated | ClosedSet | LimitReached | Unsuited
-Search: TypeAlias = Callable[[Protocol, Options], Ending]
+type Ending = Violated | ClosedSet | LimitReached | Unsuited
+type Search = Callable[[Protocol, Options], Ending]
 """The interface of all searches."""
 
 

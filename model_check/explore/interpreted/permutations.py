@@ -11,7 +11,7 @@ from ionian.platforms.time_limit import poll
 from ionian.spec.language import IonianError, Map, Protocol, Seq, Sort, State, Window
 from ionian.spec.quorums import symmetric
 
-Permutation = Mapping[Sort, Sort]
+type Permutation = Mapping[Sort, Sort]
 
 
 def permute(value: Any, mapping: Permutation) -> Any:

@@ -23,7 +23,7 @@ from typing import Any
 from ionian.language import ir
 from ionian.language.types import SetType
 
-Numbers = list[int]
+type Numbers = list[int]
 
 SHARE_SPREAD = 2
 """The shares of actions in a mix differ by this many powers of 2, or twice as many."""

@@ -15,7 +15,7 @@ from ionian.model_check.infer_lemmas.language.formulas import (
 )
 from ionian.model_check.infer_lemmas.language.predicates import Kind, Predicate
 
-Facts = frozenset[tuple[Predicate, bool]]
+type Facts = frozenset[tuple[Predicate, bool]]
 """Predicates that read the state, with their signs."""
 
 

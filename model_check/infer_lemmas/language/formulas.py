@@ -2,7 +2,7 @@
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
-from typing import TypeAlias, TypeVar, cast
+from typing import cast
 
 from ionian.language import ir
 from ionian.language.scope_bounds.inlining import with_parts
@@ -10,8 +10,7 @@ from ionian.language.types import BOOL, INT, SetType, SortType, Type
 from ionian.model_check.prove.encoding.thresholds.recognizer import Threshold
 
 _OPPOSITE = {"==": "!=", "!=": "==", "<": ">=", ">=": "<", ">": "<=", "<=": ">"}
-T = TypeVar("T")
-Quorums: TypeAlias = ir.QuorumDomain | Threshold
+type Quorums = ir.QuorumDomain | Threshold
 """The quorums of a sort, those of one kind, or the sets that pass a threshold."""
 
 

@@ -32,7 +32,7 @@ from ionian.model_check.infer_lemmas.language.formulas import (
 )
 from ionian.model_check.prove.encoding.thresholds.inventory import inventory_of
 
-Sorts = tuple[SortType, ...]
+type Sorts = tuple[SortType, ...]
 MEMBER = "$member"
 """The name of a set's member in the predicates of `_about_members`."""
 

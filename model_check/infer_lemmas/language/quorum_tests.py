@@ -15,7 +15,6 @@ from ionian.language.scope_bounds.conditions import compare
 from ionian.language.scope_bounds.inlining import Inliner, with_parts
 from ionian.language.types import BOOL, INT, EnumType, OptionType, SetType, SortType
 from ionian.model_check.infer_lemmas.language.formulas import (
-    T,
     joined,
     names_in,
     negated,
@@ -151,7 +150,7 @@ def _statements(action: ir.Action) -> list[ir.Statement]:
     return [_opened(each, inliner) for each in statements_of(action, inliner)]
 
 
-def _opened(node: T, inliner: Inliner) -> T:
+def _opened[T](node: T, inliner: Inliner) -> T:
     """The node without local names and helpers, which may hide a part of a test."""
 
     def opened(expr: ir.Expr) -> ir.Expr | None:

@@ -9,7 +9,7 @@ from numpy.typing import NDArray
 from ionian.model_check.bounded.circuit import FALSE, TRUE, Circuit, Literal
 from ionian.platforms.deadline import check_deadline
 
-Bits = NDArray[np.bool_]
+type Bits = NDArray[np.bool_]
 
 
 class Gates:

@@ -4,7 +4,6 @@ import itertools
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
-from typing import TypeAlias
 
 import numpy as np
 import z3
@@ -19,7 +18,7 @@ from ionian.model_check.prove.counterexamples.finite_models import goal_of
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.platforms.deadline import check_deadline, seconds_for_query
 
-Goal: TypeAlias = str | Clause
+type Goal = str | Clause
 """What must be shown: a clause, or by its name a property, a mapping or `defined`."""
 
 

@@ -37,7 +37,7 @@ from ionian.spec.language import Protocol
 MAX_MEMBERS = 1024
 """A set may have this many possible members. Each is one bit of a state."""
 
-Numbers = NDArray[np.intp]
+type Numbers = NDArray[np.intp]
 
 
 @dataclass(frozen=True)

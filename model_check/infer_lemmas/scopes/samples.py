@@ -12,7 +12,7 @@ from ionian.model_check.infer_lemmas.language.clauses import Clause, Literal, Va
 from ionian.model_check.infer_lemmas.scopes.bit_slices import Bits, to_words
 from ionian.model_check.infer_lemmas.scopes.instance import Instance, Numbers
 
-Words = NDArray[np.uint64]
+type Words = NDArray[np.uint64]
 _FIRST_BLOCK, _LARGEST_BLOCK = 1024, 16384
 """Most clauses fail in the first few states, so blocks begin small."""
 

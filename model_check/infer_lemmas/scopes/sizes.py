@@ -19,8 +19,8 @@ from ionian.model_check.prove.encoding.thresholds.terms import as_z3, size_of
 from ionian.spec.language import Protocol, Scope
 from ionian.spec.quorums import explicit
 
-Sizes = dict[str, int]
-Systems = dict[str, QuorumSystem]
+type Sizes = dict[str, int]
+type Systems = dict[str, QuorumSystem]
 _FEW_MEMBERS = 60
 """If no set then has more possible members than this, every sort begins with three elements."""
 _ROUNDS = 5

@@ -12,7 +12,7 @@ from ionian.model_check.infer_lemmas.scopes.induction import (
 )
 from ionian.model_check.infer_lemmas.scopes.small_scope import SmallScope
 
-Remedy = Callable[[SmallScope, Goal, Counterexample], bool]
+type Remedy = Callable[[SmallScope, Goal, Counterexample], bool]
 """Answers a counterexample with a new candidate, or drops its goal. False to give up."""
 
 

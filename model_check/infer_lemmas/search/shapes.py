@@ -13,7 +13,7 @@ from ionian.model_check.infer_lemmas.search.existential_clauses import Witnessed
 from ionian.model_check.infer_lemmas.search.generalizing import generalized
 from ionian.model_check.infer_lemmas.search.universal_clauses import PlainClauses
 
-Finder = PlainClauses | WitnessedClauses
+type Finder = PlainClauses | WitnessedClauses
 
 
 @dataclass(frozen=True)

@@ -34,7 +34,7 @@ from ionian.model_check.shared.verdicts.verdict import confirm
 from ionian.platforms.progress import aside
 from ionian.spec.language import IonianError, Protocol, Scope, ScopeError, SpecError, State
 
-_Definition = ir.Action | ir.Property
+type _Definition = ir.Action | ir.Property
 _EFFORT_PER_OBLIGATION = 120
 """In attempted steps. So the search stays a small part of the proof, whatever its size."""
 _MAX_EFFORT = 300_000

@@ -6,7 +6,6 @@ It holds the meaning of names in a state, known facts about constants, and names
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
-from typing import TypeAlias
 
 import z3
 
@@ -26,7 +25,7 @@ from ionian.model_check.prove.encoding.sorts import (
 )
 from ionian.model_check.prove.encoding.values import Related, Scalar, Value, mentions
 
-State: TypeAlias = Mapping[str, Callable[[tuple[z3.ExprRef, ...]], Value]]
+type State = Mapping[str, Callable[[tuple[z3.ExprRef, ...]], Value]]
 """For each variable, its value as a function of its keys."""
 
 

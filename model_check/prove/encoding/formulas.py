@@ -75,7 +75,7 @@ from ionian.model_check.shared.running.sort_ends import RingStep, ring_step
 from ionian.page_paths import with_paths
 from ionian.spec.language import SpecError
 
-Case = tuple[tuple[z3.ExprRef, ...], Callable[[bool, Ground | None], z3.BoolRef], Value]
+type Case = tuple[tuple[z3.ExprRef, ...], Callable[[bool, Ground | None], z3.BoolRef], Value]
 """One case of a domain: its variables, the condition that they are in the domain, and the value."""
 
 

@@ -58,8 +58,8 @@ from ionian.model_check.prove.encoding.values import (
 )
 from ionian.model_check.prove.encoding.values import replace as replace_term
 
-_Entries = Callable[[tuple[z3.ExprRef, ...]], Value]
-Demand = Callable[[ir.Within], ir.Expr | None]
+type _Entries = Callable[[tuple[z3.ExprRef, ...]], Value]
+type Demand = Callable[[ir.Within], ir.Expr | None]
 """What a statement `Within` is taken to demand, if anything."""
 
 

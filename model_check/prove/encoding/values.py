@@ -7,7 +7,6 @@ It gets a name only if a step needs one.
 
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from typing import TypeAlias
 
 import z3
 
@@ -78,7 +77,7 @@ class Record:
     fields: dict[str, Value]
 
 
-Shape: TypeAlias = tuple[bool | int, ...]
+type Shape = tuple[bool | int, ...]
 """The finite parts of a type, in order: whether an option is None, truth values, members of
 enumerations.
 """
@@ -109,7 +108,7 @@ class Entries:
         return fold_and([lt(self.after, position), le(position, self.last)])
 
 
-Value: TypeAlias = Scalar | Related | Optional | Record | Members | Entries
+type Value = Scalar | Related | Optional | Record | Members | Entries
 
 
 def shapes(type_: Type) -> list[tuple[Shape, tuple[SortType, ...]]]:
@@ -292,7 +291,7 @@ def mentions(term: z3.ExprRef, constant: z3.ExprRef) -> bool:
     return any(item.eq(constant) for item in subterms([term]))
 
 
-Presence: TypeAlias = Callable[[tuple[z3.ExprRef, ...]], z3.BoolRef]
+type Presence = Callable[[tuple[z3.ExprRef, ...]], z3.BoolRef]
 """The keys at which there is a value."""
 
 

@@ -3,7 +3,6 @@
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 from types import MappingProxyType
-from typing import TypeAlias
 
 import networkx as nx
 
@@ -14,8 +13,8 @@ from ionian.model_check.shared.words.wording import summary_of
 from ionian.platforms.files import write_file
 from ionian.spec.language import Protocol
 
-Graph: TypeAlias = "nx.DiGraph[str]"
-Supports: TypeAlias = Mapping[Obligation, Sequence[Sequence[str]]]
+type Graph = nx.DiGraph[str]
+type Supports = Mapping[Obligation, Sequence[Sequence[str]]]
 """For each obligation, the lemmas that each of its paths uses."""
 
 OWN = "what is proved"

@@ -8,7 +8,7 @@ import itertools
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from html import escape
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TYPE_CHECKING
 
 import networkx as nx
 
@@ -36,7 +36,7 @@ class _Bend:
     upwards: bool
 
 
-_Item: TypeAlias = "str | _Bend"
+type _Item = str | _Bend
 
 
 def _levels(graph: Graph, order: Sequence[str]) -> dict[str, int]:

@@ -3,7 +3,6 @@
 import functools
 import itertools
 from collections.abc import Callable, Collection
-from typing import TypeAlias
 
 import z3
 
@@ -13,7 +12,7 @@ from ionian.model_check.prove.proof_obligations.counting import monotonicity, re
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.spec.language import Protocol
 
-Refutation: TypeAlias = Callable[[], z3.BoolRef]
+type Refutation = Callable[[], z3.BoolRef]
 """Makes the claim that a fact is false."""
 
 

@@ -8,7 +8,7 @@ the fact, with the spec's own helpers in it, becomes linear arithmetic, which Z3
 import operator
 from collections.abc import Callable, Mapping
 from itertools import count, product
-from typing import Any, NoReturn, TypeAlias
+from typing import Any, NoReturn
 
 import z3
 
@@ -18,9 +18,9 @@ from ionian.language.declarations.switches import is_switch
 from ionian.language.types import BOOL, INT, RecordType, SetType, Type
 from ionian.model_check.prove.encoding.opaque_helpers import is_opaque, is_plain_set, translated
 
-Regions: TypeAlias = frozenset[int]
+type Regions = frozenset[int]
 """A set, as the numbers of its regions. Bit k of a number says whether it is in the k-th set."""
-Names: TypeAlias = Mapping[str, Any]
+type Names = Mapping[str, Any]
 """For each name: a term of Z3, `Regions`, or the `Regions` of each field of a configuration."""
 
 _MAX_SETS = 10

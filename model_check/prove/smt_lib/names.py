@@ -10,7 +10,6 @@ import re
 from collections.abc import Container, Hashable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass
-from typing import TypeAlias
 
 import z3
 
@@ -50,7 +49,7 @@ class Reference:
     constant: str
 
 
-Name: TypeAlias = tuple[str | Reference, ...]
+type Name = tuple[str | Reference, ...]
 
 
 class SpecNames(NameListener):

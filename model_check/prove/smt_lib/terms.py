@@ -4,7 +4,6 @@ Each call of Z3's Python API is slow, and most formulas occur in many queries, s
 """
 
 from dataclasses import dataclass
-from typing import TypeAlias
 
 import z3
 
@@ -64,7 +63,7 @@ class Quantifier(_Tree):
     body: Term
 
 
-Term: TypeAlias = Variable | Application | Quantifier
+type Term = Variable | Application | Quantifier
 
 _ASSOCIATIVE = {z3.Z3_OP_AND: "true", z3.Z3_OP_OR: "false", z3.Z3_OP_ADD: "0", z3.Z3_OP_MUL: "1"}
 """Z3 lets these have fewer than two arguments, and SMT-LIB does not. Each has its neutral value."""

@@ -8,15 +8,14 @@ import copy
 import itertools
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TypeAlias
 
 import z3
 
 from ionian.model_check.bounded.circuit import FALSE, TRUE, Circuit, Literal
 
-_Value: TypeAlias = dict[int, Literal]
+type _Value = dict[int, Literal]
 """For each element that a term may denote, the condition that it does. False is 0, true is 1."""
-_Elements: TypeAlias = tuple[int, ...]
+type _Elements = tuple[int, ...]
 
 _MAX_INSTANCES, _MAX_GATES = 500_000, 200_000
 """The limits for one formula, and for all together. Reaching one takes a few seconds."""

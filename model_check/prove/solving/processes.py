@@ -18,8 +18,8 @@ from ionian.spec.language import Protocol
 IN_THIS_PROCESS = -1
 """In the place of a number of jobs: start no process. Then the task need not be picklable."""
 
-_Job = Obligation | Postponed
-_Outcome = Discharge | Postponed
+type _Job = Obligation | Postponed
+type _Outcome = Discharge | Postponed
 
 
 @dataclass(frozen=True)

@@ -29,7 +29,7 @@ from ionian.model_check.prove_code.values.signals import Undecided
 from ionian.model_check.prove_code.values.streams import Derived, Stream
 from ionian.model_check.prove_code.values.terms import KINDS, greatest
 
-Callee = Callable[[Any], Any]
+type Callee = Callable[[Any], Any]
 _OPERATORS = (
     operator.add, operator.sub, operator.mul, operator.floordiv, operator.neg, operator.and_,
     operator.or_, operator.lt, operator.le, operator.gt, operator.ge,

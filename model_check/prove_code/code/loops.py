@@ -55,7 +55,7 @@ from ionian.model_check.prove_code.values.streams import Stream
 from ionian.model_check.prove_code.values.tables import to_iterate
 from ionian.model_check.prove_code.values.terms import Bool, Int, Opaque, all_of, flag, number
 
-_ItemsFor = Callable[[object], Iterable[object]]
+type _ItemsFor = Callable[[object], Iterable[object]]
 _MAX_ROUNDS = 16
 """A `while` whose test is plain runs as in Python, for this many iterations."""
 

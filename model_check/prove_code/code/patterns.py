@@ -17,8 +17,8 @@ from ionian.model_check.prove_code.values.lists import List, content_of, length
 from ionian.model_check.prove_code.values.run import now
 from ionian.model_check.prove_code.values.signals import Undecided
 
-Captures = dict[str, object]
-Pattern = Callable[[Any, Captures], bool]
+type Captures = dict[str, object]
+type Pattern = Callable[[Any, Captures], bool]
 """Whether a value matches. It adds the names that it captures."""
 _MISSING = object()
 _MATCH_THEMSELVES = (bool, bytes, dict, float, frozenset, int, list, set, str, tuple)

@@ -9,11 +9,11 @@ all.
 import ast
 import itertools
 from collections.abc import Iterable, Iterator
-from typing import Any, TypeAlias, cast
+from typing import Any, cast
 
 HOOKS = "<the hooks of the proof>"
 """A constant in the rewritten code. The module `hooks` takes its place after compiling."""
-Form: TypeAlias = "tuple[Form, ...] | None"
+type Form = tuple[Form, ...] | None
 """How a target unpacks its value: the form of each part, or None if it takes the whole."""
 
 

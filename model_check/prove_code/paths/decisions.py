@@ -11,7 +11,7 @@ order. So each decision records its condition, and a mismatch leaves the proof o
 from collections.abc import Callable
 from dataclasses import dataclass
 from math import prod
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from ionian.model_check.prove_code.values.signals import Undecided
 
@@ -36,7 +36,7 @@ class Joined:
     ways: tuple[Steps, ...]
 
 
-Steps: TypeAlias = list[Decision | Joined]
+type Steps = list[Decision | Joined]
 ALONE = Joined(())
 """The path takes a single branch, whose steps follow."""
 

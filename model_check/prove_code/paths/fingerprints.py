@@ -9,14 +9,13 @@ in a file, so it names each formula by a hash of its structure.
 
 import re
 from hashlib import blake2s
-from typing import TypeAlias
 
 import z3
 
 from ionian.model_check.prove_code.values.terms import Key
 from ionian.model_check.prove_code.values.z3_c_api import CONTEXT
 
-Fingerprint: TypeAlias = str
+type Fingerprint = str
 """Eight hexadecimal digits."""
 
 _COMMUTATIVE = frozenset({"and", "or", "=", "distinct", "+", "*"})

@@ -11,7 +11,6 @@ then tries again.
 
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass
-from typing import TypeAlias
 
 from ionian.model_check.prove_code.paths.fingerprints import Fingerprint, fingerprint
 
@@ -52,7 +51,7 @@ class Example:
     """Each input that was not 0 or False, with its value."""
 
 
-Hint: TypeAlias = UnsatCore | Fork | Example
+type Hint = UnsatCore | Fork | Example
 
 
 class Hints:

@@ -25,7 +25,7 @@ from ionian.model_check.prove_code.values.terms import (
     not_,
 )
 
-Wish = Callable[[list[int]], list[bool]]
+type Wish = Callable[[list[int]], list[bool]]
 
 
 class Function(NamedTuple):

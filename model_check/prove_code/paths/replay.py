@@ -10,13 +10,13 @@ import re
 from bisect import bisect_right
 from collections import Counter
 from collections.abc import Callable, Mapping
-from typing import Any, TypeAlias
+from typing import Any
 
-from ionian.model_check.prove_code.values.run import Fact, Run, T
+from ionian.model_check.prove_code.values.run import Fact, Run
 from ionian.model_check.prove_code.values.signals import Claim, Guess, PathEnd, Violation
 
-Scalar: TypeAlias = int | bool | bytes | float
-Inputs: TypeAlias = Mapping[str, Scalar | Mapping[int, Scalar]]
+type Scalar = int | bool | bytes | float
+type Inputs = Mapping[str, Scalar | Mapping[int, Scalar]]
 """Values by their names. A function keeps each listed value up to the next listed index."""
 
 LONGEST = 300_000
@@ -82,11 +82,15 @@ class Replay(Run):
             self.used[label] = value
         return value
 
-    def new(self, name: str, kind: type[T], default: T | None = None) -> Any:
+    def new[T: (int, bool, bytes, float)](
+        self, name: str, kind: type[T], default: T | None = None
+    ) -> Any:
         """The value of an input."""
         return self._input(name, kind() if default is None else default)
 
-    def function(self, name: str, kind: type[T], space: str = "") -> Callable[[int], T]:
+    def function[T: (int, bool, bytes, float)](
+        self, name: str, kind: type[T], space: str = ""
+    ) -> Callable[[int], T]:
         """The value of an input that is a function."""
         table = self._input(f"{name}()", {0: kind()})
         indexes = sorted(table)

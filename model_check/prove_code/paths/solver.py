@@ -11,7 +11,7 @@ A core from an earlier process is only a *hint*, which Z3 checks again (`Refuter
 import operator
 from functools import partial
 from itertools import takewhile
-from typing import Any, TypeAlias
+from typing import Any
 
 import z3
 
@@ -20,7 +20,7 @@ from ionian.model_check.prove_code.values import z3_c_api
 from ionian.model_check.prove_code.values.signals import Unanswered
 from ionian.model_check.prove_code.values.terms import LIMIT, key_of
 
-Facts: TypeAlias = dict[object, Any]
+type Facts = dict[object, Any]
 """Formulas by their keys."""
 
 _cores: dict[object, list[frozenset[object]]] = {}

@@ -31,7 +31,7 @@ from ionian.model_check.prove_code.paths.knowledge import Function, Knowledge
 from ionian.model_check.prove_code.paths.notes import Caller, ForReplay, ForReport
 from ionian.model_check.prove_code.paths.universals import Definition, Points, Universal
 from ionian.model_check.prove_code.values import terms
-from ionian.model_check.prove_code.values.run import Run, T
+from ionian.model_check.prove_code.values.run import Run
 from ionian.model_check.prove_code.values.signals import Unmergeable
 from ionian.model_check.prove_code.values.terms import INDEX, KINDS, Term, key_of
 from ionian.model_check.prove_code.values.writes import Writes
@@ -118,7 +118,9 @@ class PathState(Knowledge, Setup, Run):
         """A replay cannot jump into a loop. So it starts with the values of that iteration."""
         return name if self.renewing else label
 
-    def new(self, name: str, kind: type[T], default: T | None = None) -> Any:
+    def new[T: (int, bool, bytes, float)](
+        self, name: str, kind: type[T], default: T | None = None
+    ) -> Any:
         """An arbitrary value. The default only makes counterexamples simpler."""
         label = self._label(name)
         variable = cast("Term", terms.variable(KINDS[kind], label))
@@ -126,7 +128,9 @@ class PathState(Knowledge, Setup, Run):
         self.search.defaults[variable.key] = kind() if default is None else default
         return variable
 
-    def function(self, name: str, kind: type[T], space: str = "") -> Callable[[int], T]:
+    def function[T: (int, bool, bytes, float)](
+        self, name: str, kind: type[T], space: str = ""
+    ) -> Callable[[int], T]:
         """An arbitrary function of an index."""
         name += "()"
         label = self._label(name)

@@ -7,7 +7,6 @@ Z3 gets the two *instances* that mention it: those for k and for k + 1.
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TypeAlias
 
 import z3
 
@@ -16,7 +15,7 @@ from ionian.model_check.prove_code.values.run import Fact, now
 from ionian.model_check.prove_code.values.signals import Claim
 from ionian.model_check.prove_code.values.terms import Bool, at, key_of
 
-Points: TypeAlias = dict[tuple[str, object], int]
+type Points = dict[tuple[str, object], int]
 """Indexes, by the space of the function that is read there, and by their keys."""
 
 _NEVER = Bool(z3.BoolVal(False), False)

@@ -20,7 +20,7 @@ class FirstDoubt(NamedTuple):
     text: str
 
 
-Listener = Callable[[FirstDoubt], None]
+type Listener = Callable[[FirstDoubt], None]
 
 
 class Channel:

@@ -39,7 +39,7 @@ from ionian.model_check.prove_code.values.run import Fact, now, running
 from ionian.model_check.prove_code.values.signals import Claim, PathEnd, Violation
 from ionian.model_check.prove_code.values.terms import is_symbolic, number
 
-Statement = bool | Fact | Iterable[bool | Fact]
+type Statement = bool | Fact | Iterable[bool | Fact]
 ANY_NODE = 0
 """The node of an obligation that holds for each one. Its place is then the input `node`."""
 ANY_SIZE = 0

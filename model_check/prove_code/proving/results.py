@@ -31,7 +31,7 @@ from ionian.model_check.shared.verdicts.verdict import BaseResult
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, naming
 from ionian.model_check.shared.words.wording import counted
 
-Lines = tuple[tuple[str, str], ...]
+type Lines = tuple[tuple[str, str], ...]
 
 
 @dataclass(frozen=True)

@@ -26,7 +26,7 @@ from ionian.platforms.progress import announce
 
 MATCH_THE_VIEW = f"make the code and the view agree; see {EXAMPLES}"
 STRENGTHEN_THE_INVARIANT = "strengthen the invariant, or look for the bug with `ionian refine impl`"
-_Attempt = Callable[[Obligation, bool, Collection[Block]], Outcome]
+type _Attempt = Callable[[Obligation, bool, Collection[Block]], Outcome]
 """Follows the paths of an obligation, with or without joins, given the blocks that are reached."""
 
 

@@ -29,7 +29,7 @@ from ionian.platforms.engine_lock import exclusive
 from ionian.platforms.workers import Worker, share
 from ionian.spec.language import IonianError
 
-Load = Callable[[], ProofTarget]
+type Load = Callable[[], ProofTarget]
 """Builds the proof target. It must also work in another process."""
 _EXTEND_THE_TEST = "delete it, or give the proof's `run_test` an example that gets there"
 

@@ -60,7 +60,7 @@ from ionian.model_check.prove_code.views.placement import View
 from ionian.model_check.prove_code.views.shapeless_fields import naming_new_fields
 from ionian.type_hints import short_name
 
-Body = Callable[[int], None]
+type Body = Callable[[int], None]
 """One path of an obligation, for a number of nodes."""
 _IDS = tuple[int, ...]
 _OPTIONS: dict[object, Shape] = {int: NUMBER, bool: FLAG, float: SHARE}

@@ -487,7 +487,7 @@ GIVEN = Special()
 """The obligation sets the field, and the invariant says what it holds."""
 BUILT = Special()
 """A view computes the field from others, and says which containers it shares with them."""
-Table = Mapping[str, Shape]
+type Table = Mapping[str, Shape]
 """The shape of each field of a class."""
 
 

@@ -89,7 +89,7 @@ _ANOTHER_FORM = (
     "give this field a reader and a builder in the view; "
     '"If a refactor forgets data" in proofs/code/README.md has an example'
 )
-Owners = dict[int, str]
+type Owners = dict[int, str]
 """By the id of each object or container that may change: its owner, in the words of a report."""
 
 

@@ -38,7 +38,7 @@ class Part(NamedTuple):
         return name == self.word or name in self.also
 
 
-Home = tuple[type, str] | None
+type Home = tuple[type, str] | None
 """The class that stores a field, and its name there. None if a view computes it, as a tuple."""
 
 

@@ -16,7 +16,7 @@ import itertools
 import operator
 from collections.abc import Callable, Iterator, Mapping
 from enum import IntEnum
-from typing import Any, TypeAlias, cast
+from typing import Any, cast
 
 from ionian.language import ir, types
 from ionian.language.values import rule_id
@@ -45,7 +45,7 @@ from ionian.model_check.prove_code.values.terms import (
     not_,
 )
 
-Names: TypeAlias = Mapping[str, Any]
+type Names = Mapping[str, Any]
 _COLLECTIONS = (types.SeqType, types.WindowType, types.SetType)
 _ORDERS = {"<": operator.lt, "<=": operator.le, ">": operator.gt, ">=": operator.ge}
 

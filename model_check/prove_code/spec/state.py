@@ -40,8 +40,8 @@ from ionian.model_check.prove_code.values.run import Fact, now
 from ionian.model_check.prove_code.values.signals import Claim, Undecided
 from ionian.model_check.prove_code.values.terms import all_of, implies, not_
 
-Key = tuple[str, tuple[int, ...]]
-Guard = Callable[[Claim, bool], None]
+type Key = tuple[str, tuple[int, ...]]
+type Guard = Callable[[Claim, bool], None]
 
 
 class Spec:

@@ -17,7 +17,7 @@ import enum
 import inspect
 import operator
 from collections.abc import Callable, Sequence, Sized
-from typing import NoReturn, TypeGuard, TypeVar, cast
+from typing import NoReturn, TypeGuard, cast
 
 from ionian.model_check.prove_code.values.run import now
 from ionian.model_check.prove_code.values.signals import HIDES_OVERFLOW, Undecided
@@ -37,8 +37,7 @@ from ionian.model_check.prove_code.values.terms import (
     number,
 )
 
-T = TypeVar("T")
-Case = tuple[bool, T]
+type Case[T] = tuple[bool, T]
 """A condition, and the value under that condition."""
 
 

@@ -14,7 +14,7 @@ import operator
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Sized
 from dataclasses import dataclass
-from typing import ClassVar, Generic, NoReturn, Self, TypeAlias, TypeVar, cast
+from typing import ClassVar, Generic, NoReturn, Self, TypeVar, cast
 
 from ionian.model_check.prove_code.values.choices import (
     Case,
@@ -58,7 +58,7 @@ from ionian.model_check.prove_code.values.terms import (
 )
 
 T_co = TypeVar("T_co", covariant=True)
-Function: TypeAlias = Callable[[object], object]
+type Function = Callable[[object], object]
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -91,7 +91,7 @@ class Items(Generic[T_co]):  # noqa: UP046  # mypy would not infer the covarianc
         return Items(size + more.size, lambda i: either_item(i < size, left(i), right(i - size)))
 
 
-Content: TypeAlias = list[object] | Items[object]
+type Content = list[object] | Items[object]
 """Plain items, or any number of them."""
 
 

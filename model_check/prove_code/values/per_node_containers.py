@@ -12,7 +12,7 @@ has reached, or if the proof is for a fixed number of nodes (a *bounded* cluster
 from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import replace
 from itertools import compress
-from typing import ClassVar, NoReturn, Self, TypeVar, cast
+from typing import ClassVar, NoReturn, Self, cast
 
 from ionian.model_check.prove_code.values.choices import (
     Case,
@@ -62,8 +62,6 @@ from ionian.model_check.prove_code.values.terms import (
     not_,
     variable,
 )
-
-T = TypeVar("T")
 
 
 class PerNodeContainer(OfAllNodes):

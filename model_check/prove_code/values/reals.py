@@ -27,7 +27,7 @@ from ionian.model_check.prove_code.values.run import now
 from ionian.model_check.prove_code.values.signals import HIDES_OVERFLOW, Undecided
 from ionian.model_check.prove_code.values.terms import Bool, Int, Symbolic, Term, ite, make
 
-Operator = Callable[[Any, Any], Any]
+type Operator = Callable[[Any, Any], Any]
 TICKS, DRIFT = z3.Real("the ticks"), z3.Real("the drift")
 """The variables of a Quantity: a duration of at least 1, and a ratio from 0 to below 1."""
 USUAL_TICKS, USUAL_DRIFT = 2, 0.5

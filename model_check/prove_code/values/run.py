@@ -14,7 +14,7 @@ counterexample, and CPython evaluates the claim. `../paths` implements both kind
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from typing import TYPE_CHECKING, TypeVar, cast
+from typing import TYPE_CHECKING, cast
 
 from ionian.model_check.prove_code.values.signals import Claim, Guess, Undecided
 
@@ -22,8 +22,6 @@ if TYPE_CHECKING:
     from ionian.model_check.prove_code.paths.path import Path
     from ionian.model_check.prove_code.values.terms import Bool
     from ionian.model_check.prove_code.values.writes import Writes
-
-T = TypeVar("T", int, bool, bytes, float)
 
 
 class Fact(ABC):
@@ -63,11 +61,15 @@ class Run(ABC):
     """If this holds, an `assert` may fail. A path then goes on, as `python -O` does."""
 
     @abstractmethod
-    def new(self, name: str, kind: type[T], default: T | None = None) -> T:
+    def new[T: (int, bool, bytes, float)](
+        self, name: str, kind: type[T], default: T | None = None
+    ) -> T:
         """An arbitrary value, each time another. A replay without this input takes the default."""
 
     @abstractmethod
-    def function(self, name: str, kind: type[T], space: str = "") -> Callable[[int], T]:
+    def function[T: (int, bool, bytes, float)](
+        self, name: str, kind: type[T], space: str = ""
+    ) -> Callable[[int], T]:
         """An arbitrary function of an index. Facts of one space are used at the same indexes."""
 
     @abstractmethod

@@ -41,7 +41,7 @@ from ionian.model_check.prove_code.values.terms import (
     not_,
 )
 
-Members = dict[object, bool]
+type Members = dict[object, bool]
 """For each possible key, as `stored_key` gives it: whether it is present."""
 _MAX_IN_ANY_ORDER = 5
 
@@ -212,7 +212,7 @@ def cases_in(content: Content) -> list[Case[object]]:
     return [(content.size > 0, item)]
 
 
-_Combine = Callable[[Members, Members], Members]
+type _Combine = Callable[[Members, Members], Members]
 DICT_KEYS: type = type({}.keys())
 
 

@@ -8,7 +8,6 @@ import ctypes
 import operator
 from collections.abc import Callable, Sequence
 from decimal import Decimal
-from typing import TypeAlias
 
 import z3
 
@@ -16,9 +15,9 @@ from ionian.platforms.z3_context import allow_frees_from_any_thread
 
 allow_frees_from_any_thread()
 
-Build: TypeAlias = Callable[..., z3.ExprRef]
+type Build = Callable[..., z3.ExprRef]
 """Makes a term of Z3 from others."""
-_Builder: TypeAlias = Callable[[Sequence[z3.ExprRef]], z3.Ast]
+type _Builder = Callable[[Sequence[z3.ExprRef]], z3.Ast]
 
 _MAIN = z3.main_ctx()
 CONTEXT = _MAIN.ref()

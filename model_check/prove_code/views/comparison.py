@@ -42,7 +42,7 @@ from ionian.model_check.prove_code.values.terms import (
 )
 from ionian.model_check.prove_code.values.writes import fields_of
 
-Goals = Iterator[bool | Fact]
+type Goals = Iterator[bool | Fact]
 _SCALARS = (int, bool, bytes, float, str, Int, Bool, Bytes, Real)
 _SEQUENCES = (lists.List, lists.Deque, PerNodeList, PerNodeTuple, list, deque)
 _SETS = (tables.Set, tables.FrozenSet, PerNodeSet, PerNodeFrozenSet, set, frozenset)

@@ -15,7 +15,7 @@ from typing import Any, Union, get_args, get_origin
 
 from ionian.model_check.prove_code.values.records import field_names
 
-Kind = frozenset[object]
+type Kind = frozenset[object]
 
 
 def word_of(path: str) -> str:

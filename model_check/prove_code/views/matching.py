@@ -21,7 +21,6 @@ from difflib import get_close_matches
 from pathlib import Path
 from textwrap import wrap
 from types import NoneType
-from typing import TypeVar
 
 from ionian.language.errors import did_you_mean, short_path
 from ionian.model_check.prove_code.code.allowed_classes import is_python
@@ -58,7 +57,6 @@ from ionian.model_check.prove_code.views.placement import (
 )
 from ionian.model_check.shared.words.wording import listed
 
-T = TypeVar("T", Line, Function)
 _COMMENT_WIDTH = 77
 _NEEDED = (Use.READ, Use.PUBLIC, Use.STORED)
 
@@ -146,7 +144,7 @@ class _Match:
         elif placement.paths or placement.readers:
             raise Undecided(f"a new {placement.name} raises an error", "fix its constructor", file)
 
-    def _own(self, table: Mapping[str, T]) -> dict[str, T]:
+    def _own[T: (Line, Function)](self, table: Mapping[str, T]) -> dict[str, T]:
         prefix = f"{self.placement.name}."
         return {k.removeprefix(prefix): v for k, v in table.items() if k.startswith(prefix)}
 

@@ -18,7 +18,7 @@ from ionian.model_check.prove_code.values.signals import Undecided
 from ionian.model_check.prove_code.values.writes import fields_of
 from ionian.model_check.prove_code.views.file import EDIT_THE_VIEW
 
-Free = set[tuple[int, str]]
+type Free = set[tuple[int, str]]
 """What an iteration may change: the id of each object, with the name of its field."""
 
 

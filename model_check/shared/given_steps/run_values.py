@@ -3,7 +3,7 @@
 import functools
 from collections.abc import Callable, Collection, Iterable
 from operator import attrgetter
-from typing import Any, TypeAlias
+from typing import Any
 
 from ionian.language import ir
 from ionian.language.introspection.parse_record import until_read_again
@@ -12,11 +12,11 @@ from ionian.language.values import Changeable, Queues, SparseMap, Undefined
 from ionian.language.values.context import active
 from ionian.spec.language import Map, Protocol, Seq, Window
 
-Change: TypeAlias = tuple[str, Any, Any]
+type Change = tuple[str, Any, Any]
 """A variable and its change: a set's member with ADDED, REMOVED or FOUND, a map's key with the old
 value, or WHOLE with the old value.
 """
-Note: TypeAlias = Callable[[Change], None]
+type Note = Callable[[Change], None]
 ADDED, REMOVED, FOUND = range(3)
 """FOUND: a step added a member to a set that already had it."""
 WHOLE = object()

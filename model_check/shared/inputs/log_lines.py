@@ -9,12 +9,12 @@ import re
 import sys
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
-from typing import Any, TypeAlias
+from typing import Any
 
 from ionian.model_check.shared.inputs.file import InputFile, check_text
 from ionian.model_check.shared.inputs.input_lines import BadLine, strict_json
 
-Fields: TypeAlias = dict[str, Any]
+type Fields = dict[str, Any]
 
 NO_OBJECT = "the line is not a JSON object; write one complete object in each line"
 _BEGINNING = re.compile(r'\{\s*"|(?<==)"')

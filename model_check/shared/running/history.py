@@ -25,7 +25,7 @@ import ast
 import itertools
 from collections.abc import Iterator
 from dataclasses import replace
-from typing import Any, TypeAlias
+from typing import Any
 
 from ionian.language import ir
 from ionian.language.errors import HistoryOverflow
@@ -42,10 +42,10 @@ from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.spec.language import Protocol, State, Step
 
-_Change: TypeAlias = ir.Store | ir.Insert | ir.Remove
+_Change = ir.Store | ir.Insert | ir.Remove
 _STRICT = ir.Read | ir.SetOperation | ir.Append | ir.Concat | ir.Neighbour | ir.Shift | ir.Extremum
 """These always evaluate all their parts."""
-_Updates: TypeAlias = dict[ir.Place, str]
+type _Updates = dict[ir.Place, str]
 """The places of the statements to remove. An update with an assertion has its variable's name."""
 
 

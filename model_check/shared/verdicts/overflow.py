@@ -8,7 +8,6 @@ it bounds the runs. That search can find a violation, but never gives a passing 
 import copy
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
-from typing import TypeAlias
 
 from ionian.language import ir
 from ionian.language.errors import HistoryOverflow, short_path
@@ -24,7 +23,7 @@ from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.verdicts.verdict import EngineResult
 from ionian.spec.language import IonianError, Protocol
 
-Evaluated: TypeAlias = Sequence[ir.Property | ir.Refinement]
+type Evaluated = Sequence[ir.Property | ir.Refinement]
 
 
 @dataclass(frozen=True)

@@ -6,10 +6,10 @@ this list and add nothing to it, so they cannot disagree.
 
 from collections.abc import Iterable
 from dataclasses import dataclass
-from typing import Literal, TypeAlias
+from typing import Literal
 
-Kind: TypeAlias = Literal["assumed", "replaced", "switched_off", "skipped", "never_reached"]
-Effect: TypeAlias = Literal["note", "fails_assertion", "not_green"]
+Kind = Literal["assumed", "replaced", "switched_off", "skipped", "never_reached"]
+type Effect = Literal["note", "fails_assertion", "not_green"]
 
 NOT_COVERED = "not covered"
 TO_SEE_IT = "to see it: "

@@ -35,13 +35,13 @@ from ionian.spec.raft_family.etcd_raft.records import ConfigAt, Node
 MAX_RETRIES = 5_000
 """The search may return to a choice this often. Then the trace is undecided."""
 
-Outcome = frozenset[tuple[int, str, str]]
+type Outcome = frozenset[tuple[int, str, str]]
 """Failures. Each has the position of the line among the events, the step,
 and the wrong field with its value in the spec, if a field is wrong.
 """
-Choices = frozenset[int]
+type Choices = frozenset[int]
 """Positions, among the events, of lines with several explanations."""
-WayKey = tuple[Any, ...]
+type WayKey = tuple[Any, ...]
 _NONE: Choices = frozenset()
 
 

@@ -22,7 +22,7 @@ from ionian.spec.raft_family.etcd_raft.records import (
     nobody,
 )
 
-Preset = tuple[Disk, Index, Config]
+type Preset = tuple[Disk, Index, Config]
 """A disk, a commit index, and the configuration stored on the disk."""
 
 _EMPTY: Preset = (Disk(Term(0), None, Window(Index, 0, ()), Index(0)), Index(0), nobody())

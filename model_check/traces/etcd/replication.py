@@ -13,7 +13,7 @@ from ionian.model_check.traces.verdict import TraceMismatch
 from ionian.spec.abstract.replicated_log import Index
 from ionian.spec.raft_family.etcd_raft.records import Config, Kind, Message, Node, Progress
 
-Untraced = tuple[Any, ...]
+type Untraced = tuple[Any, ...]
 """A step that the library does not trace, taken before the line's own step:
 the action and its arguments.
 """

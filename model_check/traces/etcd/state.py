@@ -25,11 +25,11 @@ ROLES = {
     Role.LEADER: "StateLeader",
 }
 
-Way = partial[None]
+type Way = partial[None]
 """A possible explanation of a line. It takes the spec's steps,
 and raises TraceMismatch if they do not fit the line. Its arguments identify it.
 """
-Proposal = tuple[tuple[str, int], ...] | None
+type Proposal = tuple[tuple[str, int], ...] | None
 """The parts of a membership change; None for a command."""
 
 

@@ -7,7 +7,7 @@ An error names the line and the field.
 
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from typing import Any, Final, NamedTuple, TypeAlias
+from typing import Any, Final, NamedTuple
 
 from ionian.language.errors import did_you_mean
 from ionian.model_check.shared.inputs.input_lines import BadLine, quoted
@@ -45,7 +45,7 @@ HEADER_FIELDS = frozenset(
     ("format", "version", "nodes", "voters", "commit_quorum", "own_vote", "appends", "writes", NOTE)
 )
 
-NodeName: TypeAlias = str | int
+type NodeName = str | int
 
 
 class Configuration(NamedTuple):
@@ -58,7 +58,7 @@ class Configuration(NamedTuple):
     old_voters: tuple[NodeName, ...] = ()
 
 
-ShownEntry: TypeAlias = tuple[int, str | Configuration]
+type ShownEntry = tuple[int, str | Configuration]
 """Term and command. The command is empty if the trace does not show it."""
 
 
@@ -389,7 +389,7 @@ def _entries(line: int, found: Mapping[str, Any], name: str, where: str) -> tupl
     return tuple(entries)
 
 
-_Read: TypeAlias = Callable[[int, Mapping[str, Any], str, str], Any]
+type _Read = Callable[[int, Mapping[str, Any], str, str], Any]
 MESSAGES: Final[dict[str, dict[str, _Read]]] = {
     "request_vote": {"last_log_index": _count, "last_log_term": _count},
     "vote_reply": {"vote_granted": _flag},

@@ -51,7 +51,7 @@ HANDLERS = {
 }
 REPLY_KINDS = ("vote_reply", "append_reply")
 
-Said = RequestVote | VoteReply | AppendEntries | AppendReply | None
+type Said = RequestVote | VoteReply | AppendEntries | AppendReply | None
 """A message of the spec; None for a reply that says only a term."""
 
 

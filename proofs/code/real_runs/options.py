@@ -16,7 +16,7 @@ from ionian.model_check.prove_code.values.ratios import RANK, rank_of
 from ionian.model_check.prove_code.values.reals import INEXACT
 from ionian.proofs.code.options import declared_shapes
 
-Settings = dict[str, Any]
+type Settings = dict[str, Any]
 
 
 def draw_options(

@@ -4,7 +4,7 @@ from ionian.model_check.explain_proofs.property_record import Phase, Scenario
 from ionian.spec.rules import raft as rules
 from ionian.spec.rules.raft import ONE_TERM, TWO_TERMS
 
-Steps = tuple[str, ...]
+type Steps = tuple[str, ...]
 
 
 def _times_out(node: str) -> Steps:

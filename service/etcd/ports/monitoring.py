@@ -2,7 +2,6 @@
 
 from collections.abc import Awaitable, Callable, Mapping
 from functools import partial
-from typing import TypeAlias
 
 from prometheus_client import CONTENT_TYPE_LATEST, generate_latest
 from starlette.requests import Request
@@ -15,7 +14,7 @@ from ionian.service.etcd.services.maintenance import Maintenance
 from ionian.service.etcd.services.member import Member
 from ionian.version import __version__
 
-_Checks: TypeAlias = Mapping[str, Callable[[], Awaitable[str]]]
+type _Checks = Mapping[str, Callable[[], Awaitable[str]]]
 """The health checks, by etcd's names. Each returns why it failed, or an empty string."""
 
 

@@ -3,7 +3,7 @@
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
 from dataclasses import dataclass, field
-from typing import Any, TypeAlias
+from typing import Any
 
 from ionian.service.etcd.api import checks, health
 from ionian.service.etcd.api import messages as pb
@@ -21,7 +21,7 @@ from ionian.service.etcd.services.watch_stream import WatchStream
 from ionian.service.etcd.services.watchers import Watchers
 from ionian.service.replica.errors import ReplicaError
 
-Send: TypeAlias = Callable[[bytes], Awaitable[None]]
+type Send = Callable[[bytes], Awaitable[None]]
 
 
 @dataclass(frozen=True)

@@ -5,7 +5,7 @@ import re
 import ssl
 from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from ionian.service.etcd.ports.certificates import ClientTLS
 from ionian.service.etcd.ports.listening import StartError
@@ -14,7 +14,7 @@ from ionian.service.etcd.services.retention import ByAge, ByCount
 from ionian.service.etcd.services.urls import Url
 from ionian.service.replica.network.certificates import TLS
 
-OnDifference: TypeAlias = Literal["quarantine", "report"]
+type OnDifference = Literal["quarantine", "report"]
 
 CLIENT_URL = Url(is_secure=False, host="127.0.0.1", port=2379)
 _HTTP_URL = replace(CLIENT_URL, port=2381)

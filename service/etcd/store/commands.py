@@ -1,7 +1,5 @@
 """The commands in the log. A tag keeps its meaning forever. Times are seconds since 1970."""
 
-from typing import TypeAlias
-
 from msgspec import Struct, msgpack
 
 
@@ -91,7 +89,7 @@ class WantVoter(_Command, tag=12):
     member: int
 
 
-Command: TypeAlias = (
+type Command = (
     Put
     | DeleteRange
     | Txn

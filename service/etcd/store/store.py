@@ -2,7 +2,7 @@
 
 from collections.abc import Callable
 from functools import partial
-from typing import TypeAlias, TypedDict
+from typing import TypedDict
 
 from msgspec import DecodeError, msgpack
 
@@ -18,7 +18,7 @@ from ionian.service.etcd.store.leases import Lease, Leases
 from ionian.service.etcd.store.transaction import Transaction
 from ionian.service.replica.machine.long_work import Copy, LongWork
 
-Result: TypeAlias = bytes | str
+type Result = bytes | str
 """An encoded response, or the name of an `Error`. A name survives snapshots whole."""
 
 _SHORT_EFFORT = 2000

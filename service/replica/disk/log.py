@@ -5,7 +5,6 @@ when the file was made. A node reads from a copy in memory.
 """
 
 from collections.abc import Sized
-from typing import TypeAlias
 
 from msgspec import DecodeError, Struct, msgpack
 
@@ -45,7 +44,7 @@ class _Append(Struct, tag=4, array_like=True):
     commands: list[bytes]
 
 
-_Change: TypeAlias = _SetRoster | _SetVote | _SetSnapshot | _Append
+type _Change = _SetRoster | _SetVote | _SetSnapshot | _Append
 _decode = msgpack.Decoder(list[_Change]).decode
 
 

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator
 from contextvars import copy_context
 from functools import partial
 from types import GeneratorType
-from typing import Any, TypeAlias
+from typing import Any
 
 from ionian.service.replica.machine.entries import FOR_HASHES, WITH_BASE, WITH_DEFAULTS, hashes_in
 from ionian.service.replica.machine.log_format import READING
@@ -25,7 +25,7 @@ _SLICE = 0.01
 _COMMAND_COST = 64
 """The overhead in `applied_bytes` of each command, and of each entry without commands."""
 
-Steps: TypeAlias = Iterator[LongWork[Any] | None]
+type Steps = Iterator[LongWork[Any] | None]
 """Work with pauses. At a `LongWork`, the pause lasts until a thread has run it."""
 
 

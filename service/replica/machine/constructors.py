@@ -9,10 +9,10 @@ import inspect
 from collections.abc import Callable, Mapping
 from contextvars import ContextVar
 from functools import wraps
-from typing import Any, TypeAlias
+from typing import Any
 from weakref import WeakSet
 
-Factories: TypeAlias = Mapping[type, Mapping[str, Callable[[], object]]]
+type Factories = Mapping[type, Mapping[str, Callable[[], object]]]
 """The factory of each default, by class and field."""
 
 _active = ContextVar[Factories | None]("ionian.constructors", default=None)

@@ -24,7 +24,7 @@ from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from functools import partial
 from hashlib import blake2b
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from ionian.service.replica.errors import Outdated, Unreadable
 from ionian.service.replica.machine import values
@@ -41,7 +41,7 @@ REMOVED = "~"
 """Follows the key of a record whose field the node lacked when it wrote a backup."""
 _losses = ContextVar[dict[str, bytes] | None]("ionian.losses", default=None)
 
-Encoded: TypeAlias = dict[str, bytes]
+type Encoded = dict[str, bytes]
 """Encoded defaults, by `key_of`."""
 
 

@@ -8,7 +8,7 @@ only after its first result; until then, each node uses its own values.
 
 from decimal import Decimal
 from enum import Enum, Flag
-from typing import Any, TypeAlias
+from typing import Any
 
 from msgspec import NODEFAULT, Struct
 
@@ -24,7 +24,7 @@ from ionian.service.replica.machine.outcomes import (
 )
 from ionian.service.replica.machine.records import fixed_defaults, is_fixed
 
-Baseline: TypeAlias = dict[str, bytes]
+type Baseline = dict[str, bytes]
 """By `Class.name`: an encoded form or number. It is empty for a field without a fixed default."""
 
 _DEFAULT_ITEMS = 256

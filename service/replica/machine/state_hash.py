@@ -21,7 +21,7 @@ from functools import cache
 from hashlib import blake2b
 from itertools import accumulate, chain, islice
 from operator import attrgetter
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from ionian.service.replica.machine.declared_types import bits_of
 from ionian.service.replica.machine.state_summary import MAX_FIELDS, Summary
@@ -33,7 +33,7 @@ _LONG = 1 << 16
 _SIZE = 16
 _MARKS = 1 << 63
 
-Forms: TypeAlias = Iterator[bytes]
+type Forms = Iterator[bytes]
 
 
 class _Marked(NamedTuple):

@@ -6,7 +6,7 @@ Raft's messages, with the tags 2, 16 to 23, and those from 65,536 on.
 
 from functools import reduce
 from operator import or_
-from typing import Annotated, Literal, TypeAlias
+from typing import Annotated, Literal
 
 from msgspec import Meta, Struct, field, msgpack
 
@@ -16,9 +16,9 @@ from ionian.impl.runtime.message_frames import from_message as from_message  # n
 from ionian.impl.runtime.message_frames import to_message as to_message  # noqa: PLC0414  # exported
 from ionian.service.replica.roster import NodeId, Roster
 
-_Number: TypeAlias = Annotated[int, Meta(ge=0, le=2**63 - 1)]
-_Digest: TypeAlias = Annotated[int, Meta(ge=0, lt=2**32)]
-_Seconds: TypeAlias = Annotated[float, Meta(gt=0)]
+type _Number = Annotated[int, Meta(ge=0, le=2**63 - 1)]
+type _Digest = Annotated[int, Meta(ge=0, lt=2**32)]
+type _Seconds = Annotated[float, Meta(gt=0)]
 
 
 class _Frame(Struct, array_like=True):
@@ -217,7 +217,7 @@ class Cancel(_Frame, tag=35):
     call: int
 
 
-Outcome: TypeAlias = Literal[
+type Outcome = Literal[
     "ok", "unavailable", "refused", "unknown", "failed", "lost", "expired", "invalid"
 ]
 
@@ -231,13 +231,13 @@ class Answer(_Frame, tag=36):
     """The encoded result, or the text of the error."""
 
 
-_Comparing: TypeAlias = Report | Appeal | AskState | State | Hashed
-_Operation: TypeAlias = Change | TransferLeadership | LogLost | _Comparing | Inquiry | Receipt
-_Snapshots: TypeAlias = Part | Stored | AskTurn | GiveTurn
-_Connecting: TypeAlias = Handshake | Description | AskComparison | Compared | Ping | Pong
-_Clients: TypeAlias = Hello | Submit | Query | Cancel | Answer
-_Own: TypeAlias = _Connecting | _Snapshots | _Operation | _Clients
-Frame: TypeAlias = _Own | MessageFrame
+type _Comparing = Report | Appeal | AskState | State | Hashed
+type _Operation = Change | TransferLeadership | LogLost | _Comparing | Inquiry | Receipt
+type _Snapshots = Part | Stored | AskTurn | GiveTurn
+type _Connecting = Handshake | Description | AskComparison | Compared | Ping | Pong
+type _Clients = Hello | Submit | Query | Cancel | Answer
+type _Own = _Connecting | _Snapshots | _Operation | _Clients
+type Frame = _Own | MessageFrame
 
 encode = msgpack.Encoder().encode
 decode = msgpack.Decoder(reduce(or_, FRAMES.values(), _Own)).decode

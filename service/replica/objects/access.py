@@ -3,7 +3,7 @@
 import asyncio
 from collections.abc import Coroutine
 from dataclasses import dataclass
-from typing import Any, TypeAlias
+from typing import Any
 from weakref import WeakKeyDictionary
 
 from ionian.service.replica.client.client import Client
@@ -23,7 +23,7 @@ class Owner:
     renewed_at: float
 
 
-Home: TypeAlias = Replica[Objects] | Client
+type Home = Replica[Objects] | Client
 _BLOCKING = "for a blocking one, make and use the object within its method `run`"
 _MAX_OWNERS = 4096
 _owners = WeakKeyDictionary[Home, dict[tuple[str, int], Owner]]()

@@ -8,7 +8,7 @@ import asyncio
 import math
 from collections.abc import AsyncIterator, Collection, Hashable
 from contextlib import asynccontextmanager
-from typing import Any, TypeVar, cast
+from typing import Any, cast
 
 from ionian.service.replica.errors import NotApplied, OutcomeUnknown, Unreadable
 from ionian.service.replica.machine.values import codec_for
@@ -19,8 +19,6 @@ from ionian.service.replica.objects.decoding import decoder_for
 from ionian.service.replica.objects.store import LOCK, QUEUE
 from ionian.service.replica.system.current import system
 from ionian.service.replica.tasks import shielded
-
-T = TypeVar("T")
 
 _ANY_PLAIN = cast("type[Any]", object)
 
@@ -50,7 +48,7 @@ class _Values[T]:
             raise TypeError(f"{self.name!r} holds {error}; {fix}") from None
 
 
-class Dict(_Values[T]):
+class Dict[T](_Values[T]):
     """A dict with string keys. Each call is atomic and linearizable. None means an absent key."""
 
     _records = "defaults of a dict"
@@ -95,7 +93,7 @@ def _checked(key: str) -> str:
     return key
 
 
-class Queue(_Values[T]):
+class Queue[T](_Values[T]):
     """A FIFO queue. Each item is processed at least once."""
 
     _records = "defaults of a queue"

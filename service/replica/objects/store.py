@@ -8,14 +8,14 @@ import math
 from collections import deque
 from collections.abc import Callable
 from dataclasses import astuple
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal
 
 from ionian.service.replica.machine.log_format import READING
 from ionian.service.replica.machine.long_work import Copy
 from ionian.service.replica.objects.wait_queues import Held, Turn, WaitQueue
 from ionian.service.replica.system.current import system
 
-Ending: TypeAlias = Literal["done", "failed", "unused"]
+type Ending = Literal["done", "failed", "unused"]
 
 LOCK = "lock"
 QUEUE = "queue"

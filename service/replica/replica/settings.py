@@ -7,7 +7,7 @@ import re
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field, replace
 from os import PathLike
-from typing import Any, Literal, TypeAlias, TypedDict, get_args
+from typing import Any, Literal, TypedDict, get_args
 
 from ionian.impl.options import find_option, options_of
 from ionian.impl.raft import Config, ConfigError
@@ -22,8 +22,8 @@ from ionian.service.replica.network.endpoints import Endpoints
 from ionian.service.replica.network.peers import Dialing
 from ionian.service.replica.roster import Lease
 
-AnyPath: TypeAlias = str | PathLike[str]
-OnDifference: TypeAlias = Literal["quarantine", "report", "stop", "ignore"]
+type AnyPath = str | PathLike[str]
+OnDifference = Literal["quarantine", "report", "stop", "ignore"]
 
 ELECTION_TICKS = 40
 """Many short ticks make it unlikely that two nodes start an election at the same time."""

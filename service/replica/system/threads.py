@@ -14,11 +14,11 @@ from contextvars import copy_context
 from functools import partial
 from queue import SimpleQueue
 from threading import Lock, Thread, current_thread
-from typing import Protocol, TypeAlias
+from typing import Protocol
 
 from msgspec import Struct
 
-Done: TypeAlias = Callable[[BaseException | None], None]
+type Done = Callable[[BaseException | None], None]
 _SPARE = 2
 
 

@@ -8,14 +8,14 @@ from contextlib import contextmanager
 from enum import Enum
 from inspect import getattr_static, ismemberdescriptor
 from types import FrameType
-from typing import Any, TypeAlias
+from typing import Any
 
 from ionian.service.replica.machine import long_work, values
 from ionian.service.replica.machine.long_work import LongWork
 from ionian.service.replica.machine.sessions import StateMachine
 
-View: TypeAlias = Callable[[Any], object]
-Seen: TypeAlias = dict[str, object]
+type View = Callable[[Any], object]
+type Seen = dict[str, object]
 """Frozen values, by their descriptions."""
 
 _CLOCKS = ("time", "time_ns", "datetime.now", "datetime.utcnow", "datetime.today", "date.today")

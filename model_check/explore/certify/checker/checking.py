@@ -39,7 +39,7 @@ ENTRIES_PER_WORKER = 5000
 CACHE_WORDS = 1 << 25
 """A worker starts with empty memory once it has used this many words."""
 
-Loop = Callable[..., None]
+type Loop = Callable[..., None]
 
 
 def compile_loops(for_boxes: bool, is_small: bool) -> None:

@@ -12,7 +12,7 @@ from ionian.language import ir
 from ionian.language.types import KeyType
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
 
-Terms = Mapping[str, ir.Expr | None]
+type Terms = Mapping[str, ir.Expr | None]
 """The term that each name equals. Any other name may mean any node."""
 
 

@@ -39,7 +39,7 @@ from ionian.model_check.explore.native.compiling.lowering import ENTRY, lower
 from ionian.model_check.explore.native.compiling.signatures import Signature
 from ionian.platforms import cache
 
-Types = tuple[tuple[Any, bool], ...]
+type Types = tuple[tuple[Any, bool], ...]
 """For each argument: its NumPy type, and whether it is an array."""
 NUMBER, WORDS = (np.int64, False), (np.dtype(np.int64), True)
 _RESULTS: dict[tuple[str, ...], Any] = {

@@ -19,9 +19,9 @@ from ionian.model_check.explore.native.kernel_types import Array
 from ionian.model_check.explore.native.records import kind_of, substituted
 from ionian.type_hints import annotation_texts, short_name
 
-Signature = tuple[tuple[str, bool], ...]
+type Signature = tuple[tuple[str, bool], ...]
 """For each parameter or result: the name of its NumPy type, and whether it is an array."""
-_Function = Callable[..., object]
+type _Function = Callable[..., object]
 _NAMES = {"int64": "Word", "uint64": "Hash"}
 
 

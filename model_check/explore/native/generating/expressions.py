@@ -23,7 +23,7 @@ from ionian.model_check.explore.native.generating.values import Values
 
 _MAX_VOTERS = 8
 """With more voters, a table of all their subsets takes too long to build."""
-_Loop = Callable[[str], AbstractContextManager[None]]
+type _Loop = Callable[[str], AbstractContextManager[None]]
 """Opens a loop with a head: `Writer.loop` within an action's body, `Writer.block` for its
 parameters.
 """

@@ -11,7 +11,6 @@ import math
 import operator
 from collections.abc import Iterable
 from dataclasses import dataclass
-from typing import TypeAlias
 
 from ionian.language import ir
 from ionian.language.errors import short_path
@@ -46,7 +45,7 @@ class Range:
         return Range.of(*corners)
 
 
-Names: TypeAlias = dict[str, Range]
+type Names = dict[str, Range]
 _NO_NUMBER = Range(0, 0)
 
 

@@ -13,7 +13,7 @@ from ionian.model_check.explore.common.ir_copies import Copier, is_total
 
 _MAX_IN_A_WORD = 60
 TRUE = ir.Const(type=BOOL, value=True)
-Loop = ir.Quantifier | ir.SetComprehension | ir.Total | ir.ExtremumOver
+type Loop = ir.Quantifier | ir.SetComprehension | ir.Total | ir.ExtremumOver
 
 
 @dataclass(frozen=True)

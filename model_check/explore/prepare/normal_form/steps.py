@@ -16,7 +16,7 @@ from ionian.model_check.explore.saved.spec_digest import as_saved, spec_digest
 from ionian.model_check.shared.running.history import without_history
 from ionian.spec.language import Protocol
 
-Body = tuple[ir.Statement, ...]
+type Body = tuple[ir.Statement, ...]
 
 
 def searched(protocol: Protocol, options: Options) -> Protocol:

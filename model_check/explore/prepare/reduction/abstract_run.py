@@ -12,7 +12,7 @@ import functools
 import operator
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
-from typing import Any, TypeAlias
+from typing import Any
 
 from ionian.language import ir
 from ionian.language.scope_bounds.flow import given, kept
@@ -39,7 +39,7 @@ class _Beyond(int):
     """An element that the scope does not have. No cell and no message ever holds it."""
 
 
-Outcomes: TypeAlias = list[tuple[Any, Branch]]
+type Outcomes = list[tuple[Any, Branch]]
 _COMPOSED = (Free, Message, tuple)
 """The values that may have a part that is not chosen yet."""
 _COMPARISONS = {

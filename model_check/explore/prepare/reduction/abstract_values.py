@@ -7,7 +7,7 @@ matters, and then kept.
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import Any, TypeAlias
+from typing import Any
 
 from ionian.language.types import (
     BOOL,
@@ -32,7 +32,7 @@ class _Unknown:
 
 UNKNOWN: Any = _Unknown()
 
-Cell: TypeAlias = tuple[str, tuple[int, ...]]
+type Cell = tuple[str, tuple[int, ...]]
 """A variable and the numbers of its keys."""
 MAX_VALUES = 32
 

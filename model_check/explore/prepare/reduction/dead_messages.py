@@ -18,7 +18,7 @@ import itertools
 from collections.abc import Callable, Iterator, Mapping
 from functools import cached_property, lru_cache, partial
 from types import EllipsisType
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 import numpy as np
 import numpy.typing as npt
@@ -37,16 +37,16 @@ MAX_CONTENTS, MAX_MESSAGES = 1024, 4096
 limits are treated as unknown.
 """
 
-Renaming: TypeAlias = Mapping[type, Mapping[int, int]]
-Statuses: TypeAlias = npt.NDArray[np.int32]
+type Renaming = Mapping[type, Mapping[int, int]]
+type Statuses = npt.NDArray[np.int32]
 """LIVE, DEAD, or ANSWERED + the number of an answer. It has an axis for each field of a message,
 and then for each cell.
 """
-Answer: TypeAlias = tuple[str, tuple[Any, ...]]
+type Answer = tuple[str, tuple[Any, ...]]
 """A set of messages, and the fields of one message."""
-Contents: TypeAlias = frozenset[tuple[int, Any]]
+type Contents = frozenset[tuple[int, Any]]
 """The values of some cells, each with the cell's position."""
-Effects: TypeAlias = dict[Answer | None, int]
+type Effects = dict[Answer | None, int]
 """For each answer, the messages that may cause it, as bits. None means any other effect."""
 
 

@@ -14,9 +14,9 @@ from ionian.language.unedited import is_unedited
 from ionian.model_check.explore.prepare.reduction.monotone import ranges_over
 from ionian.spec.language import IonianError
 
-Term = tuple[str, ...]
+type Term = tuple[str, ...]
 """An expression that names one node throughout: a parameter or a bound name, then some fields."""
-Names = Mapping[str, Term]
+type Names = Mapping[str, Term]
 ANY_NODE: Term = ("any node",)
 _SHARED: Term = ("shared variables",)
 _ACCESSES = (ir.Read, ir.Store, ir.Insert, ir.Remove)

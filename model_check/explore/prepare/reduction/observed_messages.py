@@ -49,7 +49,7 @@ NODE = ("node",)
 """The parameter of a `Watch`."""
 _MAX_CONTENTS, _MAX_BRANCHES = 256, 2000
 
-Known = frozenset[tuple[str, object]]
+type Known = frozenset[tuple[str, object]]
 """Some fields of a message, or some cells of a node, by name. The others may have any value."""
 
 

@@ -2,7 +2,6 @@
 
 import itertools
 from dataclasses import replace
-from typing import TypeAlias
 
 import numpy as np
 import numpy.typing as npt
@@ -19,7 +18,7 @@ from ionian.model_check.explore.search.boxes.store import Heap, Rows
 from ionian.model_check.explore.search.boxes.sweep import Sweep
 
 _ROWS_PER_CALL = 50_000
-_Flags: TypeAlias = npt.NDArray[np.bool_]
+type _Flags = npt.NDArray[np.bool_]
 
 
 def certificate_of_boxes(search: BoxSearch) -> Certificate:

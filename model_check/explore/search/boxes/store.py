@@ -46,7 +46,7 @@ from ionian.model_check.explore.search.storing.heap import MAX_HEAP, Failure, Ve
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.spec.language import Protocol, State
 
-Rows = npt.NDArray[np.int32]
+type Rows = npt.NDArray[np.int32]
 """Boxes in the form that all heaps can read (`kernel/catalog.py`)."""
 NO_ROWS: Rows = np.zeros(0, np.int32)
 FIRST_CAPACITY = 8

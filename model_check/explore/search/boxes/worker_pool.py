@@ -23,9 +23,9 @@ from ionian.model_check.explore.search.boxes.worker import (
 )
 from ionian.platforms.threads import ThreadPool
 
-Work = Callable[[Sequence[Page], Sequence[Task]], Report]
+type Work = Callable[[Sequence[Page], Sequence[Task]], Report]
 """`BoxWorker.work`, wherever that worker is. It may raise WorkerLost."""
-StartWorkers = Callable[[BoxEngine, int], Sequence[Work]]
+type StartWorkers = Callable[[BoxEngine, int], Sequence[Work]]
 """Starts remote workers, whose catalog ids begin at a given number."""
 
 FEW_ROWS = 128

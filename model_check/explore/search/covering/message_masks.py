@@ -28,7 +28,7 @@ from ionian.model_check.explore.prepare.reduction.messages import MessageReducti
 from ionian.model_check.explore.prepare.reduction.receipts import ANSWERED, LIVE, Receipt
 from ionian.model_check.explore.search.program.dead_messages import answer_code
 
-Numbers = npt.NDArray[np.int64]
+type Numbers = npt.NDArray[np.int64]
 
 MAX_LOOKUPS, MAX_WORK = 128, 1 << 26
 """The limits for one receipt: masks to look up for each state, and operations to make them."""

@@ -29,7 +29,7 @@ from ionian.model_check.explore.search.breadth_first.delayed_duplicates import (
 from ionian.model_check.explore.search.storing.visited import BLOOM_BYTES, Visited, owners_of
 from ionian.spec.language import IonianError, Protocol
 
-Bits = npt.NDArray[np.uint8]
+type Bits = npt.NDArray[np.uint8]
 
 _RECENT = 1 << 20
 """The number of fingerprints that a worker remembers of what it found, so that it does not send

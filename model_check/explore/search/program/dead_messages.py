@@ -21,7 +21,7 @@ from ionian.model_check.explore.native.generating.layout import WORD_BITS, Layou
 from ionian.model_check.explore.prepare.reduction.abstract_values import Free, values
 from ionian.model_check.explore.prepare.reduction.receipts import ANSWERED, DEAD, LIVE, Receipt
 
-Receipts = Mapping[str, tuple[Receipt, ...]]
+type Receipts = Mapping[str, tuple[Receipt, ...]]
 
 
 def tables(layout: Layout, receipts: Receipts) -> list[int]:

@@ -5,14 +5,13 @@ In a box, a node may start an election at any time. In a run, it must first coll
 
 import dataclasses
 from collections.abc import Iterator
-from typing import TypeAlias
 
 from ionian.language import ir
 from ionian.model_check.explore.search.rounds.data_flow import filled_by
 from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.spec.language import Protocol, Sort, State, Step
 
-Taken: TypeAlias = tuple[Step, State]
+type Taken = tuple[Step, State]
 """A step, and the state after it."""
 _PASSES = 3
 

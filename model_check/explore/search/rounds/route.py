@@ -16,7 +16,7 @@ from ionian.model_check.explore.certify.checker.rounds.kernel.commands import Co
 from ionian.model_check.explore.common.round_certificate import Box, NodeSet
 from ionian.model_check.explore.search.rounds.sweep import Visit
 
-Locals = npt.NDArray[np.int64]
+type Locals = npt.NDArray[np.int64]
 
 
 @dataclass(frozen=True)

@@ -3,7 +3,6 @@
 import functools
 from collections.abc import Iterable
 from dataclasses import dataclass
-from typing import TypeAlias
 
 import numpy as np
 import numpy.typing as npt
@@ -15,7 +14,7 @@ from ionian.model_check.explore.certify.checker.rounds.kernel.commands import Co
 from ionian.model_check.explore.certify.checker.rounds.kernel.records import Local
 from ionian.model_check.explore.common.round_certificate import Box, NodeSet
 
-Words: TypeAlias = npt.NDArray[np.int64]
+type Words = npt.NDArray[np.int64]
 _OWES = Local.LAYOUT["owes"].offset
 
 

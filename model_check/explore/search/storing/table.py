@@ -11,7 +11,7 @@ import numpy.typing as npt
 
 from ionian.model_check.explore.common.memory import committed
 
-Hashes = npt.NDArray[np.unsignedinteger[Any]]
+type Hashes = npt.NDArray[np.unsignedinteger[Any]]
 
 FIRST_SHARD = 1 << 14
 SMALL_TABLE = 1 << 22

@@ -25,7 +25,7 @@ from ionian.model_check.prove.encoding.thresholds.inventory import Inventory, in
 from ionian.model_check.prove.encoding.thresholds.recognizer import Threshold, few
 from ionian.model_check.prove.encoding.thresholds.terms import follows, is_impossible
 
-_Group = tuple[Threshold, ...]
+type _Group = tuple[Threshold, ...]
 """The thresholds that the sets of a fact pass."""
 
 

@@ -10,7 +10,6 @@ import hashlib
 import itertools
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TypeAlias
 
 import z3
 
@@ -36,7 +35,7 @@ from ionian.model_check.prove.encoding.thresholds.terms import (
     size_of,
 )
 
-Region: TypeAlias = tuple[tuple[int, ...], ...]
+type Region = tuple[tuple[int, ...], ...]
 """A union of intersections of a fact's sets, by their numbers. A pair has two numbers."""
 
 
@@ -64,7 +63,7 @@ class Contains:
     threshold: Threshold
 
 
-Conclusion: TypeAlias = Has | Covers | Contains
+type Conclusion = Has | Covers | Contains
 
 
 @dataclass(frozen=True)

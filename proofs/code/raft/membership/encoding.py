@@ -61,7 +61,7 @@ _HEAD = terms.declared("number of the members")
 _REST = terms.declared("rank after the members")
 
 
-Flags = tuple[bool, ...]
+type Flags = tuple[bool, ...]
 """For each watched id, the node's own first: whether a group has it."""
 
 

@@ -7,8 +7,6 @@ As there, the steps are chosen from what the real call has changed, and each of 
 claim. So a wrong choice can fail correct code, but cannot pass wrong code.
 """
 
-from typing import TypeVar
-
 from ionian.conformance.raft.refinement.rules.removal_contexts import REMOVAL_ANSWER
 from ionian.impl.raft import Ready, Role, messages
 from ionian.model_check.prove_code.values.choices import mapped, resolve, scalar
@@ -26,7 +24,6 @@ from ionian.proofs.code.raft.membership.state import command_at, define_snapshot
 from ionian.proofs.code.raft.refinement import Refinement
 from ionian.proofs.code.raft.world import term_at
 
-T = TypeVar("T")
 _MAX_CHANGES = 3
 """The limit for one call. The spec refuses a second change of voters anyway."""
 

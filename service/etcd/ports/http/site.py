@@ -4,17 +4,14 @@ import asyncio
 import re
 from collections.abc import Awaitable, Callable, Sequence
 from dataclasses import dataclass, field
-from typing import TypeAlias
 from urllib.parse import unquote
 
 from starlette.types import ASGIApp, Receive, Scope, Send
 
 from ionian.service.etcd.services.member import Limits
 
-Header: TypeAlias = tuple[bytes, bytes]
-Shortcut: TypeAlias = Callable[
-    [dict[bytes, bytes], bytearray, Receive, Send], Awaitable[None] | None
-]
+type Header = tuple[bytes, bytes]
+type Shortcut = Callable[[dict[bytes, bytes], bytearray, Receive, Send], Awaitable[None] | None]
 """May answer a request of HTTP/2 that has arrived whole, from its headers and its body."""
 WHOLE_RESPONSE = "ionian.response"
 """A message beyond ASGI: the `headers` with their status, the `body` and the `trailers` at once."""

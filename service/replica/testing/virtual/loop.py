@@ -7,9 +7,9 @@ from collections.abc import Callable, Coroutine
 from concurrent.futures import ThreadPoolExecutor
 from contextvars import Context, ContextVar, copy_context
 from itertools import count
-from typing import Any, TypeAlias, cast
+from typing import Any, cast
 
-_Function: TypeAlias = Callable[..., object]
+type _Function = Callable[..., object]
 
 _MAX_AT_ONCE = 200_000
 """The limit on callbacks at one instant. Real time would hide such a busy loop."""

@@ -11,7 +11,6 @@ import multiprocessing
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import TypeAlias
 
 import numpy as np
 import numpy.typing as npt
@@ -76,8 +75,8 @@ class _Part:
     links: list[list[Box]]
 
 
-_Job: TypeAlias = _SideConditions | _Beginnings | _Part
-_Data: TypeAlias = "npt.NDArray[np.int64] | ctypes.Array[ctypes.c_int64]"
+type _Job = _SideConditions | _Beginnings | _Part
+type _Data = npt.NDArray[np.int64] | ctypes.Array[ctypes.c_int64]
 
 
 class RoundChecker:

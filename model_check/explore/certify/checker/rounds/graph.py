@@ -5,7 +5,7 @@ That code knows a set, a list or a local state by its address, and a row as one 
 
 import functools
 from collections.abc import Callable, Iterable, Sequence
-from typing import Any, TypeAlias
+from typing import Any
 
 import numpy as np
 import numpy.typing as npt
@@ -30,7 +30,7 @@ from ionian.model_check.explore.native.compiling.pages import new_heap
 from ionian.model_check.explore.native.generating.emitter import SWITCHES
 from ionian.model_check.explore.native.records import List, array_of
 
-Names: TypeAlias = tuple[int, ...]
+type Names = tuple[int, ...]
 """A renaming: the new name of each node."""
 
 _REASONS = {
