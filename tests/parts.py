@@ -15,7 +15,7 @@ PARTS = {
 
 QUICK_FILES = {
     # The extras.
-    "service/replica": ("replica/test_commands.py", "test_applications.py"),
+    "service/replica": ("member/test_commands.py", "test_applications.py"),
     "service/etcd": ("test_store.py",),
     "model_check/traces": ("test_reasons.py", "test_recorded.py"),
     "model_check/histories": ("test_linearize.py", "test_formats.py"),

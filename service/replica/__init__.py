@@ -5,7 +5,7 @@ The runtime contains no Raft logic. It turns timers, frames and finished writes 
 
 - `testing/`: runs this runtime under faults, on a simulated system or in real processes.
 - `objects/`: the built-in dict, queue and lock.
-- `replica/`: `Replica`, and the loop that drives the host. `client/`: `Client`.
+- `member/`: `Replica`, and the loop that drives the host. `client/`: `Client`.
 - `disk/`: the data folder. `network/`: the connections. `machine/`: the user's state machine.
 - `roster.py`: the identities of a cluster's nodes. `tasks.py`: background work.
   `loop_thread.py`: the thread of a blocking replica or client. `checks.py`: argument checks.

@@ -1,7 +1,7 @@
 """Replicas compare the results of their commands, and agree on versions of `apply`.
 
 This is the protocol of `divergence/tally.py` and `rolling_upgrades/versions.py` in
-`service/replica/replica/`. It begins where Raft ends: there is one log, and all its entries are
+`service/replica/member/`. It begins where Raft ends: there is one log, and all its entries are
 committed.
 
 A faulty node may get any command wrong, in any of its incarnations. At most half of the nodes are

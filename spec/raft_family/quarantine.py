@@ -1,6 +1,6 @@
 """A replica that was stopped for its state still takes part in Raft, but its state has no say.
 
-This is the protocol of `service/replica/replica/divergence/quarantine.py`. The log of a quarantined
+This is the protocol of `service/replica/member/divergence/quarantine.py`. The log of a quarantined
 node is as good as any other, so Raft treats it like any other voter: it stores entries, votes and
 may be elected. Only its object is in doubt. So its results and hashes count for nothing, it sends
 no snapshot, and as a leader it only passes its log on.

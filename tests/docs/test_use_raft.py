@@ -19,8 +19,8 @@ import pytest
 
 import ionian
 from ionian import objects
+from ionian.service.replica.member.settings import Options, Settings
 from ionian.service.replica.network.discovery import Discovery
-from ionian.service.replica.replica.settings import Options, Settings
 from ionian.service.replica.testing.ports import reserve_address
 from tests.docs.pages import outside, section, text_of
 from tests.docs.test_references import table

@@ -28,7 +28,7 @@ PRINTED_ELSEWHERE = {
     "conformance/multi_paxos/variants.py": "core.example",
     "conformance/paxos/variants.py": "core.example",
     "conformance/raft/refinement/variants.py": "core.example",
-    "service/replica/replica/divergence/state_comparison.py": "ADVICE",
+    "service/replica/member/divergence/state_comparison.py": "ADVICE",
     "ionian/report/labs/rules.py": "page_for(failure.error, request.stage)",
     "model_check/prove_code/proving/retries.py": "doubt.advice",
     "model_check/prove_code/shapes/objects.py": "doubt.advice",

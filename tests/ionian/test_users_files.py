@@ -159,7 +159,7 @@ def test_the_folder_of_a_replica(tmp_path):
 @pytest.mark.parametrize("slow", [{}, {"snapshot": 2.0}])
 def test_the_mark_of_slowness(slow, tmp_path):
     from ionian.service.replica.disk.files import Folder
-    from ionian.service.replica.replica.divergence.slow_marker import SlowMarker, read_slow_methods
+    from ionian.service.replica.member.divergence.slow_marker import SlowMarker, read_slow_methods
 
     with closing(Folder(tmp_path)) as folder:
         marker = SlowMarker(folder, {}, None)

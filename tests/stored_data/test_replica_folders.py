@@ -16,8 +16,8 @@ from ionian.objects import Dict, Lock, Objects, Queue
 from ionian.service.replica.disk import records
 from tests.service.replica.clusters import Journal, items, until, with_cluster
 from tests.service.replica.machine.test_defaults import Hundred, Thousand
-from tests.service.replica.replica.test_changing_classes import Old, journal_of
-from tests.service.replica.replica.test_withdrawn_releases import SECOND, jobs
+from tests.service.replica.member.test_changing_classes import Old, journal_of
+from tests.service.replica.member.test_withdrawn_releases import SECOND, jobs
 from tests.service.replica.two_releases.bank_program import Bank, Deposit, Rights
 from tests.service.replica.two_releases.mixed_clusters import assert_equal_states
 

@@ -54,7 +54,7 @@ NEED_NO_LOCK = {
         "ionian.impl.raft. ionian.impl.paxos. ionian.impl.multi_paxos. ionian.impl.host. "
         "ionian.service.replica.client. ionian.service.replica.errors. "
         "ionian.service.replica.machine. ionian.service.replica.network. "
-        "ionian.service.replica.objects. ionian.service.replica.replica. "
+        "ionian.service.replica.objects. ionian.service.replica.member. "
         "ionian.service.replica.roster. ionian.conformance.raft.storage. "
         "ionian.conformance.raft.storage_tests. ionian.impl.runtime.wire."
     ),

@@ -20,7 +20,7 @@ from ionian.service.replica.errors import (
     Stopped,
 )
 from ionian.service.replica.machine.long_work import LongWork
-from ionian.service.replica.replica.replica import Replica
+from ionian.service.replica.member.replica import Replica
 
 logger = logging.getLogger("ionian.service.etcd")
 

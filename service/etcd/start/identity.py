@@ -18,8 +18,8 @@ from ionian.service.etcd.ports.listening import StartError
 from ionian.service.etcd.services.member import hashed, logger
 from ionian.service.etcd.start.flags import ANY_HOST, IDENTITY_FILE, Config, Flags
 from ionian.service.replica.errors import NotApplied
+from ionian.service.replica.member.offline.inspecting import peers_of_lone_voter
 from ionian.service.replica.network.discovery import discover
-from ionian.service.replica.replica.offline.inspecting import peers_of_lone_voter
 
 RAFT = "raft"
 SEATED = "seated"

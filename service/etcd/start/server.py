@@ -26,7 +26,7 @@ from ionian.service.etcd.start.identity import Identity
 from ionian.service.etcd.store.commands import Describe
 from ionian.service.etcd.store.store import Store
 from ionian.service.replica.errors import Stopped, WrongFolder
-from ionian.service.replica.replica.replica import Replica
+from ionian.service.replica.member.replica import Replica
 
 
 async def serve(config: Config, on_ready: Callable[[Member], object]) -> None:

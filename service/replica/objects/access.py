@@ -8,9 +8,9 @@ from weakref import WeakKeyDictionary
 
 from ionian.service.replica.client.client import Client
 from ionian.service.replica.machine import values
+from ionian.service.replica.member.operations import submit
+from ionian.service.replica.member.replica import Replica
 from ionian.service.replica.objects.store import Objects
-from ionian.service.replica.replica.operations import submit
-from ionian.service.replica.replica.replica import Replica
 
 
 @dataclass

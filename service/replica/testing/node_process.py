@@ -11,7 +11,7 @@ from msgspec import Struct, json
 
 from ionian.impl.simulation.machines import KEY_VALUE, REGISTER, Value
 from ionian.service.replica.errors import NotApplied, OutcomeUnknown
-from ionian.service.replica.replica.replica import Replica
+from ionian.service.replica.member.replica import Replica
 
 
 class Call(Struct):

@@ -22,9 +22,9 @@ from ionian.impl.raft.messages import TimeoutNow
 from ionian.service.replica.machine import clients, values
 from ionian.service.replica.machine.entries import Batch
 from ionian.service.replica.machine.sessions import Sessions
+from ionian.service.replica.member.operations import client_port
 from ionian.service.replica.network import frames
 from ionian.service.replica.network.endpoints import Endpoints
-from ionian.service.replica.replica.operations import client_port
 from tests.service.replica.clusters import PATIENCE, Journal, items, with_cluster
 from tests.service.replica.machine.test_declared_types import JOB, Job
 from tests.service.replica.network.test_network import certified

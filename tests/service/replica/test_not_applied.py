@@ -7,9 +7,9 @@ import pytest
 
 from ionian import NotApplied, OutcomeUnknown, Overloaded, ResultLost
 from ionian.objects import Lock, Objects, Queue
+from ionian.service.replica.member.client_requests.commands import Commands
+from ionian.service.replica.member.operations import backups
 from ionian.service.replica.objects.access import Access
-from ionian.service.replica.replica.client_requests.commands import Commands
-from ionian.service.replica.replica.operations import backups
 from tests.service.replica.clusters import Journal, items
 from tests.service.replica.worlds import in_virtual_time
 

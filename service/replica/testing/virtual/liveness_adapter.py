@@ -10,7 +10,7 @@ from ionian.impl.liveness_oracle.oracle import Stuck, describe_cuts
 from ionian.impl.liveness_oracle.quorums import ChangingQuorums
 from ionian.impl.raft import Members, Raft
 from ionian.service.replica.errors import NotApplied, OutcomeUnknown
-from ionian.service.replica.replica.replica import Replica
+from ionian.service.replica.member.replica import Replica
 from ionian.service.replica.testing.virtual.load import Load
 from ionian.service.replica.testing.virtual.nodes import Node, Nodes
 from ionian.service.replica.testing.virtual.process import World

@@ -6,8 +6,8 @@ from contextlib import suppress
 from dataclasses import dataclass
 
 from ionian.service.replica.errors import ReplicaError, described
-from ionian.service.replica.replica.replica import Replica
-from ionian.service.replica.replica.settings import Options
+from ionian.service.replica.member.replica import Replica
+from ionian.service.replica.member.settings import Options
 from ionian.service.replica.testing.virtual.process import Computer, VirtualProcess, World
 from ionian.service.replica.testing.virtual.store import VirtualStore
 

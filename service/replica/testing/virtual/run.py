@@ -13,8 +13,8 @@ from random import Random
 
 from ionian.impl.liveness_oracle import oracle
 from ionian.service.replica.errors import NotApplied, OutcomeUnknown, ReplicaError, described
-from ionian.service.replica.replica.replica import Replica
-from ionian.service.replica.replica.settings import Options
+from ionian.service.replica.member.replica import Replica
+from ionian.service.replica.member.settings import Options
 from ionian.service.replica.roster import Lease
 from ionian.service.replica.testing.real_run import Outcome
 from ionian.service.replica.testing.virtual import permanent_faults

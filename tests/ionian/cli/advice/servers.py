@@ -153,7 +153,7 @@ def repair(user, guide):
 
 def large_and_busy(user):
     """Commands keep arriving, and a state takes too long to copy between them."""
-    hasher = "ionian.service.replica.replica.divergence.state_hasher"
+    hasher = "ionian.service.replica.member.divergence.state_hasher"
     user.patch.setattr(f"{hasher}._timer", lambda _: lambda: "--may-pause" not in user.last_command)
     done = threading.Event()
 

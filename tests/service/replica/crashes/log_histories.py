@@ -18,7 +18,7 @@ from ionian.impl.raft import Entries, HardState, Snapshot
 from ionian.service.replica.disk import snapshots
 from ionian.service.replica.errors import DiskError, NoDescriptor
 from ionian.service.replica.formats import THIRD
-from ionian.service.replica.replica.node import startup
+from ionian.service.replica.member.node import startup
 from ionian.service.replica.roster import Roster
 from ionian.service.replica.system.current import PRESENT, System
 from tests.service.replica.crashes.file_system import Image, ModelFiles

@@ -12,9 +12,9 @@ from ionian.model_check.shared.given_steps.run import Run
 from ionian.service.replica.client.link import Link
 from ionian.service.replica.machine import clients
 from ionian.service.replica.machine.sessions import Sessions
+from ionian.service.replica.member.client_requests.commands import Commands
+from ionian.service.replica.member.operations.client_port import _ClientConnection
 from ionian.service.replica.network.frames import Submit
-from ionian.service.replica.replica.client_requests.commands import Commands
-from ionian.service.replica.replica.operations.client_port import _ClientConnection
 from ionian.spec.raft_family.client_sessions import ClientSessions, Command, Request, Session, Stage
 
 REFUSALS = ("unavailable", "refused", "invalid")

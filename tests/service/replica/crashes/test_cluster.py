@@ -12,7 +12,7 @@ from ionian.service.replica.client import client
 from ionian.service.replica.disk.files import File
 from ionian.service.replica.disk.log import Log
 from ionian.service.replica.machine import clients
-from ionian.service.replica.replica.client_requests.commands import Commands
+from ionian.service.replica.member.client_requests.commands import Commands
 from tests.docs.pages import text_of
 from tests.service.replica.crashes.cluster_runs import ClusterRun, Crash
 from tests.service.replica.testing.test_mutants import inject

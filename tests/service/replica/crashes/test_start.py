@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from ionian.service.replica.disk import log, snapshots
 from ionian.service.replica.errors import DiskError
-from ionian.service.replica.replica.node import startup
+from ionian.service.replica.member.node import startup
 from ionian.service.replica.system.current import PRESENT
 from tests.service.replica.crashes.file_system import Image
 from tests.service.replica.crashes.log_histories import ROSTER, Process, Start, State, state_in

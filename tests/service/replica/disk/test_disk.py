@@ -12,8 +12,8 @@ from ionian.impl.raft import Entries
 from ionian.service.replica.disk import records, snapshots
 from ionian.service.replica.disk.files import Folder
 from ionian.service.replica.disk.log import NAME, Log
-from ionian.service.replica.replica.node.startup import _check_owner
-from ionian.service.replica.replica.settings import Settings
+from ionian.service.replica.member.node.startup import _check_owner
+from ionian.service.replica.member.settings import Settings
 from ionian.service.replica.roster import Roster
 from tests.service.replica.clusters import files_in, until, with_cluster
 from tests.service.replica.power import fill

@@ -15,8 +15,8 @@ from ionian.impl.raft.messages import AppendReply, RequestVote, VoteReply
 from ionian.service.replica.disk import snapshots
 from ionian.service.replica.machine.entries import decode_batch
 from ionian.service.replica.machine.sessions import Sessions
+from ionian.service.replica.member.node.startup import read_folder
 from ionian.service.replica.network import frames
-from ionian.service.replica.replica.node.startup import read_folder
 from tests.service.replica.clusters import Journal, items, until, with_cluster
 from tests.service.replica.power import Power, fill
 

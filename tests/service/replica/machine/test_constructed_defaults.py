@@ -12,7 +12,7 @@ from ionian.objects import Dict, Objects, Queue
 from ionian.service.replica.machine.constructors import call_with
 from tests.service.replica.clusters import items
 from tests.service.replica.machine.test_defaults import ALL, Hundred, Thousand, limits
-from tests.service.replica.replica.test_changing_classes import Level, Old, restart
+from tests.service.replica.member.test_changing_classes import Level, Old, restart
 from tests.service.replica.worlds import in_virtual_time
 
 

@@ -10,9 +10,9 @@ from ionian import BlockingReplica, NotApplied, Outdated, salvage
 from ionian.service.replica.machine import entries
 from ionian.service.replica.machine.defaults import Defaults, key_of
 from ionian.service.replica.machine.values import Codec, encode
-from ionian.service.replica.replica.node import driver
+from ionian.service.replica.member.node import driver
 from tests.service.replica.clusters import items
-from tests.service.replica.replica.test_changing_classes import (
+from tests.service.replica.member.test_changing_classes import (
     SIZE,
     TEXT,
     Level,

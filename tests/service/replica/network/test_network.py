@@ -37,7 +37,7 @@ async def answer_to(address, data, ssl=None):
 @pytest.fixture
 def _no_wait_for_objections(monkeypatch):
     """A lone node with a long election timeout would begin with a pause of seconds."""
-    monkeypatch.setattr("ionian.service.replica.replica.node.driver._MAX_OBJECTION_WAIT", 0)
+    monkeypatch.setattr("ionian.service.replica.member.node.driver._MAX_OBJECTION_WAIT", 0)
 
 
 @pytest.mark.usefixtures("_no_wait_for_objections")

@@ -11,9 +11,9 @@ import pytest
 from ionian import DamagedFile
 from ionian.service.replica.disk.files import File
 from ionian.service.replica.disk.log import Log
-from ionian.service.replica.replica.node.driver import Driver
-from ionian.service.replica.replica.snapshots.compaction import SnapshotMachine
-from ionian.service.replica.replica.snapshots.transfers import Transfers
+from ionian.service.replica.member.node.driver import Driver
+from ionian.service.replica.member.snapshots.compaction import SnapshotMachine
+from ionian.service.replica.member.snapshots.transfers import Transfers
 from ionian.service.replica.system.files import Files
 from tests.service.replica.clusters import run
 from tests.service.replica.disk.test_power_loss import (

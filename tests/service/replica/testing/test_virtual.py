@@ -9,12 +9,12 @@ import sys
 import pytest
 
 from ionian.cli.main import run as command
+from ionian.service.replica.member.divergence.comparison import Comparison
+from ionian.service.replica.member.node.driver import Driver
+from ionian.service.replica.member.node.leader_requests import Requests
+from ionian.service.replica.member.operations import membership
+from ionian.service.replica.member.peer_health import PeerHealth
 from ionian.service.replica.network.peers import Peers
-from ionian.service.replica.replica.divergence.comparison import Comparison
-from ionian.service.replica.replica.node.driver import Driver
-from ionian.service.replica.replica.node.leader_requests import Requests
-from ionian.service.replica.replica.operations import membership
-from ionian.service.replica.replica.peer_health import PeerHealth
 from ionian.service.replica.testing.virtual.objects.episodes import OF_OBJECTS
 from ionian.service.replica.testing.virtual.run import KINDS, Plan, run
 from tests.service.replica.testing.test_mutants import inject

@@ -11,13 +11,13 @@ from ionian.service.replica.machine.defaults import Defaults, _Classes
 from ionian.service.replica.machine.log_format import LogFormat
 from ionian.service.replica.machine.named_outcomes import NamedForms
 from ionian.service.replica.machine.values import Codec
+from ionian.service.replica.member.client_requests.commands import Commands
+from ionian.service.replica.member.divergence.comparison import Comparison
+from ionian.service.replica.member.rolling_upgrades.compatibility import Readers
 from ionian.service.replica.objects.claim_guard import Guard
 from ionian.service.replica.objects.claiming import Claim
 from ionian.service.replica.objects.store import Objects
 from ionian.service.replica.objects.wait_queues import WaitQueue
-from ionian.service.replica.replica.client_requests.commands import Commands
-from ionian.service.replica.replica.divergence.comparison import Comparison
-from ionian.service.replica.replica.rolling_upgrades.compatibility import Readers
 from ionian.service.replica.testing.real_run import Outcome
 from ionian.service.replica.testing.virtual.objects.episodes import OF_OBJECTS, play
 from tests.service.replica.testing.test_mutants import inject

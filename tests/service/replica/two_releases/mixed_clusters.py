@@ -7,7 +7,7 @@ import sys
 from asyncio.subprocess import PIPE
 
 from benchmarks.archives import RELEASE_ARCHIVE, unpack
-from tests.service.replica.replica.test_changing_classes import Old, journal_of
+from tests.service.replica.member.test_changing_classes import Old, journal_of
 
 ALL = (1, 2, 3)
 NODE = """

@@ -12,9 +12,9 @@ from benchmarks.archives import RELEASE_ARCHIVE, unpack
 from ionian.objects import Lock, Objects
 from ionian.service.replica.disk import markers
 from ionian.service.replica.disk.files import Folder
-from ionian.service.replica.replica.divergence import quarantine
+from ionian.service.replica.member.divergence import quarantine
 from tests.service.replica.clusters import until, with_cluster
-from tests.service.replica.replica.test_changing_classes import Old
+from tests.service.replica.member.test_changing_classes import Old
 from tests.service.replica.two_releases.mixed_clusters import ALL, Mixed, differences_in
 
 pytestmark = pytest.mark.slow

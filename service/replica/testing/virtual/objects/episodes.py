@@ -16,9 +16,9 @@ from typing import cast
 
 from ionian.service.replica.client.client import Client
 from ionian.service.replica.errors import NotApplied, ReplicaError, described
+from ionian.service.replica.member.settings import Options
 from ionian.service.replica.objects.access import Home
 from ionian.service.replica.objects.handles import Dict, Queue
-from ionian.service.replica.replica.settings import Options
 from ionian.service.replica.testing.real_run import Outcome
 from ionian.service.replica.testing.virtual.loop import Stuck
 from ionian.service.replica.testing.virtual.nodes import CLIENT_PORT, Node, Nodes

@@ -10,7 +10,7 @@ from random import Random
 from typing import Any, cast
 
 from ionian.service.replica.errors import NotApplied, Outdated, ReplicaError, described
-from ionian.service.replica.replica.settings import Options
+from ionian.service.replica.member.settings import Options
 from ionian.service.replica.testing.virtual.nodes import Node, Nodes
 from ionian.service.replica.testing.virtual.process import World
 from ionian.service.replica.testing.virtual.store import VirtualStore
