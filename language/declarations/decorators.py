@@ -122,7 +122,7 @@ def lemma[F: Callable[..., Any]](topic: str, *, uses: tuple[str, ...] = ()) -> C
     return Mark("lemma", topic, uses) if uses else _with_argument("lemma", topic)
 
 
-def refines[F: Callable[..., Any]](abstract: type[Protocol]) -> Callable[[F], F]:
+def refines[F: Callable[..., Any]](abstract: "type[Protocol]") -> Callable[[F], F]:  # noqa: UP037  # users' tools evaluate it
     """A refinement mapping: the state of the abstract protocol as a function of this one's."""
     return _with_argument("refines", abstract)
 

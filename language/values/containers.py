@@ -8,7 +8,7 @@ import enum
 import functools
 import itertools
 import math
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Self, cast, overload
 
 from ionian.language.element_names import initial_of, shown_prefix
@@ -17,10 +17,12 @@ from ionian.language.values.context import active
 from ionian.language.values.sorts import Ordered, Position, Sort, Undefined, elements
 
 if TYPE_CHECKING:
-    from collections.abc import Collection, Sequence
+    from collections.abc import Collection
     from collections.abc import Set as AbstractSet
 
     from ionian.language.values.static_types import PlainNumber, Set
+else:
+    PlainNumber = int  # users' tools evaluate the annotations of public methods
 
 
 _MAX_LISTED = 1 << 16

@@ -14,7 +14,7 @@ from ionian.spec.language import IonianError, Protocol, State
 if TYPE_CHECKING:
     import networkx as nx
 
-    type Graph = nx.MultiDiGraph[int]
+type Graph = nx.MultiDiGraph[int]
 
 
 @exclusive

@@ -36,7 +36,7 @@ class ProofResult(BaseResult):
     """
 
     report: str
-    proof: Proof
+    proof: "Proof"  # noqa: UP037  # users' tools evaluate it
     _drawn: tuple[str, ...] = field(default=(), kw_only=True, compare=False)
     """The report as parts of a cell. Writing it may need Z3, and so the engines' lock."""
 
@@ -195,7 +195,7 @@ def prove_impl(
     seed: int = 0,
     fresh: bool = False,
     variant: str | os.PathLike[str] | None = None,
-) -> CodeProofResult:
+) -> "CodeProofResult":  # noqa: UP037  # users' tools evaluate it
     """Prove the code of `impl/raft` or `impl/paxos`, as `ionian prove impl` does.
 
     It proves the functions that this process has loaded, including those that were replaced after
