@@ -36,8 +36,7 @@ class Function:
             shell = ast.parse(f"class {name}: pass").body[0]
             assert isinstance(shell, ast.ClassDef)
             shell.body, outer = [outer], shell
-        module = ast.parse("from __future__ import annotations")
-        module.body.append(outer)
+        module = ast.Module([outer], [])
         whole = compile(ast.fix_missing_locations(module), self.file, "exec", dont_inherit=True)
         (code,) = [code for code in nested_code(whole) if Place.of(code) == self.place]
         return code

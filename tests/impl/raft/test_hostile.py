@@ -3,7 +3,6 @@ changed state and an error.
 """
 
 import copy
-from dataclasses import fields
 
 import pytest
 from hypothesis import given, settings
@@ -25,6 +24,7 @@ from ionian.impl.raft.messages import (
     check_append_entries,
     check_append_reply,
 )
+from ionian.type_hints import field_types
 from tests.impl.pictures import picture
 from tests.impl.raft.cluster import Cluster, finish
 
@@ -44,11 +44,11 @@ GOOD = [
 ]
 NUMBERS = (-1, LIMIT, 1 << 100_000, 1.5, True, None, "1", b"1", [1])
 BAD = {
-    "int": NUMBERS,
-    "bool": (0, 1, None, "yes"),
-    "bytes": (None, "text", bytearray(b"x"), 7),
-    "list[bytes]": (None, [], [b""], ["text"], (b"a",), [b"a", 7]),
-    "Entries": (
+    int: NUMBERS,
+    bool: (0, 1, None, "yes"),
+    bytes: (None, "text", bytearray(b"x"), 7),
+    list[bytes]: (None, [], [b""], ["text"], (b"a",), [b"a", 7]),
+    Entries: (
         None,
         [],
         Entries(3, [1], []),
@@ -65,7 +65,7 @@ BAD = {
         Entries(2, [1], [b"x"]),
         Entries(None, [1], [b"x"]),
     ),
-    "Snapshot": (
+    Snapshot: (
         None,
         b"s",
         Snapshot(0, 1, b""),
@@ -85,10 +85,10 @@ def with_field(message, name, value):
 
 
 MALFORMED = [
-    (with_field(m, f.name, value), f.name)
+    (with_field(m, name, value), name)
     for m in GOOD
-    for f in fields(m)
-    for value in BAD[str(f.type)]
+    for name, declared in field_types(type(m)).items()
+    for value in BAD[declared]
 ]
 MALFORMED += [
     (with_field(GOOD[2], "prev_log_term", 0), "prev_log_term"),

@@ -62,7 +62,7 @@ def test_new_fields_of_every_message_arrive_and_each_side_reads_the_other(tmp_pa
 
 def add_a_complex_field(copy):
     copy.add_fields("VoteReply", "x: complex = 0j")
-    copy.replace("raft/checks.py", '"bool": _flag,', '"bool": _flag, "complex": _flag,')
+    copy.replace("raft/checks.py", "bool: _flag,", "bool: _flag, complex: _flag,")
 
 
 @pytest.mark.slow

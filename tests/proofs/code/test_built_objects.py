@@ -23,7 +23,7 @@ EDITS = {
         "propose",
         ("messages", "    commands: list[bytes]\n",
          "    commands: list[bytes]\n    route: list[int]\n"),
-        ("checks", '"int": _natural,', '"int": _natural, "list[int]": lambda _: "",'),
+        ("checks", 'int: _natural,', 'int: _natural, list[int]: lambda _: "",'),
         ("core", "list(commands))", "list(commands), [self.voted_for])"),
     ),
 }  # fmt: skip

@@ -25,7 +25,7 @@ OPTION = "    slow: {} = field({}, metadata={{'least': 5}})\n    is_quorum: Q"
 @pytest.mark.one_in(6)
 def test_an_alias_hides_no_type_of_an_argument(head, type_, is_covered, tmp_path):
     copy = Repository(tmp_path / "copy")
-    copy.edit("impl/paxos/proposer.py", "RandomSource = ", f"{head}\nRandomSource = ")
+    copy.edit("impl/paxos/proposer.py", "type RandomSource = ", f"{head}\ntype RandomSource = ")
     copy.edit("impl/paxos/proposer.py", "value: bytes)", f"value: {type_})")
     found = copy.ionian("prove impl paxos --call interface --workers 1")
     assert ("PARTLY PROVED" if is_covered else f"(value:{type_})` is public") in found.text

@@ -93,8 +93,8 @@ def test_a_new_list_in_a_message_never_changes(call, old, new, says, tmp_path):
     copy.edit(file, "import dataclass", "import dataclass, field")
     end = "\n\n@dataclass(slots=True)\nclass ReadReply"
     copy.edit(file, end, f"    extra: list[bytes] = field(default_factory=list)\n{end}")
-    checked = '"int": _natural,'
-    copy.edit("impl/raft/checks.py", checked, f'{checked} "list[bytes]": lambda _: "",')
+    checked = "int: _natural,"
+    copy.edit("impl/raft/checks.py", checked, f'{checked} list[bytes]: lambda _: "",')
     copy.edit("impl/raft/reads.py", old, new)
     found = copy.ionian(f"prove impl raft --nodes 2 --call {call} --workers 1")
     assert says in found.text

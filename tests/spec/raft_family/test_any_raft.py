@@ -3,7 +3,6 @@
 import random
 from collections import Counter
 from dataclasses import replace
-from inspect import signature
 
 import pytest
 
@@ -13,6 +12,7 @@ from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
 from ionian.spec.language import Scope, Window, action, require
 from ionian.spec.raft import AppendEntries, AppendReply, Node, RequestVote, Role, VoteReply
 from ionian.spec.raft_family.any_raft import AnyRaft
+from ionian.type_hints import annotation_texts
 from tests.model_check.violations import violations
 
 A, B, C = map(Node, range(3))
@@ -49,10 +49,8 @@ def _walk(protocol: type[AnyRaft], seed: int, taken: Counter[str]) -> bool:
     chances for all steps, nothing is ever committed.
     """
     run, chance = Run(protocol(Scope(node=3, term=40, index=4, value=2))), random.Random(seed)
-    kinds = {
-        a.name: [p.annotation for p in signature(getattr(protocol, a.name)).parameters.values()][1:]
-        for a in run.protocol.ir.actions
-    }
+    written = {a.name: annotation_texts(getattr(protocol, a.name)) for a in run.protocol.ir.actions}
+    kinds = {name: [each[p] for p in each if p != "return"] for name, each in written.items()}
     weights = [
         60
         if name.startswith(PROGRESS)

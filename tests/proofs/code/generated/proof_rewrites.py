@@ -309,10 +309,10 @@ def share_an_alias(code, _):
     has_it = code.either("an alias in the view", False, True)
     alias = code.either("an alias in the view", "max", "min")
     if has_it:
-        imported = "from ionian.impl.paxos.quorums import stricter\nRandomSource ="
+        imported = "from ionian.impl.paxos.quorums import stricter\ntype RandomSource ="
         noted = "self._value = value; self._is_hasty = stricter(0, 1) == 0"
         code.append("impl/paxos/quorums.py", f"stricter = {alias}\n")
-        code.edit("proposer", "RandomSource =", imported)
+        code.edit("proposer", "type RandomSource =", imported)
         code.edit("proposer", "self._wait = 0", "self._wait = 0; self._is_hasty = False")
         code.edit("proposer", "self._value = value", noted)
         code.edit("proposer", "if votes else", "if bool(votes) & (not self._is_hasty) else")

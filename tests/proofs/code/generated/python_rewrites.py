@@ -280,7 +280,7 @@ def name_a_type(code, _):
     type_, value = code.either("a wider type", ("bool", "not value"), ("int", "len(value) + 1"))
     record = f"Urgency = {type_}\nclass _Order(typing.NamedTuple):\n    urgency: Urgency"
     stored = "self._value = value"
-    code.edit("proposer", "RandomSource =", f"import typing\n{record}\nRandomSource =")
+    code.edit("proposer", "type RandomSource =", f"import typing\n{record}\ntype RandomSource =")
     code.edit("proposer", "self._wait = 0", "self._wait = 0; self._order: _Order | None = None")
     code.edit("proposer", stored, f"{stored}; self._order = _Order({value})")
     if is_read:
