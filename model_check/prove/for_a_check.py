@@ -22,7 +22,7 @@ from ionian.model_check.prove.result import Origin, axioms_of, scope_of
 from ionian.model_check.prove.solving.cache import Caching
 from ionian.model_check.prove.solving.processes import Task, first_open
 from ionian.model_check.prove.solving.prover import Limits
-from ionian.model_check.shared.verdicts.same_spec import check_same_spec
+from ionian.model_check.shared.verdicts.same_spec import check_same_spec, replaced_lemmas
 from ionian.platforms.workers import lacked_memory
 from ionian.spec.language import Protocol
 
@@ -74,11 +74,13 @@ def prove_briefly(
 def _proved(
     spec: type[Protocol], proof: type[Protocol], removed: frozenset[str], shown: Collection[str]
 ) -> ProofOutcome:
+    replaced = replaced_lemmas(spec.ir, whole_of(proof).ir)
+    same = (each for each in spec.ir.safety_properties if each not in replaced)
     # The sizes already name the guards of `init`, and the order of a sort is true in every scope.
     origins = (Origin.QUORUMS, Origin.RESTS_ON)
     switches = dict(proof.ir.switches)
     return ProofOutcome(
-        properties=tuple(each.name for each in spec.ir.safety_properties if each.name in shown),
+        properties=tuple(each.name for each in same if each.name in shown),
         sizes=scope_of(proof, removed),
         assumed=tuple(each.text for each in axioms_of(proof, removed) if each.origin in origins),
         switched_off=tuple(name for name, _ in spec.ir.switches if name not in switches),

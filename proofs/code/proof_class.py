@@ -7,13 +7,17 @@ must be the same spec, and the proof must cover the code's numbers, which have n
 from ionian.language import ir
 from ionian.model_check.shared.running.scope_bounds import exceeding
 from ionian.model_check.shared.running.sort_ends import sorts_with_an_end
-from ionian.model_check.shared.verdicts.same_spec import check_same_spec
+from ionian.model_check.shared.verdicts.same_spec import check_same_spec, replaced_lemmas
 
 
 def check_proof_class(spec: ir.ProtocolIR, proof: ir.ProtocolIR) -> None:
     """Raise SpecError unless a proof covers each step that code may take as a step of the spec."""
     _refuse_ends(proof)
     check_same_spec(spec, proof)
+    # A mapping function may cite a lemma of the spec.
+    for lemma in replaced_lemmas(spec, proof):
+        advice = f"move this change to {spec.name}"
+        raise proof.place.error(f"{proof.name} changes the lemma `{lemma.name}`; {advice}")
 
 
 def _refuse_ends(proof: ir.ProtocolIR) -> None:

@@ -12,7 +12,11 @@ from ionian import SpecError, assert_holds
 from ionian.cli.main import run
 from ionian.folders import folder_of
 from ionian.model_check.checking import further_walks
-from ionian.model_check.shared.verdicts.same_spec import difference, is_proof_of
+from ionian.model_check.shared.verdicts.same_spec import (
+    check_fits_shipped_proof,
+    difference,
+    is_proof_of,
+)
 from ionian.proofs import find_proof
 from ionian.shipped_proofs.beside_a_check import proof_in_file
 from ionian.shipped_proofs.inherited import with_inherited, with_lemmas_beside
@@ -130,10 +134,6 @@ CHANGES = {
         """,
         "the property `alone`",
     ),
-    "a dropped lemma": (
-        'dropped_lemmas = ("holder_is_inside",)',
-        "the property `holder_is_inside`",
-    ),
     "a lost value that may be undefined": (
         """
         @action
@@ -231,6 +231,25 @@ def test_a_draft_is_refuted_although_its_correction_is_proved(
     assert checked("Draft") == (1, "not_proved")
     with pytest.raises(AssertionError, match="violated"):
         assert_holds(module.Draft, engine="interpreter")
+
+
+RESTATED = """
+@lemma("locks")
+def holder_is_inside(self) -> bool: return True
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("body", [RESTATED, 'dropped_lemmas = ("holder_is_inside",)'])
+def test_a_lemma_that_the_proof_replaces_is_not_proved(body, load_spec, tmp_path):
+    safe = DRAFT.replace("HASTY = True", "HASTY = False")
+    module = load_spec(safe + subclass(body, "Proof(Draft)"))
+    result = tmp_path / "result.json"
+    options = ["--engine", "interpreter", "--workers", "1", "--json", str(result)]
+    assert run(["check", f"{module.__file__}:Draft", *options]) == 0
+    assert json.loads(result.read_text())["proof"]["properties"] == ["exclusive", "alone"]
+    with pytest.raises(SpecError, match="the proof has its own `holder_is_inside`"):
+        check_fits_shipped_proof(module.Draft, module.Proof)
 
 
 # --- Variants of shipped specs

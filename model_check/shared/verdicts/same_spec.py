@@ -6,6 +6,9 @@ new part of the IR is compared by default.
 
 A proof may add lemmas, and *history* variables, which record the past and which no step of the spec
 reads. Recording them changes the text of the actions, so their normal forms are compared.
+
+A lemma is only a means, so a user's proof may also restate or drop one of the spec's. That lemma is
+then not proved, and a verdict must leave it out: see `replaced_lemmas`.
 """
 
 from collections.abc import Iterator
@@ -56,16 +59,29 @@ def check_same_spec(spec: ir.ProtocolIR, proof: ir.ProtocolIR) -> None:
 
 def is_proof_of(spec: type[Protocol], proof: type[Protocol]) -> bool:
     """Whether a class is about a spec, as Python would run the two now."""
-    return _current_difference(spec, proof) is None
+    refresh(spec)
+    refresh(proof)
+    return difference(spec.ir, proof.ir) is None
 
 
 def check_fits_shipped_proof(spec: type[Protocol], proof: type[Protocol]) -> None:
     """Raise SpecError at an edited spec or a variant, unless a shipped proof is about it."""
-    if found := _current_difference(spec, proof):
-        if own := found.replaced:
-            raise own.place.error(f"the proof has its own `{own.name}`; rename yours")
+    refresh(spec)
+    refresh(proof)
+    found = difference(spec.ir, proof.ir)
+    if found and not found.replaced:
         advice = "reuse none of its names, and keep the parameters of each action that it extends"
         raise found.place.error(f"the shipped proof changes {found.part}; {advice}")
+    # A shipped proof does not know the user's lemmas, so it replaces one only by accident.
+    own = found.replaced if found else next(iter(replaced_lemmas(spec.ir, proof.ir)), None)
+    if own is not None:
+        raise own.place.error(f"the proof has its own `{own.name}`; rename yours")
+
+
+def replaced_lemmas(spec: ir.ProtocolIR, proof: ir.ProtocolIR) -> list[ir.Property]:
+    """The lemmas of a spec that a proof restates or drops."""
+    forms = Forms(history=())
+    return [each for each in spec.properties if each.topic and not _states(proof, each, forms)]
 
 
 def states(spec: ir.ProtocolIR, claim: ir.Property) -> bool:
@@ -89,18 +105,12 @@ def bounding_variables(
             yield added[name], min(shared, key=str)
 
 
-def _current_difference(spec: type[Protocol], proof: type[Protocol]) -> Difference | None:
-    refresh(spec)
-    refresh(proof)
-    return difference(spec.ir, proof.ir)
-
-
 def _differences(spec: ir.ProtocolIR, proof: ir.ProtocolIR) -> Iterator[Difference]:
     history = {each.name for each in proof.variables} - {each.name for each in spec.variables}
     forms = Forms(history)
     yield from _changed_actions(spec, proof, forms)
     for claim in spec.safety_properties:
-        if not _states(proof, claim, forms):
+        if not claim.topic and not _states(proof, claim, forms):
             replaced = _replaced(claim, _named(proof.properties, claim.name))
             yield Difference(f"the property `{claim.name}`", claim.place, replaced)
     for name in (each.name for each in fields(spec)):

@@ -86,6 +86,14 @@ def test_a_proof_class_assumes_no_more_about_quorums(tmp_path):
         with_proof(tmp_path, "meeting_quorums = ((Electing, Choosing), (Choosing, Choosing))")
 
 
+def test_a_proof_class_keeps_the_lemmas_that_a_mapping_may_cite(tmp_path):
+    lemma = '@lemma("mine")\n    def mine(self) -> bool: return {}\n'
+    proof = f"class Proof(Own, FlexiblePaxosProof, variant=True):\n    {lemma.format(True)}"
+    file = variant(tmp_path, f"{lemma.format(False)}\n{proof}", "FlexiblePaxos")
+    with pytest.raises(SpecError, match="Proof changes the lemma `mine`"):
+        subject_of("paxos", 3, variant=file)
+
+
 def test_only_these_parts_of_the_ir_are_not_compared():
     spec = find_protocol("flexible-paxos").ir
     parts = [

@@ -122,7 +122,7 @@ def test_a_config_must_not_leave_the_scope_by_itself(name, value):
 
 @pytest.mark.slow
 def test_a_new_type_of_an_option_leaves_the_proof_open(monkeypatch):
-    monkeypatch.setattr(Config.__dataclass_fields__["pre_vote"], "type", "bool | None")
+    monkeypatch.setitem(Config.__annotations__, "pre_vote", bool | None)
     (doubt,) = prove_calls("raft", "config").doubts
     assert doubt.reason == "the type of the option `pre_vote` has no shape"
 

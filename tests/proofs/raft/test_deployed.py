@@ -45,6 +45,7 @@ def test_a_proof_adds_only_history_and_lemmas(proof, spec):
     methods = {
         name for cls in added for name, f in vars(cls).items() if isinstance(f, FunctionType)
     }
+    methods.discard("__annotate_func__")  # Python adds it to a class with variables
     # The parser checks an extension of an inline helper without a result like that of an action.
     helpers = {helper.name for helper in reading_of(spec).inline_steps}
     assert methods & set(dir(spec)) <= steps | helpers | set(map(second_name, helpers))

@@ -42,6 +42,7 @@ def test_the_proof_adds_only_history_and_lemmas():
     assert [a.name for a in proof.ir.actions] == [a.name for a in spec.ir.actions]
     steps = {"init", *spec.dropped_actions, *(a.name for a in spec.ir.actions)}
     methods = {name for c in added for name, f in vars(c).items() if isinstance(f, FunctionType)}
+    methods.discard("__annotate_func__")  # Python adds it to a class with variables
     # The parser checks an extension of an inline helper without a result like that of an action.
     helpers = {helper.name for helper in reading_of(spec).inline_steps}
     assert methods & set(dir(spec)) <= steps | helpers | set(map(second_name, helpers))
