@@ -3,7 +3,6 @@
 The generator says which names are actions and properties. Python says what they do.
 """
 
-import inspect
 import itertools
 from dataclasses import dataclass, field, replace
 
@@ -14,6 +13,7 @@ from ionian.language.scope_bounds.running import misfit
 from ionian.language.values import ChannelSlot, Undefined, sort_key
 from ionian.language.values.context import activate, active
 from ionian.spec.language import Map, NotEnabled, Seq, quorums, subsets
+from ionian.type_hints import annotation_texts
 
 UNDEFINED = (Undefined, AttributeError, TypeError, ValueError, LookupError)
 
@@ -57,8 +57,8 @@ class Oracle:
         faults = [f"{fault}_net" for fault in ("lose", "duplicate", "reorder")]
         self.actions = [name for name in (*actions, *faults) if hasattr(cls, name)]
         self._domains = {}
-        declared = (inspect.get_annotations(owner).items() for owner in cls.__mro__)
-        self.history = {name for each in declared for name, text in each if "History[" in str(text)}
+        declared = (annotation_texts(owner).items() for owner in cls.__mro__)
+        self.history = {name for each in declared for name, text in each if "History[" in text}
 
     def frame(self, state):
         frame = object.__new__(self.cls)
@@ -76,7 +76,7 @@ class Oracle:
             method = getattr(self.cls, name)
             types = [
                 type_
-                for parameter, type_ in method.__annotations__.items()
+                for parameter, type_ in annotation_texts(method).items()
                 if parameter != "return"
             ]
             self._domains[name] = [_domain(type_, method.__globals__) for type_ in types]
@@ -113,7 +113,7 @@ class Oracle:
         return {name for name, value in vars(frame).items() if misfit(value)}
 
     def initial(self):
-        declared = [vars(owner).get("__annotations__", {}).get("net") for owner in self.cls.__mro__]
+        declared = [annotation_texts(owner).get("net") for owner in self.cls.__mro__]
         empty = ()
         for text in filter(None, declared):
             ends = text.partition("Channels[")[2]
