@@ -3,7 +3,7 @@
 Each row is a steady load on a faulty network (`timed_cluster.py`), with the same seeds for each
 release. Unless it says otherwise, links carry 100 Mbit/s with a delay of 20 ms, a sync takes 2 ms,
 and clients send 200 commands of 10 kB in a second. "One request each" means that the messages in
-flight share their link, so that small ones overtake large ones. Those links have a delay of 1 ms.
+flight share their link, so that small ones overtake large ones. Their delay is 1 ms by default.
 
 A cell has the means of the seeds: the median time until a command is applied, in ms / its 99th
 percentile / the copies that a follower is sent of each command. A command that is still open at the
@@ -16,6 +16,7 @@ from dataclasses import dataclass, field
 from functools import partial
 from importlib import import_module
 from math import inf
+from random import Random
 from statistics import mean, median
 from typing import NamedTuple
 
@@ -40,6 +41,8 @@ class Client(NamedTuple):
     period_ms: float
     commands: int
     size: int
+    is_random: bool = False
+    """Whether the period is only a mean. Commands then sometimes queue on a link that has room."""
 
 
 _USUAL = (Client(10, 2, 10_000),)
@@ -53,6 +56,12 @@ _LIMITED_REQUESTS = Network(delay=1, max_queued_bytes=32e6, is_shared=True)
 
 def _small_with(size: int, period_ms: float = 2000) -> tuple[Client, ...]:
     return Client(5, 1, 100), Client(period_ms, 1, size)
+
+
+def _half_large(size: int, percent: int) -> tuple[Client, ...]:
+    """Half of the commands have 200 bytes. The others take this share of a link."""
+    period_ms = size / (_REQUESTS.bytes_per_ms * percent / 100)
+    return Client(period_ms, 1, 200, is_random=True), Client(period_ms, 1, size, is_random=True)
 
 
 @dataclass(frozen=True)
@@ -69,6 +78,8 @@ class Row:
     """Whether a follower is away at first. The network has its faults from the return on."""
     sync_ms: float = 2
     max_batch_bytes: int = 1 << 20
+    max_inflight: int | None = None
+    """Only Raft has this option."""
 
 
 def _behind(
@@ -127,6 +138,19 @@ ROWS = (
         _small_with(1_000_000, 1000),
         is_one_down=True,
     ),
+    Row(
+        "commands of 1 MB, a node down, 5 % loss",
+        Network(loss=0.05),
+        _small_with(1_000_000, 1000),
+        is_one_down=True,
+    ),
+    Row(
+        "commands of 300 kB, a window of 8 batches of 64 kB, 1 Gbit/s, jitter 60 ms",
+        Network(megabits=1000, delay=5, jitter=60),
+        (Client(1000 / 60, 1, 300_000, is_random=True),),
+        max_batch_bytes=1 << 16,
+        max_inflight=8,
+    ),
     Row("10 MB/s, jitter 40 ms", Network(jitter=40), (Client(10, 10, 10_000),)),
     Row("one request each, commands of 400 kB", _REQUESTS, _small_with(400_000)),
     Row("one request each, commands of 1 MB", _REQUESTS, _small_with(1_000_000)),
@@ -137,6 +161,15 @@ ROWS = (
         _small_with(1_000_000),
     ),
     _behind("one request each, 30 MB behind, send queue of 32 MB", _LIMITED_REQUESTS),
+    *(
+        Row(
+            f"one request each, delay 5 ms, commands of {size // 1000} kB at {percent} % of a link",
+            Network(delay=5, is_shared=True),
+            _half_large(size, percent),
+            duration_ms=10_000,
+        )
+        for size, percent in ((100_000, 20), (100_000, 40), (250_000, 30), (500_000, 20))
+    ),
 )
 
 
@@ -158,13 +191,19 @@ class Figures(NamedTuple):
 
 def run(release: Release, protocol: str, row: Row, seed: int) -> Figures:
     """One run of a row."""
-    c = TimedCluster(release, protocol, seed, row.sync_ms, row.max_batch_bytes)
+    options = {"max_batch_bytes": row.max_batch_bytes}
+    if row.max_inflight is not None and protocol == "raft":
+        options["max_inflight"] = row.max_inflight
+    c = TimedCluster(release, protocol, seed, row.sync_ms, options)
     if row.is_one_down or row.is_one_absent:
         c.down.add(_ABSENT)
     c.network = Network(row.network.megabits) if row.is_one_absent else row.network
     for client in row.clients:
-        commands = [bytes(client.size)] * client.commands
-        c.every(client.period_ms, partial(c.propose, commands))
+        propose = partial(c.propose, [bytes(client.size)] * client.commands)
+        if client.is_random:  # its times must not depend on the release
+            c.at_random(client.period_ms, propose, Random(f"{client.size} bytes, seed {seed}"))
+        else:
+            c.every(client.period_ms, propose)
     end = c.now + row.duration_ms
     while c.now < end and c.messages < _MAX_MESSAGES:
         c.run(_STEP_MS)

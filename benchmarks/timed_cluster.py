@@ -4,7 +4,7 @@ It uses only the hosts' events, so every release runs the same scenario. Times a
 """
 
 from collections import defaultdict, deque
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from functools import partial
 from heapq import heappop, heappush
@@ -96,7 +96,7 @@ class TimedCluster:
     """It starts with node 1 as its leader, on links without faults."""
 
     def __init__(
-        self, release: Release, protocol: str, seed: int, sync: float, max_batch_bytes: int
+        self, release: Release, protocol: str, seed: int, sync: float, options: Mapping[str, int]
     ) -> None:
         self.now = 0.0
         self.network = Network()
@@ -114,7 +114,7 @@ class TimedCluster:
         self._refused = core.ProposalRefused
         hosts = release("ionian.impl.host")
         make = hosts.RaftHost if protocol == "raft" else hosts.MultiPaxosHost
-        configs = [core.Config(n, NODES, max_batch_bytes=max_batch_bytes) for n in NODES]
+        configs = [core.Config(n, NODES, **options) for n in NODES]
         self._hosts = {c.id: make(c, self._random.randrange, _NoState) for c in configs}
         self._due: list[_Due] = []
         self._order = count()
@@ -139,6 +139,12 @@ class TimedCluster:
         """Do something now, and then periodically."""
         happen()
         self._after(period, partial(self.every, period, happen))
+
+    def at_random(self, mean_period: float, happen: Callable[[], object], random: Random) -> None:
+        """Do something now, and then at independent random times."""
+        happen()
+        again = partial(self.at_random, mean_period, happen, random)
+        self._after(random.expovariate(1 / mean_period), again)
 
     def run(self, duration: float) -> None:
         """Let time pass."""
