@@ -10,14 +10,12 @@ from dataclasses import replace
 from typing import Any, ClassVar, Self, cast
 
 from ionian.language import ir as tree
-from ionian.language.declarations.copied_actions import extend_copies
-from ionian.language.declarations.omissions import without_parts
+from ionian.language.declarations.omissions import refuse_names_of_parts, without_parts
 from ionian.language.declarations.optional_parts import (
     not_taken_over,
     parts_of,
     sizes_of_parts,
 )
-from ionian.language.declarations.plain_bases import avoid_clashes
 from ionian.language.declarations.quorum_kinds import majorities
 from ionian.language.declarations.scope_lists import ThoroughScope
 from ionian.language.declarations.scope_sizes import (
@@ -136,8 +134,7 @@ class Protocol:
         cls.is_variant = variant
         type.__setattr__(cls, "__line__", running_line(cls.__module__))
         with parser_lock:
-            extend_copies(cls)
-            avoid_clashes(cls, _read)
+            refuse_names_of_parts(cls)
             if chapter and cls.__module__.startswith("ionian.proofs."):
                 read_on_request(cls, _read)
             else:
@@ -470,8 +467,7 @@ def joined_class(
     empty.body = [ast.Pass()]
     type.__setattr__(made, "__text__", replace(text, cls=made, tree=empty))
     with parser_lock:
-        extend_copies(made)
-        avoid_clashes(made, _read)
+        refuse_names_of_parts(made)
         _read(made)
     return made
 

@@ -13,7 +13,6 @@ from ionian.language import ir
 from ionian.language.introspection.inline_names import is_inline
 from ionian.language.introspection.marks import is_generated
 from ionian.language.introspection.parse_record import reading_of
-from ionian.language.introspection.reused_names import added_properties
 from ionian.language.protocol import joined_class
 from ionian.model_check.explain_proofs.broken_lemmas import BrokenLemmas, find_broken_lemmas
 from ionian.model_check.prove.encoding.sort_order import default_order
@@ -209,7 +208,6 @@ def _refuse_clashes(spec: type[Protocol], proof: type[Protocol]) -> None:
     shared = [base for base in spec.__mro__ if base in proof.__mro__]
     lemmas = {p.name for p in spec.ir.properties if p.topic}
     lemmas &= {p.name for p in proof.ir.properties if p.topic}
-    lemmas |= added_properties(proof)  # these give way
     for name in sorted(
         _members(spec.__mro__) & _members(proof.__mro__) - _members(shared) - lemmas
     ):

@@ -8,9 +8,8 @@
 - `quorum_kinds.py`: majorities, kinds of quorum, which of them intersect, and their sizes.
 - `configurations.py`: records that name the voters.
 - `switches.py`: parts that a scope turns on.
-- `optional_parts.py`, `plain_bases.py`: switches that scopes and subclasses can ignore.
+- `optional_parts.py`: switches that scopes and subclasses can ignore.
 - `omissions.py`: the actions, refinements and switches that a variant leaves out.
-- `copied_actions.py`: a proof's history for a variant that has copied an action.
 - `scope_sizes.py`: checks a scope against a protocol.
 - `scope_lists.py`: the scopes of `check --thorough`.
 """

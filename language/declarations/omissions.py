@@ -3,6 +3,7 @@
 A dropped part is not in the IR, so no engine and no proof sees it, and no scope can ask for it.
 """
 
+import inspect
 from collections.abc import Collection, Mapping
 from dataclasses import replace
 
@@ -10,7 +11,9 @@ from ionian.language import ir
 from ionian.language.declarations.optional_parts import not_taken_over, parts_of
 from ionian.language.declarations.switches import rules_in, without_switches
 from ionian.language.errors import nearest_or
+from ionian.language.introspection.clashes import place_of_member
 from ionian.language.introspection.functions import Definition
+from ionian.language.introspection.marks import is_generated
 from ionian.language.introspection.parse_record import reading_of
 from ionian.language.source import ClassText, class_text
 from ionian.type_hints import annotations_of
@@ -56,11 +59,49 @@ def drop_switches(cls: type, protocol: ir.ProtocolIR) -> ir.ProtocolIR:
             problem = f"a scope in `optional_parts` begins with `{name}`, which is not a switch"
             place = class_text(cls).place_of("optional_parts")
             raise place.error(f"{problem}; put the switch first")
-    for name in not_taken_over(cls):
-        if name in annotations_of(cls):
-            problem = f"`{name}` is an optional part of a base class"
-            raise class_text(cls).place_of(name).error(f"{problem}; choose another name")
     return without_parts(protocol, (*names, *not_taken_over(cls)))
+
+
+def refuse_names_of_parts(cls: type) -> None:
+    """Raise SpecError if a new class has a name of an optional part that it does not inherit.
+
+    Python has one namespace for a class and its bases, so the base's `self.leases` would read the
+    subclass's variable.
+    """
+    holders = [owner for owner in cls.__mro__ if _has_parts(owner)]
+    if not holders or cls in holders:
+        return
+    others = [c for c in cls.__mro__ if not any(c in holder.__mro__ for holder in holders)]
+    for holder in reversed(holders):
+        whole = reading_of(holder).ir
+        taken = _names_in(whole) - _names_in(without_parts(whole, parts_of(holder)))
+        for owner in others:
+            for name in sorted(taken & _own_names(owner)):
+                found = f"`{name}` belongs to an optional part of {holder.__name__}"
+                inherit = f"optional_parts = {holder.__name__}.optional_parts"
+                fix = f"rename yours, or inherit that part with `{inherit}`"
+                raise place_of_member(owner, name, cls).error(f"{found}; {fix}")
+
+
+def _has_parts(owner: type) -> bool:
+    is_spec = inspect.getattr_static(owner, "__reading__", None) is not None
+    return is_spec and bool(vars(owner).get("optional_parts"))
+
+
+def _own_names(owner: type) -> set[str]:
+    written = {name for name, member in vars(owner).items() if not is_generated(member)}
+    return written | set(annotations_of(owner))
+
+
+def _names_in(protocol: ir.ProtocolIR) -> set[str]:
+    nodes = ir.walk_once((protocol.init, *protocol.actions, *protocol.properties))
+    return {
+        *(name for name, _ in protocol.switches),
+        *(variable.name for variable in protocol.variables),
+        *(action.name for action in protocol.actions),
+        *(claim.name for claim in protocol.properties),
+        *(node.helper.name for node in nodes if isinstance(node, ir.Call)),
+    }
 
 
 def rules_left_behind(cls: type) -> dict[str, list[ClassText]]:

@@ -6,8 +6,7 @@ made. `optional_parts = (Scope(leases=1, time=2),)` names a switch that all thes
 
 Such a scope has the switch, and then the default sizes when that is on. While it is off, scopes may
 omit the part's sorts, and refinement mappings its variables. A subclass has the part only with
-`optional_parts = Base.optional_parts`. Otherwise it may reuse the part's names, but then extends
-copies of its bases, which `issubclass` does not recognize.
+`optional_parts = Base.optional_parts`. Without that, it must avoid the part's names.
 """
 
 from collections.abc import Mapping

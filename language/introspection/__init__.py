@@ -9,7 +9,8 @@ that each was compiled from.
 - `members.py`: the methods of a class and of all its bases, in Python's order.
 - `clashes.py`: refuses a class in which a clash of names would drop a part of the spec.
 - `inline_names.py`: keeps an `@inline` helper apart from an older subclass's member of that name.
-- `reused_names.py`: lets a new property or column give way to such a member.
+- `added_properties.py`: the properties that a saved search may be older than.
+- `inherited_members.py`: the columns and properties of its bases that a class leaves out.
 - `parse_record.py`: the objects that an IR was made from. If one is replaced, the class is parsed
   again.
 - `snapshots.py`: detects fixed sets and tables that have changed in place.

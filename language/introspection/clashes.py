@@ -12,11 +12,12 @@ from itertools import combinations, product
 from types import CodeType, FunctionType
 
 from ionian.language.errors import SpecError, shown_place
+from ionian.language.introspection.added_properties import added_to, is_shipped_class, not_inherited
 from ionian.language.introspection.functions import Definition, name_after_super, names_of
 from ionian.language.introspection.inline_names import is_inline
-from ionian.language.introspection.marks import is_generated, mark_within
+from ionian.language.introspection.marks import is_generated, kind_within, mark_within
 from ionian.language.ir import Place
-from ionian.language.source import ClassText, find_class_text
+from ionian.language.source import class_text, find_class_text
 from ionian.type_hints import annotations_of
 
 
@@ -27,6 +28,31 @@ def refuse_other_kind(method: Definition) -> None:
         return
     found = f"`{method.tree.name}` is marked @{method.kind}, and would hide the @{above.kind}"
     raise method.place.error(f"{found} of the base class; choose another name")
+
+
+def refuse_names_of_added_properties(cls: type) -> None:
+    """Raise SpecError if a user's class has the name of an added property, and is no override.
+
+    That class may be older than the property, so only an evident override counts as one.
+    """
+    lacking = not_inherited(cls)
+    for owner in cls.__mro__:
+        others = [c for c in cls.__mro__ if not is_shipped_class(c) and not issubclass(owner, c)]
+        for name, other in product(sorted(added_to(owner) - lacking), others):
+            is_member = name in vars(other) and not _overrides(other, owner, name)
+            if is_member or name in annotations_of(other):
+                kind = kind_within(vars(owner)[name])
+                found = f"`{name}` is the name of a @{kind} of {owner.__name__}"
+                fix = f"rename yours, or to replace that one, mark yours @{kind} in a variant"
+                raise place_of_member(other, name, cls).error(f"{found}; {fix}")
+
+
+def _overrides(other: type, owner: type, name: str) -> bool:
+    kind = kind_within(vars(other)[name])
+    # `prove` adds the shipped lemmas to a variant, which therefore need not extend their class.
+    knows_it = issubclass(other, owner) or kind == "lemma"
+    is_variant = bool(vars(other).get("is_variant"))
+    return knows_it and is_variant and kind == kind_within(vars(owner)[name])
 
 
 @contextmanager
@@ -45,13 +71,16 @@ def blaming_edited_spec(cls: type) -> Iterator[None]:
         for proof, spec in product(map(find_class_text, proofs), map(find_class_text, specs)):
             if proof and spec and (shared := _own_names(proof.cls) & _own_names(spec.cls)):
                 name = min(shared)
-                place = _place_in(proof, name)
+                place = place_of_member(proof.cls, name, cls)
                 found = f"the proof has its own `{name}` ({shown_place(place.file, place.line)})"
-                raise _place_in(spec, name).error(f"{found}; choose another name") from error
+                edited = place_of_member(spec.cls, name, cls)
+                raise edited.error(f"{found}; choose another name") from error
         raise
 
 
-def _place_in(text: ClassText, name: str) -> Place:
+def place_of_member(owner: type, name: str, protocol: type) -> Place:
+    """Where a class declares or sets a name. For a class without text, where the protocol is."""
+    text = find_class_text(owner) or class_text(protocol)
     for line in text.tree.body:
         if isinstance(line, ast.AnnAssign) and ast.unparse(line.target) == name:
             return text.source.place(line)

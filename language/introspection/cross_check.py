@@ -12,6 +12,7 @@ from ionian.language import ir
 from ionian.language.errors import SpecError
 from ionian.language.introspection.bytecode import is_compiled_from, refuse_stale_bytecode
 from ionian.language.introspection.functions import ABSENT, Definition, place_of
+from ionian.language.introspection.inherited_members import InheritedMembers
 from ionian.language.introspection.inline_names import is_inline, is_second_name
 from ionian.language.introspection.marks import (
     LIVENESS_KINDS,
@@ -20,7 +21,6 @@ from ionian.language.introspection.marks import (
     mark_within,
 )
 from ionian.language.introspection.parse_record import Reading
-from ionian.language.introspection.reused_names import ReusedNames
 from ionian.language.introspection.value_classes import compare_types
 from ionian.language.rewriting.conversions import written_code
 from ionian.language.source import find_class_text
@@ -69,9 +69,9 @@ class _CrossCheck:
         self.cls, self.base, self.reading = cls, base, reading
         self.live: dict[str, list[object]] = {}
         """The members of each name in Python's order: the first one counts."""
-        reused = ReusedNames(cls)
+        inherited = InheritedMembers(cls)
         for owner in cls.__mro__[:-1]:
-            for name, member in reused.members(owner):
+            for name, member in inherited.of(owner):
                 if is_second_name(name) or not is_inline(member):
                     self.live.setdefault(name, []).append(member)
 

@@ -75,6 +75,12 @@ def mark_within(member: object, depth: int = 4) -> Mark | None:
     return next(filter(None, inner), None)
 
 
+def kind_within(member: object) -> str:
+    """The kind of that mark. Empty if there is none."""
+    mark = mark_within(member)
+    return mark.kind if mark else ""
+
+
 def _wrapped(member: object) -> Iterator[object]:
     if isinstance(member, FunctionType):
         for cell in member.__closure__ or ():

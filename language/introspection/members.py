@@ -14,6 +14,7 @@ from ionian.language import ir
 from ionian.language.errors import SpecError, is_shipped
 from ionian.language.introspection.clashes import (
     refuse_hiding,
+    refuse_names_of_added_properties,
     refuse_other_kind,
     shared_helpers,
 )
@@ -23,6 +24,7 @@ from ionian.language.introspection.functions import (
     read_function,
     unwrapped,
 )
+from ionian.language.introspection.inherited_members import InheritedMembers, is_column
 from ionian.language.introspection.inline_names import (
     add_second_names,
     is_inline,
@@ -38,7 +40,6 @@ from ionian.language.introspection.marks import (
     mark_of,
     mark_within,
 )
-from ionian.language.introspection.reused_names import ReusedNames, is_column
 from ionian.language.source import ClassText, Source, class_text, find_class_text
 from ionian.type_hints import annotations_of
 
@@ -69,11 +70,12 @@ class Members:
         self.declarations: list[Declaration] = []
         self.unreadable: dict[str, SpecError] = {}
         """The functions that are an error only if the spec calls them."""
-        reused = ReusedNames(cls)
-        reused.install()
+        refuse_names_of_added_properties(cls)
+        inherited = InheritedMembers(cls)
+        inherited.install()
         self._shared = add_second_names(self.owners)
         """The names of inline helpers that also belong to other members."""
-        self._members = {owner: dict(reused.members(owner)) for owner in self.owners}
+        self._members = {owner: dict(inherited.of(owner)) for owner in self.owners}
         self.roots = {
             name
             for owner in self.owners

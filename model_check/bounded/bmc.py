@@ -31,7 +31,6 @@ from ionian.model_check.shared.running.evaluation import attempts, guarded
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.verdicts.gate import NO_CHANGE, NO_PROPERTY, Grounds, no_step
 from ionian.model_check.shared.verdicts.overflow import Attempt, despite_history
-from ionian.model_check.shared.verdicts.precedence import preferred_to
 from ionian.model_check.shared.verdicts.spec_caveats import unasked
 from ionian.model_check.shared.verdicts.verdict import (
     Bounds,
@@ -176,13 +175,7 @@ def bmc(
 
     bounding = (p for p in protocol.ir.of_kind("constraint") if p.name in bounds)
     run = partial(despite_history, protocol, (*chosen, *bounding), attempted, start)
-    found = within(timeout, run, BmcResult(origin=Origin.of(protocol), max_depth=depth))
-    others = preferred_to(found.property, protocol, tuple(p.name for p in chosen))
-    left = None if timeout is None else timeout - found.seconds
-    if not others or (left is not None and left <= 0):
-        return found
-    second = bmc(protocol, depth, constraints=bounds, properties=others, start=start, timeout=left)
-    return found if second.trace is None else second
+    return within(timeout, run, BmcResult(origin=Origin.of(protocol), max_depth=depth))
 
 
 def bmc_as_a_part(

@@ -10,7 +10,6 @@ from dataclasses import replace
 
 from ionian.model_check.as_written.sampling import Sample, compare_with_text
 from ionian.model_check.explore.common.contract import NotCompilable
-from ionian.model_check.explore.common.effort import EFFORT_SPENT
 from ionian.model_check.explore.common.stages import Request
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.explore.prepare.stage import without_lost_reductions
@@ -22,7 +21,6 @@ from ionian.model_check.explore.saved.properties import (
 )
 from ionian.model_check.shared.running.evaluation import DEADLOCK, may_end
 from ionian.model_check.shared.running.trace import Origin
-from ionian.model_check.shared.verdicts.precedence import preferred_to
 from ionian.platforms.progress import announce
 from ionian.platforms.time_limit import one_clock
 from ionian.spec.language import IonianError, Protocol, SpecError
@@ -56,12 +54,6 @@ def _run_parts[R: Result](
     request = without_lost_reductions(request)
     with one_clock():
         result = search(request)
-        others = preferred_to(result.property, request.protocol, request.options.properties)
-        if others and not request.options.save:
-            second = search(replace(request, options=replace(request.options, properties=others)))
-            # Whoever limits the effort tries another search next, and must learn that it is needed.
-            if second.trace is not None or second.stopped == EFFORT_SPENT:
-                result = second
         if result:
             compare_with_text([Sample(request.protocol, result.sample)], result.checked)
         for part in then:

@@ -2,7 +2,6 @@
 
 - `history.py`: all votes, the log of each term's leader, acknowledgements and commitments. No guard
   may read them, and the parser checks this. So the protocol is still that of `spec/raft.py`.
-- `copied_commit.py`: the same history for a variant that has copied `advance_commit`.
 - `election_safety.py`, `log_matching.py`, `leader_completeness.py`: each has a theorem, a sketch of
   its proof, and its lemmas. The last also has those of state machine safety.
 - `proof.py`: the whole proof, `RaftProof`, with the list of claims that need no induction.

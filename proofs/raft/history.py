@@ -6,7 +6,6 @@ The parser of the language rejects a guard or a real variable that reads them, s
 still that of `spec/raft.py`.
 """
 
-from ionian.language.declarations.copied_actions import HistoryOfCopies
 from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
 from ionian.spec.language import History, Map, Quorum, Seq, Set, action, inline, is_quorum, record
 from ionian.spec.raft import AppendEntries, Node, Raft, RequestVote, Role
@@ -36,10 +35,6 @@ class CommitPoint:
 
 class RaftHistory(Raft):
     """Raft with the history variables of its proof, and the definitions that its lemmas use."""
-
-    __history_of_copies__ = HistoryOfCopies(
-        "advance_commit", "commit_next_entry", "ionian.proofs.raft.copied_commit:CopiedCommit"
-    )
 
     votes: History[Set[Vote]]
     """Every vote ever cast."""

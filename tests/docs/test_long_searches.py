@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from ionian.language.introspection.reused_names import added_properties
+from ionian.language.introspection.added_properties import added_properties
 from ionian.spec.paxos import Paxos
 from tests.docs.pages import section
 

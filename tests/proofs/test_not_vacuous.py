@@ -7,7 +7,7 @@ import z3
 
 from ionian import simulate
 from ionian.language import ir
-from ionian.language.introspection.reused_names import added_properties
+from ionian.language.introspection.added_properties import added_properties
 from ionian.model_check.prove.counterexamples.finite_models import SmallClusters
 from ionian.model_check.prove.hints.proof_hints import read_hints, redundant, users_of
 from ionian.model_check.prove.proof_obligations.obligations import Obligation, Query

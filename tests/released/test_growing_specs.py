@@ -1,17 +1,14 @@
-"""Subclasses and saved searches keep working when a shipped spec gains a property.
+"""When a shipped spec gains a property, saved searches resume, and a clash of names is refused.
 
 These tests pretend that some original properties are added ones.
 """
 
 import pkgutil
-from functools import partial
 
 import pytest
 
-from ionian import IonianError, Scope, assert_holds, check, prove
-from ionian.language.introspection.added_properties import ADDED_PROPERTIES
-from ionian.language.introspection.reused_names import added_to
-from ionian.model_check.bounded.bmc import bmc
+from ionian import IonianError, Scope, SpecError, assert_holds, check
+from ionian.language.introspection.added_properties import ADDED_PROPERTIES, added_to
 from ionian.model_check.explore.common.contract import Options, Save
 from ionian.model_check.explore.saved.folder import Checkpoints
 from ionian.model_check.explore.saved.options import PROPERTY_NAMES, asked_of
@@ -19,6 +16,7 @@ from ionian.model_check.explore.saved.properties import unsaved_properties
 from ionian.model_check.shared.verdicts import redefined
 from ionian.model_check.shared.verdicts.spec_caveats import spec_caveats
 from ionian.proofs.paxos.proof import PaxosProof
+from ionian.shipped_proofs.inherited import with_inherited
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft
 from ionian.spec.raft_family.any_raft import AnyRaft
@@ -50,33 +48,16 @@ def test_the_list_names_only_members_of_shipped_classes():
 
 @pytest.mark.parametrize("form", FORMS)
 @pytest.mark.parametrize("use", USES)
-def test_both_members_keep_their_meaning(use, form, load_spec):
+def test_a_member_with_its_name_is_refused(use, form, load_spec):
     for name, base in ADDED.items() if form == "subclass" else [("agreement", Paxos)]:
-        text = class_text(form, use, name) + "\nclass Further(Mine): pass\nMine = Further"
-        protocol = subclass(load_spec, base, text)()
-        claims, state = {p.name: p for p in protocol.ir.properties}, protocol.initial_states()[0]
-        assert (name in claims) == (use == "invariant")
-        assert not protocol.holds(claims.get(name) or claims["own_claim"], state)
-        inherited = claims[f"inherited_{name}"]
-        assert [inherited.body] == [p.body for p in base.ir.properties if p.name == name]
-        assert protocol.holds(inherited, state) == (inherited.kind != "witness")
-        assert f"{name} is inherited_{name}" in str([*map(str, spec_caveats(protocol))])
+        with pytest.raises(SpecError, match=f"`{name}` is the name of a @.*; rename yours"):
+            subclass(load_spec, base, class_text(form, use, name))
 
 
-@pytest.mark.parametrize("engine", ["interpreter", "native"])
-def test_the_inherited_invariant_still_finds_its_bug(engine, load_spec):
-    spec = subclass(
-        load_spec, Paxos, "class Mine(Base):\n    def agreement(self) -> bool: return True"
-    )
-    broken = spec(Scope(acceptor=1, ballot=1, value=2), without=("one value per ballot",))
-    assert check(broken, engine=engine).property == "inherited_agreement"
-
-
-@pytest.mark.parametrize("base", [Paxos, PaxosProof])
-@pytest.mark.usefixtures("brief_cross_check")
-def test_the_proof_goes_through_with_the_inherited_lemma(base, load_spec):
-    text = "class Mine(Base):\n    votes_bind = 1\n    def agreement(self) -> bool: return False"
-    assert prove(subclass(load_spec, base, text)).verdict == "proved"
+def test_a_member_with_the_name_of_an_added_lemma_is_refused_by_the_proof(load_spec):
+    spec = subclass(load_spec, Paxos, "class Mine(Base):\n    votes_bind = 1")
+    with pytest.raises(SpecError, match="the proof has its own `votes_bind`; rename yours"):
+        with_inherited(lambda: spec)
 
 
 @pytest.mark.parametrize(
@@ -179,18 +160,6 @@ def test_a_folder_without_names_has_the_original_properties(tmp_path):
     Checkpoints(Save(tmp_path), {}).close()
     unsaved = unsaved_properties(Paxos(), Options(save=Save(tmp_path, resume=True)))
     assert {"agreement", "a_value_is_chosen", "validity"} - set(unsaved) == {"validity"}
-
-
-@pytest.mark.parametrize("search", [partial(check, engine="interpreter"), partial(bmc, depth=9)])
-def test_a_removed_rule_shows_an_added_property_only_if_no_other_fails(search, monkeypatch):
-    monkeypatch.undo()
-    broken = PaxosProof(Scope(acceptor=1, ballot=1, value=2), without=("one value per ballot",))
-    early = "one_proposal_per_ballot"
-    assert search(broken).property == early
-    lemmas = {p.name for p in PaxosProof.ir.properties} - {p.name for p in Paxos.ir.properties}
-    pretend_added(monkeypatch, PaxosProof, *lemmas)
-    assert search(broken).property == "agreement"
-    assert search(broken, properties=(early, "validity")).property == early
 
 
 def test_the_permissive_raft_names_what_it_does_not_inherit(load_spec, monkeypatch):

@@ -1,14 +1,12 @@
-"""A subclass may copy `advance_commit`, or use the name of one of Raft's inline helpers."""
+"""A subclass may use the name of one of Raft's inline helpers."""
 
 import pytest
 
 from ionian import check
 from ionian.model_check.explore.saved.spec_digest import spec_digest
-from ionian.model_check.prove.proof_obligations.selection import Selection
-from ionian.model_check.prove.solving.processes import IN_THIS_PROCESS
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.proofs import shipped_proof
-from ionian.shipped_proofs.inherited import prove_with_inherited, with_inherited
+from ionian.shipped_proofs.inherited import with_inherited
 from ionian.spec.language import Scope
 
 IMPORTS = """
@@ -50,28 +48,11 @@ OF_PROOFS = (
     "holders_in_term",
     "uses_leaders_quorums",
 )
-COPY = """
-class Copy(BASE, variant=True):
-    @action
-    def advance_commit(self, n: Node, i: Index) -> None:
-        require(self.role[n] == Role.LEADER)
-        require(self.commit_index[n] < i and i <= self.log[n].last)
-        require(self.has_quorum(n, Set({p for p in Node if p == n or i <= self.match_index[n, p]})))
-        require(self.log[n][i].term == self.current_term[n])
-        self.commit_index[n] = self.commit_index[n] + 1
-        if self.committed.last < self.commit_index[n]:
-            self.committed = self.committed.append(self.log[n][self.commit_index[n]])
-            self.commit_terms = self.commit_terms.append(self.current_term[n])
-"""
-PROOF = """
-class Proof(PROOF, Copy):
-    pass
-"""
 
 
-def load(path, text, name=""):
+def load(path, text):
     path.write_text(IMPORTS + text, encoding="utf-8")
-    return find_protocol(f"{path}{name}")
+    return find_protocol(str(path))
 
 
 def subclass(path, kind, name, variant):
@@ -104,23 +85,3 @@ def test_an_own_helper_changes_no_lemma_and_no_history(tmp_path, name):
     lemmas = tuple(p for p in proof.ir.properties if p.topic)
     assert spec_digest(lemmas) == spec_digest(tuple(p for p in shipped.ir.properties if p.topic))
     assert spec_digest(proof.ir.actions) == spec_digest(shipped.ir.actions)
-
-
-@pytest.mark.slow
-@pytest.mark.parametrize("is_explicit", [False, True])
-@pytest.mark.parametrize(
-    ("base", "home", "proof", "lemma"),
-    [
-        ("Raft", "raft", "RaftProof", "nodes_know_commit_points"),
-        ("DeployedRaft", "raft.deployed", "DeployedRaftProof", "nodes_know_commit_points"),
-        ("DeployedRaft", "raft.deployed", "DeployedRaftProof", "shared_is_greatest"),
-    ],
-)
-@pytest.mark.one_in(3)
-def test_a_copy_of_advance_commit_gets_the_history(tmp_path, base, home, proof, lemma, is_explicit):
-    text = f"from ionian.proofs.{home}.proof import {proof}\n" + COPY.replace("BASE", base)
-    text += PROOF.replace("PROOF", proof)
-    spec = load(tmp_path / "copy.py", text, ":Proof" if is_explicit else ":Copy")
-    selection = Selection((lemma,), ("advance_commit",))
-    found = prove_with_inherited(lambda: spec, selection=selection, jobs=IN_THIS_PROCESS)
-    assert [outcome.result for outcome in found.outcomes] == ["unsat"]

@@ -1,4 +1,4 @@
-"""A subclass keeps working if its base class gains a member."""
+"""What happens to a subclass if its base class gains a member."""
 
 import pkgutil
 import re
@@ -61,13 +61,11 @@ def test_a_subclass_may_reuse_the_name_of_a_column(use, form, load_spec):
 
 
 @pytest.mark.parametrize("use", USES)
-def test_a_subclass_may_reuse_the_name_of_an_added_property(use, load_spec):
+def test_a_subclass_must_rename_a_member_with_the_name_of_an_added_property(use, load_spec):
     for owner, names in ADDED_PROPERTIES.items():
         for name in names:
-            text = class_text("subclass", use, name)
-            protocol = subclass(load_spec, pkgutil.resolve_name(owner), text)()
-            (claim,) = [p for p in protocol.ir.properties if p.name in (name, "own_claim")]
-            assert protocol.holds(claim, protocol.initial_states()[0]) is False
+            with pytest.raises(SpecError, match=f"`{name}` .*; rename yours"):
+                subclass(load_spec, pkgutil.resolve_name(owner), class_text("subclass", use, name))
 
 
 def violation_of(load_spec, body):

@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from ionian import Protocol, Scope, check
-from ionian.language.introspection.reused_names import added_properties
+from ionian.language.introspection.added_properties import added_properties
 from ionian.model_check.explore.common.witness_scopes import REACHED_IN
 from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
 from ionian.model_check.shared.running.history import unread_history

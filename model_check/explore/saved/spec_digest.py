@@ -8,8 +8,7 @@ from pathlib import Path
 
 from ionian.folders import folder_of
 from ionian.language import ir
-from ionian.language.introspection.added_properties import INHERITED
-from ionian.language.introspection.reused_names import added_to
+from ionian.language.introspection.added_properties import added_to
 from ionian.language.types import SortType
 from ionian.model_check.explore.saved.former_specs import former_spec
 from ionian.model_check.shared.running.derived import instance_like
@@ -32,7 +31,7 @@ def as_saved(protocol: Protocol | type[Protocol]) -> ir.ProtocolIR:
 
 
 def added_by_releases(protocol: Protocol | type[Protocol]) -> set[str]:
-    """The properties that releases have added, by their names in this spec.
+    """The properties that releases have added.
 
     An override of such a property in another file is the user's own, and does not count.
     """
@@ -41,7 +40,7 @@ def added_by_releases(protocol: Protocol | type[Protocol]) -> set[str]:
         claim.name
         for owner in filter(added_to, spec.__mro__)
         for claim in protocol.ir.properties
-        if claim.name.removeprefix(INHERITED) in added_to(owner)
+        if claim.name in added_to(owner)
         if Path(claim.place.file).resolve() == Path(inspect.getfile(owner)).resolve()
     }
 

@@ -2,8 +2,6 @@
 
 from collections.abc import Collection
 
-from ionian.language.introspection.added_properties import name_in
-
 _RENAMED = {
     "calls_are_slices": "append_entries_are_slices",
     "calls_come_from_leaders": "append_entries_come_from_leaders",
@@ -27,4 +25,4 @@ def present_name(stored: str, known: Collection[str]) -> str:
     """What a spec with these names calls a stored name. An unknown one is returned as it is."""
     if stored not in known and _RENAMED.get(stored) in known:
         return _RENAMED[stored]
-    return name_in(stored, known)
+    return stored

@@ -3,7 +3,6 @@
 `README.md` explains the argument, and `proof.py` puts the parts together.
 
 - `history.py`: history variables, and the definitions that the lemmas use.
-- `copied_commit.py`: the same history for a variant that has copied `advance_commit`.
 - `logs.py`: logs with snapshots and lost writes; acknowledged entries survive.
 - `configurations.py`: which quorums intersect; configurations stay near the committed log.
 - `commits.py`: a new leader has all committed entries, and commits only what later leaders have.

@@ -1,6 +1,5 @@
 """History variables for the proof of DeployedRaft, and the definitions that its lemmas use."""
 
-from ionian.language.declarations.copied_actions import HistoryOfCopies
 from ionian.proofs.raft.proof import RaftProof
 from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
 from ionian.spec.language import History, Map, Option, Seq, Set, action, inline, record
@@ -31,11 +30,6 @@ class DeployedHistory(RaftProof, DeployedRaft, chapter=True):
         "remembered_vote_was_cast",
         "append_entries_come_from_leaders",
         "winner_has_choosable",
-    )
-    __history_of_copies__ = HistoryOfCopies(
-        "advance_commit",
-        "commit_next_entry",
-        "ionian.proofs.raft.deployed.copied_commit:CopiedDeployedCommit",
     )
 
     electors: History[Map[Term, Set[Node]]]

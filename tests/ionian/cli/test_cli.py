@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import COMMANDS, run
-from ionian.language.introspection.reused_names import added_properties
+from ionian.language.introspection.added_properties import added_properties
 from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
 from ionian.model_check.shared.running.trace import spec_reference
 from ionian.platforms.cache_folder import cache_root

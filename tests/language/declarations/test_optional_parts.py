@@ -67,10 +67,18 @@ def test_refused(subclass, line, message):
         subclass(line)
 
 
-def test_its_name_is_free_in_a_subclass(subclass):
-    mine = subclass("leases: Switch")
-    assert mine(SMALL.replace(leases=1)).ir.actions == MultiPaxos(SMALL).ir.actions
-    assert ScopeList.of(mine).entries == ScopeList.of(MultiPaxos).entries[:4]
+@pytest.mark.parametrize(
+    ("name", "line"),
+    [
+        ("leases", "leases: Switch"),
+        ("leases", "leases = 1"),
+        ("lease_lasts", "def lease_lasts(self): pass"),
+    ],
+)
+def test_a_subclass_that_lacks_it_cannot_use_its_names(subclass, name, line):
+    message = f"mine.py:4.*`{name}` belongs to an optional part of MultiPaxos; rename yours"
+    with pytest.raises(SpecError, match=message):
+        subclass(line)
 
 
 ENTANGLED = """
@@ -94,7 +102,7 @@ class Mine(Base):
 """
 
 
-def test_its_name_is_refused_if_the_base_would_lose_a_guard_with_it(tmp_path):
+def test_the_renamed_member_is_accepted(tmp_path):
     (tmp_path / "entangled.py").write_text(ENTANGLED)
     with pytest.raises(SpecError, match="`again` belongs to an optional part"):
         find_protocol(f"{tmp_path}/entangled.py:Mine")

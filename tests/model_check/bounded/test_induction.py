@@ -13,7 +13,7 @@ from types import ModuleType
 import pytest
 
 from ionian.cli.main import run
-from ionian.language.introspection.reused_names import added_properties
+from ionian.language.introspection.added_properties import added_properties
 from ionian.model_check.bounded import induction
 from ionian.model_check.bounded.arbitrary_state import Arbitrary
 from ionian.model_check.bounded.circuit import Solver

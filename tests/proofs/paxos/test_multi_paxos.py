@@ -11,7 +11,7 @@ from ionian import Scope, check
 from ionian.cli.main import run
 from ionian.conformance.multi_paxos.scenarios import RUNS
 from ionian.generate.second_solver import opinions
-from ionian.language.introspection.reused_names import added_properties
+from ionian.language.introspection.added_properties import added_properties
 from ionian.model_check.prove.hints.proof_hints import read_hints, redundant, users_of
 from ionian.model_check.prove.proof_obligations.obligations import Obligation, Query, obligations_of
 from ionian.model_check.prove.solving.prover import Limits, Prover

@@ -8,9 +8,9 @@ import z3
 
 from ionian.language import ir
 from ionian.language.errors import ForbiddenByRule
+from ionian.language.introspection.added_properties import added_properties
 from ionian.language.introspection.inline_names import second_name
 from ionian.language.introspection.parse_record import reading_of
-from ionian.language.introspection.reused_names import added_properties
 from ionian.model_check.prove.hints.proof_hints import read_hints, redundant
 from ionian.model_check.prove.proof import prove
 from ionian.model_check.prove.proof_obligations.obligations import (
