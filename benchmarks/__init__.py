@@ -16,13 +16,10 @@ this folder's README.md for the figures under stress:
 
 Targets and comparisons with an earlier release are only printed:
 
-- `conflict_hints.py`: a large scope of Raft, with and without fast backtracking.
 - `edit_loop.py`: `ionian check raft`, with an empty cache and after an edit.
 - `in_turns.py`: the cores and `refine impl`.
-- `owed_messages.py`: one part of the search by rounds alone, beside plain boxes.
 - `quick_test.py`: `refine impl --quick`, the full test, and the report of a rare bug.
 - `recovery_comparison.py`, with `timed_cluster.py`: the cores on faulty networks.
-- `timeouts.py`: `linearize` with and without timeouts that nobody reads.
 
 Also in this folder:
 
@@ -30,7 +27,6 @@ Also in this folder:
 - `mutation/`: which mechanical changes of the cores the refinement tests find.
 - `pairs.py`: how often their runs end each kind of pending work in each way.
 - `inference/`: specs for `prove --suggest`.
-- `deep_violation.py`: a spec on which to compare the two kinds of random walks.
 - `paxos_states.py`: counts the states of Paxos without a search.
 - `page.py`, `machines.py`: tables, targets and `--write`.
 - `archives.py`: unpacks the code of 0.12.0, and stored samples.

@@ -10,5 +10,4 @@
 - `code_variants.py`: proves a core against a variant, and then that variant.
 - `catalogue.py`, `property_cards.py`, `rules/`: what is shown of a lemma, a property and a rule.
 - `questions.py`: evaluates an expression along a run, with the helpers of the proof.
-- `examples.py`: shows that the lemmas exclude no action.
 """

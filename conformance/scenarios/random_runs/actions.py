@@ -81,11 +81,6 @@ class Player:
             self.c.call([(action.kind, self.node)])
         self._travel(self.group, action.hops)
 
-    def try_next_stage(self, action: Action, random: Random) -> None:
-        """Play the action `next_stage` with the nodes of another one, if a leader has a stage."""
-        if any(map(self.c.stage, self.c.hosts)):
-            self.play(action._replace(kind="next_stage", seed=random.getrandbits(32)))
-
     def _travel(self, group: Sequence[int], hops: int) -> None:
         c = self.c
         for _ in range(hops):

@@ -24,5 +24,5 @@ Every proof trusts this translation. These checks guard it:
 - Without any one rule of a shipped protocol, its proof fails, and CPython confirms the
   counterexample.
 - The lemmas of Voting, Paxos and Raft disable no action: each has a step from a state that
-  satisfies all lemmas (`ionian/shipped_proofs/examples.py`).
+  satisfies all lemmas (`tests/ionian/shipped_proofs/test_examples.py`).
 """

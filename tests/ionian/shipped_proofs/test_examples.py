@@ -6,8 +6,8 @@ import pytest
 
 from ionian.proofs import OF_THE_PAPERS, shipped_proof
 from ionian.proofs.paxos.proof import PaxosProof
-from ionian.shipped_proofs.examples import examples
 from ionian.spec.language import IonianError, Protocol, lemma
+from tests.ionian.shipped_proofs.examples import examples
 
 
 @pytest.mark.parametrize(

@@ -6,13 +6,13 @@ from random import Random
 
 import pytest
 
-from benchmarks.timeouts import WORKLOADS, operations
 from ionian.model_check.histories import MODELS, History, check_history
 from ionian.model_check.histories.models import REFUSED
 from ionian.model_check.histories.search import Search, Stuck, relevant
 from ionian.model_check.histories.unknown_outcomes import Sweep
 from tests.model_check.histories.brute_force import until
 from tests.model_check.histories.constructed import operation, record
+from tests.model_check.histories.timeout_workloads import WORKLOADS, operations
 
 REGISTER = MODELS["register"]
 

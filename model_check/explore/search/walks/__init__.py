@@ -6,7 +6,7 @@ reduction.
 
 Both kinds build on `../program/walk_steps.py`. Both return to rare values, and neither can replace
 the other. The seeded walks find a stale read sooner in Raft without a rule for reads; the others
-find `benchmarks/deep_violation.py` sooner.
+are sooner to refute a claim about logs that fails only with five nodes, after some 35 steps.
 
 - `beside_search.py`: alternates walks with a search. `time_share.py` sets their share.
 - `on_their_own.py`: walks with a fixed effort, in scopes that are too large for a search.

@@ -4,7 +4,7 @@ import random
 
 import pytest
 
-from benchmarks.conflict_hints import with_hints
+from ionian.folders import folder_of
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.search.rounds import planning
 from ionian.model_check.explore.search.rounds.applicability import structure_of
@@ -68,6 +68,30 @@ def test_no_plan_may_omit_a_node(load_spec, monkeypatch):
     monkeypatch.setattr(planning, "ignored_fields", lambda *_: frozenset({"to"}))
     result = by_rounds(load_spec(election(nodes=2, rounds=1)).Election())
     assert "omits a node" in result.no_rounds
+
+
+_REFUSAL = " " * 16 + "self.append_replies |= {AppendReply(self.current_term[n], n, False, Index(0)"
+_HINT = """\
+                hint = self.log[n].last + 1
+                if m.prev_log_index <= self.log[n].last:
+                    other = self.term_at(n, m.prev_log_index)
+                    hint = min(i for i in self.log[n].indices() if self.log[n][i].term == other)
+"""
+_FIELD = "    match_index: Index\n"
+_EDITS = {
+    _FIELD: f"{_FIELD}    conflict_index: Index = Index(0)\n",
+    _REFUSAL: f"{_HINT}{_REFUSAL}, hint",
+    "self.next_index[n, m.follower] - 1,": "m.conflict_index,",
+}
+
+
+def with_hints():
+    """The text of `spec/raft.py`, in which a refusal says where the leader should retry."""
+    text = (folder_of("spec") / "raft.py").read_text(encoding="utf-8")
+    for old, new in _EDITS.items():
+        assert text.count(old) == 1, f"spec/raft.py no longer has `{old.strip()}`"
+        text = text.replace(old, new)
+    return text
 
 
 @pytest.mark.long

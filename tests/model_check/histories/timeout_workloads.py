@@ -1,20 +1,13 @@
-"""`python -m benchmarks.timeouts [--quick]`: what do timeouts that nobody reads cost `linearize`?
+"""Histories in which one update in 20 times out and never takes effect.
 
-One client writes distinct values, and another reads them. Each history is checked twice in one
-run: as it is, and with one more update in 20 that times out and never takes effect. The figure is
-the ratio of the processor times.
+One client writes distinct values, and another reads them.
 """
 
-import sys
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
-from benchmarks.page import BenchmarkError, print_targets, target, timed
-from ionian.model_check.histories import MODELS, History, Operation, check_history
+from ionian.model_check.histories import MODELS, Operation
 from ionian.model_check.histories.history import Value
-
-OPERATIONS = 100_000
-_MAX_RATIO = 2
 
 
 @dataclass(frozen=True)
@@ -64,34 +57,3 @@ def operations(workload: Workload, count: int) -> Iterator[Operation]:
             yield call(now + 4, "cas", f"<{i - 1}>", f"<refused {i}>", result=False)
         else:
             yield call(now + 4, model.read, result=f"<{i - 1}>" if is_stale else value)
-
-
-def seconds(workload: Workload, count: int) -> tuple[float, float]:
-    """The processor time of a check without the timeouts, and with them."""
-    everything = list(operations(workload, count))
-    expected = "not_linearizable" if workload.ends_with_stale_read else "linearizable"
-
-    def check(part: list[Operation]) -> float:
-        result, took = timed(check_history, History("generated", part), MODELS[workload.model])
-        if result.verdict != expected:
-            raise BenchmarkError(f"{workload}: the verdict is {result.verdict}")
-        return took
-
-    return check([o for o in everything if o.outcome == "ok"]), check(everything)
-
-
-def main(arguments: list[str]) -> None:
-    """Print the ratio for each workload."""
-    count = OPERATIONS // 100 if "--quick" in arguments else OPERATIONS
-    measured = []
-    for workload in WORKLOADS:
-        without, with_timeouts = seconds(workload, count)
-        ratio = with_timeouts / without
-        figure = f"{ratio:.2f} times {without:.1f} s"
-        measured.append((str(workload), figure, ratio <= _MAX_RATIO))
-    aim = f"{count // 20:,} timeouts at most double the time for {count:,} operations"
-    print_targets(target(aim, measured))
-
-
-if __name__ == "__main__":
-    main(sys.argv[1:])
