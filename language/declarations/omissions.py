@@ -76,11 +76,11 @@ def refuse_names_of_parts(cls: type) -> None:
         whole = reading_of(holder).ir
         taken = _names_in(whole) - _names_in(without_parts(whole, parts_of(holder)))
         for owner in others:
-            for name in sorted(taken & _own_names(owner)):
-                found = f"`{name}` belongs to an optional part of {holder.__name__}"
+            if names := sorted(taken & _own_names(owner)):
+                found = f"an optional part of {holder.__name__} has `{'`, `'.join(names)}`"
                 inherit = f"optional_parts = {holder.__name__}.optional_parts"
                 fix = f"rename yours, or inherit that part with `{inherit}`"
-                raise place_of_member(owner, name, cls).error(f"{found}; {fix}")
+                raise place_of_member(owner, names[0], cls).error(f"{found}; {fix}")
 
 
 def _has_parts(owner: type) -> bool:

@@ -64,7 +64,7 @@ def test_a_subclass_may_reuse_the_name_of_a_column(use, form, load_spec):
 def test_a_subclass_must_rename_a_member_with_the_name_of_an_added_property(use, load_spec):
     for owner, names in ADDED_PROPERTIES.items():
         for name in names:
-            with pytest.raises(SpecError, match=f"`{name}` .*; rename yours"):
+            with pytest.raises(SpecError, match=f"`{name}`.*; rename yours"):
                 subclass(load_spec, pkgutil.resolve_name(owner), class_text("subclass", use, name))
 
 

@@ -1,11 +1,12 @@
 """What 195e72b9 made of Multi-Paxos knows no leases. The expected values are that release's."""
 
+import re
 import shutil
 from urllib.parse import parse_qsl
 
 import pytest
 
-from ionian import check
+from ionian import SpecError, check
 from ionian.cli.main import run
 from ionian.explorer.address import read_address
 from ionian.explorer.behaviours import Behaviours
@@ -15,12 +16,23 @@ from ionian.spec.paxos_family.multi_paxos import MultiPaxos
 from tests.stored_data.stored_files import STORED
 
 FILES = STORED / "195e72b9"
+SUBCLASSES = FILES / "multi_paxos_subclasses.py.txt"
+OF_LEASES = "leases|vote_for_lease|has_had_lease|one_lease_holder|true_time|announcements"
 
 
 @pytest.fixture(scope="module")
 def own(tmp_path_factory):
+    """That release's subclasses, after the renaming that the errors ask for."""
     copy = tmp_path_factory.mktemp("specs") / "own_multi_paxos.py"
-    return shutil.copy(FILES / "multi_paxos_subclasses.py.txt", copy)
+    text = re.sub(rf"\b({OF_LEASES})\b", r"own_\1", SUBCLASSES.read_text(encoding="utf-8"))
+    copy.write_text(text, encoding="utf-8")
+    return copy
+
+
+def test_a_subclass_with_a_name_of_the_leases_is_told_to_rename_it(tmp_path):
+    copy = shutil.copy(SUBCLASSES, tmp_path / "clashing_multi_paxos.py")
+    with pytest.raises(SpecError, match=r"has `has_had_lease`, `leases`, .*; rename yours"):
+        find_protocol(f"{copy}:OwnLeases")
 
 
 def test_a_counterexample_replays(capsys):
@@ -63,9 +75,6 @@ def test_a_proof_needs_no_time_in_its_order(own, name):
     assert run(["prove", f"{own}:{name}", "--workers", "1"]) == 0
 
 
-@pytest.mark.parametrize(
-    ("name", "digest"),
-    [("OwnRules", "adf0cc5abf1595c5e608d93f"), ("OwnLeases", "1c25dde3a5ce851e7cde7342")],
-)
-def test_a_subclass_has_the_digest_that_its_saved_searches_name(own, name, digest):
-    assert spec_digest(original_ir(find_protocol(f"{own}:{name}")())) == digest
+def test_a_subclass_has_the_digest_that_its_saved_searches_name(own):
+    protocol = find_protocol(f"{own}:OwnRules")()
+    assert spec_digest(original_ir(protocol)) == "adf0cc5abf1595c5e608d93f"

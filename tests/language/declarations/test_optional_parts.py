@@ -76,7 +76,7 @@ def test_refused(subclass, line, message):
     ],
 )
 def test_a_subclass_that_lacks_it_cannot_use_its_names(subclass, name, line):
-    message = f"mine.py:4.*`{name}` belongs to an optional part of MultiPaxos; rename yours"
+    message = f"mine.py:4.*an optional part of MultiPaxos has `{name}`; rename yours"
     with pytest.raises(SpecError, match=message):
         subclass(line)
 
@@ -104,7 +104,7 @@ class Mine(Base):
 
 def test_the_renamed_member_is_accepted(tmp_path):
     (tmp_path / "entangled.py").write_text(ENTANGLED)
-    with pytest.raises(SpecError, match="`again` belongs to an optional part"):
+    with pytest.raises(SpecError, match="an optional part of Base has `again`"):
         find_protocol(f"{tmp_path}/entangled.py:Mine")
     (tmp_path / "renamed.py").write_text("mine".join(ENTANGLED.rsplit("again", 1)))
     assert "mine" in dict(find_protocol(f"{tmp_path}/renamed.py:Mine").ir.switches)

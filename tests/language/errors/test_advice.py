@@ -337,7 +337,7 @@ CASES = [
         spec("@steps_of«»(act)»\ndef some(self, n: Node) -> bool: return True"),
     ),
     (
-        "belongs to an optional part of Example; rename yours",
+        "an optional part of Example has `leases`; rename yours",
         spec("leases: Switch\noptional_parts = (Scope(leases=1),)", subclass="«leases»mine» = 1"),
     ),
     ("write optional_parts = (", spec("leases: Switch\noptional_parts = (Scope(leases=1)«»,»)")),
