@@ -27,6 +27,11 @@ MAX_COLUMNS = 6
 """The most expressions that an address may show."""
 _MAX_FIELDS = 100
 """More than any link of a page has."""
+_OTHER_FIELDS = (
+    *("without", "start", "loop", "not-fair", "show"),
+    *("taken-with", "of-file", "with-quorums"),
+)
+"""The fields besides sizes and steps."""
 _LETTERS = [first + second for first in ("", *ascii_lowercase) for second in ascii_lowercase]
 """The names of actions in a path: a, b, ..., z, aa, ab, ..."""
 _TAG_LENGTH = 5
@@ -78,6 +83,7 @@ class Address:
             again.
         recorded: The number of steps of a recorded run that come before the path.
         loop: For an infinite run, the number of the step after which the path repeats.
+        unfair: The actions whose fairness that loop need not meet.
         show: The expressions that get a column in the table of steps.
         left_out: Steps after the path, of which the first is not possible. The link keeps them, so
             they return if the reader undoes a change of the settings or of the spec.
@@ -94,6 +100,7 @@ class Address:
     at: int = 0
     recorded: int = 0
     loop: int | None = None
+    unfair: tuple[str, ...] = ()
     show: tuple[str, ...] = ()
     left_out: tuple[Move, ...] = ()
     taken_with: str = ""
@@ -156,6 +163,8 @@ class Address:
             found.append(("path", "".join(map(str, (*self.path, *self.left_out)))))
         if self.loop is not None:
             found.append(("loop", self.loop))
+        if self.loop is not None and self.unfair:
+            found.append(("not-fair", " ".join(self.unfair)))
         if self.at != self.length or self.left_out:
             found.append(("at", self.at))
         if self.taken_with:
@@ -175,8 +184,7 @@ def read_address(
     switches = {name: 0 for name, _ in usual.ir.switches}
     positive = dict.fromkeys([*usual.sort_names(), *kind_names(usual.ir)], 1)
     least = usual.scope_names() | positive | switches
-    others = {*least, "without", "start", "loop", "show", "taken-with", "of-file", "with-quorums"}
-    steps = _read_steps(fields, 0, others)
+    steps = _read_steps(fields, 0, {*least, *_OTHER_FIELDS})
     known = dict(usual.scope.sizes)
     known |= {name: least[name] for name in least if name in fields and name not in known}
     most = size_limits(usual)
@@ -192,6 +200,7 @@ def read_address(
         without=rules,
         start=read_number("start", fields.get("start", "0"), 0, 10**6),
         loop=loop,
+        unfair=tuple(fields.get("not-fair", "").split()),
         show=() if "show" in least else _read_columns(show),
         taken_with=fields.get("taken-with", ""),
         file=fields.get("of-file", ""),

@@ -9,6 +9,7 @@ from functools import lru_cache, partial
 
 from ionian.explorer.address import MAX_STEPS, Address, Move, protocol_at, tag_of
 from ionian.language import ir
+from ionian.model_check.run_check import RunChecker
 from ionian.model_check.shared.explaining.columns import Diagram, diagram
 from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
@@ -34,6 +35,7 @@ class Behaviours:
         self._protocol = lru_cache(_KEPT)(partial(protocol_at, usual))
         self.tried = lru_cache(2 * MAX_STEPS)(self._try)
         """The step that a move names in a state. None if there is no such step."""
+        self._checker = lru_cache(_KEPT)(RunChecker)
         self._whole = lru_cache(_KEPT)(self._replay)
         self.diagram = lru_cache(_KEPT)(self._diagram)
         """The columns for the address of a path's end."""
@@ -41,6 +43,10 @@ class Behaviours:
     def protocol(self, address: Address) -> Protocol:
         """The protocol of an address."""
         return self._protocol(address.settings)
+
+    def checker(self, address: Address) -> RunChecker:
+        """The checker of runs with the settings of an address."""
+        return self._checker(self.protocol(address))
 
     def beginning(self, address: Address) -> Trace:
         """What comes before the path of an address: an initial state."""
@@ -85,12 +91,13 @@ class Behaviours:
                 )
             state = tried.outcome
             steps.append((tried.step, state))
-        return replace(start, steps=tuple(steps), loop=None if address.left_out else address.loop)
+        loop = None if address.left_out else address.loop
+        return replace(start, steps=tuple(steps), loop=loop, unfair=address.unfair)
 
     def fitted(self, address: Address) -> Address:
         """The address with the steps that are possible, each with its tag and present position.
 
-        The others are `left_out`. A loop that does not close is dropped.
+        The others are `left_out`. A loop that does not close, or is not fair, is dropped.
         """
         protocol = self.protocol(address)
         states = list(self.beginning(address).states)
@@ -105,8 +112,14 @@ class Behaviours:
         found = replace(address, path=tuple(path), left_out=moves[len(path) :])
         if found.left_out:
             return found.go(min(found.at, found.length))
-        closes = found.loop is not None and states[found.loop] == states[-1]
-        return replace(found, loop=found.loop if closes else None, taken_with="")
+        found = replace(found, taken_with="")
+        return replace(found, loop=None, unfair=()) if self.why_no_loop(found) else found
+
+    def why_no_loop(self, address: Address) -> str:
+        """Why the run cannot continue forever as its address says. Empty if it can, or ends."""
+        if address.loop is None:
+            return ""
+        return self.checker(address).why_no_loop(self.trace(address))
 
     def address_of(self, root: Address, initial: State, steps: Iterable[Step]) -> Address:
         """The address of given steps, as far as the scope and the rules of `root` allow them."""

@@ -17,9 +17,8 @@ from ionian.explorer.game.levels import Level
 from ionian.explorer.recorded import LISTED, RecordedBehaviours
 from ionian.explorer.stored_runs import Runs, read_runs
 from ionian.explorer.uploads import Keys
-from ionian.explorer.view import broken_by_loop, truths_at
 from ionian.model_check.histories import MODELS, Result, check_history, read_history
-from ionian.model_check.shared.explaining.deadlock import is_deadlock
+from ionian.model_check.run_check import RunChecker
 from ionian.model_check.shared.inputs.detection import Format, detect
 from ionian.model_check.shared.inputs.file import InputFile
 from ionian.model_check.shared.inputs.input_lines import at_its_place
@@ -32,7 +31,7 @@ from ionian.protocols import read_quorums
 from ionian.report.counterexamples.page import write_page, write_recording
 from ionian.report.counterexamples.recording import SHOWN_STEPS, Recording
 from ionian.report.implementations.traces import recording_of
-from ionian.spec.language import IonianError, Protocol
+from ionian.spec.language import IonianError
 
 LARGEST_FILE = 1 << 26
 """The maximum size in bytes of an opened file, after decompression."""
@@ -151,10 +150,7 @@ def _recording(document: itf.Document, about: Any) -> Recording:
 def save_run(
     behaviours: Behaviours, address: Address, kind: str, level: Level | None = None
 ) -> str:
-    """The whole run of a page, as `itf.json` or as `html`.
-
-    The page names a property that the run breaks. ITF can name only one that is false at the end.
-    """
+    """The whole run of a page, as `itf.json` or as `html`. Both name a property that it breaks."""
     protocol = behaviours.protocol(address)
     trace = behaviours.trace(address)
     if isinstance(behaviours, RecordedBehaviours):
@@ -165,29 +161,16 @@ def save_run(
             subject = f"{len(events)} recorded steps, then {own} steps of the spec"
             run = Recording("SAVED", subject, trace, events, run.names)
         return write_recording(run) if kind == "html" else run.to_itf()
-    if kind == "html" and (earlier := _first_violation(protocol, trace, level)):
-        name, step = earlier
-        return write_page(protocol, replace(trace, violates=name), broken_at=step)
-    broken = [*_broken_at_the_end(protocol, trace, level), *broken_by_loop(protocol, trace)]
-    if not broken and is_deadlock(protocol, trace.states[-1]):
-        broken = [DEADLOCK]
-    trace = replace(trace, violates=next(iter(broken), ""))
+    trace = replace(trace, violates=_broken_property(behaviours.checker(address), trace, level))
     return write_page(protocol, trace) if kind == "html" else itf.write(trace)
 
 
-def _broken_at_the_end(protocol: Protocol, trace: Trace, level: Level | None) -> list[str]:
-    """The safety properties that are false there. That of the level comes first."""
-    names = (t.explanation.property for t in truths_at(protocol, trace) if t.explanation)
-    return sorted(names, key=lambda name: level is None or name != level.breaks)
-
-
-def _first_violation(
-    protocol: Protocol, trace: Trace, level: Level | None
-) -> tuple[str, int] | None:
-    """For a run whose end breaks nothing: the first property that it has broken, and the step."""
-    if trace.loop is not None or _broken_at_the_end(protocol, trace, level):
-        return None
-    for step in range(len(trace.steps)):
-        for name in _broken_at_the_end(protocol, trace.until(step), level):
-            return name, step
-    return None
+def _broken_property(checker: RunChecker, trace: Trace, level: Level | None) -> str:
+    """The property that the page of a run names first. Empty if it breaks none."""
+    safety = [found.property for found in checker.safety_violations(trace)]
+    if level is not None and level.breaks in safety:
+        return level.breaks
+    broken = safety or [found.property for found in checker.liveness_violations(trace)]
+    if broken:
+        return broken[0]
+    return DEADLOCK if checker.violation(trace, DEADLOCK) else ""

@@ -3,6 +3,7 @@
 The drawing has one column for each number of steps, and shows the shortest path between two states.
 """
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 from itertools import accumulate, pairwise
 from statistics import fmean
@@ -13,14 +14,14 @@ import networkx as nx
 from ionian.explorer.address import Address, read_number
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.cluster import draw_cluster
-from ionian.explorer.view import truths_at
 from ionian.explorer.witness_paths import WitnessPath, witness_paths
 from ionian.explorer.wording import words
+from ionian.model_check.run_check import RunChecker, RunViolation
 from ionian.model_check.shared.explaining.columns import Columns, legend
-from ionian.model_check.shared.running.evaluation import successors
+from ionian.model_check.shared.running.evaluation import DEADLOCK, successors
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.report.counterexamples.columns import readable
-from ionian.spec.language import Protocol, State, Step
+from ionian.spec.language import Protocol, State
 
 MAX_STATES, _PART = 200, 60
 """A graph up to the first size is drawn whole.
@@ -34,7 +35,7 @@ _LETTER, _LINE, _PADDING, _GAP, _LONGEST = 7.3, 16, 8, 64, 34
 class Box:
     """A state in the drawing.
 
-    `broken` names the invariants that are false there, `reaches` a witness that becomes true.
+    `broken` names the false invariants and a deadlock, `reaches` a witness that becomes true.
     """
 
     number: int
@@ -60,7 +61,7 @@ def graph_view(
     marks: dict[str, int] = {}
     if not graph.graph["complete"]:
         marks = _add_paths(protocol, graph, witness_paths(protocol, trace.states[-1]))
-    culprit = _mark_broken(protocol, graph)
+    culprit = _mark_broken(behaviours.checker(address), graph, trace)
     first = read_number("source", source or "0", 0, len(graph) - 1)
     last = read_number("target", target, 0, len(graph) - 1) if target else None
     path = (
@@ -70,7 +71,7 @@ def graph_view(
     )
     if culprit and not target and not first:
         path, last = [*nx.shortest_path(graph, 0, culprit[0]), culprit[1]], culprit[1]
-    elif marks and not target and not first:
+    elif marks and not target and not first and not graph.nodes[0]["broken"]:
         last = next(iter(marks.values()))
         path = nx.shortest_path(graph, 0, last)
     boxes = _boxes(graph, columns, trace.initial, path)
@@ -101,6 +102,7 @@ def graph_view(
         "path": path,
         "asked": bool(target) or not culprit,
         "marks": marks,
+        "already_broken": graph.nodes[0]["broken"],
         "broken": next(filter(None, (graph.edges[edge]["broken"] for edge in on_path)), ""),
         "captions": [captions[edge] for edge in on_path],
         "walk": behaviours.address_of(address, trace.initial, steps).go(address.at + len(approach)),
@@ -159,24 +161,28 @@ def _add_paths(
     return marks
 
 
-def _mark_broken(protocol: Protocol, graph: nx.DiGraph[int]) -> tuple[int, int] | None:
-    """Note the properties that are false in each state and after each step.
+def _mark_broken(checker: RunChecker, graph: nx.DiGraph[int], run: Trace) -> tuple[int, int] | None:
+    """Note the properties that are false in each state, and those that each step breaks.
 
-    Returns the nearest step that breaks one.
+    State 0 has all that the `run` to it has broken. If there are none, this returns the nearest
+    step that breaks one.
     """
 
-    def broken(state: State, *steps: tuple[Step, State]) -> str:
-        return ", ".join(
-            truth.name
-            for truth in truths_at(protocol, Trace(origin, state, steps))
-            if truth.explanation
-        )
+    def broken(part: Trace) -> list[RunViolation]:
+        deadlock = checker.violation(part, DEADLOCK)
+        return checker.safety_violations(part) or ([deadlock] if deadlock else [])
 
-    origin = Origin.of(protocol)
-    for _, node in graph.nodes(data=True):
-        node["broken"] = broken(node["state"])
+    def names(found: Iterable[RunViolation]) -> str:
+        return ", ".join(words(each.property) for each in found)
+
+    for number, node in graph.nodes(data=True):
+        node["broken"] = names(broken(Trace(run.origin, node["state"]) if number else run))
     for a, b, edge in graph.edges(data=True):
-        edge["broken"] = broken(graph.nodes[a]["state"], (edge["step"], graph.nodes[b]["state"]))
+        step = (edge["step"], graph.nodes[b]["state"])
+        found = broken(Trace(run.origin, graph.nodes[a]["state"], (step,)))
+        edge["broken"] = names(each for each in found if each.is_at(1))
+    if graph.nodes[0]["broken"]:
+        return None
     return next(((a, b) for a, b, names in graph.edges(data="broken") if names), None)
 
 

@@ -30,7 +30,7 @@ from ionian.explorer.rules import RuleCards
 from ionian.explorer.search import Ending, Search, missing_sizes
 from ionian.explorer.searches import Searches
 from ionian.explorer.sources import Sources
-from ionian.explorer.stored_runs import Runs
+from ionian.explorer.stored_runs import Runs, StoredRun
 from ionian.explorer.templates import Templates
 from ionian.explorer.uploads import Keys, Upload, Uploads, with_upload
 from ionian.explorer.versions import Answer, Asked, Outdated
@@ -188,8 +188,7 @@ class Site:
         contents |= proof_view(self.lemmas, run.behaviours, run.address, broken)
         contents["notices"] = list(notices(run.behaviours, run.given, run.address))
         if run.address.file in self.uploads:
-            name, opened = self._file(run.address.file)
-            contents["of_file"] = (name, opened.runs if isinstance(opened, Runs) else ())
+            contents["of_file"] = self._runs_of(run.address.file)
         return self.page("level.html" if run.task else "explore.html", here=run.here, **contents)
 
     async def graph(self, request: Request) -> Response:
@@ -329,6 +328,14 @@ class Site:
         if digest not in self._opened:  # it was opened before an edit of the spec
             self._opened[digest] = open_file(self.behaviours, upload.name, upload.data, upload.keys)
         return upload.name, self._opened[digest]
+
+    def _runs_of(self, digest: str) -> tuple[str, tuple[StoredRun, ...]]:
+        """The name of an open file, and the runs that its panel lists."""
+        try:
+            name, opened = self._file(digest)
+        except IonianError:  # after an edit no run fits any more, which the page's notice explains
+            return self.uploads[digest].name, ()
+        return name, opened.runs if isinstance(opened, Runs) else ()
 
     def _recorded_run(self, request: Request, opened: RecordedBehaviours) -> _Run:
         fields = request.query_params

@@ -12,7 +12,6 @@ from ionian.language import ir
 from ionian.model_check.shared.loading.specs import SHIPPED
 from ionian.model_check.shared.running import itf
 from ionian.model_check.shared.running.trace import Origin, quorum_texts
-from ionian.model_check.shared.verdicts.verdict import violation
 from ionian.platforms.shell import joined, quoted
 from ionian.spec.language import IonianError, Protocol
 from ionian.spec.rules import BY_SPEC, Rule
@@ -97,6 +96,7 @@ def _as_itf(usual: Protocol, whole: dict[str, Any], result: dict[str, Any]) -> d
         "without": [result["rule"]] if "rule" in result else result.get("without", []),
         "quorums": result.get("quorums", {}),
         "property": result.get("property") or "",
+        "unfair": result.get("unfair") or (),
     }
     rules = BY_SPEC.get(usual.ir.name, ())
     if rule := next((each for each in rules if each.name == result.get("rule")), None):
@@ -147,8 +147,10 @@ def _run(behaviours: Behaviours, title: str, document: itf.Document) -> StoredRu
     if trace.loop is None and trace.violates in temporal:
         # `--json` marks the steps that repeat. If the run stays in its last state, there are none.
         trace = replace(trace, loop=len(trace.steps))
-    is_confirmed = not trace.violates or violation(protocol, trace.violates, trace) is not None
-    return StoredRun(title, replace(found, loop=trace.loop), trace.violates, is_confirmed)
+    checker = behaviours.checker(root)
+    is_confirmed = not trace.violates or checker.violation(trace, trace.violates) is not None
+    found = replace(found, loop=trace.loop, unfair=trace.unfair)
+    return StoredRun(title, found, trace.violates, is_confirmed)
 
 
 def _root(behaviours: Behaviours, origin: Origin) -> Address:

@@ -14,15 +14,14 @@ from ionian.explorer.recorded import RecordedBehaviours
 from ionian.explorer.steps import steps_from
 from ionian.explorer.wording import words
 from ionian.language import ir
+from ionian.model_check.run_check import RunChecker, RunViolation
 from ionian.model_check.shared.explaining.columns import Answers, Columns, for_ever
-from ionian.model_check.shared.explaining.deadlock import is_deadlock
-from ionian.model_check.shared.explaining.explain import Explanation, explain
-from ionian.model_check.shared.running.evaluation import guarded
+from ionian.model_check.shared.explaining.explain import Explanation
+from ionian.model_check.shared.running.evaluation import DEADLOCK, guarded
 from ionian.model_check.shared.running.trace import Trace, quorum_texts
-from ionian.model_check.shared.verdicts.verdict import violation
+from ionian.model_check.shared.verdicts.verdict import confirm
 from ionian.model_check.shared.words.wording import summary_of
 from ionian.report.counterexamples.columns import causes_in_html, columns_in_html, readable
-from ionian.report.counterexamples.page import broken_since
 from ionian.report.counterexamples.questions import answers_with_names
 from ionian.report.counterexamples.recording import renamed
 from ionian.spec.language import IonianError, Protocol
@@ -37,35 +36,39 @@ _RECENT = 12
 
 @dataclass(frozen=True)
 class Truth:
-    """A property with its value in a state. Of a property of steps, the last step counts."""
+    """A property, and whether it holds in a run. A broken one has the step that broke it."""
 
     name: str
     doc: str
-    witness: bool
     holds: bool
     explanation: Explanation | None = None
+    step: int = 0
 
 
 def view(behaviours: Behaviours, address: Address, task: Task | None = None) -> dict[str, Any]:
     """The contents of the page's template. With a task, the page is a level of the game."""
     protocol, whole = behaviours.protocol(address), behaviours.trace(address)
-    truths = list(truths_at(protocol, whole.until(address.at)))
-    at_end = truths if address.at == address.length else list(truths_at(protocol, whole))
+    checker = behaviours.checker(address)
+    so_far = whole.until(address.at)
+    truths = _safety(checker, so_far)
+    at_end = truths if address.at == address.length else _safety(checker, whole)
     goal = words(task.level.breaks) if task else ""
     ends = min((t for t in at_end if t.explanation), key=lambda t: t.name != goal, default=None)
+    never = [found.property for found in checker.liveness_violations(whole)]
     return {
         **_cluster(behaviours, address),
-        "must_hold": [t for t in truths if not t.witness],
-        "witnesses": [t for t in truths if t.witness],
+        "must_hold": truths,
+        "must_happen": [
+            Truth(words(p.name), summary_of(p.doc), p.name not in never) for p in checker.temporal
+        ],
+        "witnesses": list(_witnesses(protocol, so_far)),
         "rules": [(name, written, name in protocol.without) for name, written in protocol.ir.rules],
         "quorums": quorum_texts(protocol),
         "ends": ends,
-        "deadlock": is_deadlock(protocol, whole.states[-1]),
-        "causes": _causes(behaviours, address, ends.explanation.property)
-        if ends and ends.explanation
-        else "",
+        "deadlock": checker.violation(whole, DEADLOCK) is not None,
+        "causes": _causes(behaviours, address, ends.step) if ends else "",
         "for_ever": "" if whole.loop is None else for_ever(whole.loop, address.length),
-        "never": ", ".join(map(words, broken_by_loop(protocol, whole))),
+        "never": ", ".join(map(words, never)),
         "starts": len(protocol.initial_states(any_history=True)) if not address.length else 1,
         "task": task,
         "first": task.start.length if task else 0,
@@ -172,45 +175,37 @@ def _link(address: Address) -> Callable[[int], str]:
     return f"?{query}&at={{}}".format
 
 
-def _causes(behaviours: Behaviours, address: Address, name: str) -> str:
-    """The steps that break a property. The reader may have continued after them."""
+def _causes(behaviours: Behaviours, address: Address, last: int) -> str:
+    """The steps up to the one that breaks a property. The reader may have continued after it."""
     shown = behaviours.diagram(address.go(address.length))
-    last = broken_since(behaviours.protocol(address), behaviours.trace(address), name)
     return causes_in_html(replace(shown, rows=shown.rows[: last + 1]), _link(address))
 
 
-def broken_by_loop(protocol: Protocol, trace: Trace) -> list[str]:
-    """The temporal properties that are false for an infinite run."""
+def _safety(checker: RunChecker, run: Trace) -> list[Truth]:
+    """Every safety property, and whether a run has broken it. If none: also a false lemma."""
+    broken = {found.property: found for found in checker.safety_violations(run)}
+    properties = checker.protocol.ir.safety_properties
     return [
-        p.name
-        for p in protocol.ir.properties
-        if p.kind in ir.TEMPORAL and violation(protocol, p.name, trace)
+        _truth(checker.protocol, prop, broken.get(prop.name))
+        for prop in sorted(properties, key=lambda prop: bool(prop.topic))
+        if not prop.topic or prop.name in broken
     ]
 
 
-def truths_at(protocol: Protocol, trace: Trace) -> Iterator[Truth]:
-    """Every property and witness, with its value at the end of a trace.
+def _truth(protocol: Protocol, prop: ir.Property, found: RunViolation | None) -> Truth:
+    name = words(prop.name)
+    if found is None:
+        return Truth(name, summary_of(prop.doc), holds=True)
+    _, explanation = confirm(protocol, prop.name, found.run)
+    return Truth(name, summary_of(prop.doc), False, explanation, len(found.run.steps))
 
-    If all properties hold: also the first false lemma.
-    """
-    state = trace.states[-1]
-    before = trace.states[-2] if trace.steps else state
-    is_broken = False
-    for prop in sorted(protocol.ir.properties, key=lambda prop: bool(prop.topic)):
-        if prop.kind not in ("invariant", "action_property", "witness") or (
-            prop.topic and is_broken
-        ):
+
+def _witnesses(protocol: Protocol, run: Trace) -> Iterator[Truth]:
+    """Every witness, and whether it is true in the last state or step of a run."""
+    for prop in protocol.ir.of_kind("witness"):
+        if prop.topic:
             continue
-        pair = (before, state) if prop.on_step else (state,)
-        with guarded(protocol, f"property `{prop.name}`", state):
-            holds = (
-                protocol.holds(prop, *pair)
-                if trace.steps or not prop.on_step
-                else prop.kind != "witness"
-            )
-        reason = None if holds or prop.kind == "witness" else explain(protocol, prop.name, *pair)
-        is_broken |= reason is not None
-        if reason or not prop.topic:
-            yield Truth(
-                words(prop.name), summary_of(prop.doc), prop.kind == "witness", holds, reason
-            )
+        states = run.states[-2:] if prop.on_step else run.states[-1:]
+        with guarded(protocol, f"property `{prop.name}`", states[-1]):
+            holds = (bool(run.steps) or not prop.on_step) and protocol.holds(prop, *states)
+        yield Truth(words(prop.name), summary_of(prop.doc), holds)

@@ -6,7 +6,8 @@ CPython takes the steps, and checks that the loop is fair.
 from ionian.model_check.liveness.graph import Graph
 from ionian.model_check.liveness.search import Path
 from ionian.model_check.shared.running.evaluation import successors
-from ionian.model_check.shared.running.fairness import Fairness, moves_from
+from ionian.model_check.shared.running.fairness import Fairness
+from ionian.model_check.shared.running.lassos import unfair
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.verdicts.verdict import EngineError
 from ionian.spec.language import Protocol, State, Step
@@ -39,21 +40,5 @@ def taken(protocol: Protocol, fairness: Fairness, graph: Graph, path: Path) -> T
             )
         steps.append((step, after))
         state = after
-    return Trace(Origin.of(protocol), initial, tuple(steps), loop=path.before)
-
-
-def unfair(protocol: Protocol, fairness: Fairness, trace: Trace) -> list[str]:
-    """The fairness conditions that a lasso does not meet."""
-    assert trace.loop is not None
-    taken = {number for step, _ in trace.steps[trace.loop :] for number in fairness.met_by(step)}
-    possible = [
-        {number for move in moves_from(protocol, state) for number in fairness.met_by(move.step)}
-        for state in trace.states[trace.loop :]
-    ]
-    missed = []
-    for number, name in enumerate(fairness.names):
-        is_enabled = [number in here for here in possible]
-        is_due = any(is_enabled) if fairness.strong[number] else all(is_enabled)
-        if is_due and number not in taken and number not in fairness.ignored:
-            missed.append(name)
-    return missed
+    origin = Origin.of(protocol)
+    return Trace(origin, initial, tuple(steps), loop=path.before, unfair=fairness.without)

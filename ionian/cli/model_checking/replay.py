@@ -1,5 +1,6 @@
 """`ionian replay FILE`: show a saved trace. CPython checks each step again."""
 
+from dataclasses import replace
 from pathlib import Path
 
 import click
@@ -12,8 +13,9 @@ from ionian.cli.shared.option_groups import GroupedCommand
 from ionian.cli.shared.output import after_counterexample, full_option
 from ionian.cli.shared.questions import show_option
 from ionian.model_check.explore.confirm.refinement import refused_images
-from ionian.model_check.shared.running.trace import Origin, Trace, first_invalid_step
-from ionian.model_check.shared.verdicts.verdict import violation
+from ionian.model_check.run_check import RunChecker, RunViolation
+from ionian.model_check.shared.running.trace import Origin, first_invalid_step
+from ionian.model_check.shared.verdicts.verdict import confirm
 from ionian.model_check.shared.words.wording import counted
 from ionian.protocols import read_trace
 from ionian.report.counterexamples.counterexample import (
@@ -45,28 +47,31 @@ def replay(file: str, full: bool, broken_lemmas: bool | None, html_file: Path | 
     FILE is a counterexample that `--itf` has written. For a trace of a Raft, use
     `ionian trace validate`.
 
-    Exit status: 0 the spec allows each step, and the end violates the property that the file names;
-    1 a step is not allowed, or the property is not violated; 2 usage error.
+    Exit status: 0 the spec allows the run, and the run violates the property that the file names;
+    1 a step or the loop is not allowed, or the property is not violated; 2 usage error.
     """
     protocol, trace = read_trace(file)
     check_asked(type(protocol))
-    wrong = first_invalid_step(protocol, trace)
     out = console()
-    if wrong:
-        out.print(Text(f"{file}: {wrong}", style="bold red"), soft_wrap=True)
-        return 1
+    if wrong := first_invalid_step(protocol, trace):
+        return _refuse(out, f"{file}: {wrong}")
+    checker = RunChecker(protocol)
+    found = checker.violation(trace, trace.violates)
+    no_loop = checker.why_no_loop(trace)
+    if no_loop:
+        trace = replace(trace, loop=None)
     print_origin(out, trace.origin)
     print_trace(out, trace, full=full)
     out.print()
-    if trace.violates and not _shown(out, protocol, trace):
-        out.print(
-            Text(
-                f"{file}: each step is right, but the last state does not violate {trace.violates}",
-                style="bold red",
-            ),
-            soft_wrap=True,
-        )
-        return 1
+    if trace.unfair:
+        out.print(Text(f"not assumed fair, as the file says: {', '.join(trace.unfair)}"))
+    if found is not None:
+        _print_violation(out, protocol, found, len(trace.steps))
+    elif no_loop:
+        return _refuse(out, f"{file}: each step is right, but {no_loop}")
+    elif trace.violates:
+        problem = f"the run does not violate {trace.violates}"
+        return _refuse(out, f"{file}: each step is right, but {problem}")
     show_broken_lemmas(trace, broken_lemmas)
     write_counterexample(None, html_file, protocol, trace)
     steps = f"{counted(len(trace.steps), 'step')} of {trace.origin.spec}"
@@ -77,20 +82,22 @@ def replay(file: str, full: bool, broken_lemmas: bool | None, html_file: Path | 
     return 0
 
 
-def _shown(out: Console, protocol: Protocol, trace: Trace) -> bool:
-    """Print why the end of a trace violates its property or refinement mapping.
+def _refuse(out: Console, message: str) -> int:
+    out.print(Text(message, style="bold red"), soft_wrap=True)
+    return 1
 
-    Returns False, and prints nothing, if it does not.
-    """
-    mapping = next((r for r in protocol.ir.refinements if r.name == trace.violates), None)
+
+def _print_violation(out: Console, protocol: Protocol, found: RunViolation, steps: int) -> None:
+    """Print why a run of so many steps violates its property or refinement mapping."""
+    if not found.is_at(steps):
+        out.print(Text(f"step {len(found.run.steps)} violates {found.property}:"))
+    mapping = next((r for r in protocol.ir.refinements if r.name == found.property), None)
     if mapping is not None:
-        images = refused_images(protocol, mapping.name, trace)
-        if images:
-            print_images(out, mapping.target.__name__, trace, images)
-            out.print()
-        return bool(images)
-    if explanation := violation(protocol, trace.violates, trace):
+        images = refused_images(protocol, mapping.name, found.run)
+        print_images(out, mapping.target.__name__, found.run, images)
+    else:
+        _, explanation = confirm(protocol, found.property, found.run)
         print_explanation(out, explanation)
-        print_other_invariants(out, protocol, trace)
-        out.print()
-    return explanation is not None
+        if found.is_at(steps):
+            print_other_invariants(out, protocol, found.run)
+    out.print()

@@ -17,9 +17,9 @@ from ionian.language import ir
 from ionian.language.types import RecordType, SetType
 from ionian.language.values import Map, SparseMap, show, sort_key
 from ionian.model_check.explore.confirm.refinement import refused_images
+from ionian.model_check.run_check import RunChecker
 from ionian.model_check.shared.explaining.columns import Diagram, Row, diagram, for_ever
 from ionian.model_check.shared.explaining.explain import Explanation
-from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.running.itf import Json
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.verdicts.verdict import confirm
@@ -34,36 +34,24 @@ from ionian.spec.language import Protocol, State
 _TEMPLATE, _STYLE = Path(__file__).with_name("page.html"), Path(__file__).with_name("style.css")
 
 
-def write_page(
-    protocol: Protocol, trace: Trace, *, reason: Json = None, broken_at: int | None = None
-) -> str:
+def write_page(protocol: Protocol, trace: Trace, *, reason: Json = None) -> str:
     """The HTML page of a trace.
 
-    The trace must be a behaviour of the protocol that violates the property that it names: after
-    the step `broken_at`, or else at its end. The page blames the step that has made it false.
+    The trace must be a behaviour of the protocol that violates the property that it names. The
+    page blames the step that has made it false.
 
     `reason` explains an error at the end that is not a violated property: `verdict`, `name`, `doc`
     (a sentence) and `values` (lines).
     """
     shown = diagram_with_answers(protocol, trace)
-    upto = trace if broken_at is None else trace.until(broken_at)
-    blamed = broken_since(protocol, upto, trace.violates)
-    if blamed == len(trace.steps):
+    found = RunChecker(protocol).violation(trace, trace.violates)
+    if found is None or found.is_at(len(trace.steps)):
         return _page(_data(protocol, trace, shown), shown, reason)
+    blamed = len(found.run.steps)
     data = _data(protocol, replace(trace, violates=""), shown)
-    data["reason"] = _reason(protocol, replace(trace.until(blamed), violates=trace.violates))
+    data["reason"] = _reason(protocol, found.run)
     data["blamed"] = blamed
     return _page(data, shown, reason, blamed=blamed)
-
-
-def broken_since(protocol: Protocol, trace: Trace, name: str) -> int:
-    """The step since which an invariant has been false. For any other name, the last step."""
-    step = len(trace.steps)
-    for invariant in (p for p in protocol.ir.of_kind("invariant") if p.name == name):
-        with guarded(protocol, f"property `{name}`", None):
-            while step and not protocol.holds(invariant, trace.states[step - 1]):
-                step -= 1
-    return step
 
 
 class RefusedStep(NamedTuple):

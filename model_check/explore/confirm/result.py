@@ -203,6 +203,7 @@ class Result(EngineResult, Outcome, Shown):
             "fallbacks",
             "depths_are_bounds",
             "ignored",
+            "unfair",
             "bounds",
             "properties",
         )

@@ -88,6 +88,7 @@ class Fairness:
 
     def __init__(self, protocol: Protocol, without: tuple[str, ...] = ()) -> None:
         self.protocol = protocol
+        self.without = without
         written = read_entries(protocol)
         _check_unfair(protocol, written, without)
         self.entries = list(_switched_on(protocol, written))

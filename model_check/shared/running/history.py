@@ -180,7 +180,8 @@ def _with_history(protocol: Protocol, trace: Trace, prefix: Trace | None) -> Tra
         ):
             del steps[once:]
             break
-    return Trace(Origin.of(protocol), prefix.initial, tuple(steps), trace.violates, loop)
+    origin = Origin.of(protocol)
+    return Trace(origin, prefix.initial, tuple(steps), trace.violates, loop, unfair=trace.unfair)
 
 
 def _needs(node: object) -> set[str]:

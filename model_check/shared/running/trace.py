@@ -90,6 +90,8 @@ class Trace(Shown):
     """For the run of an implementation, the line of its record that caused each step."""
     abridged: frozenset[str] = field(default=frozenset(), compare=False)
     """For the run of an implementation, the sets of which the states may lack members."""
+    unfair: tuple[str, ...] = field(default=(), kw_only=True)
+    """The actions whose fairness the loop need not meet, because of `--unfair`."""
 
     def __repr__(self) -> str:
         return f"Trace({joined(self.origin.arguments())}: {len(self.steps)} steps)"

@@ -227,7 +227,7 @@ def test_a_changed_trace_is_found_out(capsys, trace_file, tmp_path):
     del data["states"][-1]
     changed.write_text(json.dumps(data))
     assert run(["replay", str(changed)]) == 1
-    assert "the last state does not violate agreement" in capsys.readouterr().out
+    assert "the run does not violate agreement" in capsys.readouterr().out
     data["#meta"]["ionian"]["property"] = "no_such"
     changed.write_text(json.dumps(data))
     assert run(["replay", str(changed)]) == 1

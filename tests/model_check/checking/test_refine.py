@@ -109,7 +109,7 @@ def test_a_refused_step_is_written_and_replayed(
     del shorter["states"][-1]
     file.write_text(json.dumps(shorter))
     assert run(["replay", str(file)]) == 1
-    assert "the last state does not violate voting" in " ".join(capsys.readouterr().out.split())
+    assert "the run does not violate voting" in " ".join(capsys.readouterr().out.split())
 
 
 def test_the_command_writes_json(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -18,12 +18,11 @@ from ionian import assert_holds, check
 from ionian.model_check.explore.common.contract import Save
 from ionian.model_check.liveness.compiled_graph import GraphExplorer
 from ionian.model_check.liveness.graph import Graph
-from ionian.model_check.liveness.lasso import unfair
 from ionian.model_check.liveness.search import Path as Lasso
 from ionian.model_check.liveness.search import Search
 from ionian.model_check.shared.running import itf
 from ionian.model_check.shared.running.fairness import Fairness
-from ionian.model_check.shared.running.lassos import instances
+from ionian.model_check.shared.running.lassos import instances, unfair
 from ionian.model_check.tla import export
 from ionian.report.model_checking.check import print_result
 from ionian.report.shared.printing import console
