@@ -1,6 +1,7 @@
 """Translates a spec into first-order formulas over unbounded sorts.
 
 - `sorts.py`, `values.py`: uninterpreted sorts, and symbolic values.
+- `terms.py`: builds frequent terms quickly.
 - `formulas.py`, `comparisons.py`, `sequences.py`, `environment.py`: translate expressions.
 - `steps.py`: translates actions into paths.
 - `one_point.py`: an `any` whose name must equal a known value needs no quantifier.

@@ -27,35 +27,42 @@ from ionian.language.types import (
     WindowType,
 )
 from ionian.model_check.prove.encoding.labels import NameListener
-from ionian.platforms.z3_context import allow_frees_from_any_thread
+from ionian.model_check.prove.encoding.terms import (
+    Function,
+    conjunction,
+    disjunction,
+    is_false,
+    is_identical,
+    is_true,
+    negation,
+    sort_of,
+)
 from ionian.spec.language import SpecError
-
-allow_frees_from_any_thread()
 
 TRUE, FALSE = z3.BoolVal(True), z3.BoolVal(False)
 
 
 def fold_and(parts: Sequence[z3.BoolRef]) -> z3.BoolRef:
     """The conjunction, with constants folded."""
-    kept = [p for p in parts if not z3.is_true(p)]
-    if any(z3.is_false(p) for p in kept):
-        return z3.BoolVal(False)
-    return z3.BoolVal(True) if not kept else kept[0] if len(kept) == 1 else z3.And(kept)
+    kept = [p for p in parts if not is_true(p)]
+    if any(map(is_false, kept)):
+        return FALSE
+    return TRUE if not kept else kept[0] if len(kept) == 1 else conjunction(kept)
 
 
 def fold_or(parts: Sequence[z3.BoolRef]) -> z3.BoolRef:
     """The disjunction, with constants folded."""
-    kept = [p for p in parts if not z3.is_false(p)]
-    if any(z3.is_true(p) for p in kept):
-        return z3.BoolVal(True)
-    return z3.BoolVal(False) if not kept else kept[0] if len(kept) == 1 else z3.Or(kept)
+    kept = [p for p in parts if not is_false(p)]
+    if any(map(is_true, kept)):
+        return TRUE
+    return FALSE if not kept else kept[0] if len(kept) == 1 else disjunction(kept)
 
 
 def fold_not(part: z3.BoolRef) -> z3.BoolRef:
     """The negation, with constants and double negations folded."""
-    if z3.is_true(part) or z3.is_false(part):
-        return z3.BoolVal(z3.is_false(part))
-    return part.arg(0) if z3.is_not(part) else z3.Not(part)
+    if is_true(part) or is_false(part):
+        return TRUE if is_false(part) else FALSE
+    return part.arg(0) if z3.is_not(part) else negation(part)
 
 
 def signed(truth: bool, formula: z3.BoolRef) -> z3.BoolRef:
@@ -65,32 +72,33 @@ def signed(truth: bool, formula: z3.BoolRef) -> z3.BoolRef:
 
 def fold_if(condition: z3.BoolRef, then: z3.ExprRef, otherwise: z3.ExprRef) -> z3.ExprRef:
     """`then` or `otherwise`, with constant conditions and equal branches folded."""
-    if z3.is_true(condition) or then.eq(otherwise):
+    if is_true(condition) or is_identical(then, otherwise):
         return then
-    return otherwise if z3.is_false(condition) else z3.If(condition, then, otherwise)
+    return otherwise if is_false(condition) else z3.If(condition, then, otherwise)
 
 
 def same(a: z3.ExprRef, b: z3.ExprRef) -> z3.BoolRef:
     """Equality, folded for identical terms and for different constants of an enumeration."""
-    if a.eq(b):
-        return z3.BoolVal(True)
-    if (
-        z3.is_app(a)
-        and z3.is_app(b)
-        and a.num_args() == 0 == b.num_args()
-        and a.decl().kind() == b.decl().kind() == z3.Z3_OP_DT_CONSTRUCTOR
-    ):
-        return z3.BoolVal(False)
-    return a == b
+    if is_identical(a, b):
+        return TRUE
+    return FALSE if _is_member(a) and _is_member(b) else a == b
+
+
+def _is_member(term: z3.ExprRef) -> bool:
+    """Whether a term is a constant of an enumeration."""
+    if not isinstance(term, z3.DatatypeRef):
+        return False
+    return bool(z3.is_const(term) and term.decl().kind() == z3.Z3_OP_DT_CONSTRUCTOR)
 
 
 def le(a: z3.ExprRef, b: z3.ExprRef) -> z3.BoolRef:
     """`a <= b` in an ordered sort."""
-    return (
-        TRUE
-        if a.eq(b)
-        else z3.Function(f"le_{a.sort().name()}", a.sort(), a.sort(), z3.BoolSort())(a, b)
-    )
+    return TRUE if is_identical(a, b) else _order_of(sort_of(a))(a, b)
+
+
+@functools.cache
+def _order_of(sort: z3.SortRef) -> Function:
+    return Function(f"le_{sort.name()}", sort, sort, z3.BoolSort())
 
 
 def lt(a: z3.ExprRef, b: z3.ExprRef) -> z3.BoolRef:
@@ -102,7 +110,7 @@ def forall(variables: Sequence[z3.ExprRef], body: z3.BoolRef) -> z3.BoolRef:
     """A universal quantifier; only the body if there are no variables or the body is constant."""
     return (
         body
-        if not variables or z3.is_true(body) or z3.is_false(body)
+        if not variables or is_true(body) or is_false(body)
         else z3.ForAll(list(variables), body)
     )
 
@@ -111,7 +119,7 @@ def exists(variables: Sequence[z3.ExprRef], body: z3.BoolRef) -> z3.BoolRef:
     """An existential quantifier, or only its body if that is constant or nothing is bound."""
     return (
         body
-        if not variables or z3.is_true(body) or z3.is_false(body)
+        if not variables or is_true(body) or is_false(body)
         else z3.Exists(list(variables), body)
     )
 

@@ -35,6 +35,7 @@ from ionian.model_check.prove.encoding.sorts import (
     same,
     subterms,
 )
+from ionian.model_check.prove.encoding.terms import Function, is_false, is_true, sort_of
 from ionian.spec.language import SpecError
 
 
@@ -195,14 +196,14 @@ def related(value: Scalar | Related) -> Related:
     if isinstance(value, Related):
         return value
     term = value.term
-    return Related(value.type, term.sort(), lambda x: same(x, term), lambda x: lt(x, term))
+    return Related(value.type, sort_of(term), lambda x: same(x, term), lambda x: lt(x, term))
 
 
 def choose(condition: z3.BoolRef, then: Value, otherwise: Value) -> Value:
     """`then` if the condition holds, else `otherwise`."""
-    if z3.is_true(condition):
+    if is_true(condition):
         return then
-    if z3.is_false(condition):
+    if is_false(condition):
         return otherwise
     match then, otherwise:
         case Scalar(type=type_, term=a), Scalar(term=b):
@@ -319,15 +320,16 @@ class Signature:
     def _declare(
         self, name: str, keys: tuple[z3.SortRef, ...], result: z3.SortRef
     ) -> z3.FuncDeclRef:
+        if name in self._declared:
+            return self._declared[name]
         is_taken = name in (
             f"{result.name()}_0",
             f"any_{result.name()}",
             f"probe_{result.name()}",
             *(f"le_{key.name()}" for key in keys),
         )
-        return self._declared.setdefault(
-            name, z3.Function(f"{name}!" if is_taken else name, *keys, result)
-        )
+        self._declared[name] = Function(f"{name}!" if is_taken else name, *keys, result)
+        return self._declared[name]
 
     def value(
         self,
@@ -341,7 +343,7 @@ class Signature:
 
         `heights` are the keys' positions in the order of sorts.
         """
-        universe, sorts = self.universe, tuple(k.sort() for k in keys)
+        universe, sorts = self.universe, tuple(map(sort_of, keys))
         match type_:
             case SortType() if keys and universe.height(type_) >= min(heights):
                 relation = self._relation(name, sorts, type_)
@@ -429,7 +431,7 @@ class Signature:
         self, name: str, keys: tuple[z3.ExprRef, ...], shape: Shape, columns: tuple[z3.ExprRef, ...]
     ) -> z3.BoolRef:
         suffix = "".join(f"#{int(part)}" for part in shape)
-        sorts = tuple(k.sort() for k in (*keys, *columns))
+        sorts = tuple(map(sort_of, (*keys, *columns)))
         return self._declare(f"{name}{suffix}", sorts, z3.BoolSort())(*keys, *columns)
 
     def _entries(
@@ -442,7 +444,7 @@ class Signature:
         heights: tuple[int, ...],
     ) -> Entries:
         universe = self.universe
-        sorts, positions = tuple(k.sort() for k in keys), universe.sort(index)
+        sorts, positions = tuple(map(sort_of, keys)), universe.sort(index)
         if universe.height(index) in heights:  # no `order` puts a sort after itself
             raise universe.protocol.place.error(
                 f"`prove` cannot translate `{name}`, a sequence with positions of {index} that is "

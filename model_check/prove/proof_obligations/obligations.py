@@ -35,6 +35,7 @@ from ionian.model_check.prove.proof_obligations.definedness import (
     WatchedSteps,
 )
 from ionian.model_check.prove.proof_obligations.refinement import Abstraction
+from ionian.platforms.z3_context import new_context
 from ionian.spec.language import Protocol
 
 INITIATION = "init"
@@ -150,6 +151,17 @@ def _defined(*nodes: object) -> tuple[str, ...]:
     return (DEFINED,) if ir.may_lack_value(*nodes) or history_checks(*statements) else ()
 
 
+def are_contradictory(formulas: Sequence[z3.BoolRef]) -> bool:
+    """Whether Z3 quickly refutes some formulas. The answer depends on nothing else."""
+    solver = z3.SimpleSolver(ctx=new_context())
+    # This limit counts the solver's steps, not seconds, so that the set of paths does not depend on
+    # the machine's load.
+    solver.set("rlimit", 2_000_000)
+    solver.set("ctrl_c", False)
+    assert_all(solver, formulas)
+    return bool(solver.check() == z3.unsat)
+
+
 class Encoding:
     """A protocol with its lemmas as first-order formulas, for any cluster size.
 
@@ -165,6 +177,8 @@ class Encoding:
         self.obligations = obligations_of(protocol)
         self._reads = _reads_of_lemmas(self.ir)
         self._relevance = Relevance()
+        self.are_contradictory: Callable[[Sequence[z3.BoolRef]], bool] = are_contradictory
+        """Tests the conditions of a path. A cache may take its place."""
         self.universe = Universe(self.ir, order_of(protocol), without)
         self.universe.names = self.names
         self.universe.axioms.extend(threshold_axioms(self.universe))
@@ -242,13 +256,7 @@ class Encoding:
             return found, next(names)
 
     def _possible(self, path: Path) -> bool:
-        solver = z3.SimpleSolver(ctx=z3.Context())
-        # This limit counts the solver's steps, not seconds, so that the set of paths does not
-        # depend on the machine's load.
-        solver.set("rlimit", 2_000_000)
-        solver.set("ctrl_c", False)
-        assert_all(solver, (*self.axioms_for(path.facts), *path.facts))
-        return bool(solver.check() != z3.unsat)
+        return not self.are_contradictory([*self.axioms_for(path.facts), *path.facts])
 
     def queries(self, obligation: Obligation) -> list[Query]:
         """The queries of an obligation, the same ones at every call.

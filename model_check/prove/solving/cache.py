@@ -7,6 +7,8 @@ they repeat nothing.
 
 Formulas are compared as SMT-LIB text with all declarations. A name alone is never trusted: a lemma
 may have been edited, and an enumeration may have gained a member.
+
+The cache also keeps whether the conditions of a path contradict each other.
 """
 
 import hashlib
@@ -17,7 +19,11 @@ from enum import Enum, auto
 import msgspec
 import z3
 
-from ionian.model_check.prove.proof_obligations.obligations import Obligation, Query
+from ionian.model_check.prove.proof_obligations.obligations import (
+    Obligation,
+    Query,
+    are_contradictory,
+)
 from ionian.platforms import cache
 
 _FOLDER = "obligations"
@@ -73,7 +79,7 @@ class ObligationCache:
 
     def key_of(self, obligation: Obligation, queries: Sequence[Query]) -> str:
         """What identifies the queries of an obligation."""
-        formulas = [(q.is_arithmetic, self._digest_of([*q.facts, q.goal])) for q in queries]
+        formulas = [(q.is_arithmetic, *map(self._digest, (*q.facts, q.goal))) for q in queries]
         # The support of a part must be minimal, and that of the whole need not be.
         is_whole = obligation.about is None
         return repr((z3.get_full_version(), self._seed, obligation, is_whole, formulas))
@@ -100,6 +106,16 @@ class ObligationCache:
         older = [kept for kept in self._read(key) if kept != new]
         cache.write(key, msgspec.json.encode([new, *older][:_VERSIONS]), _FOLDER)
 
+    def are_contradictory(self, formulas: Sequence[z3.BoolRef]) -> bool:
+        """Z3's answer about the conditions of a path. Each process of a proof needs it."""
+        key = repr((z3.get_full_version(), "path", *map(self._digest, formulas)))
+        if kept := cache.read(key, _FOLDER):
+            cache.touch(key, _FOLDER)
+            return kept == b"true"
+        answer = are_contradictory(formulas)
+        cache.write(key, msgspec.json.encode(answer), _FOLDER)
+        return answer
+
     def _read(self, key: str) -> list[_Refutation]:
         try:
             return msgspec.json.decode(cache.read(key, _FOLDER), type=list[_Refutation])
@@ -109,16 +125,16 @@ class ObligationCache:
     def _lemmas(self, names: Iterable[str]) -> dict[str, str]:
         return {name: self._digest(self._known(name)) for name in names}
 
-    def _digest(self, assumption: z3.BoolRef) -> str:
-        """Most obligations share their assumptions, so each is printed only once."""
-        number = assumption.get_id()
+    def _digest(self, formula: z3.BoolRef) -> str:
+        """Queries share their assumptions and the facts of paths, so each is printed only once."""
+        number = formula.get_id()
         if number not in self._digests:
-            self._digests[number] = assumption, self._digest_of([assumption])
+            self._digests[number] = formula, hashlib.sha256(self._text(formula)).hexdigest()[:32]
         return self._digests[number][1]
 
-    def _digest_of(self, formulas: Iterable[z3.BoolRef]) -> str:
+    def _text(self, formula: z3.BoolRef) -> bytes:
         printer = self._printer
         printer.reset()
-        for formula in formulas:  # the type checks of `add` would take longer than printing
-            z3.Z3_solver_assert(printer.ctx.ref(), printer.solver, formula.ast)
-        return hashlib.sha256(printer.sexpr().encode()).hexdigest()[:32]
+        # The type checks of `add` would take longer than printing.
+        z3.Z3_solver_assert(printer.ctx.ref(), printer.solver, formula.ast)
+        return str(printer.sexpr()).encode()

@@ -54,6 +54,8 @@ def _discharger(task: Task) -> Callable[[_Job], _Outcome]:
     if task.searches_runs:
         prover.falsify = LemmaSearch(protocol, task.without, limits.timeout, limits.memory).find
     cache = None if task.caching is Caching.OFF else ObligationCache(prover.known, limits.seed)
+    if cache and task.caching is Caching.REUSE:
+        prover.encoding.are_contradictory = cache.are_contradictory
     return lambda job: _work_on(prover, job, task, cache)
 
 

@@ -12,6 +12,7 @@ from ionian.model_check.bounded.circuit import TRUE, Literal
 from ionian.model_check.prove.proof_obligations.obligations import Query
 from ionian.model_check.prove.solving.grounding import Grounding
 from ionian.platforms.deadline import check_deadline
+from ionian.platforms.z3_context import new_context
 
 _STEPS = 2_000_000
 """The SAT solver's limit for a question. Finding a model takes far less than excluding all."""
@@ -37,7 +38,7 @@ class SmallModels:
 
     def __init__(self, lemmas: GroundLemmas, query: Query) -> None:
         # With a copy and a context of its own, no answer depends on earlier queries.
-        grounding, context = lemmas.grounding.copy(), z3.Context()
+        grounding, context = lemmas.grounding.copy(), new_context()
         required = [grounding.holds(formula) for formula in (*query.facts, query.goal)]
         clauses = grounding.circuit.clauses(required, set(lemmas.gates))
         text = lemmas.text + _as_dimacs(clauses, required)

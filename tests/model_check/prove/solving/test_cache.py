@@ -10,7 +10,7 @@ import z3
 from ionian import prove
 from ionian.cli.main import run
 from ionian.model_check.prove import proof
-from ionian.model_check.prove.proof_obligations.obligations import obligations_of
+from ionian.model_check.prove.proof_obligations.obligations import are_contradictory, obligations_of
 from ionian.model_check.prove.solving import cache
 from ionian.model_check.prove.solving.cache import ObligationCache
 from ionian.model_check.prove.solving.processes import IN_THIS_PROCESS
@@ -140,9 +140,9 @@ def test_an_edit_repeats_what_it_affects(lock, edit, lost):
 def test_formulas_that_differ_only_in_a_declaration_are_not_confused():
     kept = ObligationCache(None, 0)
     sorts = z3.BoolSort(), z3.DeclareSort("Many")
-    two, many = ([z3.Distinct(*z3.Consts("a b c", sort))] for sort in sorts)
-    assert two[0].sexpr() == many[0].sexpr()
-    assert kept._digest_of(two) != kept._digest_of(many)
+    two, many = (z3.Distinct(*z3.Consts("a b c", sort)) for sort in sorts)
+    assert two.sexpr() == many.sexpr()
+    assert kept._digest(two) != kept._digest(many)
 
 
 def test_an_entry_needs_its_axioms_and_the_right_to_assume_its_lemmas():
@@ -152,6 +152,17 @@ def test_an_entry_needs_its_axioms_and_the_right_to_assume_its_lemmas():
     assert kept.find("key", [axiom, other], ["lemma"]) == (("lemma",),)
     assert kept.find("key", [other], ["lemma"]) is None
     assert kept.find("key", [axiom], []) is None
+
+
+def test_cached_and_plain_answers_about_paths_agree(monkeypatch):
+    chance, atoms = random.Random(shifted(0)), z3.Bools("a b")
+    literals = [*atoms, *map(z3.Not, atoms)]
+    paths = [chance.choices(literals, k=3) for _ in range(30)]
+    plain = [*map(are_contradictory, paths)]
+    assert {*plain} == {True, False}
+    assert [*map(ObligationCache(None, 0).are_contradictory, paths)] == plain
+    monkeypatch.delattr(cache, "are_contradictory")
+    assert [*map(ObligationCache(None, 0).are_contradictory, paths)] == plain
 
 
 def test_another_solver_or_seed_reuses_nothing(lock, monkeypatch):
