@@ -32,7 +32,9 @@ from typing import Any
 import llvmlite
 import numpy as np
 from llvmlite import binding as llvm
+from llvmlite.binding.newpassmanagers import NewPassManager
 
+from ionian.errors import IonianError
 from ionian.model_check.explore.native.compiling import background
 from ionian.model_check.explore.native.compiling.identity import identity
 from ionian.model_check.explore.native.compiling.lowering import ENTRY, lower
@@ -47,6 +49,10 @@ _RESULTS: dict[tuple[str, ...], Any] = {
     ("int64",): ctypes.c_int64,
     ("uint64",): ctypes.c_uint64,
 }
+_NO_EXECUTABLE_MEMORY = (
+    "the system gives the native engine no executable memory ({}); use --engine interpreter, or "
+    "lift the restriction, such as systemd's MemoryDenyWriteExecute or an SELinux policy"
+)
 
 
 class Level(IntEnum):
@@ -329,7 +335,14 @@ def _bytecode(source: str, file: str) -> CodeType:
 
 @functools.cache
 def _processor() -> tuple[str, str, str]:
-    """The system, the processor and its features, as LLVM names them."""
+    """The system, the processor and its features, as LLVM names them.
+
+    Raises IonianError if the process may not run machine code. LLVM itself would not notice.
+    """
+    try:
+        llvm.check_jit_execution()
+    except OSError as error:
+        raise IonianError(_NO_EXECUTABLE_MEMORY.format(os.strerror(error.errno or 0))) from None
     llvm.initialize_native_target()
     llvm.initialize_native_asmprinter()
     try:
@@ -355,8 +368,17 @@ def _machine_code(text: str, level: int) -> bytes:
         tuning.loop_vectorization = tuning.loop_interleaving = tuning.slp_vectorization = False
         builder = llvm.create_pass_builder(machine, tuning)
         passes = builder.getModulePassManager() if level == Level.FULL else _few_passes(level)
-        passes.run(module, builder)
+        try:
+            passes.run(module, builder)
+        finally:
+            _free(passes)
         return bytes(machine.emit_object(module))
+
+
+def _free(passes: Any) -> None:
+    """In llvmlite 0.50, `close` frees nothing: the class inherits an empty `_dispose` first."""
+    NewPassManager._dispose(passes)
+    passes.detach()
 
 
 def _few_passes(level: int) -> Any:
