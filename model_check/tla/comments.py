@@ -2,23 +2,24 @@
 
 from ionian.language import ir
 from ionian.language.source import comment_above
+from ionian.model_check.shared.words.printable import without_controls
 
 
 def prose(text: str) -> tuple[str, ...]:
     """A docstring as the lines of a comment."""
-    return tuple(_plain(line.rstrip()) for line in text.strip().splitlines())
-
-
-def _plain(line: str) -> str:
-    """A line without the characters that open or close a block comment."""
-    return line.replace("(*", "( *").replace("*)", "* )")
+    return tuple(text.strip().splitlines())
 
 
 def above(place: ir.Place) -> tuple[str, ...]:
     """The comment lines directly above a place, without their `#`."""
-    return tuple(map(_plain, comment_above(place.file, place.line)))
+    return tuple(comment_above(place.file, place.line))
 
 
 def block(lines: tuple[str, ...]) -> list[str]:
-    r"""Lines as `\*` comments."""
-    return [f"\\* {line}".rstrip() for line in lines]
+    r"""Lines as `\*` comments. All text of a spec reaches the module through this function."""
+    return [f"\\* {_plain(line)}".rstrip() for line in lines]
+
+
+def _plain(line: str) -> str:
+    """A line without control characters, and without those that open or close a block comment."""
+    return without_controls(line).replace("(*", "( *").replace("*)", "* )")

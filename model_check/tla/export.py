@@ -115,11 +115,8 @@ def _header(module: Module, ignored: tuple[str, ...]) -> str:
         "It is left out, so the bounds of the scope do not apply to it."
         for name in ignored
     ]
-    lines += [
-        f'\\* The rule "{name}" is removed.'
-        for rule, name in found.rules
-        if rule in protocol.without
-    ]
+    removed = (name for rule, name in found.rules if rule in protocol.without)
+    lines += block(tuple(f'The rule "{name}" is removed.' for name in removed))
     return "\n".join([*lines, "", "EXTENDS Integers, Sequences, FiniteSets, TLC"])
 
 

@@ -8,6 +8,8 @@ import textwrap
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from ionian.model_check.tla.comments import block
+
 WIDTH = 92
 """The maximum length of a line in characters, without the indentation around the piece.
 Longer lines are broken.
@@ -158,7 +160,7 @@ def bulleted(bullets: Sequence[Bullet]) -> Piece:
     """A conjunction list with comments above its items, always one item a line."""
     lines: list[str] = []
     for bullet in bullets:
-        lines.extend(f"\\* {c}".rstrip() for c in bullet.comments)
+        lines += block(bullet.comments)
         if bullet.piece is not None:
             lines.extend(hang("/\\ ", bullet.piece).lines)
     if all(b.piece is None for b in bullets):

@@ -16,6 +16,7 @@ from ionian.model_check.prove.proof_obligations.obligations import (
 from ionian.model_check.prove.result import Proof, assumptions, scope_of
 from ionian.model_check.prove.smt_lib.comments import statement_of
 from ionian.model_check.prove.smt_lib.query_files import IMPOSSIBLE, SIGNATURE, QueryFile
+from ionian.model_check.shared.words.printable import without_controls
 
 FIRST_LINE = f"<!-- {SIGNATURE}: the index of the queries in this folder. -->"
 
@@ -131,8 +132,9 @@ def _tables(proof: Proof, encoding: Encoding, files: Sequence[QueryFile]) -> Ite
 
 
 def _plain(text: str) -> str:
-    """A user's text, in which Markdown finds no markup."""
-    return re.sub(r"[\\`*\[\]<>|&#~]|(?<![^\W_])_|_(?![^\W_])", r"\\\g<0>", " ".join(text.split()))
+    """A user's text, in which Markdown finds no markup, and a terminal no commands."""
+    line = " ".join(without_controls(text).split())
+    return re.sub(r"[\\`*\[\]<>|&#~]|(?<![^\W_])_|_(?![^\W_])", r"\\\g<0>", line)
 
 
 def _wrapped(text: str, indent: str = "") -> str:

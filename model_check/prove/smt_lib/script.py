@@ -18,6 +18,7 @@ from ionian.model_check.prove.smt_lib.names import (
 from ionian.model_check.prove.smt_lib.printing import WIDTH, Printer
 from ionian.model_check.prove.smt_lib.symbols import Meanings, argument
 from ionian.model_check.prove.smt_lib.terms import Sort, Symbol, Term
+from ionian.model_check.shared.words.printable import without_controls
 
 _SORTS = "Sorts. A declared sort is any non-empty set: nothing fixes its size."
 _STATE = "The state, orders and quorums. The solver may interpret them in any way."
@@ -47,7 +48,7 @@ class Section:
 @functools.lru_cache(maxsize=1024)
 def as_comment(text: str) -> str:
     """A paragraph as comment lines. No character of a user's text can end the comment."""
-    printable = "".join(each if each.isprintable() else " " for each in text)
+    printable = without_controls(text)
     lines = textwrap.wrap(printable, WIDTH - 2, break_long_words=False, break_on_hyphens=False)
     return "\n".join(f"; {line}" for line in lines)
 

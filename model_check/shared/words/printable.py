@@ -1,4 +1,4 @@
-"""Shows a user's value as JSON in its own script, but with control characters escaped."""
+"""Shows a user's text or value in its own script, but without control characters."""
 
 import json
 import re
@@ -6,6 +6,11 @@ import re
 _CHARACTER = re.compile(r"\\u[0-9a-f]{4}|\\.|.", re.DOTALL)
 _JOINERS = "\u200c\u200d"
 """They are invisible, but Persian and the scripts of India need them between letters."""
+
+
+def without_controls(text: str) -> str:
+    """One line, with a space in the place of each character that is not printable."""
+    return "".join(each if each.isprintable() or each in _JOINERS else " " for each in text)
 
 
 def as_json(value: object, longest: int, *, head: int, tail: int = 0) -> str:
