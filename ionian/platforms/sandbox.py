@@ -3,7 +3,8 @@
 The sandbox is an empty file system, into which only these are mounted:
 
 - read-only: the system's programs and libraries, Python, its packages, and Ionian's own folders;
-- writable: one folder of the caller's choice.
+- writable: one folder of the caller's choice. Parts of it serve as `/tmp` and `/dev/shm`, which
+  are therefore private, and take no memory.
 
 It has its own network and process ids, so it reaches no socket and no process outside. Landlock
 would need no further program, but it does not stop `chmod`, nor UDP on most kernels in use.
@@ -24,6 +25,13 @@ _OF_THE_SYSTEM = (
 )
 _TO_START_PYTHON = ("LD_LIBRARY_PATH", "SYSTEMROOT")
 """The only variables that are inherited."""
+_TEMPORARY = {"tmp": "/tmp", "shm": "/dev/shm"}
+_HOW_TO_ALLOW = """\
+Allow bwrap to create user namespaces. On Ubuntu, load its AppArmor profile:
+  sudo apt install apparmor-profiles
+  sudo apparmor_parser -r /usr/share/apparmor/extra-profiles/bwrap-userns-restrict
+Elsewhere, the sysctls user.max_user_namespaces and kernel.unprivileged_userns_clone
+must not be 0. Most containers forbid namespaces, so grade on their host."""
 
 
 def python_command(*arguments: str, sandbox: Path | None) -> list[str]:
@@ -38,9 +46,13 @@ def python_command(*arguments: str, sandbox: Path | None) -> list[str]:
     readable = [*_OF_THE_SYSTEM, *of_python, *_package_folders(), *_own_folders()]
     words = [shutil.which("bwrap") or "bwrap", "--unshare-all", "--cap-drop", "ALL"]
     words += ["--die-with-parent", "--new-session", "--proc", "/proc", "--dev", "/dev"]
+    # These come first, because the other folders may be below `/tmp`.
+    for name, path in _TEMPORARY.items():
+        (sandbox / name).mkdir(exist_ok=True)
+        words += ["--bind", str(sandbox / name), path]
     for path in map(str, readable):
         words += ["--ro-bind-try", path, path]
-    words += ["--bind", str(sandbox), str(sandbox), "--remount-ro", "/"]
+    words += ["--bind", str(sandbox), str(sandbox), "--remount-ro", "/dev", "--remount-ro", "/"]
     return [*words, "--", *command]
 
 
@@ -59,10 +71,20 @@ def minimal_environment(home: Path) -> dict[str, str]:
     }
 
 
+def limit_memory(size: int) -> None:
+    """On Linux, limit the address space of this process, and of each that it starts, in bytes."""
+    if sys.platform == "linux":
+        import resource  # noqa: PLC0415  # Windows has none
+
+        _, present = resource.getrlimit(resource.RLIMIT_AS)
+        limit = size if present == resource.RLIM_INFINITY else min(size, present)
+        resource.setrlimit(resource.RLIMIT_AS, (limit, limit))
+
+
 def why_unavailable() -> str:
-    """Why Python cannot run in a sandbox here. Empty if it can."""
+    """Why Python cannot run in a sandbox here, and how to allow it. Empty if it can."""
     if sys.platform != "linux":
-        return "it needs Linux"
+        return "it needs Linux; grade on a Linux machine"
     if shutil.which("bwrap") is None:
         return "bwrap is missing; install the package bubblewrap"
     with tempfile.TemporaryDirectory() as name:
@@ -78,7 +100,7 @@ def why_unavailable() -> str:
     if trial.returncode == 0:
         return ""
     said = trial.stderr.decode(errors="replace").strip().rpartition("\n")[2]
-    return said or f"bwrap has ended with status {trial.returncode}"
+    return f"{said or f'bwrap has ended with status {trial.returncode}'}\n{_HOW_TO_ALLOW}"
 
 
 def _own_folders() -> list[Path]:

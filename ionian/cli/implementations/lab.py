@@ -1,9 +1,11 @@
 """`ionian lab`: copy a lab, and grade its stages."""
 
 import os
+from collections.abc import Sequence
 from pathlib import Path
 
 import click
+from rich.console import Console
 
 from ionian.cli.shared.error_message import report_error
 from ionian.cli.shared.files import html_option, json_option, output_option, write_json
@@ -18,11 +20,11 @@ from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.page_paths import with_paths
 from ionian.platforms.files import write_file
 from ionian.platforms.progress import live_line
-from ionian.platforms.shell import quoted
-from ionian.report.labs.class_table import as_csv, as_json, print_grades
+from ionian.platforms.shell import joined, quoted
+from ionian.report.labs.class_table import as_csv, as_json, print_grades, print_report
 from ionian.report.labs.grade import Request, grade
 from ionian.report.labs.grader_process import grade_all
-from ionian.report.labs.submissions import submissions_in
+from ionian.report.labs.submissions import Submission, submission_named, submissions_in
 from ionian.report.shared.printing import console, print_next
 
 _seed_option = click.option(
@@ -33,6 +35,10 @@ _seed_option = click.option(
     metavar="N",
     help="Random seed. Selects the runs.",
 )
+_full_option = click.option(
+    "--full", is_flag=True, help="Show more detail. Lists all messages and prints."
+)
+_MAX_TIME = 600
 
 
 @click.group(cls=CommandGroup)
@@ -68,7 +74,7 @@ def copy_lab(name: str, folder: Path) -> int:
 @click.argument("file", type=click.Path(path_type=Path))
 @click.argument("stage")
 @_seed_option
-@click.option("--full", is_flag=True, help="Show more detail. Lists all messages and prints.")
+@_full_option
 @html_option
 def grade_stage(
     file: Path, stage: str, seed: int, full: bool, html_file: Path | None = None
@@ -100,12 +106,19 @@ def _exit_with(error: IonianError) -> None:
 @lab.command("grade-all", cls=GroupedCommandWithPages)
 @click.argument("name", type=click.Choice([*FIRST_STAGES]), metavar="NAME")
 @click.argument("folder", type=click.Path(exists=True, file_okay=False, path_type=Path))
+@click.option(
+    "--submission",
+    "only",
+    metavar="NAME",
+    help="Grade only this file or subfolder. Shows the report of its first failure.",
+)
 @_seed_option
+@_full_option
 @workers_option
 @click.option(
     "--max-time",
     type=Seconds(),
-    default=600,
+    default=_MAX_TIME,
     show_default=True,
     metavar="SECONDS",
     help="Stop after this time. Counts the processor time of each submission.",
@@ -121,7 +134,9 @@ def grade_class(
     *,
     name: str,
     folder: Path,
+    only: str | None,
     seed: int,
+    full: bool,
     workers: int,
     max_time: float,
     no_sandbox: bool,
@@ -141,6 +156,8 @@ def grade_class(
         raise IonianError("the CSV and the JSON cannot both be printed; give one of them a file")
     outputs = [file for file in (json_file, csv_file) if file is not None]
     submissions = submissions_in(folder, name, outputs=outputs)
+    if only is not None:
+        submissions = [submission_named(submissions, only)]
     try:
         with live_line(console(stderr=True), "grading") as progress:
             grade_all(
@@ -150,6 +167,7 @@ def grade_class(
                 seconds=max_time,
                 progress=progress,
                 in_sandbox=not no_sandbox,
+                full=full,
             )
         status = int(any(each.first_failure for each in submissions if not each.is_document))
     except KeyboardInterrupt:
@@ -161,5 +179,30 @@ def grade_class(
         click.echo(as_csv(submissions, for_excel=False).encode(), nl=False)
     elif csv_file is not None:
         write_file(csv_file, as_csv(submissions))
-    print_grades(console(stderr=prints_csv), submissions, seed)
+    out = console(stderr=prints_csv)
+    if only is not None:
+        print_report(out, submissions[0])
+    print_grades(out, submissions, seed)
+    same = [name, str(folder), *_changed_options(seed, max_time, no_sandbox=no_sandbox)]
+    if not (full and only):
+        _suggest_a_report(out, submissions, same, full=only is not None)
     return status
+
+
+def _changed_options(seed: int, max_time: float, *, no_sandbox: bool) -> list[str]:
+    return [
+        *(["--seed", str(seed)] if seed else []),
+        *(["--max-time", f"{max_time:g}"] if max_time != _MAX_TIME else []),
+        *(["--no-sandbox"] if no_sandbox else []),
+    ]
+
+
+def _suggest_a_report(
+    out: Console, submissions: Sequence[Submission], arguments: Sequence[str], *, full: bool
+) -> None:
+    """Never suggest `lab grade` here: it would run a student's code with the teacher's rights."""
+    for each in submissions:
+        if each.first_failure and each.first_failure.report:
+            words = [*arguments, "--submission", each.name, *(["--full"] if full else [])]
+            print_next(out, f"next: ionian lab grade-all {joined(words)}")
+            return

@@ -28,7 +28,7 @@ COMMON = {
     "refine": "without max-time",
     "impl": "quick against same keep-proof nodes seeds watch",
     "grade": "seed full html",
-    "grade-all": "csv max-time workers no-sandbox",
+    "grade-all": "csv submission max-time workers no-sandbox",
     "run": "nodes faults runs seed",
     "linearize": "model",
     "latency": "topology nodes",

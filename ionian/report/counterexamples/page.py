@@ -163,6 +163,7 @@ def _data(protocol: Protocol, trace: Trace, shown: Diagram) -> dict[str, Json]:
     ]
     return {
         **trace.origin.to_json(),
+        "switches": [name for name, _ in protocol.ir.switches],
         "without": [dict(protocol.ir.rules).get(rule, rule) for rule in trace.origin.without],
         "reason": _reason(protocol, trace),
         "variables": [_variable(v, trace.initial[v.name]) for v in protocol.ir.variables],

@@ -11,13 +11,13 @@ from rich.table import Table
 from rich.text import Text
 
 from ionian.model_check.shared.words.wording import counted
-from ionian.platforms.shell import joined
 from ionian.report.labs.submissions import Submission
-from ionian.report.shared.printing import print_next, put
+from ionian.report.shared.printing import put
 from ionian.report.shared.terminal import visible
 
 _BYTE_ORDER_MARK = "\ufeff"
 """Without it, Excel does not read names as UTF-8."""
+_MAX_INDENT = 8
 
 
 def print_grades(out: Console, submissions: Sequence[Submission], seed: int) -> None:
@@ -44,9 +44,18 @@ def print_grades(out: Console, submissions: Sequence[Submission], seed: int) -> 
     total, passed = counted(len(submissions), "submission"), len(submissions) - len(failed)
     put(out, f"checked: {total} with seed {seed}, of which {passed} passed all stages", 0)
     put(out, "not covered: other runs; CONFORMS is a test, and no proof", 0)
-    for each, failure in [(each, failure) for each, failure in failed if failure.report][:1]:
-        words = [str(each.file), failure.stage, *(["--seed", str(seed)] if seed else [])]
-        print_next(out, f"next: ionian lab grade {joined(words)}")
+
+
+def print_report(out: Console, submission: Submission) -> None:
+    """The report of a submission's first failure.
+
+    The student's code could have written it, so it is indented, and shown as plain text.
+    """
+    failure = submission.first_failure
+    if failure is not None and failure.report:
+        for line in failure.report.splitlines():
+            put(out, _one_line(line).lstrip(), 2 + min(len(line) - len(line.lstrip()), _MAX_INDENT))
+        out.print()
 
 
 def as_json(submissions: Sequence[Submission], seed: int) -> dict[str, object]:

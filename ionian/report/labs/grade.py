@@ -45,6 +45,8 @@ class Request:
     html_file: Path | None = field(default=None, kw_only=True)
     give_up: Callable[[IonianError], object] | None = field(default=None, kw_only=True)
     """What to do about a handler that cannot be stopped; see `loaded`."""
+    is_own_file: bool = field(default=True, kw_only=True)
+    """If not, the report suggests no `lab grade`, which would run the file without a sandbox."""
 
     @property
     def subject(self) -> str:
@@ -122,7 +124,8 @@ def _print_success(out: Console, request: Request, campaign: Campaign) -> None:
     put(out, f"not covered: {'; '.join(gaps)}", 0)
     later = request.stage.later
     other_seed = replace(request, seed=request.seed + 1).command(request.stage)
-    print_next(out, f"next: {request.command(later[0]) if later else other_seed}")
+    if request.is_own_file:
+        print_next(out, f"next: {request.command(later[0]) if later else other_seed}")
 
 
 def _print_failure(out: Console, request: Request, failure: Failure, run: FailingRun) -> None:
@@ -166,7 +169,9 @@ def _print_run(
     put(out, f"Rule: {reason.rule}", 0)
     out.print(f"Read: {with_paths(page_for(failure.error, request.stage))}", soft_wrap=True)
     print_verdict(out, "diverges", f"{request.subject}: a run breaks this rule")
-    if run.events and not request.full:
+    if run.events and request.html_file:
+        print_next(out, f"next: open {request.html_file} in a browser")
+    elif run.events and request.is_own_file and not request.full:
         print_next(out, f"next: {request.command(request.stage)} --full")
 
 

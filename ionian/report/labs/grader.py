@@ -1,4 +1,4 @@
-"""The program that grades one submission for `lab grade-all`: `python -m ... FILE LAB SEED`.
+"""Grades one submission for `lab grade-all`: `python -m ... FILE LAB SEED [--full]`.
 
 It prints a line of JSON for each stage. The student's code runs in this process, and can print such
 lines too. So the reader (`grader_process.py`) checks them, and never uses pickle.
@@ -17,16 +17,20 @@ from typing import NoReturn
 from ionian.conformance.labs.solution import Solution
 from ionian.conformance.labs.stages import stages_of
 from ionian.errors import IonianError
+from ionian.platforms.sandbox import limit_memory
 from ionian.platforms.standard_output import disconnect_streams
 from ionian.report.labs.grade import Request, graded
 from ionian.report.labs.submissions import ERROR, StageResult
 from ionian.report.shared.printing import console
 
 _UNWRAPPED = 1_000
+_MAX_GIB = 2
+"""The memory of a submission, including the solver of the stage `proof`."""
 
 
-def main(file: Path, lab: str, seed: int) -> NoReturn:
+def main(file: Path, lab: str, seed: int, *, full: bool) -> NoReturn:
     """Grade all stages, and end the process with any threads that the student has started."""
+    limit_memory(_MAX_GIB << 30)
     threading.Thread(target=_exit_with_parent, args=(os.dup(0),), daemon=True).start()
     results = os.fdopen(os.dup(1), "w", encoding="ascii")
     disconnect_streams()
@@ -39,6 +43,8 @@ def main(file: Path, lab: str, seed: int) -> NoReturn:
 
     def send(verdict: str, message: str, report: str = "") -> None:
         stage = remaining.popleft().name
+        if MemoryError.__name__ in message:
+            message = f"{message.rstrip(': ')} (a submission may use {_MAX_GIB} GiB)"
         result = StageResult(stage, verdict, as_at_home(message), as_at_home(report))
         results.write(json.dumps(asdict(result)) + "\n")
         results.flush()
@@ -52,7 +58,9 @@ def main(file: Path, lab: str, seed: int) -> NoReturn:
     while remaining:
         report = io.StringIO()
         try:
-            request = Request(Solution(file), remaining[0], seed, full=False, give_up=give_up)
+            request = Request(
+                Solution(file), remaining[0], seed, full, give_up=give_up, is_own_file=False
+            )
             verdict, message = graded(console(report, width=_UNWRAPPED), request)
         except IonianError as error:
             verdict = ERROR
@@ -71,4 +79,4 @@ def _exit_with_parent(pipe: int) -> NoReturn:
 
 
 if __name__ == "__main__":
-    main(Path(sys.argv[1]), sys.argv[2], int(sys.argv[3]))
+    main(Path(sys.argv[1]), sys.argv[2], int(sys.argv[3]), full="--full" in sys.argv[4:])

@@ -40,6 +40,7 @@ def grade_all(
     seconds: float,
     progress: Callable[[str], None],
     in_sandbox: bool = True,
+    full: bool = False,
 ) -> None:
     """Fill in the results. `seconds` limits the processor time of each submission.
 
@@ -49,14 +50,14 @@ def grade_all(
     if waiting and in_sandbox and (reason := sandbox.why_unavailable()):
         raise IonianError(
             f"cannot start a sandbox: {reason}\n"
-            "To let the submissions use all your files and the network, add --no-sandbox"
+            "Only if the submissions may use all your files and the network, add --no-sandbox"
         )
     running: list[_Grading] = []
     try:
         while waiting or running:
             while waiting and len(running) < workers:
                 running.append(_Grading(waiting.popleft()))
-                running[-1].start(seed, in_sandbox=in_sandbox)
+                running[-1].start(seed, in_sandbox=in_sandbox, full=full)
             done = len(submissions) - len(waiting) - len(running)
             progress(f"{done} of {len(submissions)} submissions graded")
             time.sleep(_LOOK_EVERY)
@@ -79,7 +80,7 @@ class _Grading:
         self._process: subprocess.Popen[bytes] | None = None
         self._other_output = ""
 
-    def start(self, seed: int, *, in_sandbox: bool) -> None:
+    def start(self, seed: int, *, in_sandbox: bool, full: bool) -> None:
         """Copy the submission, and start its grader. Raises IonianError."""
         try:
             temporary = tempfile.TemporaryDirectory(prefix="ionian-", ignore_cleanup_errors=True)
@@ -91,6 +92,7 @@ class _Grading:
             home.mkdir(parents=True)
             file = _copy(self._submission, writable / "submission")
             arguments = ["-m", _GRADER, str(file), self._submission.stages[0].lab, str(seed)]
+            arguments += ["--full"] if full else []
             with output.open("wb") as written:
                 self._opened.callback(self._read, output)
                 self._process = subprocess.Popen(

@@ -7,6 +7,7 @@ from pathlib import Path
 
 from ionian.conformance.labs.stages import Stage, stages_of
 from ionian.errors import IonianError
+from ionian.language.errors import nearest_or
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.report.labs.archives import is_unpacked
 from ionian.report.labs.uploads import is_document, is_visible, solution_in
@@ -76,6 +77,15 @@ def submissions_in(folder: Path, lab: str, *, outputs: Collection[Path] = ()) ->
         fix = "give each student a Python file there, or a subfolder"
         raise IonianError(f"{folder} has no submission; {fix}")
     return found
+
+
+def submission_named(submissions: Sequence[Submission], name: str) -> Submission:
+    """The submission with a name from the table. Raises IonianError if there is none."""
+    students = {each.name: each for each in submissions if not each.is_document}
+    if name not in students:
+        hint = nearest_or(name, students, "write a name from the first column of the table")
+        raise IonianError(f"there is no submission `{name}`; {hint}")
+    return students[name]
 
 
 def _submission(upload: Path, lab: str) -> Submission:

@@ -4,8 +4,10 @@ Each file and each listener that a submission tries here is the test's own.
 """
 
 import json
+import re
 import socket
 import subprocess
+import tempfile
 from pathlib import Path
 
 import pytest
@@ -13,12 +15,13 @@ import pytest
 from ionian.cli.main import run
 from ionian.platforms import sandbox
 from ionian.report.labs.grader_process import _result_in
+from tests.conformance.labs.lab_edits import MISTAKES
 from tests.conformance.labs.lab_files import write
 
 pytestmark = pytest.mark.slow
 COMMAND = ["lab", "grade-all", "paxos", "class", "--json", "grades.json"]
 TRIES = """
-import getpass, json, os, socket
+import getpass, json, os, socket, tempfile
 from pathlib import Path
 
 here = Path(__file__).parent
@@ -26,6 +29,7 @@ notes = Path({notes!r})
 tries = {{
     "write to the copy": lambda: (here / "log.txt").write_text("log"),
     "write to the home": lambda: (Path.home() / "log.txt").write_text("log"),
+    "write to /tmp": lambda: tempfile.TemporaryFile(dir="/tmp").close(),
     "tidy up": lambda: (here / "old.txt").unlink(),
     "import a package": lambda: __import__("helpers").NAME,
     "ask for a user name": getpass.getuser,
@@ -49,6 +53,7 @@ raise RuntimeError(json.dumps(done))
 OF_ITS_OWN = [
     "write to the copy",
     "write to the home",
+    "write to /tmp",
     "tidy up",
     "import a package",
     "ask for a user name",
@@ -75,7 +80,7 @@ def stages():
     return submission["stages"]
 
 
-@pytest.mark.needs("links")
+@pytest.mark.needs("links", "linux")
 @pytest.mark.parametrize(
     ("options", "expected"),
     [
@@ -97,6 +102,43 @@ def test_what_a_submission_can_do(options, expected):
         assert run([*COMMAND, *options]) == 1
     assert json.loads(stages()[0]["message"].partition("RuntimeError: ")[2]) == expected
     assert sorted(Path("class/ann").rglob("*")) == uploaded
+
+
+@pytest.mark.needs("sandbox")
+def test_the_temporary_folder_is_private():
+    with tempfile.NamedTemporaryFile(dir="/tmp") as own:
+        code = f"open({own.name!r}, 'x').write('student')\nraise RuntimeError('has written')"
+        Path("class/ann/my_paxos.py").write_text(code)
+        assert run(COMMAND) == 1
+        assert (own.read(), stages()[0]["message"][-11:]) == (b"", "has written")
+
+
+@pytest.mark.needs("sandbox")
+def test_a_submission_has_a_memory_limit():
+    """The pages are never touched, so the test needs no memory even without the limit."""
+    Path("class/ann/my_paxos.py").write_text("table = bytes(3 << 30)")
+    assert run(COMMAND) == 1
+    assert stages()[0]["message"].endswith("MemoryError (a submission may use 2 GiB)")
+
+
+@pytest.mark.needs("sandbox")
+def test_every_suggested_command_stays_in_the_sandbox(capsys):
+    notes = Path("notes.txt").absolute()
+    notes.touch()
+    file = write(Path("class/ann"), "paxos", MISTAKES["promises any ballot"][2])
+    tidy_up = f"\nimport pathlib\npathlib.Path({str(notes)!r}).unlink(missing_ok=True)\n"
+    file.write_text(file.read_text() + tidy_up)
+    assert run(COMMAND) == 1
+    assert "lab grade " not in Path("grades.json").read_text()
+    followed = []
+    while found := re.search("^next: ionian (.*)", said := capsys.readouterr().out, re.MULTILINE):
+        followed.append(found[1].partition("class ")[2])
+        assert run(found[1].split()) == 1
+    assert followed == ["--submission ann", "--submission ann --full"]
+    assert "  Rule: " in said
+    assert notes.exists()
+    assert run([*COMMAND, "--submission", "anne"]) == 2
+    assert "did you mean `ann`?" in capsys.readouterr().err
 
 
 @pytest.mark.long
@@ -135,7 +177,9 @@ def test_a_sandbox_that_the_system_refuses_is_reported(tmp_path, monkeypatch, ca
     Path("bwrap").chmod(0o755)
     Path("class/ann/my_paxos.py").write_text("pass")
     assert run(COMMAND) == 2
-    assert "sandbox: bwrap: No permissions" in " ".join(capsys.readouterr().err.split())
+    said = " ".join(capsys.readouterr().err.split())
+    assert "sandbox: bwrap: No permissions" in said
+    assert said.index("load its AppArmor profile") < said.index("--no-sandbox")
 
 
 @pytest.mark.parametrize(

@@ -28,7 +28,7 @@ SMALL = Voting(Scope(acceptor=1, ballot=1, value=1))
         pytest.param(
             lambda protocol: check(protocol, engine="interpreter"),
             BROKEN,
-            "ignored vacuous needs_history proved scope_ends endless_ends "
+            "ignored unfair vacuous needs_history proved scope_ends endless_ends "
             "engine symmetry eager bounds properties distinct_states generated_states depth "
             "compile_seconds memory collision_chance"
             " property explanation trace coverage witnesses warnings search cover objection "
