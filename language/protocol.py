@@ -90,6 +90,8 @@ class Protocol:
 
     Every passing verdict names them as not covered.
     """
+    requires_proof: ClassVar[bool] = True
+    """False lets a check without sizes pass although the proof breaks."""
     order: ClassVar[tuple[type, ...]] = ()
     """For a proof: the stratification of the sorts. Functions map earlier sorts to later ones."""
     weakly_fair: ClassVar[tuple[str, ...]] = ()
@@ -151,6 +153,7 @@ class Protocol:
     ) -> None:
         refresh(type(self))
         self.__read__ = reading_of(type(self))
+        self.__has_sizes__ = scope is not None
         self.scope = self._complete(scope)
         switches = _set_switches(self, has_quorums=bool(quorums))
         self.without = frozenset(self.rule_named(name) for name in without)

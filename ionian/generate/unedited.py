@@ -9,13 +9,13 @@ import json
 
 import click
 
+from ionian.checks.rule_removal import SECONDS_WITH_ALL_RULES
 from ionian.folders import folder_of
 from ionian.generate.clone import require_clone
 from ionian.language.unedited import RECORD, digest_of, is_unedited
 from ionian.model_check.checking.check import check
 from ionian.model_check.explore.common import effort
 from ionian.model_check.explore.prepare.reduction.messages import is_eager_by_default
-from ionian.model_check.rule_removal.removals import SECONDS_WITH_ALL_RULES
 from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
 from ionian.spec.rules import BY_SPEC
 

@@ -3,7 +3,7 @@
 - `liveness.py`, `properties.py`: find a spec's liveness theorems, and its property records.
 - `named.py`: resolves the names that users give to `--property` and `--without`.
 - `inherited.py`: gives the lemmas to a subclass of a shipped spec.
-- `beside_a_check.py`: runs and caches the proof of `ionian check`.
+- `of_a_spec.py`: whether a spec has a proof, and in which class.
 - `conditions.py`: proves the conditions of `--invariant` with the lemmas.
 - `proof_names.py`: lets the conditions of `check` use the helpers and history of the proof.
 - `missing_lemmas.py`: finds the lemmas that `induct`, or a proof of a spec's own file, lacks.

@@ -8,14 +8,10 @@ asked of the proof. Any other question stays with the spec, which has fewer stat
 import difflib
 import re
 from collections.abc import Sequence
-from typing import Any
 
 from ionian.language.source import sources_of
-from ionian.model_check.checking import answers
 from ionian.model_check.shared.loading.conditions import Condition, claims_for, with_claims
-from ionian.model_check.shared.loading.scope_limits import searchable
 from ionian.model_check.shared.running.derived import instance_like
-from ionian.platforms.engine_lock import exclusive
 from ionian.spec.language import Protocol, SpecError
 
 _MIN_SIMILARITY = 0.85
@@ -54,15 +50,3 @@ def _meant_by(word: str, known: set[str]) -> set[str]:
 def _names_of(spec: type[Protocol]) -> set[str]:
     in_files = (name for source in sources_of(spec) for name in source.names)
     return {*dir(spec), *(variable.name for variable in spec.ir.variables), *in_files}
-
-
-@exclusive
-def reach(protocol: Protocol | type[Protocol], witness: str, **options: Any) -> answers.Answer:
-    """Look for a run to a witness, which is the name of a `@witness` or an expression.
-
-    An example is `reach(Paxos, "a_value_is_chosen").trace`. The expression may use the helpers and
-    history variables of the spec's proof. The options are those of `check`, except `properties` and
-    `deadlock`. Raises SpecError for a wrong name or expression.
-    """
-    asked = with_names_for(searchable(protocol), [Condition("witness", witness)])
-    return answers.reach(asked, witness, **options)

@@ -12,7 +12,8 @@ from ionian.model_check.checking.deadlocks import with_deadlocks_checked
 from ionian.model_check.checking.default_reductions import reduced_if_needed
 from ionian.model_check.checking.rule_evidence import with_rule_evidence
 from ionian.model_check.checking.schedule import run_schedule
-from ionian.model_check.checking.vacuity import Demands, unless_vacuous
+from ionian.model_check.checking.small_defaults import limits_of_default_scope
+from ionian.model_check.checking.vacuity import Demands, objections_to
 from ionian.model_check.checking.witness_runs import with_witness_runs
 from ionian.model_check.explore.common.contract import (
     Options,
@@ -153,9 +154,11 @@ def check(
             result = answer(request)
         if deadlock is not ... and deadlock:
             result = with_deadlocks_checked(request, result)
-    if not needs_witnesses:
+    if not (needs_witnesses and result):
         return result
-    return unless_vacuous(result, [result], search_for_witnesses, Demands(has_sizes=has_sizes))
+    limits = () if has_sizes else limits_of_default_scope(type(protocol))
+    shortfalls = objections_to([result], search_for_witnesses, Demands())
+    return replace(result, objections=(*result.objections, *limits, *shortfalls))
 
 
 def search_for_witnesses(protocol: Protocol, like: Result) -> Result:

@@ -1,8 +1,8 @@
 """The scopes of `ionian check SPEC` without sizes: the default one, then the further small ones.
 
 A further scope can add a violation, an error or more coverage. If it needs more than a fixed
-effort, the verdict of the others still holds, and says what is missing. A limit of the user that
-stops a search leaves no verdict. A question also tries scopes that are one size larger.
+effort, it is named as not covered. A limit of the user that stops a search leaves no verdict. A
+question also tries scopes that are one size larger.
 """
 
 from collections import defaultdict
@@ -27,7 +27,6 @@ from ionian.model_check.shared.loading.conditions import nothing_found
 from ionian.model_check.shared.running.trace import Origin, scope_option
 from ionian.model_check.shared.verdicts.gate import Grounds
 from ionian.model_check.shared.verdicts.quorum_notes import quorum_caveats
-from ionian.model_check.shared.verdicts.verdict import as_json
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, naming
 from ionian.model_check.shared.words.wording import counted
 from ionian.platforms.engine_lock import exclusive
@@ -66,10 +65,10 @@ class DefaultCheckResult(SeveralScopes):
         return [each for each in self.results if each.stopped not in ("", effort.EFFORT_SPENT)]
 
     @property
-    def is_one_search(self) -> bool:
-        """Whether the first result says all that there is to say."""
-        has_more = self.further or self.errors or self.excluded or self.proof or self.walked
-        return not has_more and self.stopped == self.first.stopped
+    def unfinished(self) -> list[Result]:
+        """The searches of listed scopes that have used up their effort."""
+        spent = (each for each in self.results if each.stopped == effort.EFFORT_SPENT)
+        return [each for each in spent if each.origin.scope not in self.plan.larger]
 
     def options_for(self, result: Result) -> str:
         """The options that select a result's scope. Sizes that all scopes share are left out."""
@@ -102,8 +101,8 @@ class DefaultCheckResult(SeveralScopes):
 
     def context(self) -> tuple[Caveat, ...]:
         """That of the search which has decided the verdict."""
-        if self.violated is not None:
-            return self.violated.context()
+        if self.trace is not None:
+            return self.results[-1].context()
         return [*self.cut_short, self.first][0].context()
 
     def so_far(self) -> str:
@@ -112,9 +111,7 @@ class DefaultCheckResult(SeveralScopes):
         scopes = counted(len(self.plan.scopes), "scope")
         if not self.passed:
             return f"{nothing} so far, but no scope is finished"
-        if self.cut_short or len(self.results) + len(self.errors) < len(self.plan.scopes):
-            return f"{nothing} in {len(self.passed)} of {scopes}; the rest is not decided"
-        return f"{nothing} in {scopes}, but {self.what_follows()} did not finish"
+        return f"{nothing} in {len(self.passed)} of {scopes}; the rest is not decided"
 
     def _of_further_scopes(self, passed: list[Result]) -> Iterator[Caveat]:
         for larger, message in self.errors.items():
@@ -147,24 +144,6 @@ class DefaultCheckResult(SeveralScopes):
                     names_by_fix[advice.get(name, caveat.fix)].append(name)
             for fix, names in names_by_fix.items():
                 yield from naming(caveat.kind, caveat.what, names, fix, caveat.effect)
-
-    def to_json(self) -> dict[str, object]:
-        """The result of the default scope, or of a violated one, with the verdict on all."""
-        described = self.first if self.violated is None else self.violated
-        further = [each for each in self.further if each is not described]
-        further += [] if described is self.first else [described]
-        return {
-            **described.to_json(),
-            "objection": self.objection,
-            "caveats": as_json(self.caveats),
-            "verdict": self.verdict,
-            "stopped": str(self.stopped),
-            "certified": bool(self) and all(result.certified for result in self.passed),
-            "further_scopes": as_json(further),
-            "scope_warnings": [],
-            "untested_in_all_scopes": list(self.untested_rules),
-            **self.beyond_the_searches(),
-        }
 
 
 @exclusive
@@ -200,7 +179,11 @@ def _add_scope(found: DefaultCheckResult, protocol: Protocol, search: Search) ->
         if is_larger and isinstance(error, SpecError):
             found.errors[protocol.scope] = str(error).partition("\n")[0]
             return
-        # The user has not chosen this scope, and needs it to reproduce the error.
-        scope = f"in the scope of: {joined(Origin.of(protocol).arguments())}"
-        error.args = ("\n".join([str(error), scope, *map(str, way_out(protocol))]),)
+        name_the_scope(error, protocol)
         raise
+
+
+def name_the_scope(error: IonianError, protocol: Protocol) -> None:
+    """Add a scope that the user has not chosen to an error, so that it can be reproduced."""
+    scope = f"in the scope of: {joined(Origin.of(protocol).arguments())}"
+    error.args = ("\n".join([str(error), scope, *map(str, way_out(protocol))]),)

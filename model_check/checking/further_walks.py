@@ -2,14 +2,15 @@
 
 The spec's list says where to walk. Without such entries, each size is raised by one, and the walks
 get as much effort as the searches have had. The same goes for a size that no entry raises, such as
-a variant's new sort. Walks that find nothing prove nothing, and are cached.
+a variant's new sort. A switch that no entry turns on gets the same walks while it is on. Walks that
+find nothing prove nothing, and are cached.
 """
 
 import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 
-from ionian.model_check.checking.scope_plan import nearest_allowed
+from ionian.model_check.checking.scope_plan import nearest_allowed, with_switch
 from ionian.model_check.checking.smaller_searches import Memo
 from ionian.model_check.explore.common import effort
 from ionian.model_check.explore.common.contract import Options, Stopped, Violation, time_is_up
@@ -20,7 +21,7 @@ from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.verdicts.verdict import Bounds, confirm, properties_of
 from ionian.platforms.interrupts import report
-from ionian.spec.language import Protocol, ThoroughScope
+from ionian.spec.language import Protocol, Scope, ThoroughScope
 
 EFFORT_PER_SECOND = 6.0
 """The nominal seconds of walks that two cores take in about one second."""
@@ -59,6 +60,9 @@ class FurtherWalks:
     searches: Sequence[Result]
     options: Options
     seed: int = 0
+    switches: Sequence[str] = ()
+    only_switched: bool = False
+    """Whether the spec is proved while these switches are off."""
     walked: list[Walked] = field(default_factory=list)
     """It is also complete after Ctrl-C or a limit."""
 
@@ -109,8 +113,7 @@ class FurtherWalks:
         assert first is not None
         spec = type(first)
         seen = set[object]()
-        for entry, nominal in self._entries(first):
-            scope = nearest_allowed(first, entry.scope, first.scope)
+        for scope, entry, nominal in self._with_switches(first):
             protocol = spec(scope, without=tuple(first.without))
             known = {each.name for each in protocol.ir.properties}
             named = (*self.options.constraints, *entry.constraints)
@@ -122,6 +125,21 @@ class FurtherWalks:
                 seen.add((scope, constraints))
                 options = replace(self.options, properties=checked, constraints=constraints)
                 yield protocol, options, nominal
+
+    def _with_switches(self, first: Protocol) -> Iterator[tuple[Scope, ThoroughScope, float]]:
+        entries = [
+            (nearest_allowed(first, entry.scope, first.scope), entry, nominal)
+            for entry, nominal in self._entries(first)
+        ]
+        for scope, entry, nominal in entries:
+            if not self.only_switched or any(switch in scope.sizes for switch in self.switches):
+                yield scope, entry, nominal
+        for switch in self.switches:
+            if any(switch in scope.sizes for scope, _, _ in entries):
+                continue
+            for scope, entry, nominal in entries:
+                if switched := with_switch(first, scope, switch):
+                    yield switched, entry, nominal
 
     def _entries(self, first: Protocol) -> list[tuple[ThoroughScope, float]]:
         scope_list = ScopeList.of(type(first))

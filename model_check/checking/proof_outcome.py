@@ -1,6 +1,5 @@
 """What a check keeps of the proof that runs beside it. This module does not load Z3."""
 
-import typing
 from dataclasses import dataclass
 
 from ionian.model_check.shared.running.trace import Trace
@@ -9,7 +8,7 @@ from ionian.model_check.shared.verdicts.quorum_notes import unmet
 
 @dataclass(frozen=True)
 class ProofOutcome:
-    """A proof for any size, or the reason why there is none."""
+    """What is proved for any size, and why the rest is not."""
 
     properties: tuple[str, ...] = ()
     """The safety properties that are proved."""
@@ -18,19 +17,23 @@ class ProofOutcome:
     assumed: tuple[str, ...] = ()
     switched_off: tuple[str, ...] = ()
     """The switches that the proof leaves off."""
+    unproved: tuple[str, ...] = ()
+    """The safety properties whose proof has failed."""
     open: str = ""
-    """The first obligation that Z3 did not prove, as `action/lemma`."""
+    """The first obligation of these that Z3 did not prove, as `action/lemma`."""
     refusal: str = ""
-    """Why the prover cannot take the spec."""
+    """Why the prover cannot take the spec, or these properties."""
+    is_final: bool = True
+    """False if the solver has run out of time, so that a later attempt may get further."""
 
     @property
     def is_proved(self) -> bool:
-        """Whether every obligation is proved."""
+        """Whether all that was asked is proved."""
         return not (self.open or self.refusal)
 
     @property
     def obstacle(self) -> str:
-        """Why there is no proof, in one line."""
+        """Why a property is not proved, in one line."""
         if self.open:
             return f"the obligation {self.open} is open"
         return f"the prover cannot take the spec: {self.refusal}" if self.refusal else ""
@@ -48,22 +51,10 @@ class ProofOutcome:
         return {
             "verdict": "proved" if self.is_proved else "not_proved",
             "properties": list(self.properties),
+            "unproved": list(self.unproved),
             "scope": self.sizes,
             "assumed": list(self.assumed),
             "switched_off": list(self.switched_off),
             "open": self.open or None,
             "refusal": self.refusal or None,
         }
-
-
-class ProofAttempt(typing.Protocol):
-    """A proof that may already be running."""
-
-    def use_idle_time(self) -> None:
-        """A further search begins, beside which the proof may run."""
-
-    def finish(self) -> ProofOutcome | None:
-        """The outcome; None for a spec without a proof. Raises Stopped at the user's limit."""
-
-    def if_known(self) -> ProofOutcome | None:
-        """The outcome, if no work is left to do."""

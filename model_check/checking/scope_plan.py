@@ -64,6 +64,26 @@ def nearest_allowed(protocol: Protocol, scope: Scope, allowed: Scope) -> Scope:
     return spec(next(mixed, allowed)).scope
 
 
+def with_switch(protocol: Protocol, scope: Scope, switch: str) -> Scope | None:
+    """A scope with a switch on, and as few others as `init` needs. None if there is none."""
+    spec = type(protocol)
+    others = [name for name, _ in spec.ir.switches if name != switch]
+    for count in range(len(others) + 1):
+        for also in combinations(others, count):
+            switched = scope.replace(**dict.fromkeys((switch, *also), 1))
+            if can_begin(spec, switched, protocol.without):
+                return spec(switched).scope
+    return None
+
+
+def scope_for_switch(protocol: Protocol, switch: str) -> Scope | None:
+    """The first listed scope with a switch on, because its author has sized it. Else our own."""
+    spec = type(protocol)
+    listed = (entry.scope for entry in ScopeList.of(spec).entries if switch in entry.scope.sizes)
+    allowed = (scope for scope in listed if can_begin(spec, scope, protocol.without))
+    return next(allowed, None) or with_switch(protocol, protocol.scope, switch)
+
+
 def _mixtures(scope: Scope, other: Scope) -> Iterator[Scope]:
     names = {**scope.sizes, **other.sizes}
     differing = [name for name in names if scope.sizes.get(name) != other.sizes.get(name)]

@@ -67,8 +67,6 @@ class ThoroughResult(SeveralScopes):
         """How many scopes have passed."""
         scopes = counted(len(self.scope_list.entries), "scope")
         nothing = nothing_found(self.origin.protocol)
-        if len(self.passed) == len(self.scope_list.entries):
-            return f"{nothing} in {scopes}, but {self.what_follows()} did not finish"
         return f"{nothing} in {len(self.passed)} of {scopes}; the rest is not decided"
 
     def _of_scope_list(self) -> Iterator[Caveat]:
@@ -117,19 +115,13 @@ class ThoroughResult(SeveralScopes):
                 )
         return tuple(shared)
 
-    def to_json(self) -> dict[str, object]:
-        """The verdict, and each scope's result as `check` writes it."""
-        entries = []
+    def rows(self) -> list[dict[str, object]]:
+        """Each scope's result in JSON, with the rules that it was meant to test and has tested."""
+        rows = []
         for entry, result in zip(self.scope_list.entries, self.results, strict=False):
             shows = [rule for rule in entry.shows if rule in result.tested_rules]
-            entries.append({"shows": shows, **as_json(result)})
-        return self.select(
-            *("verdict", "certified", "stopped", "objection", "seconds", "explanation", "trace"),
-            property=self.property or None,
-            untested_rules=self.untested_rules,
-            rungs=entries,
-            **self.beyond_the_searches(),
-        )
+            rows.append({"shows": shows, **as_json(result)})
+        return rows
 
 
 @exclusive

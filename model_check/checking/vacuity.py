@@ -7,16 +7,14 @@ votes is too small for five nodes.
 """
 
 from collections.abc import Collection, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
 from ionian.model_check.checking.lost_witnesses import Search, loss_among
 from ionian.model_check.checking.rule_coverage import distinguishing_options, reached_in
-from ionian.model_check.checking.small_defaults import limits_of_default_scope
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.model_check.explore.common.witness_scopes import known_parent
 from ionian.model_check.explore.confirm.result import Result, exceeded_sizes, is_restricted
 from ionian.model_check.shared.running.trace import scope_option
-from ionian.model_check.shared.verdicts.verdict import EngineResult
 from ionian.model_check.shared.words.caveats import Caveat
 from ionian.model_check.shared.words.wording import counted
 
@@ -113,33 +111,17 @@ def _likely_exceeded(result: Result, passed: Sequence[Result]) -> tuple[str, ...
 class Demands:
     """How much the searches of a check must reach."""
 
-    has_sizes: bool
     strict: bool = False
     unreached: Collection[str] = ()
     """The witnesses that the user allows to be missed."""
 
 
-def unless_vacuous[R: EngineResult](
-    found: R, searches: Sequence[Result], search: Search, demands: Demands
-) -> R:
-    """A result that no longer passes if its searches have reached too little.
-
-    `search` finds out what a parent reaches.
-    """
-    if not found:
-        return found
-    objections = (*found.objections, *objections_to(searches, search, demands))
-    return replace(found, objections=objections)
-
-
 def objections_to(searches: Sequence[Result], search: Search, demands: Demands) -> Iterator[Caveat]:
-    """What rules out a passing verdict, and the limits of a default scope that is known."""
+    """What rules out a passing verdict. `search` finds out what a parent reaches."""
     passed = [result for result in searches if result]
     witnesses = Witnesses.of(searches)
     missed = [name for name in witnesses.missed if name not in demands.unreached]
     is_explained = any(map(is_restricted, searches))
-    if not demands.has_sizes and searches[0].origin.protocol is not None:
-        yield from limits_of_default_scope(type(searches[0].origin.protocol))
     if missed and witnesses.are_all_missed and not is_explained:
         what = f"{witnesses.shortfall}, so the protocol may do nothing"
         yield Caveat("never_reached", what, (), "check its guards and its scope", "not_green")

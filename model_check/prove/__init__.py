@@ -66,10 +66,10 @@ Only the searches for finite models and for the lemma of an obligation that resi
 the clock. A finite model depends neither on the order of queries nor on the number of processes.
 
 `proof.py` runs a proof, and `result.py` has its verdict. `diagnosis.py` searches further after a
-failure. `for_a_check.py` runs the briefer proof of `ionian check`. `implied_properties.py` proves
-the properties that would cost a search its reductions, and `on_demand.py` loads it lazily.
-`record_files.py` locates a proof's generated files. Each subfolder imports only from those below
-it:
+failure. `for_a_check.py` runs the briefer proof of `ionian check`, and `saved_hints.py` lets that
+repeat a hard one. `implied_properties.py` proves the properties that would cost a search its
+reductions, and `on_demand.py` loads it lazily. `record_files.py` locates a proof's generated files.
+Each subfolder imports only from those below it:
 
 - `smt_lib/`: writes the queries of a proof as files that a person or another solver can check.
 - `lemma_dependencies/`: which lemma needs which others, for `ionian why` and the proof graph.

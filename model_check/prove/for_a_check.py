@@ -1,86 +1,226 @@
-"""The proof that a check runs: all safety properties, up to the first open obligation.
+"""The proof that a check runs: some safety properties, and only the lemmas that they need.
+
+A property is proved once the obligations of all lemmas that it uses, also indirectly, are
+discharged. If an obligation stays open, its lemma may no longer be assumed, and the obligations
+that have used it are tried again. That ends early if a required property cannot do without it.
 
 Unlike `proof.py`, it explains no failure, and lets CPython search nothing. The check's own
 searches are the cross-check, and they show that the spec has initial states and takes steps.
 """
 
 from collections.abc import Callable, Collection
+from dataclasses import dataclass, field, replace
 from functools import partial
 
+from ionian.language.errors import is_shipped
 from ionian.model_check.checking.proof_outcome import ProofOutcome
-from ionian.model_check.prove.hints.proof_hints import read_hints
+from ionian.model_check.prove.hints.proof_hints import read_hints, with_supports
 from ionian.model_check.prove.hints.related_lemmas import related_lemmas
-from ionian.model_check.prove.preparation.optional_parts import provable_part, whole_of
+from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.preparation.provable import check_provable
+from ionian.model_check.prove.proof_obligations.arithmetic import arithmetic_of
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import (
     LEMMAS_ARE_DEFINED,
     Obligation,
     obligations_of,
 )
+from ionian.model_check.prove.proof_obligations.selection import definedness_of
 from ionian.model_check.prove.result import Origin, axioms_of, scope_of
 from ionian.model_check.prove.solving.cache import Caching
 from ionian.model_check.prove.solving.processes import Task, first_open
-from ionian.model_check.prove.solving.prover import Limits
+from ionian.model_check.prove.solving.prover import Discharge, Limits
 from ionian.model_check.shared.verdicts.same_spec import check_same_spec, replaced_lemmas
 from ionian.platforms.workers import lacked_memory
-from ionian.spec.language import Protocol
+from ionian.spec.language import Protocol, SpecError
 
 TIMEOUT = 2.0
-"""The nominal seconds of each query. They suffice for every shipped proof."""
+"""The nominal seconds of each query, unless its hint asks for more."""
+
+type Load = Callable[[], type[Protocol]]
+
+
+@dataclass(frozen=True, kw_only=True)
+class Goals:
+    """The safety properties to prove."""
+
+    required: frozenset[str]
+    """If one of these fails, the whole attempt ends."""
+    optional: frozenset[str] = frozenset()
+
+
+@dataclass(frozen=True, kw_only=True)
+class Solvers:
+    """Who does the work. `poll` receives the numbers of discharged and of all obligations."""
+
+    jobs: int
+    memory: int | None = None
+    poll: Callable[[int, int], None] = lambda _, __: None
 
 
 def prove_briefly(
-    spec: type[Protocol],
-    load: Callable[[], type[Protocol]],
-    without: Collection[str],
-    *,
-    jobs: int,
-    memory: int | None,
-    poll: Callable[[int, int], None],
+    spec: type[Protocol], load: Load, goals: Goals, without: Collection[str], solvers: Solvers
 ) -> ProofOutcome:
-    """Prove a spec with the lemmas of the class that `load` returns.
+    """Prove some properties of a spec with the lemmas of the class that `load` returns.
 
-    `poll` receives the numbers of discharged and of all obligations. Raises SpecError if that class
-    is another spec or the prover cannot take it, and MemoryError if a solver runs out of memory.
+    Raises SpecError if that class is another spec or the prover cannot take it, and MemoryError if
+    a solver runs out of memory.
     """
-    load = partial(provable_part, load)
+    whole = load()
+    check_same_spec(spec.ir, whole.ir)
+    replaced = {each.name for each in replaced_lemmas(spec.ir, whole.ir)}
+    goals = Goals(required=goals.required - replaced, optional=goals.optional - replaced)
+    try:
+        return _prove(spec, load, goals, without, solvers)
+    except SpecError as error:
+        if not (goals.required and goals.optional):
+            raise
+        refusal = in_one_line(error)
+    # What the prover refuses may be only an added property.
+    load = partial(_without_properties, load, goals.optional)
+    found = _prove(spec, load, Goals(required=goals.required), without, solvers)
+    unproved = _in_order(spec, {*found.unproved, *goals.optional})
+    return replace(found, unproved=unproved, refusal=refusal)
+
+
+def in_one_line(error: SpecError) -> str:
+    """The first place and its problem. `ionian prove` has the others, and the fixes."""
+    return str(error).partition("\n")[0].partition("; ")[0]
+
+
+def _without_properties(load: Load, names: Collection[str]) -> type[Protocol]:
     proof = load()
-    check_same_spec(spec.ir, whole_of(proof).ir)
-    check_provable(proof)
+    kept = (each for each in proof.ir.properties if each.name not in names)
+    properties = (replace(p, uses=tuple(n for n in p.uses if n not in names)) for p in kept)
+    attributes = {
+        "__module__": proof.__module__,
+        "ir": replace(proof.ir, properties=tuple(properties)),
+        "theorems": tuple(name for name in proof.theorems if name not in names),
+    }
+    return type(proof.__name__, (proof,), attributes)
+
+
+def task_for(load: Load, without: Collection[str], memory: int | None, caching: Caching) -> Task:
+    """What the solvers of a check get. `load` returns a provable part."""
+    proof = load()
     hints = read_hints(proof)
-    mappings = {mapping.name for mapping in proof.ir.refinements}
-
-    def rank(obligation: Obligation) -> tuple[bool, bool, float]:
-        # An undefined lemma makes all else meaningless. New and cheap ones then fail soonest.
-        seconds = hints[obligation].seconds if obligation in hints else 0.0
-        return obligation != LEMMAS_ARE_DEFINED, obligation.lemma != DEFINED, seconds
-
-    wanted = sorted(
-        (each for each in obligations_of(proof) if each.lemma not in mappings), key=rank
-    )
     removed = frozenset(rule for rule, _ in proof.ir.rules if rule in without)
     limits = Limits(TIMEOUT, memory=memory)
-    caching = Caching.for_user(fresh=False)
-    task = Task(load, removed, hints, limits, related_lemmas(proof, hints), caching)
-    found = first_open(task, wanted, jobs, lambda discharged: poll(discharged, len(wanted)))
-    if found is None:
-        return _proved(spec, proof, removed, {each.lemma for each in wanted})
-    if lacked_memory(found.reason):
-        raise MemoryError(found.reason)
-    return ProofOutcome(open=found.obligation.label)
+    return Task(load, removed, hints, limits, related_lemmas(proof, hints), caching)
+
+
+def _prove(
+    spec: type[Protocol], load: Load, goals: Goals, without: Collection[str], solvers: Solvers
+) -> ProofOutcome:
+    load = partial(provable_part, load)
+    proof = load()
+    check_provable(proof)
+    task = task_for(load, without, solvers.memory, Caching.for_user(fresh=False))
+    # The proof may leave a switch off, and with it the properties of that part.
+    stated = frozenset(each.name for each in proof.ir.safety_properties)
+    goals = Goals(required=goals.required & stated, optional=goals.optional & stated)
+    search = _Search(proof, task, goals)
+    proved = search.run(solvers)
+    unproved = _in_order(spec, (goals.required | goals.optional) - proved)
+    found = _proved(spec, proof, task.without, proved) if proved else ProofOutcome()
+    if not unproved:
+        return found
+    is_final = all(each.result == "sat" for each in search.failures)
+    first = search.failures[0].obligation.label
+    return replace(found, unproved=unproved, open=first, is_final=is_final)
+
+
+@dataclass
+class _Search:
+    """Discharges what the goals need, as far as that is known, until nothing is missing."""
+
+    proof: type[Protocol]
+    task: Task
+    goals: Goals
+    discharged: dict[Obligation, Discharge] = field(default_factory=dict)
+    failures: list[Discharge] = field(default_factory=list)
+    needed: set[str] = field(default_factory=set)
+    """The goals and all that they use. It only grows between two failures, so the search ends."""
+
+    def run(self, solvers: Solvers) -> frozenset[str]:
+        """The goals that are proved. There are none if a required one fails."""
+        while self._left() and (missing := self._missing()):
+            count = len(self.discharged.keys() | missing)
+
+            def poll(count: int = count) -> None:
+                solvers.poll(len(self.discharged), count)
+
+            failure = first_open(self.task, missing, solvers.jobs, self.discharged, poll)
+            if failure is None:
+                continue
+            if lacked_memory(failure.reason):
+                raise MemoryError(failure.reason)
+            self.failures.append(failure)
+            blamed = self._blamed_for(failure.obligation)
+            if not blamed or not blamed.isdisjoint(self._indispensable()):
+                return frozenset()
+            self._exclude(blamed)
+        return self._left()
+
+    def _left(self) -> frozenset[str]:
+        return (self.goals.required | self.goals.optional) - self.task.excluded
+
+    def _missing(self) -> list[Obligation]:
+        """Until an obligation is discharged, its hint says which lemmas it will use."""
+        excluded = self.task.excluded
+        known = {**self.task.hints, **self.discharged}
+        usable = {o: each for o, each in known.items() if o.lemma not in excluded}
+        roots = {*self.needed, *self._left(), *arithmetic_of(self.proof), DEFINED}
+        self.needed = with_supports(roots, usable) - excluded
+        needed = self.needed - {DEFINED}
+        claims = [each for each in obligations_of(self.proof) if each.lemma in needed]
+        done = [each.obligation for each in self.discharged.values()]
+        defined = definedness_of(self.proof, [*claims, *(o for o in done if o.lemma == DEFINED)])
+        missing = (each for each in claims if each not in self.discharged)
+        return sorted((*defined, *missing), key=self._rank)
+
+    def _rank(self, obligation: Obligation) -> tuple[bool, bool, float]:
+        # An undefined lemma makes all else meaningless. New and cheap ones then fail soonest.
+        hint = self.task.hints.get(obligation)
+        seconds = hint.seconds if hint else 0.0
+        return obligation != LEMMAS_ARE_DEFINED, obligation.lemma != DEFINED, seconds
+
+    def _blamed_for(self, obligation: Obligation) -> frozenset[str]:
+        """The claims to give up. The solver does not say which of several is undefined."""
+        if obligation.lemma == DEFINED:
+            return (obligation.about or frozenset()) & self.goals.optional
+        return frozenset({obligation.lemma})
+
+    def _indispensable(self) -> set[str]:
+        """The required goals, and the shipped lemmas that their hints name.
+
+        Shipped hints are minimal, but those for a user's action name all the user's lemmas.
+        """
+        own = {p.name for p in self.proof.ir.properties if not is_shipped(p.place.file)}
+        hints = {o: each for o, each in self.task.hints.items() if o.lemma not in own}
+        named = with_supports({*self.goals.required, DEFINED}, hints) - own
+        return {*self.goals.required, *arithmetic_of(self.proof), *named}
+
+    def _exclude(self, lemmas: frozenset[str]) -> None:
+        self.task = replace(self.task, excluded=self.task.excluded | lemmas)
+        self.needed = set()
+        for obligation, outcome in list(self.discharged.items()):
+            if obligation.lemma in lemmas or any(map(lemmas.intersection, outcome.support)):
+                del self.discharged[obligation]
+
+
+def _in_order(spec: type[Protocol], names: Collection[str]) -> tuple[str, ...]:
+    return tuple(each.name for each in spec.ir.safety_properties if each.name in names)
 
 
 def _proved(
-    spec: type[Protocol], proof: type[Protocol], removed: frozenset[str], shown: Collection[str]
+    spec: type[Protocol], proof: type[Protocol], removed: frozenset[str], names: Collection[str]
 ) -> ProofOutcome:
-    replaced = replaced_lemmas(spec.ir, whole_of(proof).ir)
-    same = (each for each in spec.ir.safety_properties if each not in replaced)
     # The sizes already name the guards of `init`, and the order of a sort is true in every scope.
     origins = (Origin.QUORUMS, Origin.RESTS_ON)
     switches = dict(proof.ir.switches)
     return ProofOutcome(
-        properties=tuple(each.name for each in same if each.name in shown),
+        properties=_in_order(spec, names),
         sizes=scope_of(proof, removed),
         assumed=tuple(each.text for each in axioms_of(proof, removed) if each.origin in origins),
         switched_off=tuple(name for name, _ in spec.ir.switches if name not in switches),

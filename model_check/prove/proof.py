@@ -46,12 +46,11 @@ from ionian.model_check.prove.preparation.untranslatable import refuse_untransla
 from ionian.model_check.prove.proof_obligations.arithmetic import arithmetic_of
 from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import (
-    IMPLICATION,
     LEMMAS_ARE_DEFINED,
     Obligation,
     obligations_of,
 )
-from ionian.model_check.prove.proof_obligations.selection import Selection
+from ionian.model_check.prove.proof_obligations.selection import Selection, definedness_of
 from ionian.model_check.prove.result import Proof
 from ionian.model_check.prove.solving.cache import Caching, trim
 from ionian.model_check.prove.solving.processes import Task, discharge_all
@@ -178,7 +177,7 @@ def _discharged(
     level = [outcome.obligation for outcome in proof.outcomes]
     ends_early = task.searches_runs and not proof.without
     if ends_early and LEMMAS_ARE_DEFINED not in level:
-        level += [o for o in _definedness(proof.protocol, level) if o == LEMMAS_ARE_DEFINED]
+        level += [o for o in definedness_of(proof.protocol, level) if o == LEMMAS_ARE_DEFINED]
     wanted = list(level)
     found: dict[Obligation, Discharge] = {}
     unfinished: dict[Obligation, None] = {}
@@ -331,24 +330,7 @@ def _next_level(
     }
     assumed.update(arithmetic_of(protocol))
     lemmas = [o for o in obligations_of(protocol) if o.lemma in assumed and o not in found]
-    return lemmas or _definedness(protocol, wanted)
-
-
-def _definedness(protocol: type[Protocol], proved: Sequence[Obligation]) -> list[Obligation]:
-    """The obligations that the actions and the proved lemmas have a value.
-
-    An obligation is repeated if it must now cover more lemmas.
-    """
-    names = frozenset(o.lemma for o in proved) - {DEFINED}
-    on_steps = names.intersection(p.name for p in protocol.ir.of_kind("action_property"))
-    covered = {o: o.about for o in proved}
-    found = []
-    for obligation in obligations_of(protocol):
-        about = names if obligation.action == IMPLICATION else on_steps
-        is_done = obligation in covered and covered[obligation] in (None, about)
-        if obligation.lemma == DEFINED and not is_done:
-            found.append(replace(obligation, about=about))
-    return found
+    return lemmas or definedness_of(protocol, wanted)
 
 
 def _defined_first(obligations: Sequence[Obligation]) -> list[Obligation]:

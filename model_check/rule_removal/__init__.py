@@ -4,7 +4,6 @@ Where the search is deep, named constraints keep it small. A violation found und
 still one of the protocol without the rule, but a shorter one may be outside them.
 
 - `experiments.py`: the search for each rule.
-- `removals.py`: whether the removed rules are necessary.
 - `fewer_actions.py`: searches with only some actions.
 - `distinct_values.py`: makes counterexamples easier to read.
 """

@@ -5,8 +5,10 @@ from dataclasses import replace
 import pytest
 
 from ionian import Scope, check, prove, refine
+from ionian.checks.check_spec import check_spec
+from ionian.checks.request import CheckRequest
 from ionian.model_check.checking.default_check import search_plan
-from ionian.model_check.checking.scope_plan import ScopePlan, plan_for
+from ionian.model_check.checking.scope_plan import ScopePlan
 from ionian.model_check.explore.common.stages import Cause
 from ionian.model_check.explore.confirm.result import Fallback
 from ionian.model_check.histories import MODELS, check_history, read_history
@@ -25,11 +27,12 @@ def other_types(value):
 
 
 def test_a_search_that_has_reached_its_memory_limit():
-    stopped = check(Paxos, engine="interpreter", max_memory=1)
+    settings = {"engine": "interpreter", "max_memory": 1}
+    stopped = check(Paxos, **settings)
     for result in (
         stopped,
         replace(stopped, fallbacks=(Fallback("boxes", Cause.METHOD, stopped.stopped),)),
-        search_plan(Paxos(), plan_for(Paxos()), lambda _: stopped),
+        check_spec(CheckRequest(spec=Paxos, protocol=Paxos(), has_sizes=False, settings=settings)),
         refine(Paxos, Voting, engine="interpreter", max_memory=1),
     ):
         assert result.to_json()["stopped"].startswith("memory limit")

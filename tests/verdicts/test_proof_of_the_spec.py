@@ -18,8 +18,8 @@ from ionian.model_check.shared.verdicts.same_spec import (
     is_proof_of,
 )
 from ionian.proofs import find_proof
-from ionian.shipped_proofs.beside_a_check import proof_in_file
 from ionian.shipped_proofs.inherited import with_inherited, with_lemmas_beside
+from ionian.shipped_proofs.of_a_spec import proof_in_file
 
 DRAFT = '''
 from ionian import *

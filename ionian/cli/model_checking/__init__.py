@@ -1,7 +1,7 @@
 """The commands that check a spec in a finite scope.
 
-- `check.py`, `thorough.py`, `check_liveness.py`: `check`, its choice of scopes, and `--liveness`.
-- `searches.py`: the work of `check`, with its progress.
+- `check.py`, `thorough.py`, `check_liveness.py`: `check`, `--thorough` and `--liveness`.
+- `check_progress.py`: shows how far `check` is.
 - `ask.py`: `check --witness` and `check --invariant`.
 - `long_check.py`, `next_steps.py`: the commands that `check` suggests while it runs, and after it.
 - `simulate.py`, `refine.py`, `break_rules.py`, `replay.py`: the other explicit-state commands.

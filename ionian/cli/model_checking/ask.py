@@ -4,12 +4,12 @@ from collections.abc import Sequence
 
 import click
 
+from ionian.checks.questions import Answer
 from ionian.cli.shared.broken_lemmas import show_broken_lemmas
 from ionian.cli.shared.conditions import asking_prove
 from ionian.cli.shared.files import write_json
 from ionian.cli.shared.next_commands import prover_takes, spec_for_prove
 from ionian.cli.shared.output import Output, after_counterexample
-from ionian.model_check.checking.answers import Answer
 from ionian.model_check.shared.loading.conditions import (
     Claim,
     Condition,

@@ -1,15 +1,15 @@
 """The commands that the report of `check` suggests, if it has no run to show."""
 
 from collections.abc import Sequence
+from dataclasses import replace
 
+from ionian.checks.questions import Answer
+from ionian.checks.result import CheckResult
 from ionian.cli.model_checking.long_check import quicker_commands
-from ionian.cli.model_checking.thorough import has_explicit_sizes, thorough_suggestion
+from ionian.cli.model_checking.thorough import thorough_suggestion
 from ionian.cli.shared.long_search import resume_command
-from ionian.cli.shared.next_commands import is_proved_as_shipped, next_proof
-from ionian.model_check.checking.answers import Answer, Checked
+from ionian.cli.shared.next_commands import is_proved_as_shipped, next_proof, spec_for_prove
 from ionian.model_check.checking.default_check import DefaultCheckResult
-from ionian.model_check.checking.several_scopes import SeveralScopes
-from ionian.model_check.checking.thorough import ThoroughResult
 from ionian.model_check.explore.common.contract import Save
 from ionian.model_check.explore.common.method import Method
 from ionian.model_check.explore.common.scope_lists import ScopeList
@@ -22,40 +22,42 @@ from ionian.proofs import SHIPPED
 from ionian.report.model_checking.search_progress import expectation
 from ionian.report.shared.printing import next_why
 from ionian.report.shared.property_names import in_order
-from ionian.shipped_proofs.beside_a_check import proof_in_file
+from ionian.shipped_proofs.of_a_spec import proof_in_file
 
 _OVER_SETS = (Method.DIAGRAMS, Method.BOXES, Method.ROUNDS)
 _WORTH_SAVING = 100_000
 """Fewer states take a few megabytes, so moving them to disk would free nothing."""
 
 
-def after_a_check(found: Checked, saved: Save | None) -> str:
+def after_a_check(found: CheckResult) -> str:
     """The next useful commands or options."""
-    if found.trace is not None or found.objection:
+    if found.trace is not None:
         return ""
+    if found.objection:
+        return _to_see_why_it_breaks(found) if found.lost and not found.shortfalls else ""
     if stopped := _stopped_search(found):
-        return _after_a_limit(stopped[0], saved)
-    if isinstance(found, Result):
-        return _after_one_scope(found)
+        return _after_a_limit(stopped[0], found.request.settings["save"])
+    if isinstance(found.searched, Result):
+        return _after_one_scope(found.searched, has_sizes=found.request.has_sizes)
     return _after_several_scopes(found) if found else ""
 
 
-def after_no_run(answer: Answer, saved: Save | None) -> str:
+def after_no_run(answer: Answer) -> str:
     """The further search to try after a question. Each command repeats that question."""
     found = answer.checked
-    protocol = answer.origin.protocol
+    request = found.request
     if stopped := _stopped_search(found):
-        return _after_a_limit(stopped[0], saved, answer.claims)
-    if not found or answer.is_proved or isinstance(found, ThoroughResult) or has_explicit_sizes():
+        return _after_a_limit(stopped[0], request.settings["save"], answer.claims)
+    if not found or answer.is_proved or request.thorough or request.has_sizes:
         return ""
-    assert protocol is not None
-    return thorough_suggestion(answer.origin, ScopeList.of(type(protocol)), answer.claims)
+    return thorough_suggestion(answer.origin, ScopeList.of(type(request.protocol)), answer.claims)
 
 
-def _stopped_search(found: Checked) -> list[Result]:
-    if isinstance(found, Result):
-        return [found] if found.stopped else []
-    return found.cut_short if isinstance(found, DefaultCheckResult) else []
+def _stopped_search(found: CheckResult) -> list[Result]:
+    searched = found.searched
+    if isinstance(searched, Result):
+        return [searched] if searched.stopped else []
+    return searched.cut_short if isinstance(searched, DefaultCheckResult) else []
 
 
 def _after_a_limit(result: Result, saved: Save | None, claims: Sequence[Claim] = ()) -> str:
@@ -67,7 +69,7 @@ def _after_a_limit(result: Result, saved: Save | None, claims: Sequence[Claim] =
     return "\n".join([expectation(result), *quicker, *to_finish])
 
 
-def _after_one_scope(result: Result) -> str:
+def _after_one_scope(result: Result, *, has_sizes: bool) -> str:
     origin = result.origin
     assert origin.protocol is not None
     spec = type(origin.protocol)
@@ -76,7 +78,7 @@ def _after_one_scope(result: Result) -> str:
         return thorough_suggestion(origin, scope_list)
     if origin.without and origin.spec in SHIPPED and scope_list.showing(origin.without) is None:
         return f"next: ionian break {origin.spec} --rule {origin.without[0]}"
-    if not has_explicit_sizes():
+    if not has_sizes:
         return "\n".join([thorough_suggestion(origin, scope_list), next_proof(origin)]).lstrip()
     if spec.default_scope is None or is_proved_as_shipped(spec):
         return next_proof(origin)
@@ -84,22 +86,28 @@ def _after_one_scope(result: Result) -> str:
     return f"next: ionian check {quoted(origin.spec)}"
 
 
-def _after_several_scopes(found: SeveralScopes) -> str:
-    proof = found.proof
-    lemmas = proof_in_file(found.scope_list.spec)
+def _after_several_scopes(found: CheckResult) -> str:
+    proof, spec = found.proof, found.request.spec
     if proof is not None and proof.is_proved:
+        lemmas = proof_in_file(spec)
         first = in_order(lemmas, proof.properties)[:1]
         return "".join(next_why(spec_reference(lemmas), each.name) for each in first)
-    is_thorough = isinstance(found, ThoroughResult)
-    thorough = "" if is_thorough else thorough_suggestion(found.origin, found.scope_list)
+    thorough = (
+        "" if found.request.thorough else thorough_suggestion(found.origin, ScopeList.of(spec))
+    )
     if proof is None:
         return "\n".join([thorough, next_proof(found.origin)]).strip()
-    if proof.refusal:
-        return thorough
-    reference = spec_reference(lemmas)
+    return "\n".join([_to_see_why_it_breaks(found), thorough]).strip()
+
+
+def _to_see_why_it_breaks(found: CheckResult) -> str:
+    """Empty after a refusal, which the report already explains."""
+    if found.proof is None or not found.proof.open:
+        return ""
+    lemmas = proof_in_file(found.request.spec)
+    reference = spec_for_prove(replace(found.origin, spec=spec_reference(lemmas)))
     removed = [word for rule in found.origin.without for word in ("--without", rule)]
-    command = f"next, to see why the proof breaks: ionian prove {joined([reference, *removed])}"
-    return "\n".join([command, thorough]).strip()
+    return f"next, to see why the proof breaks: ionian prove {joined([reference, *removed])}"
 
 
 def _how_to_finish(result: Result, saved: Save | None) -> str:

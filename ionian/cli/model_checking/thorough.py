@@ -1,4 +1,4 @@
-"""Decides from the options of `check` whether it searches one scope, or those of the spec."""
+"""Reads whether the user has given `check` a size, and suggests or refuses `--thorough`."""
 
 import math
 from collections.abc import Sequence
@@ -13,18 +13,17 @@ from ionian.model_check.shared.running.trace import Origin
 from ionian.model_check.shared.words.wording import counted
 from ionian.platforms.shell import joined, quoted
 from ionian.spec.language import Protocol
-from ionian.spec.quorums import majorities
 
-_OF_ONE_SEARCH = ("from_file", "at", "save", "resume", "on", "estimate", "print_code")
-_BOUNDS = ("constraints", "max_depth")
-
-
-def options_of_one_search(protocol: Protocol) -> list[str]:
-    """The given options that belong to one search or to one size, apart from the sizes."""
-    has_own_quorums = any(each is not majorities for each in protocol.quorum_systems.values())
-    sizes = _given()
-    named = _given(*_OF_ONE_SEARCH, *["quorum_texts"] * has_own_quorums)
-    return [option for option in named if option not in sizes]
+_NOT_BESIDE_THOROUGH = (
+    "constraints",
+    "max_depth",
+    "from_file",
+    "at",
+    "save",
+    "resume",
+    "estimate",
+    "print_code",
+)
 
 
 def has_explicit_sizes() -> bool:
@@ -58,26 +57,11 @@ def thorough_suggestion(origin: Origin, scope_list: ScopeList, claims: Sequence[
 
 def refuse_beside_thorough(protocol: Protocol) -> None:
     """Raise UsageError for options that choose one scope, or that bound the search."""
-    of_one_search = [option for option in options_of_one_search(protocol) if option != "--on"]
-    if given := [*_given(*_BOUNDS), *of_one_search]:
+    if given := _given(*_NOT_BESIDE_THOROUGH, *["quorum_texts"] * bool(protocol.quorum_systems)):
         raise click.UsageError(
             "--thorough explores each scope in the spec's list completely; "
             f"leave out {' and '.join(given)}, or --thorough"
         )
-
-
-def showing_removed_rules(protocol: Protocol, *, is_reduced: bool) -> Protocol:
-    """The protocol at a scope that can show a removed rule, unless the user has chosen a scope.
-
-    Without the spec's default reductions, a listed scope may be too large, so the scope is then
-    left unchanged.
-    """
-    is_chosen = _given("quorum_texts", "from_file", "at", "save", "resume")
-    if not protocol.without or not is_reduced or is_chosen:
-        return protocol
-    spec = type(protocol)
-    scope = ScopeList.of(spec).with_initial_states().scope_for(protocol.without, protocol.scope)
-    return spec(scope, without=tuple(protocol.without))
 
 
 def _given(*names: str) -> list[str]:

@@ -61,6 +61,7 @@ GROUPS = {
         """,
     "Output": """
         full show stats broken-lemmas json csv itf html graph smt plot history trace skeleton
+        save-hints
         """,
     "Limits": """
         max-time max-memory max-depth max-states timeout

@@ -8,6 +8,7 @@ from typing import Any
 
 import click
 
+from ionian.checks.result import CheckResult
 from ionian.cli.shared.broken_lemmas import broken_lemmas_option, show_broken_lemmas
 from ionian.cli.shared.files import result_options, together, write_counterexample, write_json
 from ionian.cli.shared.questions import show_option
@@ -51,7 +52,7 @@ class Output:
     def finish(
         self,
         protocol: Protocol,
-        result: EngineResult,
+        result: EngineResult | CheckResult,
         print_report: Callable[..., None],
         next_step: str = "",
     ) -> int:

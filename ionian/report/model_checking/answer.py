@@ -4,8 +4,7 @@ from collections.abc import Sequence
 
 from rich.console import Console
 
-from ionian.model_check.checking.answers import Answer
-from ionian.model_check.checking.default_check import DefaultCheckResult
+from ionian.checks.questions import Answer
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.shared.loading.conditions import FILE, Claim
 from ionian.model_check.shared.running.itf import Json
@@ -18,11 +17,11 @@ from ionian.report.counterexamples.counterexample import (
 )
 from ionian.report.model_checking.check import evidence, length_of_run, print_search
 from ionian.report.model_checking.reservations import with_reservations
+from ionian.report.model_checking.scope_rows import print_walks
 from ionian.report.model_checking.several_scopes import (
     Shown,
     print_proved,
     print_scopes_searched,
-    print_walks,
 )
 from ionian.report.shared.printing import print_verdict_and_caveats, put
 
@@ -38,30 +37,29 @@ def print_answer(
     """Print what was searched, the run with its values, and the answer."""
     shown = shown or Shown()
     checked = answer.checked
-    rest = answer.searches
-    if isinstance(checked, DefaultCheckResult):
+    is_one_search = isinstance(checked.searched, Result)
+    if not is_one_search:
         print_scopes_searched(out, checked, stats=stats, shown=shown)
-        rest = []
-    for result in rest:
-        if result.trace is None:
-            print_search(out, result, stats=stats, shown=shown.notes)
+    elif answer.trace is None:
+        print_search(out, answer.searches[0], stats=stats, shown=shown.notes)
     if answer.trace is not None:
         print_search(out, _with_the_run(answer), stats=stats, shown=shown.notes)
-    elif not isinstance(checked, Result):
-        print_walks(out, checked)
+    else:
+        print_walks(out, checked.walked)
     out.print()
     if answer.trace is None:
         print_claims(out, answer.claims)
-        if checked.objection and checked.objections:  # the verdict then has only the objection
+        # The verdict then has only the objection.
+        if checked.objection and checked.searched.objections:
             put(out, _without_a_run(answer), 0)
-        scopes = [answer.origin] if isinstance(checked, Result) else []
+        scopes = [answer.origin] if is_one_search else []
     else:
         _print_run(out, answer, answer.trace, full=full)
         scopes = [answer.trace.origin]
     out.print()
 
     def what_holds() -> None:
-        if answer.is_proved and not isinstance(checked, Result):
+        if answer.is_proved:
             print_proved(out, checked)
 
     meaning = _meaning(answer, stats)
@@ -71,7 +69,7 @@ def print_answer(
 
 
 def _with_the_run(answer: Answer) -> Result:
-    found = answer.checked if isinstance(answer.checked, Result) else answer.checked.violated
+    found = answer.checked.violated
     assert found is not None
     return found
 

@@ -93,16 +93,9 @@ def print_search(
         put(out, _figures(result), 0)
 
 
-def print_further_search(
-    out: Console, result: Result, options: str, *, stats: bool, shown: set[str]
-) -> None:
-    """Like `print_search`, but in one line, so that a report of many scopes fits a screen."""
-    if stats:
-        print_search(out, result, stats=stats, shown=shown, marks_unfinished=True)
-        return
-    searched = _searched(result, stats) + _UNFINISHED * bool(result.stopped)
-    put(out, f"{options}: {searched}", 0, style="dim")
-    print_warnings(out, result, shown)
+def search_in_a_line(result: Result) -> str:
+    """What a search has covered, for a report of many scopes."""
+    return _searched(result, stats=False) + _UNFINISHED * bool(result.stopped)
 
 
 def _searched(result: Result, stats: bool) -> str:

@@ -4,19 +4,14 @@ from dataclasses import dataclass, field
 
 from rich.console import Console
 
+from ionian.checks.result import CheckResult
 from ionian.model_check.checking.default_check import DefaultCheckResult
-from ionian.model_check.checking.further_walks import Walked
-from ionian.model_check.checking.several_scopes import SeveralScopes
+from ionian.model_check.checking.thorough import ThoroughResult
 from ionian.model_check.shared.loading.conditions import nothing_found
-from ionian.model_check.shared.words.wording import counted
-from ionian.report.model_checking.check import (
-    holds_in,
-    naming_properties,
-    print_further_search,
-    print_result,
-    print_search,
-)
+from ionian.model_check.shared.words.wording import counted, listed
+from ionian.report.model_checking.check import holds_in, naming_properties, print_result
 from ionian.report.model_checking.reservations import with_reservations
+from ionian.report.model_checking.scope_rows import print_searches, print_walks
 from ionian.report.shared.printing import (
     print_caveats,
     print_verdict,
@@ -33,65 +28,66 @@ class Shown:
     has_searches: bool = False
 
 
-def print_before_walks(out: Console, found: SeveralScopes, *, stats: bool, shown: Shown) -> None:
-    """Print the result of the listed scopes, because the walks may take a minute."""
+def print_before_walks(out: Console, found: CheckResult, *, stats: bool, shown: Shown) -> None:
+    """Print the result of the searches, because the walks may take a minute."""
     print_scopes_searched(out, found, stats=stats, shown=shown)
     scopes = counted(len(found.passed), "scope")
-    why = "the spec has no proof" if found.proof is None else "the proof breaks"
     nothing = nothing_found(found.origin.protocol)
-    put(out, f"{nothing} in {scopes}, but {why}; random walks follow", 0, style="yellow")
+    text = f"{nothing} in {scopes}, but {_reason_for_walks(found)}; random walks follow"
+    put(out, text, 0, style="yellow")
+
+
+def _reason_for_walks(found: CheckResult) -> str:
+    if found.proof is None:
+        return "the spec has no proof"
+    if found.lost:
+        return "the proof breaks"
+    return f"the proof does not cover {listed(found.proof.unproved or found.proof.switched_off)}"
 
 
 def print_default_check(
-    out: Console, found: DefaultCheckResult, *, full: bool, stats: bool, shown: Shown
+    out: Console,
+    found: CheckResult,
+    searched: DefaultCheckResult,
+    *,
+    full: bool,
+    stats: bool,
+    shown: Shown,
 ) -> None:
     """Print what was searched in each scope, and then one verdict."""
     print_scopes_searched(out, found, stats=stats, shown=shown)
     if found.trace is not None:
         print_violation(out, found, full=full, stats=stats, shown=shown)
         return
-    print_walks(out, found)
+    print_walks(out, found.walked)
     out.print()
-    print_outcome(out, found, _meaning(found) if found.passed else "", full=full, stats=stats)
+    meaning = _meaning(found, searched) if found.passed else ""
+    print_outcome(out, found, meaning, full=full, stats=stats)
 
 
-def print_scopes_searched(out: Console, found: SeveralScopes, *, stats: bool, shown: Shown) -> None:
-    """Print the searches that have found no run, unless that is done. `--thorough` has its rows."""
-    if shown.has_searches or not isinstance(found, DefaultCheckResult):
+def print_scopes_searched(out: Console, found: CheckResult, *, stats: bool, shown: Shown) -> None:
+    """Print the searches that have found no run, unless that is done."""
+    if shown.has_searches:
         return
     shown.has_searches = True
-    if found.first.trace is None:
-        print_search(out, found.first, stats=stats, shown=shown.notes, marks_unfinished=True)
-    for result in found.further:
-        if result.trace is None:
-            options = found.options_for(result)
-            print_further_search(out, result, options, stats=stats, shown=shown.notes)
+    has_rows = isinstance(found.searched, ThoroughResult) and not found.request.claims
+    results = found.switched if has_rows else found.searches
+    without_a_run = [each for each in results if each.trace is None]
+    print_searches(out, without_a_run, stats=stats, shown=shown.notes)
 
 
 def print_violation(
-    out: Console, found: SeveralScopes, *, full: bool, stats: bool, shown: Shown
+    out: Console, found: CheckResult, *, full: bool, stats: bool, shown: Shown
 ) -> None:
     """Print the report of the violated scope, and what the other parts of the check add to it."""
     assert found.violated is not None
     print_result(out, found.violated, full=full, stats=stats, shown=shown.notes)
-    print_caveats(out, [each for each in found.caveats if each not in found.violated.caveats])
-
-
-def print_walks(out: Console, found: SeveralScopes) -> None:
-    """Print a line for each scope in which random walks have found nothing."""
-    for walked in found.walked or ():
-        put(out, f"{found.sizes_of(walked.origin.scope)}: {_walks_in(walked)}", 0, style="dim")
-
-
-def _walks_in(walked: Walked) -> str:
-    parts = [counted(walked.walks, "walk")]
-    if walked.constraints:
-        parts.append(counted(len(walked.constraints), "constraint"))
-    return ", ".join(filter(None, [*parts, walked.unfinished]))
+    own = found.violated.caveats
+    print_caveats(out, [each for each in found.caveats if each not in own])
 
 
 def print_outcome(
-    out: Console, found: SeveralScopes, meaning: str, *, full: bool, stats: bool
+    out: Console, found: CheckResult, meaning: str, *, full: bool, stats: bool
 ) -> None:
     """Print a verdict without a run. The scopes are above it."""
 
@@ -102,16 +98,19 @@ def print_outcome(
     print_verdict_and_caveats(out, found, meaning, what_holds=what_holds, stats=stats, scopes=())
 
 
-def print_proved(out: Console, found: SeveralScopes) -> None:
-    """Print the second verdict, if the proof holds."""
-    if found.proof is not None and found.proof.is_proved:
-        print_verdict(out, "proved", f"for {found.proof.sizes}")
+def print_proved(out: Console, found: CheckResult) -> None:
+    """Print the second verdict, if the proof holds. It counts the properties if one is open."""
+    proof = found.proof
+    if proof is None or found.lost or not proof.properties:
+        return
+    some = f"{len(proof.properties)} of them, " if proof.unproved else ""
+    print_verdict(out, "proved", f"{some}for {proof.sizes}")
 
 
-def _meaning(found: DefaultCheckResult) -> str:
+def _meaning(found: CheckResult, searched: DefaultCheckResult) -> str:
     passed = found.passed
-    rules = found.scope_list.spec.ir.rules if found.scope_list.speaks_of_rules else ()
+    rules = searched.scope_list.spec.ir.rules if searched.scope_list.speaks_of_rules else ()
     meaning = holds_in(passed, counted(len(passed), "scope") if passed[1:] else "this scope")
-    if len(passed) > 1 and len(rules) > 1 and not found.untested_rules:
+    if len(passed) > 1 and len(rules) > 1 and not searched.untested_rules:
         meaning += f"\ntogether, these scopes test all {len(rules)} rules"
     return with_reservations(meaning, found)

@@ -6,6 +6,7 @@ from functools import partial
 from rich.console import Console
 from rich.text import Text
 
+from ionian.checks.result import CheckResult
 from ionian.model_check.checking.thorough import ThoroughResult
 from ionian.model_check.checking.vacuity import empty_scopes
 from ionian.model_check.shared.running.trace import scope_option
@@ -18,11 +19,12 @@ from ionian.report.model_checking.check import (
     reductions,
 )
 from ionian.report.model_checking.reservations import with_reservations
+from ionian.report.model_checking.scope_rows import print_walks
 from ionian.report.model_checking.several_scopes import (
     Shown,
     print_outcome,
+    print_scopes_searched,
     print_violation,
-    print_walks,
 )
 from ionian.report.shared.printing import put
 from ionian.spec.language import ThoroughScope
@@ -66,7 +68,13 @@ def _row(is_tight: bool, sizes: Iterable[str], states: str, seconds: str, verdic
 
 
 def print_thorough_result(
-    out: Console, thorough: ThoroughResult, *, full: bool, stats: bool, shown: Shown
+    out: Console,
+    found: CheckResult,
+    thorough: ThoroughResult,
+    *,
+    full: bool,
+    stats: bool,
+    shown: Shown,
 ) -> None:
     """Print what follows the rows. A scope that does not pass gets its whole report."""
     for result in thorough.results:
@@ -75,9 +83,10 @@ def print_thorough_result(
             if stats and (tested := thorough.newly_tested(result)):
                 put(out, f"for the rules: {thorough.scope_list.written(tested)}", 0)
             print_result(out, result, full=full, stats=stats, shown=shown.notes)
-    if thorough.trace is not None:
+    print_scopes_searched(out, found, stats=stats, shown=shown)
+    if found.trace is not None:
         out.print()
-        print_violation(out, thorough, full=full, stats=stats, shown=shown)
+        print_violation(out, found, full=full, stats=stats, shown=shown)
         return
     passed = thorough.passed
     if any(result.boxes for result in passed):
@@ -86,10 +95,10 @@ def print_thorough_result(
         put(out, "states are counted after reductions", 0, style="dim")
     for result in passed:
         print_warnings(out, result, shown.notes)
-    print_walks(out, thorough)
+    print_walks(out, found.walked)
     out.print()
-    meaning = with_reservations(_meaning(thorough) + evidence(passed), thorough)
-    print_outcome(out, thorough, meaning, full=full, stats=stats)
+    meaning = with_reservations(_meaning(thorough) + evidence(passed), found)
+    print_outcome(out, found, meaning, full=full, stats=stats)
 
 
 def _meaning(thorough: ThoroughResult) -> str:

@@ -4,7 +4,7 @@ import io
 
 from rich.console import Console
 
-from ionian.model_check.checking.answers import Answer
+from ionian.checks.questions import Answer
 from ionian.model_check.explore.confirm.refinement import RefinementResult
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.histories.checker import Result as HistoryResult

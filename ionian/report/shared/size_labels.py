@@ -27,6 +27,13 @@ def scope_in_words(origin: Origin) -> str:
     return ", ".join([*counts.values(), *others])
 
 
+def sizes_in_order(origin: Origin) -> list[str]:
+    """The names of a scope's sizes, in the order of `scope_in_words`."""
+    sorts = [] if origin.protocol is None else _sorts_by_first_use(origin.protocol)
+    sizes = origin.scope.sizes
+    return [name for name in dict.fromkeys([*sorts, *sizes]) if name in sizes]
+
+
 def _sorts_by_first_use(protocol: Protocol) -> list[str]:
     """The first variable of a spec is usually indexed by its nodes, so these come first."""
     sorts = protocol.sort_names()

@@ -23,6 +23,7 @@ The order is breadth-first. It is the same in every engine and for every number 
    count as one.
 """
 
+import typing
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
@@ -32,7 +33,7 @@ from ionian.language import ir
 from ionian.language.errors import short_path
 from ionian.model_check.explore.common.method import Method
 from ionian.model_check.shared.running.trace import Trace
-from ionian.model_check.shared.verdicts.verdict import EngineError, EngineResult
+from ionian.model_check.shared.verdicts.verdict import EngineError
 from ionian.platforms.interrupts import report
 from ionian.platforms.threads import shortage
 from ionian.platforms.time_limit import searching, seconds_with_preparation
@@ -389,8 +390,14 @@ def time_is_up(limit: float | None) -> str:
     return f"time limit of {limit:g} s"
 
 
+class Stoppable(typing.Protocol):
+    """Work that records why it has ended early."""
+
+    stopped: str
+
+
 @contextmanager
-def ending_in_order(found: Figures | EngineResult) -> Iterator[None]:
+def ending_in_order(found: Stoppable) -> Iterator[None]:
     """End the enclosed search at a limit, at Ctrl-C or when memory runs out, and record why.
 
     All statistics so far are kept.

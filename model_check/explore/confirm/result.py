@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
+from functools import cached_property
 from typing import Any
 
 from ionian.language.declarations.scope_sizes import sort_option
@@ -107,6 +108,15 @@ class Result(EngineResult, Outcome, Shown):
 
     def grounds(self) -> Grounds:
         """What the search did, for the gate."""
+        return self._grounds
+
+    def __setattr__(self, name: str, value: object) -> None:
+        """Every `bool(result)` needs the grounds, so they are kept until a field changes."""
+        vars(self).pop("_grounds", None)
+        super().__setattr__(name, value)
+
+    @cached_property
+    def _grounds(self) -> Grounds:
         return Grounds(
             judged=self.distinct_states,
             unit="state",

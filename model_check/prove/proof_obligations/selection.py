@@ -1,9 +1,10 @@
 """Selects the obligations of a proof by lemma and by action."""
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ionian.language.errors import nearest_or
+from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import (
     IMPLICATION,
     Obligation,
@@ -57,3 +58,20 @@ class Selection:
             f"there is nothing to check about `{lemma}` for {actions}; "
             f"write --action with one of {', '.join(possible)}, or leave it out"
         )
+
+
+def definedness_of(protocol: type[Protocol], proved: Sequence[Obligation]) -> list[Obligation]:
+    """The obligations that the actions and the proved lemmas have a value.
+
+    An obligation is repeated if it must now cover more lemmas.
+    """
+    names = frozenset(o.lemma for o in proved) - {DEFINED}
+    on_steps = names.intersection(p.name for p in protocol.ir.of_kind("action_property"))
+    covered = {o: o.about for o in proved}
+    found = []
+    for obligation in obligations_of(protocol):
+        about = names if obligation.action == IMPLICATION else on_steps
+        is_done = obligation in covered and covered[obligation] in (None, about)
+        if obligation.lemma == DEFINED and not is_done:
+            found.append(replace(obligation, about=about))
+    return found

@@ -3,7 +3,7 @@
 import time
 from collections.abc import Callable, Generator, Mapping, Sequence
 from contextlib import closing
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 
 import z3
@@ -39,6 +39,8 @@ class Task:
     caching: Caching = Caching.OFF
     searches_runs: bool = False
     """Whether to look for a run that makes a lemma false, if one of its obligations resists."""
+    excluded: frozenset[str] = frozenset()
+    """The lemmas that may not be assumed."""
 
 
 def _begin(task: Task) -> Callable[[_Job], _Outcome]:
@@ -51,6 +53,7 @@ def _begin(task: Task) -> Callable[[_Job], _Outcome]:
 def _discharger(task: Task) -> Callable[[_Job], _Outcome]:
     protocol, limits = task.load(), task.limits
     prover = Prover(protocol, task.without, limits)
+    prover.excluded = task.excluded
     if task.searches_runs:
         prover.falsify = LemmaSearch(protocol, task.without, limits.timeout, limits.memory).find
     cache = None if task.caching is Caching.OFF else ObligationCache(prover.known, limits.seed)
@@ -63,6 +66,8 @@ def _work_on(prover: Prover, job: _Job, task: Task, cache: ObligationCache | Non
     began, obligation = time.perf_counter(), _obligation_of(job)
     try:
         hint, related = task.hints.get(obligation), task.related.get(obligation, ())
+        timeout = max(task.limits.timeout, hint.effort if hint else 0.0)
+        prover.limits = replace(task.limits, timeout=timeout)
         return prover.work_on(job, hint, related, cache, is_fresh=task.caching is Caching.RENEW)
     except (MemoryError, z3.Z3Exception) as error:
         return _lost(job, str(error) or "out of memory", time.perf_counter() - began)
@@ -116,17 +121,21 @@ def discharge_all(
 
 
 def first_open(
-    task: Task, obligations: Sequence[Obligation], jobs: int, poll: Callable[[int], None]
+    task: Task,
+    obligations: Sequence[Obligation],
+    jobs: int,
+    discharged: dict[Obligation, Discharge],
+    poll: Callable[[], None],
 ) -> Discharge | None:
     """The first obligation that stays open. None if all are discharged.
 
-    Outcomes count in the order of the queue, so the number of processes does not matter. `poll` is
-    called often with the number of discharged obligations, and may raise.
+    Outcomes count in the order of the queue, so the number of processes does not matter. Those
+    before the open one are added to `discharged`. `poll` is called often, and may raise.
     """
     queue: list[_Job] = list(obligations)
     arrived: dict[Obligation, _Outcome] = {}
-    counted = discharged = 0
-    with closing(_outcomes(task, queue, jobs, lambda: poll(discharged))) as outcomes:
+    counted = 0
+    with closing(_outcomes(task, queue, jobs, poll)) as outcomes:
         for latest in outcomes:
             arrived[latest.obligation] = latest
             while counted < len(queue) and _obligation_of(queue[counted]) in arrived:
@@ -135,10 +144,10 @@ def first_open(
                 if isinstance(outcome, Postponed):
                     queue.append(outcome)
                 elif outcome.discharged:
-                    discharged += 1
+                    discharged[outcome.obligation] = outcome
                 else:
                     return outcome
-            poll(discharged)
+            poll()
     return None
 
 

@@ -11,20 +11,24 @@ from ionian.model_check.shared.running.trace import switch_option
 from ionian.model_check.shared.words.caveats import Caveat, naming
 from ionian.spec.language import Protocol, ScopeError, State
 
+SWITCHED_OFF = "switched off"
+PARTS_OFF = "properties of parts that are off"
 
-def switches_off(protocol: Protocol) -> tuple[Caveat, ...]:
-    """The caveat that names the switches that are off, if there are any."""
-    off = [name for name, _ in protocol.ir.switches if name not in protocol.scope.sizes]
+
+def switches_off(*scopes: Protocol) -> tuple[Caveat, ...]:
+    """The caveat that names the switches that are off in all of some scopes, if there are any."""
+    on = {name for each in scopes for name in each.scope.sizes}
+    off = [name for name, _ in scopes[0].ir.switches if name not in on]
     fix = f"add {_options(dict.fromkeys(off, 1))}"
-    return naming("switched_off", "switched off", off, fix, routine=True)
+    return naming("switched_off", SWITCHED_OFF, off, fix, routine=True)
 
 
-def left_out_properties(whole: ir.ProtocolIR, part: ir.ProtocolIR) -> tuple[Caveat, ...]:
-    """The properties that must hold in a spec, and that its switches have left out."""
-    kept = _names(part)
+def left_out_properties(whole: ir.ProtocolIR, *parts: ir.ProtocolIR) -> tuple[Caveat, ...]:
+    """The properties that must hold in a spec, and that its switches have left out of all parts."""
+    kept = {name for part in parts for name in _names(part)}
     claims = (p for p in whole.properties if p.kind != "witness" and not p.topic)
     names = (p.name for p in claims if p.name not in kept)
-    return naming("switched_off", "properties of parts that are off", names, routine=True)
+    return naming("switched_off", PARTS_OFF, names, routine=True)
 
 
 def refuse_switched_off(protocol: Protocol, name: str) -> None:

@@ -54,13 +54,17 @@ class Origin:
     def arguments(self) -> list[str]:
         """The origin as arguments of the command line."""
         found = [self.spec]
-        for name, size in {**self.scope.sizes, **dict.fromkeys(self._turned_off(), 0)}.items():
+        for name, size in self.sizes_as_options().items():
             found += [scope_option(name, self.protocol), str(size)]
         for rule in self.without:
             found += ["--without", rule]
         for sort, system in self.quorums:
             found += ["--quorums", f"{sort}={system}"]
         return found
+
+    def sizes_as_options(self) -> dict[str, int]:
+        """The sizes that a command needs to select the scope."""
+        return {**self.scope.sizes, **dict.fromkeys(self._turned_off(), 0)}
 
     def _turned_off(self) -> list[str]:
         """The switches that are off, but that a command would turn on by default."""

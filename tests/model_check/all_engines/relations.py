@@ -26,13 +26,13 @@ from rewritings import ADDITIONS, REWRITINGS, protocols_in
 from spec_families import FAMILIES
 
 from ionian import check, prove, refine, simulate
+from ionian.checks.rule_removal import Removals
 from ionian.errors import InternalError
 from ionian.language import ir
 from ionian.language.declarations.scope_sizes import sort_option
 from ionian.model_check.bounded.bmc import bmc
 from ionian.model_check.bounded.induction import induct
 from ionian.model_check.rule_removal.experiments import experiments_for, run_experiment
-from ionian.model_check.rule_removal.removals import Removals
 from ionian.model_check.shared.running.evaluation import guarded, successors
 from ionian.report.counterexamples.counterexample import print_trace
 from ionian.report.shared.printing import console

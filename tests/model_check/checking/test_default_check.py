@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from ionian import check
+from ionian.checks import searches as command
 from ionian.cli.main import run
-from ionian.cli.model_checking import searches as command
 from ionian.model_check.explore.common.effort import EFFORT_SPENT
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.spec import raft
@@ -122,10 +122,8 @@ def test_a_variant_inherits_them_unless_it_lists_them_again(member, status, ioni
     assert ionian_check(text, "--strict", name="Variant")[0] == status
 
 
-@pytest.mark.parametrize(
-    ("reason", "status"), [(EFFORT_SPENT, 0), ("memory limit of 1 GB", 3), ("interrupted", 3)]
-)
-def test_an_unfinished_scope_is_not_covered(reason, status, ionian_check, monkeypatch):
+@pytest.mark.parametrize("reason", [EFFORT_SPENT, "memory limit of 1 GB", "interrupted"])
+def test_an_unfinished_scope_leaves_no_verdict(reason, ionian_check, monkeypatch):
     limits = []
 
     def stopping(protocol, *, max_time, **options):
@@ -135,11 +133,11 @@ def test_an_unfinished_scope_is_not_covered(reason, status, ionian_check, monkey
 
     monkeypatch.setattr(command, "check", stopping)
     found_status, report, found = ionian_check(SPEC)
-    assert (found_status, limits) == (status, [None, None])
-    assert found["verdict"] == ("inconclusive" if status else "holds")
+    assert (found_status, limits) == (3, [None, None])
+    assert found["verdict"] == "inconclusive"
     assert "test all" not in report
     assert re.search(r"--nodes 4: [^:]*; not finished", report)
-    if not status:
+    if reason == EFFORT_SPENT:
         assert f"not covered: --nodes 4 ({EFFORT_SPENT})" in report
         assert (
             'no evidence that the check exercises the rule "three at most" (try --nodes 4)'

@@ -131,7 +131,7 @@ def test_ctrl_c_ends_all_searches_with_what_they_found(
             raise KeyboardInterrupt
         return found.pop(0)
 
-    monkeypatch.setattr("ionian.model_check.rule_removal.removals.run_experiment", next_one)
+    monkeypatch.setattr("ionian.checks.rule_removal.run_experiment", next_one)
     assert run(["break", "voting"]) == 3
     out = capsys.readouterr().out
     assert f"interrupted: {not_tried} rules not tried" in out

@@ -9,8 +9,8 @@ from pathlib import Path
 import pytest
 
 import ionian
+from ionian.checks.questions import claiming
 from ionian.cli.main import run
-from ionian.model_check.checking.answers import claiming
 from ionian.model_check.explore.certify.round_workers import _Loader
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.shared.loading.conditions import Condition, claims_for
@@ -347,7 +347,7 @@ def test_super_is_not_suggested_for_a_property_of_the_same_class(ask):
 )
 def test_the_progress_never_says_that_a_witness_holds(ask, monkeypatch, question, status, shown):
     line = SearchLine()
-    monkeypatch.setattr("ionian.cli.model_checking.searches.SearchLine", lambda: line)
+    monkeypatch.setattr("ionian.cli.model_checking.check_progress.SearchLine", lambda: line)
     ask(f"check door.py {PLAIN} --thorough {question}", status=status)
     assert line.text().plain.startswith(f"{shown}  ")
 

@@ -6,8 +6,8 @@ from types import SimpleNamespace
 
 import pytest
 
+from ionian.checks import searches as command
 from ionian.cli.main import run
-from ionian.cli.model_checking import searches as command
 from ionian.cli.model_checking.long_check import quicker_commands
 from ionian.model_check.explore.common.contract import Progress
 from ionian.model_check.shared.loading.specs import find_protocol

@@ -5,8 +5,8 @@ import sys
 
 import pytest
 
+from ionian.checks import searches as command
 from ionian.cli.main import run
-from ionian.cli.model_checking import searches as command
 from ionian.model_check.explore.common.contract import Progress
 from ionian.platforms import progress
 from ionian.report.model_checking import search_progress

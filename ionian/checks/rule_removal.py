@@ -9,11 +9,10 @@ from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field, replace
 from typing import Any
 
+from ionian.checks.check_spec import check_spec
+from ionian.checks.request import CheckRequest
 from ionian.language.unedited import is_unedited
-from ionian.model_check.checking.check import check, search_for_witnesses
-from ionian.model_check.checking.scope_plan import plan_for
 from ionian.model_check.checking.several_scopes import way_out
-from ionian.model_check.checking.vacuity import Demands, objections_to
 from ionian.model_check.explore.common import effort
 from ionian.model_check.explore.common.contract import Progress
 from ionian.model_check.explore.confirm.result import Result
@@ -24,7 +23,7 @@ from ionian.model_check.rule_removal.experiments import (
     search_all,
 )
 from ionian.model_check.shared.verdicts.no_effect import unused_declarations
-from ionian.model_check.shared.verdicts.verdict import BaseResult, as_json, properties_of
+from ionian.model_check.shared.verdicts.verdict import BaseResult, as_json
 from ionian.model_check.shared.words.caveats import Caveat, naming
 from ionian.model_check.shared.words.wording import counted
 from ionian.spec.language import Protocol, Scope
@@ -89,28 +88,23 @@ class Removals(BaseResult):
         spec = self.protocol
         if is_unedited(spec.ir.place.file) or spec.default_scope is None:
             return
-        done = {
-            each.origin.scope: each for each in self.intact.values() if each and not each.bounds
-        }
-        searches = list[Result]()
-        for scope in plan_for(spec()).listed:
-            if self.violated is not None or self.is_interrupted:
-                return
-            if scope not in done:
-                with effort.only((effort.limit(SECONDS_WITH_ALL_RULES),)):
-                    self.intact[scope] = done[scope] = check(
-                        spec(scope),
-                        properties=properties_of(spec(scope)),
-                        engine=engine,
-                        workers=workers,
-                        progress=progress,
-                        rule_evidence=False,
-                        needs_witnesses=False,
-                    )
-            searches.append(done[scope])
-        if self.violated is None and any(searches):
-            demands = Demands(has_sizes=True)
-            self.objections = tuple(objections_to(searches, search_for_witnesses, demands))
+        if self.violated is not None or self.is_interrupted:
+            return
+        settings = {"engine": engine, "workers": workers, "progress": progress}
+        request = CheckRequest(
+            spec=spec,
+            protocol=spec(),
+            has_sizes=False,
+            settings=settings | {"prover": None, "rule_evidence": False},
+            proves=False,
+            only_safety=True,
+            effort=SECONDS_WITH_ALL_RULES,
+        )
+        checked = check_spec(request)
+        self.intact |= {each.origin.scope: each for each in checked.searches}
+        self.objections = checked.shortfalls
+        if checked.stopped == "interrupted" and not self.is_interrupted:
+            raise KeyboardInterrupt
 
     @property
     def violated(self) -> Result | None:

@@ -1,18 +1,19 @@
 """Answers "can this happen?" and "is this always true?" with an ordinary check.
 
-`shared/loading/conditions.py` turns each question into a safety property. This module reads the
-result of checking it. For a witness, a violation means yes.
+`model_check/shared/loading/conditions.py` turns each question into a safety property. This module
+reads the result of checking it. For a witness, a violation means yes.
 """
 
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from typing import Any
 
+from ionian.checks.check_spec import check_spec
+from ionian.checks.request import CheckRequest
+from ionian.checks.result import CheckResult
 from ionian.language import ir
-from ionian.model_check.checking.check import check
-from ionian.model_check.checking.default_check import DefaultCheckResult
 from ionian.model_check.checking.several_scopes import NOT_MEANT
-from ionian.model_check.checking.thorough import EXPECTS_A_VIOLATION, ThoroughResult
+from ionian.model_check.checking.thorough import EXPECTS_A_VIOLATION
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.shared.explaining.explain import Explanation, explain_value
 from ionian.model_check.shared.loading.conditions import (
@@ -37,9 +38,8 @@ from ionian.model_check.shared.words.caveats import Caveat, not_covered
 from ionian.model_check.shared.words.shown import Shown
 from ionian.platforms.engine_lock import exclusive
 from ionian.platforms.time_limit import in_time
+from ionian.shipped_proofs.proof_names import with_names_for
 from ionian.spec.language import IonianError, Protocol, ScopeError
-
-type Checked = Result | DefaultCheckResult | ThoroughResult
 
 
 @dataclass(frozen=True, kw_only=True, repr=False)
@@ -47,7 +47,7 @@ class Answer(BaseResult, Shown):
     """The answer for one witness, or for some invariants. It is true if the answer is yes."""
 
     claims: tuple[Claim, ...]
-    checked: Checked
+    checked: CheckResult
     """The check of the claims. For a witness, its verdict is about "this never happens"."""
     trace: Trace | None = None
     """The run that reaches the witness, or violates an invariant. It is one of the spec itself."""
@@ -85,19 +85,19 @@ class Answer(BaseResult, Shown):
     @property
     def is_proved(self) -> bool:
         """Whether the spec's proof has shown all that was asked."""
-        proof = None if isinstance(self.checked, Result) else self.checked.proof
+        proof = self.checked.proof
         return proof is not None and all(each.name in proof.properties for each in self.claims)
 
     @property
     def searches(self) -> list[Result]:
         """The result for each scope that was searched."""
-        return [self.checked] if isinstance(self.checked, Result) else self.checked.results
+        return self.checked.searches
 
     @property
     def passed(self) -> list[Result]:
         """The results of the scopes in which no claim has a counterexample."""
-        if isinstance(self.checked, Result):
-            return [self.checked] if self.checked.found_nothing else []
+        if isinstance(searched := self.checked.searched, Result):
+            return [searched] if searched.found_nothing else []
         return self.checked.passed
 
     @property
@@ -116,7 +116,6 @@ class Answer(BaseResult, Shown):
     def to_json(self) -> dict[str, Any]:
         """The result of the check, with the questions and with the verdict on them."""
         found = {
-            "conditions": [{**vars(each.condition), "property": each.name} for each in self.claims],
             "verdict": self.verdict,
             "explanation": self.explanation,
             "caveats": self.caveats,
@@ -135,17 +134,25 @@ def _is_about_rules(caveat: Caveat) -> bool:
 def reach(protocol: Protocol | type[Protocol], witness: str, **options: Any) -> Answer:
     """Look for a run to a witness, which is the name of a `@witness` or an expression.
 
-    An example is `reach(Paxos, "a_value_is_chosen").trace`. The options are those of `check`,
-    except `properties` and `deadlock`. Raises SpecError for a wrong name or expression.
+    An example is `reach(Paxos, "a_value_is_chosen").trace`. The expression may use the helpers and
+    history variables of the spec's proof. The options are those of `check`, except `properties` and
+    `deadlock`. Raises SpecError for a wrong name or expression.
     """
     if refused := sorted(options.keys() & {"properties", "deadlock"}):
         raise IonianError(f"`reach` checks only its witness; remove the argument `{refused[0]}`")
-    protocol = searchable(protocol)
-    claims = claims_for(type(protocol), [Condition("witness", witness)])
-    options |= {"properties": (claims[0].name,), "rule_evidence": False, "needs_witnesses": False}
+    conditions = [Condition("witness", witness)]
+    protocol = with_names_for(searchable(protocol), conditions)
+    claims = claims_for(type(protocol), conditions)
     with errors_in(claims):
-        checked = check(claiming(protocol, claims), **options)
-    return answer_of(type(protocol), claims, checked, options.get("max_time"))
+        request = CheckRequest(
+            spec=type(protocol),
+            protocol=claiming(protocol, claims),
+            has_sizes=True,  # like `check`, it searches one scope
+            settings={"prover": None, "progress": None, **options, "properties": (claims[0].name,)},
+            claims=claims,
+        )
+        checked = check_spec(request)
+    return answer_of(checked)
 
 
 def claiming(protocol: Protocol, claims: Sequence[Claim]) -> Protocol:
@@ -161,10 +168,9 @@ def claiming(protocol: Protocol, claims: Sequence[Claim]) -> Protocol:
         raise
 
 
-def answer_of(
-    spec: type[Protocol], claims: tuple[Claim, ...], checked: Checked, max_time: float | None
-) -> Answer:
+def answer_of(checked: CheckResult) -> Answer:
     """What a check of some claims says about the spec to which they were added."""
+    spec, claims = checked.request.spec, checked.request.claims
     answer = Answer(claims=claims, checked=checked, explanation=checked.explanation)
     run = checked.trace
     if run is None:
@@ -176,6 +182,7 @@ def answer_of(
     claim = answer.violated
     if claim is None or not (claim.body and (claim.about or answer.witness)):
         return answer
+    max_time = checked.request.settings.get("max_time")
     return replace(answer, explanation=in_time(max_time, lambda: _explained(claim, run)))
 
 

@@ -1,35 +1,37 @@
-"""Finds the proof of a spec that is being checked, runs it beside the searches, and caches it.
+"""Runs the proof of a spec that is being checked beside the searches, and caches its outcome.
 
 One process proves in idle time, and fills the cache of obligations. Even that slows a search, so it
 begins after the first scope, which has most violations. If it has not finished when the searches
 end, all workers do the rest. Z3 is imported only for that.
 """
 
+import glob
 import hashlib
 import inspect
-import sys
 import time
 from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from functools import cached_property
 from pathlib import Path
+from typing import Any
 
 import msgspec
 
+from ionian.checks.required_proofs import proved_parents, required_of
 from ionian.folders import folder_of
 from ionian.language.source import read_text
 from ionian.language.unedited import is_unedited
-from ionian.model_check.checking.proof_outcome import ProofAttempt, ProofOutcome
+from ionian.model_check.checking.proof_outcome import ProofOutcome
 from ionian.model_check.explore.common.contract import Options, end_after
 from ionian.model_check.explore.saved.spec_digest import spec_digest
-from ionian.model_check.shared.loading.specs import find_protocol, proof_beside
+from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running.trace import shipped_name, spec_reference
-from ionian.model_check.shared.verdicts.same_spec import is_proof_of
 from ionian.platforms import cache
 from ionian.platforms.idle_time import IdleWork
 from ionian.platforms.resources import SOLVER_BYTES, default_workers
 from ionian.proofs import SHIPPED, shipped_proof
+from ionian.shipped_proofs.of_a_spec import has_lemmas, has_proof, proof_in_file
 from ionian.spec.language import IonianError, Protocol, SpecError
 
 _FOLDER = "searched"
@@ -45,71 +47,49 @@ _SOURCES = (
 """The files that decide the outcome of a proof, besides the user's own."""
 
 
-def proof_in_file(spec: type[Protocol]) -> type[Protocol]:
-    """The class in a spec's file that adds lemmas and changes nothing. Else the spec itself.
-
-    The proof beside a variant counts even if it changes something, so that the check says what.
-    """
-    if (proof := proof_beside(spec)) is not spec:
-        return proof
-    members = vars(sys.modules.get(spec.__module__, object)).values()
-    subclasses = {each for each in members if isinstance(each, type) and issubclass(each, spec)}
-    proofs = [each for each in subclasses if _only_adds_lemmas(each, spec)]
-    return proofs[0] if len(proofs) == 1 else spec
-
-
-def _only_adds_lemmas(proof: type[Protocol], spec: type[Protocol]) -> bool:
-    with suppress(SpecError):  # another class of the file may be unfinished
-        added = (each for each in proof.ir.properties if each not in spec.ir.properties)
-        return any(each.topic for each in added) and is_proof_of(spec, proof)
-    return False
-
-
-def has_proof(spec: type[Protocol]) -> bool:
-    """Whether a spec has lemmas, inherits them, or has a proof in its file."""
-    inherits = any(shipped_name(base) in SHIPPED for base in spec.__mro__)
-    return inherits or any(claim.topic for claim in proof_in_file(spec).ir.properties)
-
-
 @dataclass(frozen=True)
 class _Lemmas:
     """Loads the class with the lemmas of a spec. A spawned process finds the spec by its name."""
 
     spec: type[Protocol]
+    inherits: bool = True
+    """Whether it also gets the lemmas of its shipped base."""
 
     def __call__(self) -> type[Protocol]:
         return self._proof
 
-    def __reduce__(self) -> tuple[Callable[[str], _Lemmas], tuple[str]]:
-        return _lemmas_of, (spec_reference(self.spec),)
+    def __reduce__(self) -> tuple[Callable[[str, bool], _Lemmas], tuple[str, bool]]:
+        return _lemmas_of, (spec_reference(self.spec), self.inherits)
 
     @cached_property
     def _proof(self) -> type[Protocol]:
         from ionian.shipped_proofs.inherited import with_inherited  # noqa: PLC0415  # imports Z3
 
         own = proof_in_file(self.spec)
+        if not has_proof(self.spec):
+            parent = proof_in_file(proved_parents(self.spec)[0]).__name__
+            needed = f"class {own.__name__}Proof({own.__name__}, {parent})"
+            raise SpecError(f"it lacks the lemmas of {parent}, so it needs a `{needed}`")
         try:
             if (name := shipped_name(own)) in SHIPPED:
                 return shipped_proof(name)
-            return with_inherited(lambda: own)
-        except SpecError:
-            if any(claim.topic for claim in own.ir.properties):
-                return own
-            raise
+            return with_inherited(lambda: own) if self.inherits else own
         except (ImportError, AttributeError, NameError, TypeError) as error:
             # An edit of a shipped spec may have removed what its proof uses.
             raise SpecError(f"its proof cannot be imported: {error}") from None
 
 
-def _lemmas_of(reference: str) -> _Lemmas:
-    return _Lemmas(find_protocol(reference))
+def _lemmas_of(reference: str, inherits: bool) -> _Lemmas:
+    return _Lemmas(find_protocol(reference), inherits)
 
 
 @dataclass(frozen=True)
 class _Work:
     """One attempt, which another process can take over."""
 
-    lemmas: _Lemmas
+    spec: type[Protocol]
+    asked: tuple[str, ...]
+    """The safety properties to prove."""
     without: tuple[str, ...]
     jobs: int = 0
     """The number of processes for the solver, or 0 to use this one."""
@@ -118,23 +98,40 @@ class _Work:
     def __call__(self, poll: Callable[[int, int], None] = lambda _, __: None) -> ProofOutcome:
         if known := self.cached():
             return known
-        from ionian.model_check.prove.for_a_check import prove_briefly  # noqa: PLC0415  # imports Z3
-        from ionian.model_check.prove.solving.processes import IN_THIS_PROCESS  # noqa: PLC0415  # as above
-
-        try:
-            found = prove_briefly(
-                self.lemmas.spec,
-                self.lemmas,
-                self.without,
-                jobs=self.jobs or IN_THIS_PROCESS,
-                memory=self.memory,
-                poll=poll,
-            )
-        except SpecError as error:
-            found = ProofOutcome(refusal=_in_one_line(error))
-        if self._key:
+        found = self._prove(_Lemmas(self.spec), poll)
+        if not found.properties and self._may_have_a_whole_proof():
+            alone = self._prove(_Lemmas(self.spec, inherits=False), poll)
+            is_final = found.is_final and alone.is_final
+            found = alone if alone.properties or found.refusal else found
+            found = replace(found, is_final=is_final or found.is_proved)
+        # After a timeout, `ionian prove` may put the missing answers into the cache of obligations.
+        if self._key and found.is_final:
             cache.write(self._key, msgspec.json.encode(found), _FOLDER)
         return found
+
+    def __reduce__(self) -> tuple[Callable[..., _Work], tuple[object, ...]]:
+        others = (self.asked, self.without, self.jobs, self.memory)
+        return _work_for, (spec_reference(self.spec), *others)
+
+    def _may_have_a_whole_proof(self) -> bool:
+        """A variant's own lemmas may suffice where the inherited ones fail, as in `prove`."""
+        from ionian.shipped_proofs.inherited import shipped_base  # noqa: PLC0415  # imports Z3
+
+        own = proof_in_file(self.spec)
+        return has_lemmas(own) and shipped_base(own) is not None
+
+    def _prove(self, lemmas: _Lemmas, poll: Callable[[int, int], None]) -> ProofOutcome:
+        from ionian.model_check.prove import for_a_check  # noqa: PLC0415  # imports Z3
+        from ionian.model_check.prove.solving.processes import IN_THIS_PROCESS  # noqa: PLC0415  # as above
+
+        required = required_of(self.spec).intersection(self.asked)
+        goals = for_a_check.Goals(required=required, optional=frozenset(self.asked) - required)
+        jobs = self.jobs or IN_THIS_PROCESS
+        solvers = for_a_check.Solvers(jobs=jobs, memory=self.memory, poll=poll)
+        try:
+            return for_a_check.prove_briefly(self.spec, lemmas, goals, self.without, solvers)
+        except SpecError as error:
+            return ProofOutcome(unproved=self.asked, refusal=for_a_check.in_one_line(error))
 
     def cached(self) -> ProofOutcome | None:
         """The outcome of an earlier attempt with the same spec, lemmas and prover."""
@@ -152,15 +149,19 @@ class _Work:
 
         if Caching.for_user(fresh=False) is Caching.OFF:
             return ""
-        spec = self.lemmas.spec
+        spec = self.spec
         own = proof_in_file(spec)
         texts = hashlib.sha256()
         for file in (each for top, pattern in _SOURCES for each in _files(top, pattern)):
             texts.update(file.read_bytes())
         for base in own.__mro__[:-1]:
             with suppress(TypeError, OSError):  # a class in a notebook has no file
-                texts.update(read_text(inspect.getfile(base)).encode())
-        about = spec_digest(spec.ir, own.ir), spec.ir.place.file, self.without
+                file = Path(inspect.getfile(base))
+                texts.update(read_text(str(file)).encode())
+                for hints in sorted(file.parent.glob(f"{glob.escape(file.stem)}*.hints.json")):
+                    texts.update(hints.read_bytes())
+        goals = self.asked, sorted(required_of(spec))
+        about = spec_digest(spec.ir, own.ir), spec.ir.place.file, goals, self.without
         return repr(("proof", about, texts.hexdigest(), z3.get_full_version()))
 
 
@@ -168,25 +169,11 @@ def _files(top: str, pattern: str) -> list[Path]:
     return sorted(folder_of(top).glob(pattern))
 
 
-def _in_one_line(error: SpecError) -> str:
-    """The first place and its problem. `ionian prove` has the others, and the fixes."""
-    return str(error).partition("\n")[0].partition("; ")[0]
+def _work_for(reference: str, *others: Any) -> _Work:
+    return _Work(find_protocol(reference), *others)
 
 
-class _NoProof:
-    """The attempt for a spec without lemmas."""
-
-    def use_idle_time(self) -> None:
-        pass
-
-    def finish(self) -> None:
-        return None
-
-    def if_known(self) -> None:
-        return None
-
-
-class _Attempt:
+class Attempt:
     """The proof of one check. `options` has its workers and limits."""
 
     def __init__(self, work: _Work, options: Options, show: Callable[[int, int], None]) -> None:
@@ -213,9 +200,20 @@ class _Attempt:
 
         return self.end_idle_work() or self._work(poll)
 
+    def lost(self, found: ProofOutcome) -> tuple[str, ...]:
+        """The properties that must be proved, and that this outcome lacks."""
+        spec = self._work.spec
+        expected = set(required_of(spec))
+        for parent in proved_parents(spec) if expected.isdisjoint(found.unproved) else ():
+            added = (name for name in found.unproved if name not in expected)
+            if asked := asked_of(parent, tuple(added)):
+                work = replace(self._work, spec=parent, asked=asked, without=())
+                expected.update(Attempt(work, self._options, self._show).finish().properties)
+        return tuple(name for name in found.unproved if name in expected)
+
     def if_known(self) -> ProofOutcome | None:
         """The outcome, if no work is left to do."""
-        if self._idle is not None or is_unedited(self._work.lemmas.spec.ir.place.file):
+        if self._idle is not None or is_unedited(self._work.spec.ir.place.file):
             return self.end_idle_work()
         return self._work.cached()
 
@@ -223,6 +221,12 @@ class _Attempt:
         """End the process that proves in idle time. Returns its outcome, if it has finished."""
         idle, self._idle = self._idle, None
         return None if idle is None else idle.result()
+
+
+def asked_of(spec: type[Protocol], names: Collection[str] | None) -> tuple[str, ...]:
+    """The safety properties of a spec among some names. None means all."""
+    stated = (claim.name for claim in spec.ir.safety_properties)
+    return tuple(name for name in stated if names is None or name in names)
 
 
 @contextmanager
@@ -233,20 +237,17 @@ def proving(
     *,
     in_this_process: bool = False,
     show: Callable[[int, int], None] = lambda _, __: None,
-) -> Iterator[ProofAttempt | None]:
-    """Begin the proof of a spec. None if the check is about none of its safety properties."""
-    stated = {claim.name for claim in spec.ir.safety_properties}
-    if stated.isdisjoint(options.properties or stated):
+) -> Iterator[Attempt | None]:
+    """Begin the proof of a spec. None if nothing is asked, or if not even a parent has a proof."""
+    asked = asked_of(spec, options.properties)
+    if not (asked and (has_proof(spec) or proved_parents(spec))):
         yield None
         return
-    if not has_proof(spec):
-        yield _NoProof()
-        return
-    work = _Work(_Lemmas(spec), tuple(sorted(without)))
+    work = _Work(spec, asked, tuple(sorted(without)))
     if not in_this_process:
         jobs = min(options.workers, default_workers(SOLVER_BYTES, options.max_memory))
         work = replace(work, jobs=jobs, memory=options.max_memory and options.max_memory // jobs)
-    attempt = _Attempt(work, options, show)
+    attempt = Attempt(work, options, show)
     try:
         yield attempt
     finally:

@@ -9,87 +9,18 @@ import pytest
 
 from benchmarks.mutation.walk_seeds import EDITS, edited
 from ionian import Scope, SpecError, assert_holds
+from ionian.checks.proof import proving
 from ionian.cli.main import run
 from ionian.folders import folder_of
-from ionian.model_check.checking import further_walks
 from ionian.model_check.explore.common.contract import Options
 from ionian.model_check.explore.search.walks import on_their_own
 from ionian.model_check.prove import for_a_check
+from ionian.model_check.prove.solving.prover import Discharge
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.proofs import SHIPPED
-from ionian.shipped_proofs.beside_a_check import proving
+from tests.ionian.checks.locks import ACCEPTS, FREE, INIT, LOCK, WALKS, WEAK_LEMMA, WRONG_FOR_THREE
 
 pytestmark = pytest.mark.slow
-
-LOCK = """
-from ionian import *
-
-class Node(Sort): pass
-
-class Lock(Protocol):
-    default_scope = Scope(node=2)
-    holder: Option[Node]
-    inside: Set[Node]
-    waiting: Set[Node]
-
-    def init(self) -> None:
-        self.holder = None
-        self.inside = Set()
-        self.waiting = Set()
-
-    def is_free(self, n: Node) -> bool:
-        return self.holder is None
-
-    @action
-    def wait(self, n: Node) -> None:
-        self.waiting |= {n}
-
-    @action
-    def enter(self, n: Node) -> None:
-        require(self.is_free(n))
-        self.holder = n
-        self.inside |= {n}
-
-    @action
-    def leave(self, n: Node) -> None:
-        require(self.holder == n)
-        self.holder = None
-        self.inside -= {n}
-
-    @invariant
-    def exclusive(self) -> bool:
-        return all(a == b for a in self.inside for b in self.inside)
-
-    @lemma("locks")
-    def inside_holds(self) -> bool:
-        return all(self.holder == n for n in self.inside)
-"""
-INIT = "def init(self) -> None:\n        "
-FREE = "return self.holder is None"
-THIRD_WAITS = "n != self.holder and any(p != n and p != self.holder for p in self.waiting)"
-WRONG_FOR_THREE = LOCK.replace(FREE, f"{FREE} or ({THIRD_WAITS})")
-WEAK_LEMMA = LOCK.replace(
-    "all(self.holder == n for n in self.inside)", "self.inside == self.inside"
-)
-WALKS = "    thorough_scopes = (ThoroughScope(Scope(node=4), walk=True, seconds=0.01),)\n"
-
-
-@pytest.fixture(autouse=True)
-def _brief_walks(monkeypatch, brief_cross_check):
-    monkeypatch.setattr(further_walks, "_UNLISTED_EFFORT", (0.05, 0.05))
-
-
-@pytest.fixture
-def ionian_check(load_spec, tmp_path, capsys):
-    """Check a spec, and return the status, the report on one line, and the JSON."""
-
-    def checked(text, *options):
-        result = tmp_path / "result.json"
-        command = ["check", load_spec(text).__file__, "--json", str(result), *options]
-        status = run([*command, "--engine", "interpreter"])
-        return status, " ".join(capsys.readouterr().out.split()), json.loads(result.read_text())
-
-    return checked
 
 
 @pytest.mark.parametrize("workers", ["1", "2"])
@@ -102,10 +33,12 @@ def test_a_proof_is_a_second_verdict(workers, ionian_check):
     assert found["walked_scopes"] == []
 
 
-@pytest.mark.parametrize("options", ["--no-proof", "--nodes 2", "--no-walks"])
-def test_an_option_skips_what_would_find_the_bug(options, ionian_check):
+@pytest.mark.parametrize(
+    ("options", "expected"), [("--no-proof", 0), ("--nodes 2", 0), ("--no-walks", 3)]
+)
+def test_an_option_skips_what_would_find_the_bug(options, expected, ionian_check):
     status, report, _ = ionian_check(WRONG_FOR_THREE, *options.split())
-    assert (status, "PROVED" in report) == (0, False)
+    assert (status, "PROVED" in report) == (expected, False)
 
 
 @pytest.mark.parametrize("options", ["", "--property exclusive"])
@@ -124,10 +57,18 @@ def test_a_question_is_proved_only_if_the_proof_is_about_it(ionian_check):
     assert (status, "PROVED" in report, found["proof"]) == (0, False, None)
 
 
-def test_a_broken_proof_alone_keeps_the_status(ionian_check):
-    status, report, found = ionian_check(WEAK_LEMMA)
-    assert (status, found["proof"]["open"]) == (0, "enter/exclusive")
-    assert "HOLDS but larger scopes are unproved" in report
+@pytest.mark.parametrize(
+    ("line", "expected", "headline"),
+    [
+        ("", 3, "INCONCLUSIVE no violation in 1 scope, but the proof breaks"),
+        (ACCEPTS, 0, "HOLDS but larger scopes are unproved"),
+    ],
+)
+def test_a_broken_proof_passes_only_if_the_spec_accepts_it(line, expected, headline, ionian_check):
+    status, report, found = ionian_check(WEAK_LEMMA + line)
+    assert (status, found["proof"]["open"]) == (expected, "enter/exclusive")
+    assert headline in report
+    assert (ACCEPTS.strip() in report, "PROVED" in report) == (not line, False)
     assert "not proved: the obligation enter/exclusive is open" in report
     (walked,) = found["walked_scopes"]
     assert (walked["scope"], walked["walks"] > 0) == ({"node": 3}, True)
@@ -164,7 +105,7 @@ def test_walks_take_the_next_scope_that_init_allows(guard, scope, ionian_check):
 
 def test_no_walks_are_announced_if_init_allows_no_further_scope(ionian_check):
     status, report, _ = ionian_check(WEAK_LEMMA.replace(INIT, f"{INIT}require(len(Node) == 2); "))
-    assert (status, "not proved" in report, "random walks" in report) == (0, True, False)
+    assert (status, "not proved" in report, "random walks" in report) == (3, True, False)
 
 
 def test_a_size_that_no_entry_raises_is_walked_too(ionian_check):
@@ -207,7 +148,11 @@ def test_a_spec_that_the_prover_cannot_take_gets_one_line_and_walks(ionian_check
 def test_a_run_outranks_a_proof(ionian_check, monkeypatch, tmp_path):
     monkeypatch.setenv("IONIAN_CACHE_DIR", str(tmp_path / "cache"))
     monkeypatch.delenv("IONIAN_OBLIGATION_CACHE")
-    monkeypatch.setattr(for_a_check, "first_open", lambda *_: None)
+
+    def accept_all(_task, obligations, _jobs, discharged, _poll):
+        discharged.update({each: Discharge(each, "unsat") for each in obligations})
+
+    monkeypatch.setattr(for_a_check, "first_open", accept_all)
     spec = tmp_path / "lock.py"
     spec.write_text(LOCK.replace(FREE, "return True"))
     command = ["check", str(spec), "--engine", "interpreter", "--workers", "1"]
@@ -227,7 +172,7 @@ def test_the_cache_answers_only_for_the_same_spec(monkeypatch, tmp_path, capsys)
             monkeypatch.delattr(on_their_own, "_job")
         (tmp_path / "lock.py").write_text(text)
         run(["check", str(tmp_path / "lock.py"), "--engine", "interpreter", "--workers", "1"])
-        reports.append(capsys.readouterr().out.partition("HOLDS")[2])
+        reports.append(capsys.readouterr().out.rpartition("\n\n")[2])
     assert reports[:2] == reports[2:]
     assert ["PROVED" in report for report in reports] == [True, False] * 2
 
@@ -262,15 +207,19 @@ class Other(Lock, variant=True):
     def more(self) -> bool:
         return self.holder is None or self.holder in self.inside
 """)
+    goals = for_a_check.Goals(required=frozenset({"exclusive"}))
+    solvers = for_a_check.Solvers(jobs=1)
     with pytest.raises(SpecError, match="Other changes the action `enter`, by replacing `is_free`"):
-        for_a_check.prove_briefly(
-            module.Lock, lambda: module.Other, (), jobs=1, memory=None, poll=lambda *_: None
-        )
+        for_a_check.prove_briefly(module.Lock, lambda: module.Other, goals, (), solvers)
 
 
 def test_an_assertion_proves_and_walks(load_spec):
     assert assert_holds(load_spec(LOCK).Lock, engine="interpreter").warnings == []
-    (warning,) = assert_holds(load_spec(WEAK_LEMMA).Lock, engine="interpreter").warnings
+    with pytest.raises(
+        AssertionError, match="inconclusive, no violation in 1 scope, but the proof"
+    ):
+        assert_holds(load_spec(WEAK_LEMMA).Lock, engine="interpreter")
+    (warning,) = assert_holds(load_spec(WEAK_LEMMA + ACCEPTS).Lock, engine="interpreter").warnings
     assert warning == "not proved: the obligation enter/exclusive is open"
     wrong = load_spec(WRONG_FOR_THREE).Lock
     assert assert_holds(wrong, engine="interpreter", proof=False)

@@ -1,0 +1,16 @@
+"""Runs whole checks: it joins the engines with the proofs, and prints nothing.
+
+`check_spec` is the only function that decides which scopes a spec gets, whether it is proved and
+walked, and what the verdict is. The command `check`, its questions, `assert_holds` and `break` only
+build a request for it. So they cannot disagree.
+
+- `check_spec.py`: that function, with the order of its stages.
+- `request.py`, `listener.py`: what a caller asks for, and how it learns of the progress.
+- `findings.py`: collects what the stages find, and draws the conclusion.
+- `result.py`: the frozen verdict, and its JSON.
+- `searches.py`: the searches of one scope, of the spec's list, and with each switch on.
+- `proof.py`: runs the proof beside the searches, and caches its outcome.
+- `required_proofs.py`: the properties whose proof a spec must not lose.
+- `questions.py`: reads a check as the answer to `--witness` or `--invariant`; also `reach`.
+- `rule_removal.py`: the verdict of `break`.
+"""

@@ -1,0 +1,31 @@
+"""How a caller of `check_spec` learns of the progress."""
+
+from contextlib import AbstractContextManager, nullcontext
+
+from ionian.checks.result import CheckResult
+from ionian.model_check.checking.thorough import ThoroughResult
+from ionian.model_check.explore.common.contract import Progress
+from ionian.spec.language import Protocol, ThoroughScope
+
+
+class Listener:
+    """Hears what a check is doing. This one ignores it all."""
+
+    def stage(self, searching: Protocol | None = None) -> AbstractContextManager[object]:
+        """Encloses a stage. If that may be a long search, `searching` is its first scope."""
+        return nullcontext()
+
+    def scope_begins(self, position: int, count: int, passed: int) -> None:
+        """One of `count` searches begins, counted from 1, after `passed` of them hold."""
+
+    def progress(self, figures: Progress) -> None:
+        """The latest figures of a search."""
+
+    def task(self, text: str) -> None:
+        """Some work other than a search, in words."""
+
+    def row_ended(self, thorough: ThoroughResult, entry: ThoroughScope) -> None:
+        """A scope of a thorough check has ended, between two stages."""
+
+    def walks_begin(self, so_far: CheckResult) -> None:
+        """The searches have passed, and the walks may take a minute."""

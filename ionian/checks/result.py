@@ -1,0 +1,140 @@
+"""The verdict of `check_spec`, with all that it rests on."""
+
+from dataclasses import dataclass
+from typing import Any
+
+from ionian.checks.request import CheckRequest
+from ionian.model_check.checking.default_check import DefaultCheckResult
+from ionian.model_check.checking.further_walks import Walked
+from ionian.model_check.checking.proof_outcome import ProofOutcome
+from ionian.model_check.checking.thorough import ThoroughResult
+from ionian.model_check.explore.confirm.result import Result
+from ionian.model_check.shared.explaining.explain import Explanation
+from ionian.model_check.shared.running.trace import Origin, Trace, short
+from ionian.model_check.shared.verdicts.verdict import BaseResult, as_json
+from ionian.model_check.shared.words.caveats import Caveat
+
+type Searched = Result | DefaultCheckResult | ThoroughResult
+
+
+@dataclass(frozen=True, kw_only=True, repr=False)
+class CheckResult(BaseResult):
+    """One verdict for all scopes, the proof and the walks. Nothing in it is computed again."""
+
+    request: CheckRequest
+    verdict: str
+    caveats: tuple[Caveat, ...]
+    stopped: str
+    """Why the check has ended early. Empty if it has not."""
+    objection: str
+    """Why a finished check without a violation does not pass. Empty if it does."""
+    searched: Searched
+    """The searches of the given scope, or of the spec's list."""
+    switched: tuple[Result, ...]
+    """The searches with a switch on that none of those had."""
+    violated: Result | None
+    proof: ProofOutcome | None
+    """None if the spec has no proof, or if it was skipped or not awaited."""
+    lost: tuple[str, ...]
+    """The unproved properties that the original has proved, even if the spec accepts that."""
+    walked: tuple[Walked, ...]
+    shortfalls: tuple[Caveat, ...]
+    """What the searches should have reached, and did not."""
+    unreached: tuple[str, ...]
+    """For an assertion: the witnesses and actions that it has not allowed to be missed."""
+
+    __repr__ = short
+
+    @property
+    def searches(self) -> list[Result]:
+        """The result for each scope that was searched."""
+        return [*results_of(self.searched), *self.switched]
+
+    @property
+    def passed(self) -> list[Result]:
+        """Those of the scopes in which all properties hold."""
+        return [result for result in self.searches if result]
+
+    @property
+    def passed_as_listed(self) -> list[Result]:
+        """The same without `switched`. Only these are expected to reach the witnesses."""
+        return [result for result in results_of(self.searched) if result]
+
+    @property
+    def origin(self) -> Origin:
+        """The spec, with the violated scope if there is one."""
+        return self.searched.origin if self.violated is None else self.violated.origin
+
+    @property
+    def trace(self) -> Trace | None:
+        """The run that violates a property."""
+        return None if self.violated is None else self.violated.trace
+
+    @property
+    def explanation(self) -> Explanation | None:
+        """Why that run violates it."""
+        return None if self.violated is None else self.violated.explanation
+
+    @property
+    def is_proved(self) -> bool:
+        """Whether the proof shows every safety property that was checked."""
+        return self.proof is not None and self.proof.is_proved
+
+    def to_json(self) -> dict[str, Any]:
+        """The keys of one search, with the verdict on all. Every check has the same keys."""
+        described = self._described()
+        found = {
+            "verdict": self.verdict,
+            "stopped": self.stopped,
+            "objection": self.objection,
+            "caveats": self.caveats,
+            "conditions": [
+                {**vars(each.condition), "property": each.name} for each in self.request.claims
+            ],
+            "proof": self.proof,
+            "lost_proofs": self.lost,
+            "walked_scopes": self.walked,
+            "scope_warnings": [],
+            **self._of_scopes(described),
+        }
+        return {**described.to_json(), **as_json(found)}
+
+    def _described(self) -> Result:
+        if self.violated is not None:
+            return self.violated
+        results = results_of(self.searched)
+        if not results:  # Ctrl-C came before the first search
+            return Result(origin=self.origin, engine="", symmetry=False, eager=False)
+        return results[-1] if isinstance(self.searched, ThoroughResult) else results[0]
+
+    def _of_scopes(self, described: Result) -> dict[str, object]:
+        searched = self.searched
+        others = [each for each in self.searches if each is not described]
+        if self.violated is not None and not isinstance(searched, Result):
+            others = [*others[1:], self.violated] if others else []
+        keys: dict[str, object] = {
+            "further_scopes": others,
+            "rungs": [],
+            "excluded_scopes": [],
+            "untested_in_all_scopes": searched.untested_rules,
+        }
+        if isinstance(searched, Result):
+            return keys
+        keys["certified"] = bool(self) and all(each.certified for each in self.passed)
+        keys["excluded_scopes"] = [dict(scope.sizes) for scope in searched.excluded]
+        if isinstance(searched, ThoroughResult):
+            keys["further_scopes"] = self.switched
+            keys["rungs"] = searched.rows()
+            keys["seconds"] = searched.seconds
+            keys["untested_rules"] = searched.untested_rules
+        return keys
+
+    @property
+    def property(self) -> str:
+        """The violated property. Empty if there is none."""
+        return "" if self.violated is None else self.violated.property
+
+
+def results_of(searched: Searched) -> list[Result]:
+    """The result of each scope."""
+    return [searched] if isinstance(searched, Result) else searched.results
