@@ -20,7 +20,7 @@ Also in this folder:
 - `history.py`: operations with their times.
 - `times.py`: reads times without rounding.
 - `values.py`, `keys.py`: reads values and keys; asks which field is the key.
-- `lookalikes.py`: recognizes an operation in another layout, which must not be skipped.
+- `other_lines.py`, `lookalikes.py`: which lines may be skipped, and which may be operations.
 - `cut_lines.py`: what an incomplete last line may hide.
 - `clock_checks.py`, `client_order.py`: detects implausible times that make operations overlap.
 - `checker.py`: checks key by key, within a time limit.

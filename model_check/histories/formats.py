@@ -18,8 +18,8 @@ from ionian.model_check.histories.history import Fault, History, LostUpdate, Ope
 from ionian.model_check.histories.jepsen import paired
 from ionian.model_check.histories.jepsen_files import json_events, logged_events, stored_events
 from ionian.model_check.histories.keys import KeyField
-from ionian.model_check.histories.lookalikes import may_be_an_operation
 from ionian.model_check.histories.models import Model
+from ionian.model_check.histories.other_lines import OtherLines
 from ionian.model_check.histories.times import exact_number, read_time
 from ionian.model_check.histories.values import KeyNames, read_value
 from ionian.model_check.shared.inputs.detection import Format, detect, field_pattern, names_pattern
@@ -82,8 +82,6 @@ def read_history(
         file.check_complete()
         if not operations:
             raise InputError(_why_no_operations(file, format_name), name)
-        if file.lookalike is not None:
-            raise BadLine(file.lookalike, _in_another_layout(format_name))
         operations.sort(key=lambda o: (o.line, o.invoked))
         keys.check()
         operations = keys.completed(operations, model.read)
@@ -93,13 +91,6 @@ def read_history(
     reading = file.skipped, file.cut_off, file.is_renumbered, doubts, file.may_be_cut_off
     history = History(name, operations, faults, format_name, *reading)
     return replace(history, lost_update=lost, possible_keys=keys.possible_keys())
-
-
-def _in_another_layout(format_name: str) -> str:
-    layout = "in the layout of the other events"
-    if format_name == "ionian":
-        layout = "JSON with the fields client, operation, arguments, invoked, returned and outcome"
-    return f"the line looks like an operation, but is not {layout}; rewrite it, or delete it"
 
 
 def _lost_update(file: InputFile, model: Model, keys: KeyField) -> LostUpdate | None:
@@ -185,12 +176,9 @@ _PIECES = (
 )
 _PIECES += names_pattern("operation", "invoked", "outcome")
 _RECORDS = Records(
-    _is_record,
-    re.compile(_PIECES, re.IGNORECASE),
-    _OF_OPERATIONS - {NOTE},
-    exact_number,
-    may_be_an_operation,
+    _is_record, re.compile(_PIECES, re.IGNORECASE), _OF_OPERATIONS - {NOTE}, exact_number
 )
+_LAYOUT = "as JSON with the fields client, operation, arguments, invoked, returned and outcome"
 
 
 def _ionian(lines: Lines, keys: KeyField | None = None) -> Iterator[Operation | Fault]:
@@ -199,7 +187,8 @@ def _ionian(lines: Lines, keys: KeyField | None = None) -> Iterator[Operation | 
     names = KeyNames("key")
     line = 0
     has_prefixes = False
-    for line, found in _RECORDS.of_file(file):
+    other_lines = OtherLines(_LAYOUT, {*_OF_OPERATIONS, keys.field})
+    for line, found in _RECORDS.of_file(file, other_lines.add_other):
         has_prefixes = has_prefixes or (isinstance(found, Enclosed) and not found.text.isspace())
         own = set(map(str.lower, found))
         if "fault" in own and own.isdisjoint(("operation", "invoked")):
@@ -217,7 +206,9 @@ def _ionian(lines: Lines, keys: KeyField | None = None) -> Iterator[Operation | 
         if "result" not in data and is_answered and operation.function in _READS:
             # Go's `omitempty` leaves out 0, "" and null alike.
             raise BadLine(line, "missing field result; write what the read returned, or null")
+        other_lines.add_operation(data["client"], found)
         yield operation
+    other_lines.check()
     if has_prefixes and file.cut_off is None and file.unended not in (None, line):
         file.cut_off = file.unended  # it may have ended within its prefix
 

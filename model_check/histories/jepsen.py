@@ -97,8 +97,13 @@ class _Keys:
 
 
 def _with_key(event: Event) -> Event:
-    """With independent keys, a value is `[KEY VALUE]`, and that of a cas `[KEY [OLD NEW]]`."""
+    """With independent keys, a value is `[KEY VALUE]`.
+
+    That of a cas is `[KEY [OLD NEW]]`, or `[KEY OLD NEW]`.
+    """
     match event.value:
+        case [key, old, new] if event.key is None and event.function == "cas":
+            return replace(event, key=key, value=[old, new])
         case [key, value] if event.key is None and (
             event.function != "cas" or isinstance(value, list)
         ):

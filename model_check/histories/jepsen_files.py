@@ -6,7 +6,7 @@ from copy import copy
 from dataclasses import dataclass, field
 
 from ionian.model_check.histories.edn import CLOSING, Edn, EdnError, Keyword, Reader, Unfinished
-from ionian.model_check.histories.lookalikes import may_be_an_operation
+from ionian.model_check.histories.other_lines import OtherLines
 from ionian.model_check.histories.times import exact_number
 from ionian.model_check.shared.inputs.detection import field_pattern, names_pattern
 from ionian.model_check.shared.inputs.extra_fields import fields_of_text, sorted_fields
@@ -40,6 +40,7 @@ _MAP_REMAINS = re.compile(r":(?:process|type|f|value|time|index)\b|^\{|^[^{]*\}"
 _REQUIRED = frozenset(("process", "type", "f"))
 _KEYS = _REQUIRED | {"key", "value"}
 _OF_JEPSEN = frozenset(("index", "time", "error", "exception"))
+_LAYOUT = "in the layout of the other events"
 _NO_EVENT = {
     False: "not an event; expected {:process 0, :type :invoke, :f :read, :value nil}",
     True: 'not an event; expected {"process": 0, "type": "invoke", "f": "read", "value": null}',
@@ -69,10 +70,11 @@ def logged_events(file: InputFile) -> Iterator[Event]:
     latest: dict[object, Edn] = {}
     pending: set[str] = set()
     is_analysis = False
+    other_lines = OtherLines(_LAYOUT)
     for line, text in file:
         text = _COLOUR.sub("", text)
         try:
-            event = _logged_event(line, text)
+            event = _logged_event(line, text, other_lines)
         except BadLine:
             if not (latest and line == file.unended and _lacks_only_its_end(text)):
                 raise
@@ -81,8 +83,9 @@ def logged_events(file: InputFile) -> Iterator[Event]:
         if event is None:
             # Jepsen's analysis follows the events, and repeats some of them.
             is_analysis = is_analysis or _ANALYSIS.search(text) is not None
-            is_quoted = is_analysis or _only_quotes(text, pending)
-            file.skip(line, may_be_an_event=not is_quoted and may_be_an_operation(text))
+            file.skip(line)
+            if not (is_analysis or _only_quotes(text, pending)):
+                other_lines.add_other(line, text)
         elif line == file.unended and _repeats_only_a_part(event, latest.get(event.process)):
             file.cut_off = line
         else:
@@ -95,6 +98,7 @@ def logged_events(file: InputFile) -> Iterator[Event]:
             if line == file.unended and _ends_within_its_value(text, event.value):
                 file.may_be_cut_off = line
             yield event
+    other_lines.check()
 
 
 def _only_quotes(text: str, pending: set[str]) -> bool:
@@ -134,7 +138,7 @@ def _lacks_only_its_end(text: str) -> bool:
     return False
 
 
-def _logged_event(line: int, text: str) -> Event | None:
+def _logged_event(line: int, text: str, other_lines: OtherLines) -> Event | None:
     found = _LOGGED.search(text)
     if _LOGGED_REMAINS.search(text if found is None else f"{text[: found.start(1)]}. {found[4]}"):
         raise BadLine(
@@ -148,6 +152,7 @@ def _logged_event(line: int, text: str) -> Event | None:
         return Event(
             line, NEMESIS, type_, function, None, None if value == "nil" else value.strip('"')
         )
+    other_lines.add_operation(process, {}, prefix=text[: found.start(1)])
     others = fields_of_text(text[: found.start(1)]) if found.start(1) else {}
     try:
         return Event(line, process, type_, function, None, Reader(value).form(), others)
@@ -157,17 +162,19 @@ def _logged_event(line: int, text: str) -> Event | None:
 
 def stored_events(file: InputFile, key_field: str = "") -> Iterator[Event]:
     """The maps of a `history.edn`: one after the other, or in a vector or a list."""
-    return _events(_forms(file), file, key_field, is_json=False)
+    return _events(file, key_field, is_json=False)
 
 
 def json_events(file: InputFile, key_field: str = "") -> Iterator[Event]:
     """The objects of a `history.json`: one in each line, or in an array."""
-    return _events(_RECORDS.of_file(file), file, key_field, is_json=True)
+    return _events(file, key_field, is_json=True)
 
 
-def _events(
-    forms: Iterable[tuple[int, Edn]], file: InputFile, key_field: str, *, is_json: bool
-) -> Iterator[Event]:
+def _events(file: InputFile, key_field: str, *, is_json: bool) -> Iterator[Event]:
+    other_lines = OtherLines(_LAYOUT, {*_KEYS, *_OF_JEPSEN, key_field})
+    forms: Iterable[tuple[int, Edn]] = (
+        _RECORDS.of_file(file, other_lines.add_other) if is_json else _forms(file, other_lines)
+    )
     last_index = -1
     for line, form in forms:
         if not isinstance(form, dict):
@@ -188,10 +195,13 @@ def _events(
         if not fields.known.keys() >= _REQUIRED:
             raise BadLine(line, _NO_EVENT[is_json])
         event = _with_keywords(fields.known) if is_json else fields.known
+        if event["process"] != NEMESIS:
+            other_lines.add_operation(event["process"], form)
         yield _stored_event(line, event, fields.others)
+    other_lines.check()
 
 
-def _forms(file: InputFile) -> Iterator[tuple[int, Edn]]:
+def _forms(file: InputFile, other_lines: OtherLines) -> Iterator[tuple[int, Edn]]:
     reader = Reader(file.text())
     line, closing, has_any = 1, "", False
     prefix = ""
@@ -210,7 +220,7 @@ def _forms(file: InputFile) -> Iterator[tuple[int, Edn]]:
             elif _COLLECTION.match(reader.text, start):
                 reader.at, closing = start + 1, CLOSING[first]
             else:
-                prefix = _pass_other_output(reader, file)
+                prefix = _pass_other_output(reader, file, other_lines)
     except EdnError as error:
         is_last_line = line == reader.text.count("\n") + 1
         if not (isinstance(error, Unfinished) and has_any and is_last_line and not closing):
@@ -218,7 +228,7 @@ def _forms(file: InputFile) -> Iterator[tuple[int, Edn]]:
         file.cut_off = line
 
 
-def _pass_other_output(reader: Reader, file: InputFile) -> str:
+def _pass_other_output(reader: Reader, file: InputFile, other_lines: OtherLines) -> str:
     """Go to the event after a logger's prefix and return the prefix, or else to the next line."""
     end = reader.text.find("\n", reader.at)
     text = reader.text[reader.at : end] if end >= 0 else reader.text[reader.at :]
@@ -227,7 +237,8 @@ def _pass_other_output(reader: Reader, file: InputFile) -> str:
     if _MAP_REMAINS.search(other):
         raise BadLine(reader.line, _NO_EVENT[False])
     if event is None:
-        file.skip(reader.line, may_be_an_event=may_be_an_operation(text))
+        file.skip(reader.line)
+        other_lines.add_other(reader.line, text)
     reader.at += len(other)
     return other if event else ""
 
@@ -258,9 +269,7 @@ def _is_json_event(found: Fields) -> bool:
 
 
 _PIECES = field_pattern("process|f|value") + "|" + names_pattern("process", "type", "f")
-_RECORDS = Records(
-    _is_json_event, re.compile(_PIECES, re.IGNORECASE), _KEYS, exact_number, may_be_an_operation
-)
+_RECORDS = Records(_is_json_event, re.compile(_PIECES, re.IGNORECASE), _KEYS, exact_number)
 
 
 def _with_keywords(event: Fields) -> Fields:

@@ -1,4 +1,4 @@
-"""Recognizes a line that may be an operation, although the history's format cannot read it.
+"""Recognizes text that may be an operation. `other_lines.py` decides about JSON objects.
 
 One lost write can reverse a verdict, so such a line is an error. But a history may be part of a
 log whose other lines mention reads and clients too. The rule is:
@@ -10,13 +10,13 @@ log whose other lines mention reads and clients too. The rule is:
 The parts may be named fields in any common notation, the columns of a row, or a call in prose:
 
     level=INFO client=3 op=write value=2
-    {"ClientId": 3, "Input": [1, 2], "Call": 2, "Return": 3}
+    {ClientId:3 Input:[1 2] Call:2 Return:3}
     3,write,2,2,3,ok
     client 3 wrote 2
 
 No rule can tell every operation from other output. This one misses a line in which it knows
-neither the function nor enough names, such as `{"c": 3, "o": "w", "v": 2}`. So a verdict also says
-how many lines were skipped.
+neither the function nor enough names, such as `c=3 o=w v=2`. So a verdict also says how many lines
+were skipped.
 """
 
 import re
@@ -105,6 +105,12 @@ def may_be_an_operation(line: str) -> bool:
     if _MENTION.search(text):
         parts |= _parts_of_the_call(text, fields, has_outcome=_Part.OUTCOME in parts)
     return sum(_POINTS[part] for part in parts) >= _ENOUGH
+
+
+def is_name_of_a_client(name: str) -> bool:
+    """Whether a field with this name says who has called, as `clientId` and `req.session` do."""
+    last = re.sub(r"[._-]?(?:id|name|num|number|no)$", "", name.lower()).rpartition(".")[2]
+    return _PART_OF.get(last) is _Part.CLIENT
 
 
 def _part(field: _Field) -> _Part | None:

@@ -17,6 +17,7 @@ from itertools import pairwise
 from typing import ClassVar, Final, Literal, NamedTuple, Self
 
 from ionian.model_check.histories.history import Operation, Value, shown
+from ionian.model_check.shared.words.wording import counted
 from ionian.page_paths import with_paths
 
 
@@ -135,10 +136,11 @@ class Model(ABC):
                 f"the {self.name} model has {', '.join(self.functions)}{hint}"
             )
         if len(operation.arguments) != arity:
-            return (
-                f"{operation.function} takes {arity} argument{'' if arity == 1 else 's'}; "
-                f"got {len(operation.arguments)}"
-            )
+            given = len(operation.arguments)
+            found = f"{operation.function} takes {counted(arity, 'argument')}; got {given}"
+            if given == arity + 1 and operation.key is None:
+                return f"{found}. If the first is the key, write it in the field `key`"
+            return found
         values = (
             *operation.arguments,
             *(

@@ -131,7 +131,6 @@ class InputFile:
         unended: The number of a last line without a line break, known once that line is read.
         cut_off: That number, if a reader has found the line incomplete and left it out.
         may_be_cut_off: That number, if a reader has used the line, but it ends within a number.
-        lookalike: The first skipped line that may be an event in another layout.
         breaks_off: Whether the file is a compressed one without its end, known at the end.
     """
 
@@ -140,7 +139,6 @@ class InputFile:
         self.unended: int | None = None
         self.cut_off: int | None = None
         self.may_be_cut_off: int | None = None
-        self.lookalike: int | None = None
         self.breaks_off = False
         self.skipped_fields: dict[str, None] = {}
         self._skipped_lines = self._first_skipped = self._last_skipped = 0
@@ -203,10 +201,8 @@ class InputFile:
         self.check_complete()
         return text.replace("\r\n", "\n")
 
-    def skip(self, number: int, *, may_be_an_event: bool = False) -> None:
+    def skip(self, number: int) -> None:
         """Record that a line is other output. A line that is read again counts once."""
-        if may_be_an_event and self.lookalike is None:
-            self.lookalike = number
         if number > self._last_skipped:
             self._skipped_lines += 1
             self._first_skipped, self._last_skipped = self._first_skipped or number, number

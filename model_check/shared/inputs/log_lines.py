@@ -58,28 +58,30 @@ class Records:
         remains: Finds a piece of one in a string that is not JSON.
         names: A line with no other fields than these is a record, too.
         parse_float: Reads a number with a fraction.
-        resembles: Whether a line without a record may be one in another layout.
     """
 
     is_record: Callable[[Fields], bool]
     remains: re.Pattern[str]
     names: frozenset[str]
     parse_float: Callable[[str], object] = float
-    resembles: Callable[[str], bool] = lambda _: False
 
-    def of_file(self, file: InputFile) -> Iterator[tuple[int, Fields]]:
+    def of_file(
+        self, file: InputFile, on_other: Callable[[int, str], None] | None = None
+    ) -> Iterator[tuple[int, Fields]]:
         """The records with their line numbers. The file notes what is left out. Raises BadLine."""
-        return self.decoded(file, lambda _, record: record)
+        return self.decoded(file, lambda _, record: record, on_other=on_other)
 
     def decoded[T](
         self,
         file: InputFile,
         decode: Callable[[int, Fields], T],
         quickly: Callable[[int, str], T | None] | None = None,
+        on_other: Callable[[int, str], None] | None = None,
     ) -> Iterator[tuple[int, T]]:
         """The decoded records. Many lines of a trace repeat a recent one, and share its result.
 
-        `quickly` gets each line first. It leaves the first record to `decode`.
+        `quickly` gets each line first. It leaves the first record to `decode`. `on_other` gets
+        each line without a record.
         """
         recent: dict[str, T] = {}
         for number, text in file:
@@ -90,7 +92,9 @@ class Records:
             elif recent and number == file.unended and _ends_within_object(text):
                 file.cut_off = number
             elif (record := self.of_line(number, text, file.skipped_fields)) is None:
-                file.skip(number, may_be_an_event=self.resembles(text))
+                file.skip(number)
+                if on_other is not None:
+                    on_other(number, text)
             else:
                 if len(recent) == _MAX_RECENT:
                     recent.clear()
@@ -121,7 +125,7 @@ class Records:
     ) -> Iterator[Enclosed]:
         """Raises ValueError if the text has a damaged record."""
         rest, done, has_record = [], 0, False
-        for start, end, value in _values(text):
+        for start, end, value in json_values(text):
             rest.append(text[done:start])
             done = end
             if any(self._in_value(number, value, {}, depth)):
@@ -157,7 +161,7 @@ class Records:
                     yield record
 
 
-def _values(text: str) -> Iterator[tuple[int, int, object]]:
+def json_values(text: str) -> Iterator[tuple[int, int, object]]:
     """The objects and quoted values in a string, each with its beginning and its end."""
     end = failures = 0
     while failures < _MAX_FAILURES and (found := _BEGINNING.search(text, end)):

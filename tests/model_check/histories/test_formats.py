@@ -129,7 +129,7 @@ KV_LINE = '{{:process 0, :type :{}, :f :{}, :key "a", :value {}}}\n'.format
         ),
         ("jepsen", JEPSEN_LINE(":invoke", ":write", "9" * 5000), 1, "a value must be"),
         ("jepsen", JEPSEN_LINE(":invoke", ":cas", "[1"), 1, "in the middle of a value"),
-        ("jepsen", JEPSEN_LINE(":invoke", ":cas", "[1 2 3]"), 1, "takes 2 arguments; got 3"),
+        ("jepsen", JEPSEN_LINE(":invoke", ":cas", "[1 2 3 4]"), 1, "takes 2 arguments; got 4"),
         ("jepsen", JEPSEN_LINE(":invoke", ":cas", "[[1] 2]"), 1, "a value must be"),
         ("jepsen", JEPSEN_LINE(":invoke", ":cas", "[" * 100_000), 1, "deep"),
         (

@@ -361,7 +361,7 @@ def test_a_key_that_only_completions_have(seen, status, tmp_path):
 def test_a_lock_that_only_completions_name(second, status, tmp_path):
     text = completed(("acquire", "nil", ":value :a"), (second, "nil", ":value :b"))
     assert "Add --key value" in linearize(tmp_path, text).said
-    assert linearize(tmp_path, text, key="value").status == status
+    assert linearize(tmp_path, text, key="value", first_values="empty").status == status
 
 
 def test_a_completion_may_not_name_another_key(tmp_path):

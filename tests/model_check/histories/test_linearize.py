@@ -159,11 +159,12 @@ def test_a_key_with_data_from_before_the_history(tmp_path, capsys) -> None:
     )
 
 
-def test_the_formats_of_tests_begin_without_data(tmp_path, capsys) -> None:
+def test_the_initial_values_of_jepsens_tests_must_be_declared_too(tmp_path, capsys) -> None:
     path = tmp_path / "test"
     path.write_text("INFO  jepsen.util - 0 :invoke :read nil\nINFO  jepsen.util - 0 :ok :read 3\n")
     command = ["linearize", str(path), "--model", "register", "--format", "jepsen"]
-    assert run(command) == 1
+    assert run(command) == 3
+    assert run([*command, "--initial-values", "empty"]) == 1
     assert run([*command, "--initial-values", "unknown"]) == 0
 
 
