@@ -6,18 +6,22 @@ import inspect
 import linecache
 import re
 import sys
+import types
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from importlib.util import decode_source
 from pathlib import Path
 from types import FunctionType
-from typing import Any, NoReturn
+from typing import Any, NoReturn, override
 
 from ionian.language.errors import SpecError
 from ionian.language.ir import Place
 from ionian.language.rewriting.conversions import Conversion, Site
 from ionian.language.rewriting.origins import origin_of
+
+_LAZY_IMPORT: Any = getattr(types, "LazyImportType", ())
+"""What a module's globals hold for a lazy import until its first use. Python 3.14 has none."""
 
 
 @functools.lru_cache(maxsize=256)
@@ -32,12 +36,19 @@ def tree_of_text(file: str, text: str) -> ast.Module:
     return tree
 
 
+_NAME_FIELDS: dict[type, str] = {
+    ast.Attribute: "attr",
+    ast.Name: "id",
+    ast.FunctionDef: "name",
+    ast.MatchAs: "name",
+    ast.arg: "arg",
+}
+
+
 def _mangle(node: ast.AST, owner: str) -> None:
-    field = {ast.Attribute: "attr", ast.Name: "id", ast.FunctionDef: "name", ast.arg: "arg"}.get(
-        type(node), ""
-    )
+    field = _NAME_FIELDS.get(type(node), "")
     name = getattr(node, field, "")
-    if owner and name.startswith("__") and not name.endswith("__"):
+    if owner and name and name.startswith("__") and not name.endswith("__"):
         setattr(node, field, f"_{owner}{name}")
     for part in ast.iter_child_nodes(node):
         _mangle(part, node.name.lstrip("_") if isinstance(node, ast.ClassDef) else owner)
@@ -176,18 +187,43 @@ class Source:
             )
         return cls(file, vars(module))
 
+    def home_of(self, node: ast.AST) -> Source:
+        """The module whose names a node uses. A part of a type alias may be from another one."""
+        names = origin_of(node).home
+        return self if names is None else Source(names["__file__"], names)
+
+    def look_up(self, name: str, at: ast.AST) -> Any:
+        """The value of a global name in a node. None if there is none."""
+        names = self.home_of(at).names
+        if isinstance(names.get(name), _LAZY_IMPORT):
+            try:
+                names[name] = names[name].resolve()
+            except ImportError as error:
+                self.error(at, f"the lazy import of `{name}` fails: {error}", "correct it")
+        return names.get(name)
+
+    def resolve_lazy_imports(self, tree: ast.AST) -> None:
+        """Import what some code names, as Python 3.15 does when it runs that code."""
+        for node in ast.walk(tree) if _LAZY_IMPORT else ():
+            if isinstance(node, ast.Name):
+                self.look_up(node.id, node)
+
+    def decorators_of(self, tree: ast.FunctionDef) -> list[ast.expr]:
+        """The decorators of a function, without `@override`, which changes nothing."""
+        return [node for node in tree.decorator_list if self.value_of(node) is not override]
+
     def value_of(self, node: ast.expr) -> object:
         """The value of a literal, or of a name with or without dots. None for anything else."""
         if isinstance(node, ast.Attribute):
             return getattr(self.value_of(node.value), node.attr, None)
         if isinstance(node, ast.Name):
-            return self.names.get(node.id)
+            return self.look_up(node.id, node)
         return node.value if isinstance(node, ast.Constant) else None
 
     def original_name(self, node: ast.expr) -> str:
         """The last part of a name, as it was before an `import ... as` or an assignment."""
         name = ast.unparse(node).rpartition(".")[2]
-        for statement in reversed(list(top_level(module_tree(self.file)))):
+        for statement in reversed(list(top_level(module_tree(self.home_of(node).file)))):
             match statement:
                 case (
                     ast.alias(name=original, asname=alias)

@@ -2,7 +2,7 @@
 
 - `decorators.py`, `liveness_decorators.py`: `@action`, `@invariant`, `@liveness` and the others.
 - `captions.py`: how a counterexample describes a step.
-- `annotations.py`: the types of variables, fields and parameters.
+- `annotations.py`, `type_aliases.py`: the types of variables, fields and parameters.
 - `tables.py`: the rows of fixed tables, and the keys that they lack in a scope.
 - `channels.py`: the faults of channels.
 - `quorum_kinds.py`: majorities, kinds of quorum, which of them intersect, and their sizes.

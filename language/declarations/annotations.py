@@ -11,10 +11,10 @@ from contextvars import ContextVar
 from typing import Any, NoReturn
 
 from ionian.language import values
+from ionian.language.declarations.type_aliases import unaliased
 from ionian.language.errors import nearest_or
 from ionian.language.introspection.record_classes import check_record_class
-from ionian.language.rewriting.desugaring import stored_names
-from ionian.language.source import Source, class_text, module_tree, top_level
+from ionian.language.source import Source, class_text
 from ionian.language.types import (
     BOOL,
     INT,
@@ -36,6 +36,7 @@ from ionian.language.values.functions import members_of_kind
 from ionian.language.values.tuples import FIELDS
 from ionian.type_hints import annotations_of
 
+NO_GENERICS = "write it once for each type that you need, without type parameters"
 _WRITE = "use bool, a sort, an enumeration, a @record, Option, Set, Seq, Window or Map"
 _INSTEAD = {
     dict: "Map[K, V]",
@@ -66,11 +67,13 @@ _CHANNELS = (
 
 def is_constant(source: Source, node: ast.expr) -> bool:
     """Whether an annotation declares a constant of the scope."""
+    node = unaliased(source, node)
     return isinstance(node, (ast.Name, ast.Attribute)) and _resolve(source, node) is values.Constant
 
 
 def declares_switch(source: Source, node: ast.expr) -> bool:
     """Whether an annotation declares a switch."""
+    node = unaliased(source, node)
     return isinstance(node, (ast.Name, ast.Attribute)) and _resolve(source, node) is values.Switch
 
 
@@ -80,11 +83,12 @@ def read_variable(source: Source, node: ast.expr) -> tuple[str, Type, tuple[str,
     The kind is persistent, volatile or history.
     """
     kind, faults = "persistent", set()
+    node = unaliased(source, node)
     if isinstance(node, ast.Subscript) and (head := _resolve(source, node.value)) in _KINDS:
-        kind, node = _KINDS[head], node.slice
+        kind, node = _KINDS[head], unaliased(source, node.slice)
     while isinstance(node, ast.Subscript) and (head := _resolve(source, node.value)) in _FAULTS:
         faults.add(head)
-        node = node.slice
+        node = unaliased(source, node.slice)
     if isinstance(node, ast.Subscript) and _resolve(source, node.value) is values.Channels:
         names = tuple(name for mark, name in _FAULTS.items() if mark in faults)
         return kind, _channels(source, node), names
@@ -104,7 +108,7 @@ def _channels(source: Source, node: ast.Subscript) -> Type:
 
 def read_type(source: Source, node: ast.expr) -> Type:
     """The type that an annotation denotes; SpecError at its place otherwise."""
-    node = _aliased(source, node)
+    node = unaliased(source, node)
     match node:
         case (
             ast.BinOp(left=of, op=ast.BitOr(), right=ast.Constant(value=None))
@@ -118,6 +122,8 @@ def read_type(source: Source, node: ast.expr) -> Type:
             return _generic(source, node, _resolve(source, head), argument)
         case ast.Name() | ast.Attribute():
             return type_of_class(source, node, _resolve(source, node))
+        case ast.Constant(value=str(text)):
+            source.error(node, f"`{text}` is not a type that a spec can use", _WRITE)
         case _:
             _refuse(source, node)
 
@@ -127,29 +133,12 @@ def read_value_type(source: Source, node: ast.expr) -> Type:
 
     It is any type that a variable may have, or `int` for a plain number.
     """
-    node = _aliased(source, node)
+    node = unaliased(source, node)
     if isinstance(node, ast.Name) and _resolve(source, node) is int:
         return INT
     if isinstance(node, ast.Subscript) and _resolve(source, node.value) is tuple:
         return _tuple(source, node, read_value_type)
     return read_type(source, node)
-
-
-def _aliased(source: Source, node: ast.expr) -> ast.expr:
-    """The annotation behind a name such as `Stamp = tuple[Term, Index]`, or within quotes."""
-    if isinstance(node, ast.Constant) and isinstance(node.value, str):
-        return _aliased(source, _quoted(source, node, node.value))
-    if not isinstance(node, ast.Name) or not typing.get_args(source.names.get(node.id)):
-        return node
-    assigned = [
-        line.value
-        for line in top_level(module_tree(source.file))
-        if isinstance(line, ast.Assign | ast.AnnAssign) and stored_names(line) == [node.id]
-    ]
-    match assigned:
-        case [ast.Subscript() | ast.BinOp() as written]:
-            return written
-    return node
 
 
 def _tuple(source: Source, node: ast.Subscript, read: Callable[[Source, ast.expr], Type]) -> Type:
@@ -163,17 +152,6 @@ def _tuple(source: Source, node: ast.Subscript, read: Callable[[Source, ast.expr
 
 def _refuse(source: Source, node: ast.AST, instead: str = _WRITE) -> NoReturn:
     source.refuse(node, "is not a type that a spec can use", instead)
-
-
-def _quoted(source: Source, node: ast.expr, text: str) -> ast.expr:
-    """The expression in a quoted annotation. All its nodes get the location of the string."""
-    try:
-        tree = ast.parse(text, mode="eval").body
-    except SyntaxError:
-        source.error(node, f"`{text}` is not a type that a spec can use", _WRITE)
-    for part in ast.walk(tree):
-        ast.copy_location(part, node)
-    return tree
 
 
 def _part(source: Source, node: ast.expr) -> Type:
@@ -234,11 +212,13 @@ def _generic(source: Source, node: ast.Subscript, head: Any, argument: ast.expr)
         return MapType(_map_keys(source, parts[0]), read_type(source, parts[1]))
     if head is values.Channels or head in _FAULTS:
         source.error(node, "channels must be a variable of their own", f"declare it as {_CHANNELS}")
+    if getattr(head, "__parameters__", ()) and dataclasses.is_dataclass(head):
+        source.refuse(node.value, "is a generic record", NO_GENERICS)
     _refuse(source, node, f"use {_INSTEAD[head]}" if head in _INSTEAD else _WRITE)
 
 
 def _map_keys(source: Source, node: ast.expr) -> tuple[KeyType, ...]:
-    node = _aliased(source, node)
+    node = unaliased(source, node)
     parts = [node]
     match node:
         case ast.Subscript(head, ast.Tuple(several)) if _resolve(source, head) is tuple:
@@ -259,8 +239,8 @@ def _map_keys(source: Source, node: ast.expr) -> tuple[KeyType, ...]:
 def _resolve(source: Source, node: ast.expr) -> Any:
     match node:
         case ast.Name(id=name):
-            if name in source.names:
-                return source.names[name]
+            if name in source.home_of(node).names:
+                return source.look_up(name, node)
             if isinstance(getattr(builtins, name, None), type):
                 return getattr(builtins, name)
             instead = nearest_or(name, source.names, "define or import it above the protocol")
@@ -284,6 +264,8 @@ def type_of_class(source: Source, node: ast.AST, cls: Any) -> Type:
         source.error(node, f"`{cls.__name__}` has no bound", _UNBOUNDED[cls])
     if cls in _INSTEAD:
         _refuse(source, node, f"use {_INSTEAD[cls]}")
+    if isinstance(cls, typing.TypeVar):
+        source.refuse(node, "is a type variable", NO_GENERICS)
     if not isinstance(cls, type):
         _refuse(source, node)
     name = cls.__name__
@@ -321,6 +303,8 @@ _open: ContextVar[tuple[type, ...]] = ContextVar("open records", default=())
 def _read_record(cls: type) -> RecordType:
     text = class_text(cls)
     source, tree = text.source, text.tree
+    if tree.type_params:
+        source.error(tree, f"`{cls.__name__}` is a generic record", NO_GENERICS)
     frozen = getattr(cls, "__dataclass_params__").frozen  # noqa: B009  # unknown to type checkers
     if not frozen or any(dataclasses.is_dataclass(base) for base in cls.__mro__[1:]):
         instead = "decorate it with @record alone, and give it no base class"

@@ -23,7 +23,7 @@ def read_caption(source: Source, tree: ast.FunctionDef) -> str:
 
     Raises SpecError unless it is the text of an f-string over names that the action knows.
     """
-    match tree.decorator_list:
+    match source.decorators_of(tree):
         case [ast.Call(args=[ast.Constant(value=str() as text)], keywords=[]) as decorator]:
             _check(source, tree, decorator, text)
             return text

@@ -92,7 +92,7 @@ class DeclaredQuorums:
 def named_by(source: Source, node: ast.expr) -> object:
     """The value of a name, which an annotation may put in quotes."""
     value = source.value_of(node)
-    return source.names.get(value) if isinstance(value, str) else value
+    return source.look_up(value, node) if isinstance(value, str) else value
 
 
 @cache

@@ -35,6 +35,12 @@ def _refuse_failure(has_failed: bool) -> None:
         raise Undefined("this assertion fails")
 
 
+def _refuse_unmatched(is_unmatched: bool) -> None:
+    if is_unmatched:
+        raise Undefined("no case of this `match` applies; add `case _:`")
+
+
+NO_CASE = Conversion("__no case__", _refuse_unmatched)
 HAS_FAILED = Conversion("__has failed__", _refuse_failure)
 IS_MEMBER = Conversion("__is member__", _demand_member)
 TUPLE = Conversion("__as tuple__", lambda parts: stored_tuple(*parts))

@@ -8,6 +8,7 @@ that each was compiled from.
 - `functions.py`: from a function to its text.
 - `members.py`: the methods of a class and of all its bases, in Python's order.
 - `clashes.py`: refuses a class in which a clash of names would drop a part of the spec.
+- `overrides.py`: refuses an `@override` that overrides nothing.
 - `inline_names.py`: keeps an `@inline` helper apart from an older subclass's member of that name.
 - `added_properties.py`: the properties that a saved search may be older than.
 - `inherited_members.py`: the columns and properties of its bases that a class leaves out.

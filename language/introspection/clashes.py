@@ -43,11 +43,13 @@ def refuse_names_of_added_properties(cls: type) -> None:
             if is_member or name in annotations_of(other):
                 kind = kind_within(vars(owner)[name])
                 found = f"`{name}` is the name of a @{kind} of {owner.__name__}"
-                fix = f"rename yours, or to replace that one, mark yours @{kind} in a variant"
+                fix = "rename yours, or mark it @override to replace that one"
                 raise place_of_member(other, name, cls).error(f"{found}; {fix}")
 
 
 def _overrides(other: type, owner: type, name: str) -> bool:
+    if getattr(vars(other)[name], "__override__", False):
+        return True
     kind = kind_within(vars(other)[name])
     # `prove` adds the shipped lemmas to a variant, which therefore need not extend their class.
     knows_it = issubclass(other, owner) or kind == "lemma"

@@ -1,11 +1,12 @@
 """Finds the text of a function by its code, whatever name the function goes by."""
 
 import ast
+import builtins
 import functools
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from types import CodeType, FunctionType
-from typing import Any
+from typing import Any, TypeAliasType, assert_never
 
 from ionian.language.errors import SpecError
 from ionian.language.introspection.bytecode import restore_plain_asserts
@@ -14,8 +15,12 @@ from ionian.language.introspection.marks import Mark
 from ionian.language.ir import Place
 from ionian.language.rewriting.conversions import converted, written_code
 from ionian.language.rewriting.desugaring import stored_names
+from ionian.language.rewriting.matches import names_to_look_up
+from ionian.language.rewriting.name_usage import bound_in
 from ionian.language.rewriting.origins import copy_node
+from ionian.language.rewriting.patterns import Unsupported
 from ionian.language.rewriting.statements import simplified
+from ionian.language.rewriting.templates import names_in
 from ionian.language.source import Source, first_line, read_text, tree_of_text
 
 ABSENT = object()
@@ -44,6 +49,8 @@ class Definition:
     may_replace: bool = False
     is_rewritten: bool = False
     """Whether `tree` has simpler statements than the text (`rewriting/statements.py`)."""
+    refusal: SpecError | None = None
+    """Why the parser cannot read the body. That is no error in a `@column`."""
 
     @property
     def kind(self) -> str:
@@ -61,6 +68,11 @@ class Definition:
     def has_result(self) -> bool:
         """Whether the function is declared to return a value."""
         return self.tree.returns is not None and ast.unparse(self.tree.returns) != "None"
+
+    @property
+    def decorators(self) -> list[ast.expr]:
+        """The decorators in the text, without `@override`."""
+        return self.source.decorators_of(self.tree)
 
     @property
     def place(self) -> Place:
@@ -138,13 +150,56 @@ def read_function(function: FunctionType, name: str) -> Definition:
         )
     restore_plain_asserts(function, text)
     code, tree = written_code(function), copy_node(written)
-    tree.name, tree.body = name, simplified(written)
     names = function.__globals__
+    module = Source(code.co_filename, names)
+    module.resolve_lazy_imports(written)
+    tree.name = name
+    refusal = None
+    try:
+        tree.body = simplified(written, _values_for_rewrites(written, module))
+        _refuse_aliases_as_values(written, code, names)
+    except Unsupported as error:
+        problem = f"`{ast.unparse(error.node)}` {error.problem}; {error.instead}"
+        refusal = module.place(error.node).error(problem)
     # The variable of a loop stays local, even if a comprehension has replaced that loop.
     used, assigned = _names_in(tuple(dict.fromkeys([*written.body, *tree.body])))
     seen = {used_name: names.get(used_name, ABSENT) for used_name in used & names_of(code)}
     source, differs = Source(code.co_filename, names, assigned), tree.body != written.body
-    return Definition(function, code, source, tree, text, seen, is_rewritten=differs)
+    return Definition(
+        function, code, source, tree, text, seen, is_rewritten=differs, refusal=refusal
+    )
+
+
+def _values_for_rewrites(tree: ast.FunctionDef, module: Source) -> tuple[tuple[str, object], ...]:
+    """The classes of patterns, and the spellings of `assert_never`. Any other name is None."""
+    found = []
+    for text, node in _names_to_look_up(tree):
+        value = module.value_of(node) if node else None
+        if value is None and node:
+            value = vars(builtins).get(text)
+        found.append((text, value if isinstance(value, type) or value is assert_never else None))
+    return tuple(found)
+
+
+@functools.lru_cache(maxsize=1024)
+def _names_to_look_up(tree: ast.FunctionDef) -> tuple[tuple[str, ast.expr | None], ...]:
+    """The text of each name, and its node unless the function hides it."""
+    nodes = list(names_to_look_up(tree))
+    own = bound_in(tree) if nodes else set()
+    return tuple((ast.unparse(node), None if own & names_in(node) else node) for node in nodes)
+
+
+def _refuse_aliases_as_values(tree: ast.FunctionDef, code: CodeType, names: dict[str, Any]) -> None:
+    """Python cannot call the name of a `type` statement, or iterate over it."""
+    aliases = {name for name in names_of(code) if isinstance(names.get(name), TypeAliasType)}
+    waiting: list[ast.AST] = list(tree.body) if aliases else []
+    while waiting:
+        node = waiting.pop()
+        if isinstance(node, ast.Name) and node.id in aliases - bound_in(tree):
+            instead = "use it only in annotations, and write the type itself here"
+            raise Unsupported(node, "is a type alias", instead)
+        annotations = getattr(node, "annotation", None), getattr(node, "returns", None)
+        waiting += [part for part in ast.iter_child_nodes(node) if part not in annotations]
 
 
 def place_of(function: FunctionType) -> Place:

@@ -40,6 +40,7 @@ from ionian.language.introspection.marks import (
     mark_of,
     mark_within,
 )
+from ionian.language.introspection.overrides import check_overrides
 from ionian.language.source import ClassText, Source, class_text, find_class_text
 from ionian.type_hints import annotations_of
 
@@ -86,6 +87,7 @@ class Members:
         for owner in self.owners:
             if issubclass(owner, base):
                 _check_body(class_text(owner))
+            check_overrides(owner, self._members, base)
             self.declarations += self._declared_in(owner)
             for name, member in self._members[owner].items():
                 if not is_generated(member) and not is_second_name(name):
@@ -99,8 +101,7 @@ class Members:
         if name == "init" or mark_within(member):
             return True
         if issubclass(owner, self.base):
-            tree = _written(owner, name)
-            return tree is not None and not _is_wrapped(tree)
+            return _written(owner, name) is not None and not _is_wrapped(owner, name)
         return _written_mark(owner, name) is not None
 
     def _used_names(self) -> set[str]:
@@ -147,11 +148,7 @@ class Members:
         if name not in self._used:
             return
         for other in self.owners[: self.owners.index(owner)]:
-            if (
-                issubclass(other, self.base)
-                and name in vars(other)
-                and _is_wrapped(_written(other, name))
-            ):
+            if issubclass(other, self.base) and name in vars(other) and _is_wrapped(other, name):
                 found = f"`{name}` would replace a property or a static method"
                 raise place_in(owner, name, self.cls).error(f"{found}; make both plain methods")
         key = second_name(name) if name in self._shared and is_inline(member) else name
@@ -264,9 +261,10 @@ def _written(owner: type, name: str) -> ast.FunctionDef | None:
     return None if text is None else text.methods.get(name)
 
 
-def _is_wrapped(tree: ast.FunctionDef | None) -> bool:
+def _is_wrapped(owner: type, name: str) -> bool:
     """Whether a helper is read like a function outside the class, when something uses it."""
-    decorators = tree.decorator_list if tree else []
+    tree = _written(owner, name)
+    decorators = class_text(owner).source.decorators_of(tree) if tree else []
     return list(map(ast.unparse, decorators)) in (["property"], ["staticmethod"])
 
 
@@ -317,6 +315,9 @@ def _check_replacement(method: Definition) -> None:
 
 def _check_body(text: ClassText) -> None:
     """Refuse what the body of a protocol class cannot hold."""
+    if text.tree.type_params:
+        instead = "remove its type parameters, and declare a sort for each: `class Value(Sort)`"
+        text.source.error(text.tree, f"`{text.tree.name}` is a generic class", instead)
     source, seen = text.source, set()
     for item in text.tree.body:
         match item:
@@ -330,6 +331,9 @@ def _check_body(text: ClassText) -> None:
                     f"`async def {name}` is not allowed in a spec",
                     f"an action is atomic: write `def {name}`",
                 )
+            case ast.TypeAlias(name=alias):
+                found = f"the type alias `{alias.id}` is in the class body of a protocol"
+                source.error(item, found, "move it to the top level of the file")
             case ast.Assign() | ast.Pass() | ast.Expr(value=ast.Constant()):
                 continue
             case _:
@@ -343,9 +347,10 @@ def _check_body(text: ClassText) -> None:
 
 def _check_decorators(text: ClassText, tree: ast.FunctionDef) -> None:
     """Refuse decorators that are not the language's, and more than one."""
-    if not tree.decorator_list or _is_wrapped(tree):
+    decorators = text.source.decorators_of(tree)
+    if not decorators or _is_wrapped(text.cls, tree.name):
         return
-    last = tree.decorator_list[-1]
+    last = decorators[-1]
     is_bare = isinstance(vars(text.cls).get(tree.name), Mark)
     if is_bare and (written := text.source.original_name(last)) in MARKED_HELPERS:
         needed = "action" if written == "steps_of" else "theorem"
@@ -353,12 +358,9 @@ def _check_decorators(text: ClassText, tree: ast.FunctionDef) -> None:
     known = (
         mark_of(vars(text.cls).get(tree.name)) or _kind_of(text.source, last) or tree.name == "init"
     )
-    if len(tree.decorator_list) > 1 or not known:
-        refuse_decorator(text.source, tree)
-
-
-def refuse_decorator(source: Source, tree: ast.FunctionDef) -> None:
-    """Raise the error for the last decorator of a method."""
-    last, kinds = tree.decorator_list[-1], ", ".join(f"@{name}" for name in KINDS)
-    found = f"`@{ast.unparse(last)}` is not allowed on `{tree.name}`"
-    source.error(last, found, f"a method has at most one of {kinds}")
+    if len(decorators) > 1 or not known:
+        foreign = (each for each in decorators if not _kind_of(text.source, each))
+        refused = next(foreign, last)
+        kinds = ", ".join(f"@{name}" for name in KINDS)
+        found = f"`@{ast.unparse(refused)}` is not allowed on `{tree.name}`"
+        text.source.error(refused, found, f"a method has at most one of {kinds}")

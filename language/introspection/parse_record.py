@@ -19,7 +19,8 @@ _SETTINGS = ("ir", "default_scope", "order", "weakly_fair", "strongly_fair")
 parser_lock = threading.RLock()
 """Held while a class is read, which changes its functions and those of its bases.
 
-A class is read while its module is imported. So the holder must import nothing.
+A class is read while its module is imported. So the holder must import nothing, except
+what the spec itself imports lazily.
 """
 if hasattr(os, "register_at_fork"):
     _release = parser_lock.release

@@ -45,6 +45,8 @@ class BodyParser(Parser):
 
     def __init__(self, source: Source, definitions: Definitions, env: Environment) -> None:
         super().__init__(source, definitions, env)
+        if env.method and env.method.refusal:
+            raise env.method.refusal
         self.fixed = fixed = FixedValues(self)
         operators = Operators(self, fixed)
         sequences = Sequences(self)

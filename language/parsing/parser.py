@@ -75,7 +75,7 @@ def _parse_helper(
     if is_procedure:
         body = parser.statements(without_jumps(tree.body, ast.Return))
         return ir.Procedure(name, tuple(parameters), tuple(body), doc, place)
-    if receiver is None and may_return_choice(tree):
+    if receiver is None and may_return_choice(key):
         parser.ties.pass_results_on(tree.body)
     expression = parser.value_body(tree.body, read_value_type(source, tree.returns), tree)
     return ir.Helper(name, tuple(parameters), expression, doc, place)

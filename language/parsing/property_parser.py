@@ -75,7 +75,7 @@ def parse_temporal(definitions: Definitions, method: Definition) -> ir.Property:
 def _topic(method: Definition) -> str:
     topic = method.mark.argument if method.mark else None
     if not isinstance(topic, str) or not topic.strip():
-        decorator = next(iter(method.tree.decorator_list), method.tree)
+        decorator = next(iter(method.decorators), method.tree)
         instead = 'write one in quotes: @lemma("votes")'
         method.source.error(decorator, f"the lemma `{method.tree.name}` has no topic", instead)
     return topic
@@ -90,7 +90,7 @@ def parse_refinement(definitions: Definitions, method: Definition) -> ir.Refinem
     abstract = getattr(target, "__name__", repr(target))
     target_ir: ir.ProtocolIR | None = getattr(target, "ir", None)
     if not isinstance(target, type) or target_ir is None:
-        decorator = next(iter(tree.decorator_list), tree)
+        decorator = next(iter(method.decorators), tree)
         instead = "name the protocol that this one refines, and import it"
         source.error(decorator, f"`{abstract}` is not a protocol", instead)
     check_signature(source, tree)

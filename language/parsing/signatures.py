@@ -3,8 +3,9 @@
 import ast
 
 from ionian.language import ir
-from ionian.language.declarations.annotations import read_type
-from ionian.language.declarations.quorum_kinds import DeclaredQuorums, named_by
+from ionian.language.declarations.annotations import NO_GENERICS, read_type
+from ionian.language.declarations.quorum_kinds import DeclaredQuorums
+from ionian.language.declarations.type_aliases import unaliased
 from ionian.language.source import Source, count
 from ionian.language.types import BOOL, EnumType, SetType, SortType, Type
 from ionian.language.values.functions import members_of_kind
@@ -14,6 +15,8 @@ def check_signature(
     source: Source, tree: ast.FunctionDef, method: bool = True, has_defaults: bool = False
 ) -> None:
     """Refuse parameters that are not plain and positional."""
+    if tree.type_params:
+        source.error(tree, f"`{tree.name}` is a generic function", NO_GENERICS)
     given = tree.args
     special = [*given.posonlyargs, *given.kwonlyargs, *filter(None, (given.vararg, given.kwarg))]
     if special:
@@ -47,10 +50,11 @@ def parameter_type(
     source: Source, node: ast.expr, quorums: DeclaredQuorums
 ) -> tuple[Type, ir.Domain | None]:
     """A parameter's type, and its domain where the type alone gives it."""
+    node = unaliased(source, node)
     if isinstance(node, ast.Subscript) and source.original_name(node.value) == "Quorum":
-        domain = quorums.domain(source, node.slice)
+        domain = quorums.domain(source, unaliased(source, node.slice))
         return SetType(domain.sort), domain
-    if members_of_kind(named_by(source, node)):
+    if members_of_kind(source.value_of(node)):
         domain = quorums.domain(source, node)
         return SetType(domain.sort), domain
     type_ = read_type(source, node)

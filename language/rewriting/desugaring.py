@@ -90,6 +90,12 @@ def is_choice(node: ast.AST) -> bool:
     return False
 
 
+def changes_state(value: ast.expr) -> bool:
+    """Whether an expression takes an entry out of a sequence or a channel."""
+    called = (node.func for node in ast.walk(value) if isinstance(node, ast.Call))
+    return any(isinstance(f, ast.Attribute) and f.attr in ("receive", "pop") for f in called)
+
+
 def stored_names(node: ast.AST) -> list[str]:
     """The local names that a statement or a target sets. Those of comprehensions are not local."""
     if isinstance(node, ast.Name):

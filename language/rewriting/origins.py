@@ -6,8 +6,21 @@ knows nothing of the table: copy the nodes of a spec only with `copy_node` and `
 
 import ast
 import copy
-from typing import NamedTuple
+from typing import Any, NamedTuple
 from weakref import WeakKeyDictionary
+
+
+class Shape(NamedTuple):
+    """What a class pattern or a tuple pattern demands of the type of its subject."""
+
+    pattern: ast.MatchClass | ast.MatchSequence
+    cls: type = tuple
+
+    def fits_length(self, length: int) -> bool:
+        """Whether a tuple pattern can match so many values."""
+        parts = self.pattern.patterns
+        has_star = any(isinstance(part, ast.MatchStar) for part in parts)
+        return length >= len(parts) - 1 if has_star else length == len(parts)
 
 
 class Origin(NamedTuple):
@@ -35,6 +48,16 @@ class Origin(NamedTuple):
     """For a call of `min` or `max`: whether it replaces `sorted(s)[k]`."""
     is_rest: bool = False
     """For a slice: whether it is what a `del` leaves, so that its bounds need no warning."""
+    shape: Shape | None = None
+    """For `s is not None`: the pattern that it replaces."""
+    is_unreachable: bool = False
+    """For `assert False`: whether it replaces `assert_never`, or a missing `case _`."""
+    lacks_default: bool = False
+    """For an `assert`: whether it replaces a missing `case _`."""
+    home: dict[str, Any] | None = None
+    """For a part of a type alias: the names of the module that defines the alias."""
+    aliases: tuple[object, ...] = ()
+    """For a part of a type alias: the aliases whose definitions have led to it."""
 
 
 ORIGINS: WeakKeyDictionary[ast.AST, Origin] = WeakKeyDictionary()

@@ -4,7 +4,8 @@ import ast
 import functools
 
 from ionian.language.rewriting.accumulators import without_loop
-from ionian.language.rewriting.desugaring import is_choice, stored_names, used_as
+from ionian.language.rewriting.desugaring import changes_state, is_choice, stored_names, used_as
+from ionian.language.rewriting.matches import without_match
 from ionian.language.rewriting.origins import copy_node, copy_tree
 from ionian.language.rewriting.templates import assignment, expression, moved, names_in
 
@@ -16,8 +17,12 @@ _SET_CHANGES = {
 
 
 @functools.lru_cache(maxsize=1024)
-def simplified(tree: ast.FunctionDef) -> list[ast.stmt]:
-    """The body of a function without these idioms. Its other statements stay the same objects."""
+def simplified(tree: ast.FunctionDef, values: tuple[tuple[str, object], ...]) -> list[ast.stmt]:
+    """The body of a function without these idioms. Raises Unsupported.
+
+    Its other statements stay the same objects. `values` are those that `without_match` needs.
+    """
+    tree = without_match(tree, dict(values))
     return _Simplifier(tree).block(tree.body, {argument.arg for argument in tree.args.args})
 
 
@@ -56,15 +61,13 @@ class _Simplifier:
 
     def _rewritten(self, line: ast.stmt) -> list[ast.stmt]:
         match line:
-            case ast.Match() if not _changes_state(line.subject):
-                return _as_choices(line)
             case ast.If(test=test) | ast.Return(value=ast.expr() as test) if _leading_name(test):
                 return _with_name_above(line)
             case ast.Expr(value=ast.Call(func=ast.Name(), args=[test])) if _leading_name(test):
                 return _with_name_above(line)
             case ast.Assign([ast.Tuple(names)], value) if is_choice(value):
                 return self._unpacked_choice(line, names)
-            case ast.Assign(value=value) if _is_idiom(line) and not _changes_state(value):
+            case ast.Assign(value=value) if _is_idiom(line) and not changes_state(value):
                 return self._assignments(line)
             case ast.Expr(
                 value=ast.Call(func=ast.Attribute(ast.Name() as name, how), args=[x], keywords=[])
@@ -126,11 +129,6 @@ def _are_aliases(targets: list[ast.expr], value: ast.expr) -> bool:
     return is_new or (has_local and not isinstance(value, ast.Constant))
 
 
-def _changes_state(value: ast.expr) -> bool:
-    called = (node.func for node in ast.walk(value) if isinstance(node, ast.Call))
-    return any(isinstance(f, ast.Attribute) and f.attr in ("receive", "pop") for f in called)
-
-
 def _leading_name(test: ast.expr) -> ast.NamedExpr | None:
     """The `:=` that Python evaluates before all other parts of an expression."""
     match test:
@@ -153,38 +151,3 @@ def _with_name_above(line: ast.stmt) -> list[ast.stmt]:
 
     rest = Hoister().visit(copy_tree(line))
     return [*hoisted, rest]
-
-
-def _as_choices(line: ast.Match) -> list[ast.stmt]:
-    """A `match` on values as a chain of `elif`. One that destructures values stays as it is."""
-    chain: list[ast.stmt] = []
-    for case in reversed(line.cases):
-        test = _test_for(line.subject, case.pattern)
-        if test is None:
-            return [line]
-        if isinstance(test, ast.Constant) and case is line.cases[0]:
-            test = expression(test, "S == S", S=line.subject)  # the subject may be undefined
-        if case.guard:
-            test = expression(case.guard, "A and B", A=test, B=case.guard)
-        if isinstance(test, ast.Constant):
-            chain = case.body
-        else:
-            chain = [ast.copy_location(ast.If(test, case.body, chain), case.pattern)]
-            chain[0].end_lineno, chain[0].end_col_offset = line.end_lineno, line.end_col_offset
-    return chain
-
-
-def _test_for(subject: ast.expr, pattern: ast.pattern) -> ast.expr | None:
-    at = ast.copy_location(ast.Pass(), pattern)
-    match pattern:
-        case ast.MatchValue(value=value):
-            return expression(at, "S == V", S=subject, V=value)
-        case ast.MatchSingleton(value=constant):
-            return expression(at, f"S is {constant}", S=subject)
-        case ast.MatchAs(pattern=None, name=None):
-            return expression(at, "True")
-        case ast.MatchOr(patterns=choices):
-            tests = [test for choice in choices if (test := _test_for(subject, choice))]
-            if len(tests) == len(choices):
-                return ast.copy_location(ast.BoolOp(ast.Or(), tests), pattern)
-    return None

@@ -2,6 +2,8 @@
 
 import types
 import typing
+from collections.abc import Mapping
+from itertools import zip_longest
 from typing import Any
 
 from ionian.language.types import (
@@ -33,18 +35,30 @@ UNCONVERTED = Type()
 """Any type whose values need no conversion, such as a node or a record."""
 
 
-def type_of(annotation: object, names: dict[str, Any]) -> Type:
-    """As much of an annotation's type as a conversion needs. Python evaluates the annotation."""
+def type_of(
+    annotation: object, names: dict[str, Any], arguments: Mapping[str, Type] | None = None
+) -> Type:
+    """As much of an annotation's type as a conversion needs. Python evaluates the annotation.
+
+    Within a generic alias, `arguments` has the type of each parameter.
+    """
+    arguments = arguments or {}
     if isinstance(annotation, typing.ForwardRef):
         annotation = annotation.__forward_arg__
     if isinstance(annotation, str):
+        variables = {name: typing.TypeVar(name) for name in arguments}
         try:
-            return type_of(eval(annotation, names), names)
+            return type_of(eval(annotation, names, variables), names, arguments)
         except NameError, TypeError, AttributeError, SyntaxError:
             return UNCONVERTED  # it is only for a type checker, as that of `after` may be
+    if isinstance(annotation, typing.TypeVar):
+        return arguments.get(annotation.__name__, UNCONVERTED)
     head = typing.get_origin(annotation) or annotation
     given = (part for part in typing.get_args(annotation) if part is not types.NoneType)
-    parts = [type_of(part, names) for part in given] or [UNCONVERTED]
+    parts = [type_of(part, names, arguments) for part in given]
+    if isinstance(head, typing.TypeAliasType):
+        return _behind(head, parts)
+    parts = parts or [UNCONVERTED]
     if head in (typing.Union, types.UnionType):
         return parts[0]
     if head is Seq:
@@ -58,6 +72,15 @@ def type_of(annotation: object, names: dict[str, Any]) -> Type:
     if isinstance(head, type) and issubclass(head, Ordered):
         return SortType(head)
     return INT if head is int else UNCONVERTED
+
+
+def _behind(alias: typing.TypeAliasType, given: list[Type]) -> Type:
+    """The type that a `type` statement names, for some arguments."""
+    names = getattr(alias.evaluate_value, "__globals__", {})
+    arguments: dict[str, Type] = {}
+    for parameter, type_ in zip_longest(alias.__type_params__, given):
+        arguments[parameter.__name__] = type_ or type_of(parameter.__default__, names, arguments)
+    return type_of(alias.__value__, names, arguments)
 
 
 def converted(type_: Type, value: Any) -> Any:

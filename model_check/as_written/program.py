@@ -134,6 +134,7 @@ class Program:
             "__converters__": converters,
             "__field_defaults__": {f.name: self.plain(f.default) for f in with_default},
             "__factories__": {f.name: self.plain(f.default_factory) for f in fields},
+            "__match_args__": getattr(record, "__match_args__", ()),
             "__dataclass_fields__": record.__dataclass_fields__,  # for `dataclasses.replace`
         }
         return type(record.__name__, (PlainRecord,), members)

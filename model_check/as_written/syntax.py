@@ -93,8 +93,12 @@ def _conversion(
 
 
 def _assigned(*nodes: ast.AST) -> set[str]:
-    names = (part for node in nodes for part in ast.walk(node) if isinstance(part, ast.Name))
-    return {name.id for name in names if isinstance(name.ctx, ast.Store)}
+    found = set()
+    for part in (part for node in nodes for part in ast.walk(node)):
+        match part:
+            case ast.Name(name, ast.Store()) | ast.MatchAs(name=str(name)):
+                found.add(name)
+    return found
 
 
 class _Hooking(ast.NodeTransformer):
@@ -110,6 +114,8 @@ class _Hooking(ast.NodeTransformer):
         match node:
             case ast.FunctionDef():
                 return self._function(node)
+            case ast.pattern():
+                return node  # it cannot hold a call
             case ast.Call(ast.Attribute(owner, name)) if self._is_inline(name):
                 return self._call(node, _hook(Hook.INLINE, node, self.visit(owner), name))
             case ast.Expr(ast.Call(ast.Attribute() as method) as call) if self._changes(method):

@@ -34,6 +34,10 @@ class _Numbers(type):
     def __len__(cls) -> int:
         return len(cls.sort)
 
+    def __instancecheck__(cls, value: object) -> bool:
+        """For `case Term():`. The parser allows it only for a term, which here may be plain."""
+        return isinstance(value, int) if "sort" in vars(cls) else super().__instancecheck__(value)
+
 
 class Number(int, metaclass=_Numbers):
     """A plain number that remembers its sort, because `next_in_ring` needs the size."""
@@ -259,6 +263,9 @@ class PlainRecord:
         given = self.__field_defaults__ | in_order | named
         for name, convert in self.__converters__.items():
             vars(self)[name] = convert(given[name] if name in given else self.__factories__[name]())
+
+    def __replace__(self, /, **changed: object) -> Self:
+        return type(self)(**(vars(self) | changed))
 
     def __eq__(self, other: object) -> bool:
         return type(other) is type(self) and vars(self) == vars(other)

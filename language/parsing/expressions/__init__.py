@@ -14,6 +14,7 @@ Each of these modules imports only those below it:
 The others translate a construct into simpler IR, so that no engine needs a case for it:
 
 - `fixed_values.py`: sets and tables that Python computes at import.
+- `shapes.py`: class patterns and tuple patterns.
 - `slices.py`: `log[a:b]`.
 - `ties.py`: the uses of a member that `max` with a `key` has chosen.
 - `first_match.py`: `next` of a list, with `iteration_order.py` and `total_conditions.py`.

@@ -2,6 +2,7 @@
 
 import ast
 import builtins
+import copy
 import dataclasses
 import inspect
 from types import FunctionType
@@ -77,7 +78,7 @@ class Calls(Part):
 
     def call(self, node: ast.Call, expected: Type | None) -> ir.Expr:
         """A call of a function, a class or a method."""
-        if self.source.value_of(node.func) is dataclasses.replace:
+        if self.parser.called(node.func) in (dataclasses.replace, copy.replace):
             return self._changed_record(node)
         if isinstance(node.func, ast.Attribute) and not self.parser.called(node.func):
             owner, name = node.func.value, node.func.attr
@@ -349,7 +350,7 @@ class Calls(Part):
         return ir.RecordExpr(type=type_, fields=fields)
 
     def _changed_record(self, node: ast.Call) -> ir.Expr:
-        """`dataclasses.replace(record, field=value)`."""
+        """`replace(record, field=value)`, of `copy` or of `dataclasses`."""
         old = self.parser.value(node.args[0]) if len(node.args) == 1 else None
         if old is None or type(old.type) is not RecordType:
             self.source.error(node, "`replace` takes one record", "write replace(m, field=value)")

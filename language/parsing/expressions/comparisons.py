@@ -13,6 +13,7 @@ from ionian.language.parsing.expressions.coercions import coerce
 from ionian.language.parsing.expressions.fixed_values import FixedValues
 from ionian.language.parsing.expressions.list_advice import refuse_lists
 from ionian.language.parsing.expressions.operators import Operators, is_untyped
+from ionian.language.parsing.expressions.shapes import has_shape
 from ionian.language.parsing.idioms.lists import (
     Kind,
     are_opposite,
@@ -62,6 +63,8 @@ class Comparisons(Part):
 
     def chain(self, node: ast.Compare, expected: Type | None) -> ir.Expr:
         """`a < b`, or `a < b <= c`."""
+        if shape := origin_of(node).shape:
+            return has_shape(self.parser, node.left, shape)
         lefts = [node.left, *node.comparators[:-1]]
         links = zip(lefts, node.ops, node.comparators, strict=True)
         return all_of(*(self.comparison(node, *link) for link in links))

@@ -19,6 +19,7 @@ from dataclasses import dataclass, replace
 
 from ionian.language import ir
 from ionian.language.execution.ties import AGREED, PICKED
+from ionian.language.introspection.functions import Definition
 from ionian.language.parsing.context import Parser, Part, unwrap
 from ionian.language.parsing.environment import Choice
 from ionian.language.parsing.sharing.notes import noted
@@ -196,7 +197,7 @@ class Ties(Part):
         match node.func:
             case ast.Attribute(ast.Name(owner), name) if owner in self.env.states:
                 method = self.definitions.methods.get(name)
-                if method and may_return_choice(method.tree):
+                if method and may_return_choice(method):
                     return has_choice(self.definitions.method(self.source, node, name).body)
             case _ if inspect.isfunction(function) and self.parser.global_value(node.func):
                 is_own = not str(function.__module__).startswith("ionian.language.")
@@ -205,11 +206,11 @@ class Ties(Part):
         return False
 
 
-def may_return_choice(helper: ast.FunctionDef) -> bool:
+def may_return_choice(helper: Definition) -> bool:
     """Whether a helper passes a choice on to its callers, if it returns one."""
-    known = ir.results_for(helper)
+    known = ir.results_for(helper.tree)
     if "chooses" not in known:
-        known["chooses"] = not helper.decorator_list and any(map(is_choice, ast.walk(helper)))
+        known["chooses"] = not helper.decorators and any(map(is_choice, ast.walk(helper.tree)))
     return bool(known["chooses"])
 
 

@@ -4,7 +4,7 @@ import ast
 from contextlib import suppress
 
 from ionian.language import ir
-from ionian.language.declarations.annotations import read_value_type
+from ionian.language.declarations.annotations import NO_GENERICS, read_value_type
 from ionian.language.errors import SpecError
 from ionian.language.parsing.context import Parser
 from ionian.language.parsing.environment import Closure
@@ -72,6 +72,9 @@ def called(parser: Parser, call: ast.Call, closure: Closure) -> ir.Expr:
             lets += evaluating
         if isinstance(function, ast.Lambda):
             return ir.below(lets, parser.kept(function.body))
+        own = {each.name for each in function.type_params if isinstance(each, ast.TypeVar)}
+        if function.returns and own & names_in(function.returns):
+            parser.source.error(function, f"`{function.name}` is a generic function", NO_GENERICS)
         type_ = read_value_type(parser.source, function.returns) if function.returns else None
         if type_ is None and sum(isinstance(n, ast.Return) for n in ast.walk(function)) > 1:
             problem = f"`{function.name}` has no return type"

@@ -8,7 +8,7 @@ from typing import NoReturn
 
 from ionian.language import ir, values
 from ionian.language.errors import SpecError, nearest_or
-from ionian.language.execution.plain_values import HAS_FAILED
+from ionian.language.execution.plain_values import HAS_FAILED, NO_CASE
 from ionian.language.introspection.functions import name_after_super
 from ionian.language.parsing.context import Part
 from ionian.language.parsing.environment import Known, after, shown
@@ -35,7 +35,7 @@ from ionian.language.rewriting.desugaring import (
     with_rest,
     without_jumps,
 )
-from ionian.language.rewriting.origins import copy_tree
+from ionian.language.rewriting.origins import copy_tree, origin_of
 from ionian.language.rewriting.templates import expression
 from ionian.language.scope_bounds.conditions import assertion, choice, compare, exists
 from ionian.language.source import text_as_owner, without_docstring
@@ -166,7 +166,9 @@ class Statements(Part):
     def asserted(self, node: ast.Assert) -> ir.Expr:
         """A value that is true, or undefined if an assertion fails. So no engine can skip that."""
         test, failed = self.parser.condition(node.test), expression(node, "not T", T=node.test)
-        self.source.edits[Site.of(failed)] = HAS_FAILED
+        self.source.edits[Site.of(failed)] = (
+            NO_CASE if origin_of(node).lacks_default else HAS_FAILED
+        )
         self.source.edits[Site.of(node)] = ast.copy_location(ast.Expr(failed), node)
         self.env.known |= shown(test, True)
         return assertion(test, self.source.place(node))
@@ -218,7 +220,7 @@ class Statements(Part):
             "Break": "a `for` visits every element: put an `if` inside it",
             "Import": "import at the top of the file",
             "FunctionDef": "write a method of the protocol",
-            "Match": "use `if` and `else`",
+            "TypeAlias": "move it to the top level of the file",
             "Expr": f"it has no effect: write require({text}) to make it a guard",
         }
         if isinstance(node, ast.Expr) and _may_change_something(node.value):
@@ -360,6 +362,8 @@ class HelperBody(Part):
         match node:
             case ast.Delete([ast.Subscript(ast.Name())]):
                 error(node, problem, instead_of_deletion(parser, node))
+            case ast.TypeAlias():
+                error(node, problem, "move it to the top level of the file")
         error(node, problem, "use only local names, `if` and `return`")
 
     def _choice(self, node: ast.If, rest: list[ast.stmt]) -> ir.Expr:

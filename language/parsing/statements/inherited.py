@@ -30,6 +30,7 @@ from ionian.language.parsing.signatures import (
 )
 from ionian.language.rewriting.conversions import REPLACED, Site
 from ionian.language.rewriting.desugaring import without_jumps
+from ionian.language.scope_bounds.conditions import Assertion
 from ionian.language.source import Source, without_docstring
 from ionian.language.types import BOOL
 
@@ -287,7 +288,8 @@ def _check_extension(
     """Refuse whatever could change what the extended action does."""
     name = method.tree.name
     for item in ir.walk_all(added):
-        if isinstance(item, ir.Require):
+        # A failed assertion is an error, so it disables no step.
+        if isinstance(item, ir.Require) and Assertion() not in item.condition.notes:
             problem = f"`{name}` adds a guard to the action of the base class"
             raise item.place.error(f"{problem}; {_EXTENSION}")
         if isinstance(item, (ir.Store, ir.Insert, ir.Remove)):

@@ -215,10 +215,6 @@ CASES = [
         spec("def more(self, s: set[Node]) -> None: «s»t» = s | self.votes"),
     ),
     (
-        "use `if` and `else`",
-        in_action("«match self.log.head:\n case Message(k, t)»if self.log»: pass"),
-    ),
-    (
         "has no return type",
         in_action("def f(k)«» -> bool»:\n if self.flag: return True\n return False\nx = f(n)"),
     ),

@@ -36,7 +36,18 @@ class Index(Position): pass
 Pair = tuple[Term, Index]
 """
 CLASS = """
+import copy
+from dataclasses import dataclass
+from typing import assert_never
+
 START = (0, 0)
+type Some[T] = set[T]
+type Stamp[N = int] = tuple[Term, N]
+
+@dataclass(frozen=True)
+class Mark:
+    term: Term
+    at: Index
 
 class P(Protocol):
     default_scope = Scope(node=2, term=3, index=2)
@@ -46,7 +57,7 @@ class P(Protocol):
     pair: Pair
     held: Pair | None
     log: Seq[Index, Term]
-    nodes: set[Node]
+    nodes: Some[Node]
     terms: dict[Node, Term]
     sent: set[tuple[Node, Term]]
 
@@ -57,7 +68,7 @@ class P(Protocol):
         self.nodes, self.sent = set(), set()
         self.terms = {k: 0 for k in Node}
 
-    def stamp(self) -> tuple[Term, int]:
+    def stamp(self) -> Stamp:
         if not self.log:
             return 0, 0
         return self.log[-1], len(self.log)
@@ -66,7 +77,7 @@ class P(Protocol):
         term, length = one
         return (term, length) > other
 
-    def ahead(self, of: Term) -> set[Node]:
+    def ahead(self, of: Term) -> Some[Node]:
         return {k for k, term in self.terms.items() if term > of}
 
     def all_reached(self, some: set[Node], term: Term) -> bool:
@@ -140,9 +151,21 @@ STATEMENTS = (
     "for k, v in self.sent:\n    self.sent -= {(k, v)}\n    self.nodes.add(k); "
     "for k, v in self.terms.items():\n    self.terms[k] = 0\n    self.sent |= {(k, v)}"
 )
+MATCHES = (
+    "match $P, $B:\n    case (0, _), _:\n        self.x = $T\n"
+    "    case (g, h), True if g > $T:\n        self.pair = g, h; "
+    "match self.held:\n    case None:\n        f = $T\n    case f, _:\n        pass\nself.x = f; "
+    "match copy.replace(Mark($T, $I), term=$T):\n    case Mark(0 | 1 as w, at=z):\n"
+    "        self.x, self.at = w, z; "
+    "if self.flag:\n    self.x = $T\nelif not self.flag:\n    self.at = $I\n"
+    "else:\n    assert_never(self.flag); "
+    "self.held = $P"
+)
+FIRST_WITH_MATCHES = 1000
+"""From this seed on, a step consists of `MATCHES`."""
 
 
-def text_of(chance, counts):
+def text_of(chance, counts, written=STATEMENTS):
     """A class. In a form, `$T` is any term, `$P` any pair, `$Q` any sequence, and so on."""
 
     def filled(form, depth):
@@ -154,7 +177,7 @@ def text_of(chance, counts):
         forms = FORMS[kind] + (f"; {COUNTING[kind]}" if counts and kind in COUNTING else "")
         return filled(chance.choice(forms.split("; ")), depth - 1)
 
-    forms = [form for form in STATEMENTS.split("; ") if counts or "len(" not in form]
+    forms = [form for form in written.split("; ") if counts or "len(" not in form]
     statements = chance.sample(forms, 3)
     lines = [filled(statement, chance.choice([1, 1, 2])) for statement in statements]
     body = indent("\n".join([*lines, "self.flag = not self.flag\n"]), " " * 8)
@@ -184,7 +207,7 @@ def plain(value):
             return frozenset(map(plain, value))
         case tuple():
             return tuple(map(plain, value))
-    return value if isinstance(value, Sort | None) else int(value)
+    return value if isinstance(value, Sort | bool | None) else int(value)
 
 
 def without_ionian(text, nodes):
@@ -193,7 +216,8 @@ def without_ionian(text, nodes):
     text = text.replace("([(", "(Log() + [(").replace("else []", "else Log()")
     text = text.replace(".remove(n)", " -= {{k: k for k in self.nodes}[n]}")
     names = {"Protocol": object, "Scope": dict, "Node": nodes, "require": require, "Log": Log}
-    exec(re.sub(r"@\w+", "", text), names)
+    names |= {"Term": int, "Index": int}
+    exec(re.sub(r"@(action|invariant)", "", text), names)
 
     def store(self, name, value):
         vars(self)[name] = frozenset(value) if isinstance(value, set) else value
@@ -252,7 +276,7 @@ def compare_formulas(protocol, states, chance, met):
 def compare(seed, folder, met):
     """AssertionError if an engine differs. `met` counts outcomes, and the engines that ran."""
     chance = random.Random(seed)
-    text = text_of(chance, counts=seed % 2)
+    text = text_of(chance, seed % 2, STATEMENTS if seed < FIRST_WITH_MATCHES else MATCHES)
     try:
         protocol = load(HEAD + text, folder).P()
         states = [differential.random_state(protocol, chance) for _ in range(4)]
@@ -262,7 +286,7 @@ def compare(seed, folder, met):
         random_sums.compare_native(protocol, states[:1], met)
         export(protocol)
         # Later seeds nest extrema so deeply that evaluating their formulas takes minutes.
-        if seed % 2 == 0 and seed < 48:
+        if seed % 2 == 0 and seed % FIRST_WITH_MATCHES < 48:
             compare_formulas(protocol, states[:2], chance, met)
     except Exception as error:
         error.add_note(f"seed {seed}:\n{text[text.index('    def drawn') :]}")

@@ -62,6 +62,15 @@ def test_all_engines_agree_with_plain_python(count, tmp_path):
 
 
 @pytest.mark.slow
+@pytest.mark.parametrize("count", [3, pytest.param(16, marks=pytest.mark.long)])
+def test_all_engines_agree_with_plain_python_on_patterns(count, tmp_path):
+    met = Counter()
+    for seed in range(count):
+        random_plain_python.compare(random_plain_python.FIRST_WITH_MATCHES + seed, tmp_path, met)
+    assert {"State", "native", "formulas"} <= set(met)
+
+
+@pytest.mark.slow
 def test_all_engines_agree_on_each_idiom(load_spec):
     protocol, met = load_spec(spec_with(IDIOMS)).P(), Counter()
     states = list(protocol.initial_states())
