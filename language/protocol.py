@@ -17,6 +17,7 @@ from ionian.language.declarations.optional_parts import (
     sizes_of_parts,
 )
 from ionian.language.declarations.quorum_kinds import majorities
+from ionian.language.declarations.recovery import Recovery
 from ionian.language.declarations.scope_lists import ThoroughScope
 from ionian.language.declarations.scope_sizes import (
     add_quorum_kinds,
@@ -83,6 +84,8 @@ class Protocol:
     """Switches that a subclass has only if it lists them again, each with its default sizes."""
     thorough_scopes: ClassVar[tuple[ThoroughScope, ...]]
     """The scopes of `check --thorough`, each with the rules that it is the first to test."""
+    recovery_check: ClassVar[Recovery | None]
+    """What the live nodes must be able to reach after any faults. None opts out of that check."""
     default_reductions: ClassVar[frozenset[str]] = frozenset()
     """The command line's default reductions: `symmetry`, `eager`, both or neither."""
     leaves_out: ClassVar[str] = ""

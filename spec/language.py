@@ -25,6 +25,7 @@ from ionian.language.declarations.liveness_decorators import (
     stage,
     steps_of,
 )
+from ionian.language.declarations.recovery import Recovery
 from ionian.language.declarations.scope_lists import ThoroughScope
 from ionian.language.errors import NotEnabled, ScopeError, SpecError
 from ionian.language.execution.action_arguments import enabled
@@ -75,6 +76,7 @@ __all__ = [
     "Position",
     "Protocol",
     "Quorum",
+    "Recovery",
     "Reordering",
     "Scope",
     "ScopeError",

@@ -1,10 +1,9 @@
 """Raft: leader election and log replication, Figure 2 of the Raft paper.
 
 Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)"
-(2014); sections and figures below are those of this paper. Messages form grow-only sets: any of
-them may be delivered any number of times, in any order, or never. A step is one event at one node,
-handled to completion as Figure 2 says. `docs/reference/specs.md` lists where the paper leaves a
-choice, and where this spec differs from it.
+(2014), whose sections and figures are cited below. Messages form grow-only sets: each may arrive
+any number of times, in any order, or never. A step is one event at one node, handled to completion.
+`docs/reference/specs.md` lists where the paper leaves a choice, and where this spec differs.
 
 Each safety rule has a name, so that `ionian break` can remove it and show what goes wrong. A guard
 names its rule with `rule=`, and other code with `in_force(name)`, which is true unless that rule
@@ -19,6 +18,7 @@ from ionian.spec.language import (
     Map,
     Option,
     Protocol,
+    Recovery,
     Scope,
     Seq,
     Set,
@@ -723,6 +723,38 @@ class Raft(Protocol):
     def replicated_log(self) -> ReplicatedLog:
         """The agreed log consists of the entries that leaders have committed."""
         return ReplicatedLog.state_of(log=self.committed)
+
+    # --- Recovery: what a quorum must still be able to do, once all messages are lost
+
+    @inline
+    def has_live_leader(self, live: Set[Node]) -> bool:
+        """Whether a live node leads, in the highest term of the live nodes."""
+        return any(
+            all(self.current_term[p] <= self.current_term[n] for p in live)
+            for n in live
+            if self.role[n] == Role.LEADER
+        )
+
+    @inline
+    def all_learn_of_a_commit(self, live: Set[Node]) -> bool:
+        """Whether all live nodes have committed a leader's log, up to an entry of its term."""
+        return any(
+            all(self.commit_index[p] == self.log[n].last for p in live)
+            for n in live
+            if self.role[n] == Role.LEADER and self.last_term(n) == self.current_term[n]
+        )
+
+    recovery_check = Recovery(
+        nodes=Node,
+        goal="all_learn_of_a_commit",
+        messages=("vote_requests", "vote_replies", "append_requests", "append_replies"),
+        request="client_request",
+        has_leader="has_live_leader",
+        timers=("timeout",),
+        faults=("restart",),
+        addressees=("append_entries(peer)",),
+        spare=Scope(term=5),
+    )
 
     # --- Settings of the model checker
 

@@ -10,6 +10,7 @@
 - `switches.py`: parts that a scope turns on.
 - `optional_parts.py`: switches that scopes and subclasses can ignore.
 - `omissions.py`: the actions, refinements and switches that a variant leaves out.
+- `recovery.py`: what it means that a cluster recovers.
 - `scope_sizes.py`: checks a scope against a protocol.
 - `scope_lists.py`: the scopes of `check --thorough`.
 """

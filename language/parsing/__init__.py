@@ -3,6 +3,7 @@
 Each part imports only those below it:
 
 - `questions.py`: an expression that a user asks about a run.
+- `recovery.py`: the `recovery_check` of a class.
 - `parser.py`: a whole class.
 - `action_parser.py`, `property_parser.py`: its methods.
 - `body_parser.py`: one body. It assembles the parts below, and gives each form to its part.

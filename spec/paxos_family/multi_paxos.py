@@ -4,9 +4,8 @@ Ballots and promises hold for all slots at once.
 
 Lamport, "Paxos Made Simple" (2001), section 3. A leader goes through phase 1 once; then each
 command is one step of phase 2a in a slot of its choice, in any order and as many concurrently as it
-likes. What a new leader proposes in a gap, a no-op, is a value like any other. Batches,
-retransmissions and commit notifications are left to the implementation: they add no state that
-safety depends on.
+likes. What a new leader proposes in a gap, a no-op, is a value like any other. The implementation
+adds batches, retransmissions and commit notifications, which have no state that safety depends on.
 
 The switch `leases` adds leader leases, in the second half of the class: the holder of a lease
 answers reads locally. Corbett et al., "Spanner" (2012), section 4.1.1 and appendix A. A clock shows
@@ -27,6 +26,7 @@ from ionian.spec.language import (
     Ordered,
     Protocol,
     Quorum,
+    Recovery,
     Scope,
     Set,
     Switch,
@@ -480,3 +480,12 @@ class MultiPaxos(Protocol):
                 if grant.ballot < m.ballot and grant.until <= self.true_time
             )
         )
+
+    recovery_check = Recovery(
+        nodes=Acceptor,
+        goal="every_slot_is_chosen",
+        messages=("prepares", "promises", "lease_grants", "announcements"),
+        remembered=("accepts",),  # a leader knows what it has proposed
+        scope=Scope(value=1),
+        spare=Scope(slot=0),
+    )

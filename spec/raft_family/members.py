@@ -165,3 +165,7 @@ class RaftWithMembers(Raft):
             self.configuration_at(n, self.commit_index[n]) != self.configuration_at(n, Index(0))
             for n in Node
         )
+
+    # Which nodes must stay up depends on the logs here. And the leader of `deployed-raft` may
+    # abdicate or choose any `next_index`, which would hide most ways to get stuck.
+    recovery_check = None

@@ -162,6 +162,8 @@ class Options:
     """Whether all monotone conditions are understood. Not in a search that 0.7.0 has saved."""
     only_violations: bool = False
     """Whether nobody relies on a HOLDS, so that it needs no audit and no witnesses."""
+    reducible: frozenset[str] | None = None
+    """The only sets that `eager` may treat as messages. None allows all."""
 
     def at(self, method: Method) -> Options:
         """The options of a search by one method."""

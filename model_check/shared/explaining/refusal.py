@@ -302,6 +302,12 @@ def _line_reached(protocol: Protocol, error: NotEnabled) -> float:
     return math.inf if isinstance(error, LeavesScope) else next(_in_spec(protocol, error)).tb_lineno
 
 
+def places_reached(protocol: Protocol, error: NotEnabled) -> list[ir.Place]:
+    """How far a step has come in its action, and then in each method that it has called."""
+    calls = _in_spec(protocol, error)
+    return [ir.Place(call.tb_frame.f_code.co_filename, call.tb_lineno, 1) for call in calls]
+
+
 def _in_spec(protocol: Protocol, error: NotEnabled) -> Iterator[TracebackType]:
     """The calls of the spec's own code that have led to an exception, the outermost first."""
     modules = _modules(type(protocol))  # type: ignore[arg-type]  # classes are hashable

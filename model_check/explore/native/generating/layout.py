@@ -429,12 +429,13 @@ class Layout:
 
     def unpack_state(self, row: list[int]) -> State:
         """The state of a row."""
-        values = {name: self._unpack(slot, row) for name, slot in self.slots.items()}
+        values = {name: self.unpack(slot, row) for name, slot in self.slots.items()}
         # The protocol's class makes its states. Type checkers expect the abstract protocol here,
         # because a mapping returns one.
         return cast(State, type(self.protocol).state_of(**values))
 
-    def _unpack(self, slot: Slot, row: list[int]) -> Any:
+    def unpack(self, slot: Slot, row: list[int]) -> Any:
+        """The value of one variable in a row."""
         if slot.form == "tail":
             return frozenset(
                 self.decode(slot.member, w & (1 << TAG_SHIFT) - 1)

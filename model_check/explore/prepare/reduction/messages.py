@@ -193,7 +193,8 @@ def message_sets(protocol: Protocol, options: Options) -> frozenset[str]:
     """The sets of messages of a search. Empty without `eager`."""
     if not options.eager:
         return frozenset()
-    return growing_sets(protocol.ir) - {h.variable for h in obstacles(protocol.ir, options)}
+    found = growing_sets(protocol.ir) - {h.variable for h in obstacles(protocol.ir, options)}
+    return found if options.reducible is None else found & options.reducible
 
 
 def is_eager_by_default(protocol: Protocol) -> bool:

@@ -1,0 +1,54 @@
+"""`Recovery`: what it means for a spec's cluster to recover from its faults."""
+
+from dataclasses import dataclass
+
+from ionian.language.values.context import Scope
+
+
+@dataclass(frozen=True, kw_only=True)
+class Recovery:
+    """The value of a spec's `recovery_check`. `None` there opts out.
+
+    From each reachable state of a small scope, with all messages lost and only a quorum up, the
+    live nodes must still be able to reach the `goal`.
+
+    A subclass states only what differs: its names are added to the inherited tuples, its sizes to
+    the inherited scopes, and any other field replaces the inherited one.
+    """
+
+    nodes: type | None = None
+    """The sort whose elements may be down."""
+    goal: str = ""
+    """A witness or a helper that is true once the cluster has recovered.
+
+    A helper may take the set of live nodes.
+    """
+    messages: tuple[str, ...] = ()
+    """The variables that hold messages, and are emptied. Any other variable keeps its value."""
+    remembered: tuple[str, ...] = ()
+    """Sets of messages that are also their senders' memory.
+
+    Guards still read their old members, but no action takes one as a parameter.
+    """
+    request: str = ""
+    """The action of a client. It happens once, and the goal counts only after it."""
+    has_leader: str = ""
+    """A helper like `goal`. The request waits until it is true, and timers wait while it is."""
+    timers: tuple[str, ...] = ()
+    """The actions that replace a leader. If they were always possible, they would hide bugs."""
+    faults: tuple[str, ...] = ()
+    """The actions that a recovery must not need, such as a restart. No live node takes them."""
+    addressees: tuple[str, ...] = ()
+    """Parameters that name a receiver which the message does not name: `"send(peer)"`.
+
+    Without this, a message for a node that is down could reach a live one.
+    """
+    scope: Scope | None = None
+    """The sizes of the starting states, where they differ from the default scope."""
+    spare: Scope | None = None
+    """How many further elements of a sort a recovery may need. With 0, the sort keeps its size.
+
+    The default is 3 for an ordered sort, and 2 for any other.
+    """
+    max_down: int | None = None
+    """The most nodes that may be down. By default, all may be that the quorums do not need."""

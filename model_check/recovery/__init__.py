@@ -1,0 +1,32 @@
+"""Can the cluster always recover?
+
+Take any reachable state of a small scope. Lose every message, and keep only a least quorum of nodes
+up: this is a *start*. From each start, some run of the live nodes must reach the spec's goal, such
+as the commit of a new command. This is CTL's AG EF. Its counterexample is a finite run to a start
+that is *stuck*, so it needs neither fairness nor loops.
+
+Each part of that definition finds bugs that the others miss. With all nodes up, a third node does
+what the stuck one cannot. An old message may do the work that the protocol fails to repeat. And if
+timers were free to fire, a new election would repair a leader that is stuck in its own term.
+
+A false alarm is worse than a miss, so a start gets every chance:
+
+1. A depth-first search looks for the goal with one more element of each ordered sort.
+2. If it fails, it is repeated with the spec's spare elements of *every* sort but the nodes.
+3. If that fails too, CPython replays a run to the start in that larger scope. The search with
+   covering then lists all states that can follow, and the certificate checker confirms that none
+   is a recovery.
+4. The verdict is "never" only if these states have met no bound: no step leaves the scope, and they
+   are the same with one element less of each sort. Otherwise it is "not within" the spare elements.
+
+Start at `check.py`.
+
+- `result.py`: the verdict.
+- `scopes.py`: the sizes of the starts and of the recoveries, and the sets of live nodes.
+- `after_faults.py`: derives the IR in which only live nodes act.
+- `listing.py`: lists the reachable states, and finds a short run to one.
+- `starts.py`: turns these states into starts, and into rows for any scope.
+- `search.py`, `kernel.py`: the depth-first search.
+- `closure.py`: all states that can follow a stuck start, and their certificate.
+- `blocked_steps.py`: the steps that can never happen again, with the guards that refuse them.
+"""

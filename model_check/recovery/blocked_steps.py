@@ -1,0 +1,118 @@
+"""The steps that can never happen again after a stuck start, with the guards that refuse them."""
+
+import itertools
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from ionian.language import ir
+from ionian.language.errors import LeavesScope
+from ionian.language.source import class_text
+from ionian.model_check.recovery.after_faults import LIVE, AfterFaults, lost_copy
+from ionian.model_check.recovery.closure import Closure
+from ionian.model_check.recovery.result import BlockedStep
+from ionian.model_check.shared.explaining.refusal import nearest_of, places_reached
+from ionian.model_check.shared.running.evaluation import outcome
+from ionian.model_check.shared.running.history import projected
+from ionian.spec.language import NotEnabled, State, Step
+
+_MAX_STATES = 40
+"""CPython tries the steps in so many of the states. Whether a step is blocked is known for all."""
+
+
+@dataclass(frozen=True)
+class _Refused:
+    state: State
+    step: Step
+    failure: NotEnabled
+
+
+def never_enabled(closure: Closure) -> list[str]:
+    """The actions that no state enables, in the order of the spec."""
+    idle = (name for name, count in closure.outcome.coverage.items() if not count.enabled)
+    return [name for name in idle if name not in closure.outcome.left_scope]
+
+
+class Guards:
+    """Finds the guards that refuse steps of live nodes, in a sample of the states."""
+
+    def __init__(self, closure: Closure, after_faults: AfterFaults) -> None:
+        self.after_faults = after_faults
+        self.protocol = after_faults.spec
+        self.states = list(itertools.islice(closure.sampled_states(), _MAX_STATES))
+
+    def blocked(self, names: Sequence[str]) -> tuple[BlockedStep, ...]:
+        """Some actions that are never enabled, the most telling ones first.
+
+        A first guard usually tests only the role of a node, so it tells the least.
+        """
+        found = [self._nearest(name, list(self._refused(name))) for name in names]
+        return tuple(sorted(found, key=lambda each: (not each.is_new, each.is_first_guard)))
+
+    def new_guards(self, names: Sequence[str]) -> tuple[BlockedStep, ...]:
+        """Those of some actions whose steps a guard of a variant refuses, at least sometimes."""
+        found = []
+        for name in names:
+            if self._is_new(self.protocol.ir.action(name).place.file):
+                refused = self._refused(name)
+                own = [each for each in refused if self._is_new(self._place_of(each).file)]
+                found += [self._nearest(name, own)] if own else []
+        return tuple(found)
+
+    def _is_new(self, file: str) -> bool:
+        """Whether a file is not that of the spec that has declared the check."""
+        return file != class_text(self.after_faults.recovery.first_owner).source.file
+
+    def _place_of(self, refused: _Refused) -> ir.Place:
+        return places_reached(self.protocol, refused.failure)[-1]
+
+    def _refused(self, name: str) -> Iterator[_Refused]:
+        action = self.protocol.ir.action(name)
+        for derived_state in self.states:
+            state = projected(derived_state, self.protocol)
+            for step in _steps_of_live_nodes(action, derived_state, self.after_faults):
+                failure = outcome(self.protocol, state, step)
+                if not isinstance(failure, State | LeavesScope):
+                    yield _Refused(state, step, failure)
+
+    def _nearest(self, name: str, refused: Sequence[_Refused]) -> BlockedStep:
+        """The refusal of the step that passes the most guards."""
+        if not refused:
+            return BlockedStep(name, None)
+
+        def lines(each: _Refused) -> list[int]:
+            return [place.line for place in places_reached(self.protocol, each.failure)]
+
+        nearest = max(refused, key=lines)
+        refusal = nearest_of(self.protocol, nearest.state, {nearest.step: nearest.failure})
+        place = self._place_of(nearest)
+        guards = (s for s in self.protocol.ir.action(name).body if isinstance(s, ir.Require))
+        first = next((guard.place for guard in guards), ir.NOWHERE)
+        is_first = (first.file, first.line) == (place.file, place.line)
+        return BlockedStep(name, refusal, is_new=self._is_new(place.file), is_first_guard=is_first)
+
+
+def _steps_of_live_nodes(
+    action: ir.Action, state: State, after_faults: AfterFaults
+) -> Iterator[Step]:
+    """The steps that pass the derived spec's guards on their arguments."""
+    nodes = after_faults.participants[action.name].named
+    lost = {
+        parameter.name: state[lost_copy(parameter.domain.set.variable)]
+        for parameter in action.parameters
+        if isinstance(parameter.domain, ir.SetDomain)
+        and isinstance(parameter.domain.set, ir.Read)
+        and parameter.domain.set.variable in after_faults.remembered
+    }
+    for step in after_faults.spec.choices(action, state):
+        arguments = dict(step.arguments)
+        is_lost = any(arguments[name] in members for name, members in lost.items())
+        if not is_lost and all(_value(node, arguments) in state[LIVE] for node in nodes):
+            yield step
+
+
+def _value(node: ir.Expr, arguments: dict[str, Any]) -> Any:
+    if isinstance(node, ir.Field):
+        return getattr(_value(node.record, arguments), node.name)
+    assert isinstance(node, ir.Name)
+    return arguments[node.name]

@@ -1,0 +1,270 @@
+"""Checks whether a spec can always recover, in the order that `__init__.py` describes."""
+
+import functools
+import math
+from contextlib import AbstractContextManager
+from dataclasses import dataclass, replace
+
+import numpy as np
+
+from ionian.language.parsing.recovery import Outdated, ParsedRecovery, parse_recovery
+from ionian.language.types import elements_of, SetType
+from ionian.model_check.explore.common import effort
+from ionian.model_check.explore.common.contract import NotCompilable, Options, Stopped, time_is_up
+from ionian.platforms.threads import shortage
+from ionian.model_check.recovery import scopes
+from ionian.model_check.recovery.after_faults import AfterFaults
+from ionian.model_check.recovery.blocked_steps import Guards, never_enabled
+from ionian.model_check.recovery.closure import Closure
+from ionian.model_check.recovery.listing import EarlyStates, replayed, starts_in_boxes
+from ionian.model_check.recovery.result import STUCK, Alarm, Finding, RecoveryResult, Undecided
+from ionian.model_check.recovery.scopes import Live
+from ionian.model_check.recovery.search import RecoverySearch
+from ionian.model_check.recovery.starts import Starts, first_state, refuse_inner_maps
+from ionian.model_check.shared.running.history import with_history
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.platforms.engine_lock import exclusive
+from ionian.platforms.progress import doing
+from ionian.platforms.time_limit import TimeLimit
+from ionian.spec.language import Map, Protocol, ScopeError, SpecError, State
+
+EFFORT_SECONDS = 10.0
+"""The nominal seconds for all starts of a scope. An alarm gets as many again, for its report."""
+INTERRUPTED = "interrupted"
+_FIRST_STATES = 2_000
+_GROWTH = 8
+
+
+@exclusive
+def check_recovery(
+    protocol: Protocol,
+    *,
+    after: Trace | None = None,
+    effort_seconds: float | None = EFFORT_SECONDS,
+    max_time: float | None = None,
+    max_memory: int | None = None,
+) -> RecoveryResult:
+    """Check the starts of a protocol's scope. Its class must declare a `Recovery`.
+
+    With `after`, only the starts at the end of that run are checked. Raises SpecError for a
+    mistake in the declaration.
+    """
+    unknown = RecoveryResult(origin=Origin.of(protocol), finding=Finding.NOT_COVERED)
+    try:
+        recovery = parse_recovery(type(protocol), Protocol)
+    except Outdated as misfit:
+        return replace(unknown, reason=f"`recovery_check` does not fit: {misfit}")
+    limits = Options(max_time=max_time, max_memory=max_memory)
+    timer = TimeLimit(max_time)
+    try:
+        with timer.running(), doing("checking recovery"):
+            check = _Check(protocol, recovery, limits, effort_seconds)
+            unknown = replace(unknown, lost=check.lost, kept=check.kept)
+            return check.result(unknown, after)
+    except KeyboardInterrupt:
+        reason = time_is_up(max_time) if timer.has_interrupted else INTERRUPTED
+    except Stopped as stop:
+        reason = str(stop)
+        if timer.has_interrupted:
+            reason = time_is_up(max_time)
+    except MemoryError as error:
+        reason = shortage(error)
+    except (Undecided, NotCompilable, ScopeError) as error:
+        reason = error.args[0]
+    except SpecError as error:
+        reason = str(error).partition("\n")[0]  # it may need a switch or a larger scope
+    return replace(unknown, reason=reason, is_interrupted=reason == INTERRUPTED)
+
+
+@dataclass(frozen=True)
+class _Stuck:
+    """A start that has failed in both scopes."""
+
+    live: Live
+    source: int
+    has_leader: bool
+
+
+class _Check:
+    """The check of one scope of starts."""
+
+    def __init__(
+        self, protocol: Protocol, recovery: ParsedRecovery, limits: Options, seconds: float | None
+    ) -> None:
+        self.protocol = protocol
+        self.recovery = recovery
+        self.limits = limits
+        self.seconds = seconds
+        self.own = AfterFaults(protocol, recovery)
+        self.spare = scopes.spare_of(protocol, recovery)
+        self.nodes = elements_of(recovery.nodes, protocol.context.sizes)
+        self.live_sets = scopes.live_sets(protocol, recovery.nodes, recovery.declared.max_down)
+        sets = (v.name for v in self.own.kept if isinstance(v.type, SetType))
+        self.kept = tuple(name for name in sets if name not in self.own.remembered)
+        lost = {*self.own.messages, *self.own.remembered}
+        self.lost = tuple(v.name for v in protocol.ir.variables if v.name in lost)
+        self.searches: list[RecoverySearch] = []
+
+    def result(self, unknown: RecoveryResult, after: Trace | None) -> RecoveryResult:
+        """The verdict. Raises Undecided or Stopped if there is none."""
+        refuse_inner_maps(self.own, [self.protocol.sort_names()[name].cls for name in self.spare])
+        with self._effort():
+            starts, states = self._all_starts() if after is None else (self._at_end(after), None)
+            stuck = self._first_stuck(starts)
+        found = replace(
+            unknown,
+            finding=Finding.RECOVERS,
+            max_down=len(self.nodes) - min(map(len, self.live_sets)),
+            starts=len(starts),
+            searched_states=sum(search.expanded for search in self.searches),
+        )
+        if stuck is None:
+            return found
+        try:
+            with self._effort():
+                finding, alarm = self._confirmed(stuck, states, after)
+        except Stopped as stop:
+            if str(stop) != effort.EFFORT_SPENT:
+                raise
+            raise Undecided("a start seems stuck, but the effort to confirm it is used up") from None
+        return replace(found, finding=finding, alarm=alarm)
+
+    def _effort(self) -> AbstractContextManager[None]:
+        return effort.only(() if self.seconds is None else (effort.limit(self.seconds),))
+
+    def _after_faults(self, spare: scopes.Spare) -> AfterFaults:
+        return AfterFaults(scopes.enlarged(self.protocol, spare), self.recovery)
+
+    def _new_search(self, spare: scopes.Spare) -> RecoverySearch:
+        self.searches.append(RecoverySearch(self._after_faults(spare), self.limits))
+        return self.searches[-1]
+
+    @functools.cached_property
+    def near(self) -> RecoverySearch:
+        return self._new_search(scopes.first_spare(self.protocol, self.spare))
+
+    @functools.cached_property
+    def far(self) -> RecoverySearch:
+        return self._new_search(self.spare)
+
+    # --- Finding a stuck start
+
+    def _all_starts(self) -> tuple[Starts, EarlyStates | None]:
+        """The starts, and the search that has listed them if it knows a run to each."""
+        if (starts := starts_in_boxes(self.own, self.live_sets, self.limits)) is not None:
+            return starts, None
+        states = EarlyStates(self.own, self.limits, math.inf)
+        return states.starts(self.live_sets), states
+
+    def _at_end(self, trace: Trace) -> Starts:
+        return Starts.of_state(trace.states[-1], self.live_sets, self.own)
+
+    def _first_stuck(self, starts: Starts, *, needs_leader: bool = False) -> _Stuck | None:
+        """Starts with a leader come first: they need no new terms, so their verdict can be exact."""
+        near = self.near
+        has_leader = near.have_leaders(starts.packed(near.layout, near.after_faults))
+        order = np.argsort(~has_leader, kind="stable")
+        starts = starts.select(order)
+        rows = starts.packed(near.layout, near.after_faults)
+        far_rows = functools.cache(lambda: starts.packed(self.far.layout, self.far.after_faults))
+        end = int(has_leader.sum()) if needs_leader else len(starts)
+        begin = 0
+        while (k := near.first_stuck(rows, begin, end)) is not None:
+            if self.far.first_stuck(far_rows(), k, k + 1) is not None:
+                return _Stuck(starts.live_in(k), int(starts.sources[k]), bool(has_leader[order[k]]))
+            begin = k + 1
+        return None
+
+    def _run_to(self, stuck: _Stuck, states: EarlyStates | None) -> tuple[Trace, Live]:
+        """A short run to a stuck start. Boxes keep no runs, so covering looks for an early one."""
+        max_states = _FIRST_STATES
+        while states is None:
+            early = EarlyStates(self.own, self.limits, max_states)
+            starts = early.starts(self.live_sets)
+            if found := self._first_stuck(starts, needs_leader=stuck.has_leader):
+                stuck, states = found, early
+            elif early.is_complete:
+                raise Undecided("a start seems stuck, but no run leads to it")
+            max_states *= _GROWTH
+        trace = with_history(self.protocol, states.run_to(stuck.source, stuck.live))
+        if trace is None:
+            raise Undecided("a start seems stuck, but the history of its run exceeds the scope")
+        return trace, stuck.live
+
+    # --- Confirming it
+
+    def _confirmed(
+        self, stuck: _Stuck, states: EarlyStates | None, after: Trace | None
+    ) -> tuple[Finding, Alarm]:
+        if after is not None and after.steps:
+            return self._alarm(after, stuck.live)
+        if found := self._fewer_faults():
+            return found
+        if after is not None:
+            return self._alarm(after, stuck.live)
+        return self._alarm(*self._run_to(stuck, states))
+
+    def _fewer_faults(self) -> tuple[Finding, Alarm] | None:
+        """The alarm if a quorum is stuck even in the initial state, but more nodes are not."""
+        initial = first_state(self.protocol)
+        stuck = self._first_stuck(Starts.of_state(initial, self.live_sets, self.own))
+        if stuck is None:
+            return None
+        for max_down in reversed(range(len(self.nodes) - len(stuck.live))):
+            larger = scopes.live_sets(self.protocol, self.recovery.nodes, max_down)
+            if self._first_stuck(Starts.of_state(initial, larger, self.own)) is None:
+                _, alarm = self._alarm(Trace(Origin.of(self.protocol), initial), stuck.live)
+                owner = self.recovery.first_owner
+                parent = "" if owner is type(self.protocol) else owner.__name__
+                return Finding.FEWER_FAULTS, replace(alarm, max_down=max_down, parent=parent)
+        return None
+
+    def _alarm(self, trace: Trace, live: Live) -> tuple[Finding, Alarm]:
+        after_faults = self.far.after_faults
+        closure = self._closure(after_faults, trace, live)
+        is_exact = not self._meets_a_bound(closure, trace, live) and closure.is_certified()
+        declared = self.recovery.declared
+        idle = [name for name in never_enabled(closure) if name not in declared.faults]
+        timers = [name for name in idle if name in declared.timers and closure.always_has_leader]
+        guards = Guards(closure, after_faults)
+        possible = [a for a in closure.actions if a not in (*idle, *declared.faults)]
+        alarm = Alarm(
+            trace=replace(trace, violates=STUCK),
+            live=tuple(str(node) for k, node in enumerate(self.nodes) if k in live),
+            down=tuple(str(node) for k, node in enumerate(self.nodes) if k not in live),
+            goal=self.recovery.goal.name,
+            waiting_timers=tuple(timers),
+            spare=tuple(self.spare.items()),
+            following_states=len(closure),
+            blocked=guards.blocked([name for name in idle if name not in timers]),
+            hindered=guards.new_guards(possible),
+        )
+        return Finding.NEVER if is_exact else Finding.NOT_WITHIN_BOUNDS, alarm
+
+    def _meets_a_bound(self, closure: Closure, trace: Trace, live: Live) -> bool:
+        if closure.outcome.left_scope:
+            return True
+        if not self.spare:
+            return False
+        smaller = self._after_faults({name: count - 1 for name, count in self.spare.items()})
+        return not closure.is_as_large_as(self._closure(smaller, trace, live))
+
+    def _closure(self, after_faults: AfterFaults, trace: Trace, live: Live) -> Closure:
+        """What can follow a run in a larger scope. The run is replayed, so its end is reachable."""
+        spec = after_faults.spec
+        steps = [step for step, _ in trace.steps]
+        for initial in spec.initial_states(any_history=True):
+            if _extends(initial, trace.initial) and (run := replayed(spec, initial, steps)):
+                start = Starts.of_state(run.states[-1], [live], after_faults)
+                return Closure(after_faults, start, self.limits)
+        raise Undecided("a start seems stuck, but its run is not possible in a larger scope")
+
+
+def _extends(larger: State, smaller: State) -> bool:
+    """Whether a state of a larger scope differs only by the entries for new keys."""
+    return all(
+        set(smaller[name].items()) <= set(value.items())
+        if isinstance(value, Map)
+        else smaller[name] == value
+        for name, value in larger.items()
+    )

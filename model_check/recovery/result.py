@@ -1,0 +1,132 @@
+"""The verdict of a check of recovery."""
+
+from dataclasses import dataclass
+from enum import StrEnum
+from typing import Any
+
+from ionian.model_check.shared.explaining.refusal import Refusal
+
+from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.model_check.shared.verdicts.verdict import as_json
+
+
+STUCK = "recovery_check"
+"""What the run of an alarm violates. It is the name of the declaration."""
+
+
+class Finding(StrEnum):
+    """What the check has found out."""
+
+    RECOVERS = "recovers"
+    NEVER = "never"
+    """A start is stuck, with any number of terms, entries and so on."""
+    NOT_WITHIN_BOUNDS = "not_within_bounds"
+    """A start is stuck at least until its spare elements are used up."""
+    FEWER_FAULTS = "fewer_faults"
+    """Even the initial state is stuck, but only if too many nodes are down."""
+    NOT_COVERED = "not_covered"
+
+
+class Undecided(Exception):
+    """The check cannot answer. The message gives the reason."""
+
+
+@dataclass(frozen=True)
+class BlockedStep:
+    """An action that a guard refuses in the states that can follow a stuck start."""
+
+    action: str
+    refusal: Refusal | None
+    """The guard that refuses its nearest step. None if it has no message to receive."""
+    is_new: bool = False
+    """Whether a variant has written that guard."""
+    is_first_guard: bool = False
+
+    def to_json(self) -> dict[str, Any]:
+        """The action and its guard as JSON values."""
+        return {
+            "action": self.action,
+            "guard": self.refusal and self.refusal.conjunct,
+            "place": self.refusal and self.refusal.place,
+        }
+
+
+@dataclass(frozen=True, kw_only=True)
+class Alarm:
+    """A stuck start."""
+
+    trace: Trace
+    """A run of the spec itself. The messages are lost after its last step."""
+    live: tuple[str, ...]
+    down: tuple[str, ...]
+    goal: str
+    """The name of the helper or witness that never becomes true."""
+    waiting_timers: tuple[str, ...]
+    """The timers that never fire, because a live node always leads."""
+    spare: tuple[tuple[str, int], ...]
+    """How many further elements of each sort the recovery had."""
+    following_states: int
+    blocked: tuple[BlockedStep, ...]
+    """The actions that none of these states enables."""
+    hindered: tuple[BlockedStep, ...]
+    """The other actions that a variant's guard refuses in some of them."""
+    max_down: int | None = None
+    """With FEWER_FAULTS: how many nodes may be down, so that the initial state recovers."""
+    parent: str = ""
+    """With FEWER_FAULTS: the base class that declares the check, if there is one."""
+
+    def to_json(self) -> dict[str, Any]:
+        """The alarm as JSON values."""
+        return {
+            "live": list(self.live),
+            "down": list(self.down),
+            "goal": self.goal,
+            "waiting_timers": list(self.waiting_timers),
+            "spare": dict(self.spare),
+            "following_states": self.following_states,
+            "blocked": as_json(self.blocked),
+            "hindered": as_json(self.hindered),
+            "max_down": self.max_down,
+            "trace": as_json(self.trace),
+        }
+
+
+@dataclass(frozen=True, kw_only=True)
+class RecoveryResult:
+    """The answer for one scope of starts."""
+
+    origin: Origin
+    finding: Finding
+    reason: str = ""
+    """Why recovery is not covered."""
+    is_interrupted: bool = False
+    alarm: Alarm | None = None
+    max_down: int = 0
+    """The most nodes that are down in a start."""
+    lost: tuple[str, ...] = ()
+    """The variables whose messages are lost."""
+    kept: tuple[str, ...] = ()
+    """The other sets. They keep their members, because the spec does not call them messages."""
+    starts: int = 0
+    searched_states: int = 0
+
+    @property
+    def status(self) -> int:
+        """The exit status that this result demands."""
+        if self.alarm is None:
+            return 0
+        return 1 if self.finding is Finding.NEVER else 3
+
+    def to_json(self) -> dict[str, Any]:
+        """The result as JSON values, always with the same keys."""
+        return {
+            "scope": dict(self.origin.scope.sizes),
+            "finding": self.finding.value,
+            "reason": self.reason,
+            "max_down": self.max_down,
+            "lost": list(self.lost),
+            "kept": list(self.kept),
+            "starts": self.starts,
+            "searched_states": self.searched_states,
+            "alarm": self.alarm and self.alarm.to_json(),
+        }
