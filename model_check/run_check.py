@@ -4,7 +4,7 @@
 
 - An invariant, a property of steps and a refinement are violated if they are false *anywhere* in
   the run. Later steps cannot undo that.
-- A deadlock is a matter of the last state.
+- A deadlock is a matter of the last state. So is a cluster that cannot recover.
 - A temporal property is violated only by a loop that closes and is fair (`lassos.py`).
 """
 
@@ -13,13 +13,15 @@ from dataclasses import dataclass, replace
 from functools import cache, lru_cache, partial
 
 from ionian.language import ir
+from ionian.language.parsing.recovery import checks_recovery
 from ionian.model_check.explore.interpreted.checks import RefinementMapping
+from ionian.model_check.recovery.result import STUCK, RecoveryResult
 from ionian.model_check.shared.explaining.explain import name_only
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.running.lassos import why_no_loop
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.verdicts import verdict
-from ionian.spec.language import Protocol, State
+from ionian.spec.language import IonianError, Protocol, State
 
 _KEPT_VALUES = 1 << 16
 """Enough for all properties along the explorer's longest run, so one more step costs one step."""
@@ -33,10 +35,12 @@ class RunViolation:
         property: Its name, which may also be `DEADLOCK` or that of a refinement mapping.
         run: The part of the run that shows it. For a safety property, that ends with the step that
             last made it false.
+        stuck: For `STUCK`: who cannot recover after the run, and why.
     """
 
     property: str
     run: Trace
+    stuck: RecoveryResult | None = None
 
     def is_at(self, step: int) -> bool:
         """Whether the violation happens in this step."""
@@ -56,6 +60,8 @@ class RunChecker:
 
     def violation(self, run: Trace, name: str) -> RunViolation | None:
         """How a run violates a property. None if it does not, or if the property is unknown."""
+        if name == STUCK and checks_recovery(type(self.protocol)):
+            return self._stuck_after(run)
         if not self._is_about_each_step(name):
             is_violated = verdict.violation(self.protocol, name, run, name_only) is not None
             return RunViolation(name, replace(run, violates=name)) if is_violated else None
@@ -89,6 +95,14 @@ class RunChecker:
         if not named and self.liveness_violations(run):
             return ""
         return why_no_loop(self.protocol, run, *(named or self.temporal))
+
+    def _stuck_after(self, run: Trace) -> RunViolation | None:
+        from ionian.model_check.recovery.check import check_recovery  # noqa: PLC0415  # it loads LLVM
+
+        result = check_recovery(self.protocol, after=run)
+        if result.reason:
+            raise IonianError(f"cannot tell whether the run ends stuck: {result.reason}")
+        return None if result.alarm is None else RunViolation(STUCK, result.alarm.trace, result)
 
     def _violations(self, run: Trace, properties: Iterable[ir.Property]) -> Iterator[RunViolation]:
         return filter(None, (self.violation(run, each.name) for each in properties))

@@ -13,7 +13,8 @@ class Recovery:
     live nodes must still be able to reach the `goal`.
 
     A subclass states only what differs: its names are added to the inherited tuples, its sizes to
-    the inherited scopes, and any other field replaces the inherited one.
+    the inherited scopes, and any other field replaces the inherited one. But a declaration with
+    `nodes` is complete, and inherits nothing.
     """
 
     nodes: type | None = None

@@ -47,9 +47,9 @@ def opts_out(cls: type) -> bool:
     return bool(owners) and vars(owners[0])[ATTRIBUTE] is None
 
 
-def declares_recovery(cls: type) -> bool:
-    """Whether a class has or inherits a `recovery_check`, be it None."""
-    return bool(_owners(cls))
+def checks_recovery(cls: type) -> bool:
+    """Whether a class has or inherits a `recovery_check`, and does not opt out."""
+    return bool(_owners(cls)) and not opts_out(cls)
 
 
 def parse_recovery(cls: type, base: type) -> ParsedRecovery:
@@ -59,17 +59,19 @@ def parse_recovery(cls: type, base: type) -> ParsedRecovery:
     """
     owners: list[type] = []
     for owner in _owners(cls):
-        if vars(owner)[ATTRIBUTE] is None:
+        own = vars(owner)[ATTRIBUTE]
+        if own is None:
             break
+        _check_form(own, _place(owner, cls))
         owners.insert(0, owner)
+        if own.nodes is not None:
+            break
     declared = Recovery()
     for owner in owners:
         own = vars(owner)[ATTRIBUTE]
-        _check_form(own, _place(owner, cls))
         # Names are checked where they were written, since a variant may drop what they name.
-        protocol = _protocol_of(owner, cls)
-        _check_names(own, vars(protocol).get("__original__", protocol), _place(owner, cls))
-        declared = _merged(declared, _within(own, reading_of(protocol).whole))
+        _check_names(own, _protocol_of(owner, cls), _place(owner, cls))
+        declared = _merged(declared, own)
     if declared.nodes is None or not declared.goal:
         instead = 'write Recovery(nodes=Node, goal="a_helper", messages=("sent",))'
         raise _place(owners[0], cls).error(f"`{ATTRIBUTE}` needs `nodes` and `goal`; {instead}")
@@ -85,7 +87,13 @@ def parse_recovery(cls: type, base: type) -> ParsedRecovery:
     addressees = tuple((match[1], match[2]) for match in matches)
     first = _protocol_of(owners[0], cls)
     parsed = ParsedRecovery(declared, first, nodes, condition("goal"), has_leader, addressees)
-    _refuse_outdated(parsed, reading_of(cls).ir)
+    try:
+        _refuse_outdated(parsed, reading_of(cls).ir)
+    except Outdated as misfit:
+        own = vars(cls).get(ATTRIBUTE)
+        if isinstance(own, Recovery) and own.addressees:
+            raise _place(cls, cls).error(f"`{ATTRIBUTE}` does not fit: {misfit}") from None
+        raise
     return parsed
 
 
@@ -103,16 +111,6 @@ def _protocol_of(owner: type, cls: type) -> type:
     """A protocol itself. For a mixin, the first protocol that has it."""
     read = (each for each in reversed(cls.__mro__) if "__reading__" in vars(each))
     return next(each for each in read if issubclass(each, owner))
-
-
-def _within(own: Recovery, spec: ir.ProtocolIR) -> Recovery:
-    """The copy of a base lacks its optional parts, whose names a subclass may use itself."""
-    variables = {variable.name for variable in spec.variables}
-    return replace(
-        own,
-        messages=tuple(name for name in own.messages if name in variables),
-        remembered=tuple(name for name in own.remembered if name in variables),
-    )
 
 
 def _merged(inherited: Recovery, own: Recovery) -> Recovery:
@@ -214,7 +212,8 @@ def _condition(cls: type, base: type, owner: type, name: str, nodes: SortType) -
         elif not (witness := parse_property(definitions, method)).on_step:
             parsed = ir.Helper(name, (), witness.body, witness.doc, witness.place)
     if isinstance(parsed, ir.Helper) and parsed.body.type == BOOL:
-        if [type_ for _, type_ in parsed.parameters] in ([], [SetType(nodes)]):
+        types = [type_ for _, type_ in parsed.parameters]
+        if types in ([], [SetType(nodes)]):
             return parsed
     instead = f"write `def {name}(self, live: Set[{nodes}]) -> bool`"
     raise method.place.error(f"`{ATTRIBUTE}` needs a condition on one state; {instead}")

@@ -27,6 +27,7 @@ Start at `check.py`.
 - `listing.py`: lists the reachable states, and finds a short run to one.
 - `starts.py`: turns these states into starts, and into rows for any scope.
 - `search.py`, `kernel.py`: the depth-first search.
+- `crashed_nodes.py`: prevents a false alarm for a variant that models crashes itself.
 - `closure.py`: all states that can follow a stuck start, and their certificate.
 - `blocked_steps.py`: the steps that can never happen again, with the guards that refuse them.
 """

@@ -23,7 +23,7 @@ from ionian.model_check.explore.confirm.unused_reductions import permutation_cou
 from ionian.model_check.explore.prepare.normal_form.steps import normalized
 from ionian.model_check.recovery.result import Undecided
 from ionian.model_check.shared.running.history import unread_history, without_history
-from ionian.spec.language import Protocol
+from ionian.spec.language import Protocol, Step
 
 # No spec can have a variable whose name begins with two underscores.
 LIVE = "__live"
@@ -92,7 +92,9 @@ class AfterFaults:
         spec = self.spec.ir
         added = [(LIVE, self._live.type), (HAS_REQUESTED, BOOL)]
         added += [(lost_copy(name), spec.variable(name).type) for name in self.remembered]
-        variables = (ir.Variable(name, type_, "persistent", "", spec.place) for name, type_ in added)
+        variables = (
+            ir.Variable(name, type_, "persistent", "", spec.place) for name, type_ in added
+        )
         not_recovered = negated(all_of(self._has_requested, self._goal))
         has_no_leader = negated(self._has_leader) if self._has_leader else TRUE
         properties = (
@@ -112,6 +114,11 @@ class AfterFaults:
         """The protocol whose reachable states are the starts. CPython can run it."""
         bare = replace(self.spec.ir, properties=(), refinements=())
         return normalized(with_ir(self.spec, bare), cover=True)
+
+    def nodes_of(self, step: Step) -> set[Any]:
+        """The nodes that must be live for a step."""
+        arguments = dict(step.arguments)
+        return {_value(node, arguments) for node in self.participants[step.action].named}
 
     def _may_happen(self, action: ir.Action) -> bool:
         """A fault of a node that is down helps only if the others can see it."""
@@ -212,6 +219,13 @@ def _in_parameters(value: ir.Expr, names: Mapping[str, ir.Expr | None]) -> ir.Ex
         case ir.Read(variable=variable) if variable == LIVE:
             return value
     return None
+
+
+def _value(node: ir.Expr, arguments: Mapping[str, Any]) -> Any:
+    if isinstance(node, ir.Field):
+        return getattr(_value(node.record, arguments), node.name)
+    assert isinstance(node, ir.Name)
+    return arguments[node.name]
 
 
 def is_symmetric(protocol: Protocol) -> bool:

@@ -3,7 +3,6 @@
 import itertools
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from typing import Any
 
 from ionian.language import ir
 from ionian.language.errors import LeavesScope
@@ -96,7 +95,6 @@ def _steps_of_live_nodes(
     action: ir.Action, state: State, after_faults: AfterFaults
 ) -> Iterator[Step]:
     """The steps that pass the derived spec's guards on their arguments."""
-    nodes = after_faults.participants[action.name].named
     lost = {
         parameter.name: state[lost_copy(parameter.domain.set.variable)]
         for parameter in action.parameters
@@ -107,12 +105,5 @@ def _steps_of_live_nodes(
     for step in after_faults.spec.choices(action, state):
         arguments = dict(step.arguments)
         is_lost = any(arguments[name] in members for name, members in lost.items())
-        if not is_lost and all(_value(node, arguments) in state[LIVE] for node in nodes):
+        if not is_lost and after_faults.nodes_of(step) <= state[LIVE]:
             yield step
-
-
-def _value(node: ir.Expr, arguments: dict[str, Any]) -> Any:
-    if isinstance(node, ir.Field):
-        return getattr(_value(node.record, arguments), node.name)
-    assert isinstance(node, ir.Name)
-    return arguments[node.name]

@@ -8,14 +8,14 @@ from dataclasses import dataclass, replace
 import numpy as np
 
 from ionian.language.parsing.recovery import Outdated, ParsedRecovery, parse_recovery
-from ionian.language.types import elements_of, SetType
+from ionian.language.types import SetType, elements_of
 from ionian.model_check.explore.common import effort
 from ionian.model_check.explore.common.contract import NotCompilable, Options, Stopped, time_is_up
-from ionian.platforms.threads import shortage
 from ionian.model_check.recovery import scopes
 from ionian.model_check.recovery.after_faults import AfterFaults
 from ionian.model_check.recovery.blocked_steps import Guards, never_enabled
 from ionian.model_check.recovery.closure import Closure
+from ionian.model_check.recovery.crashed_nodes import refuse_crashed_nodes
 from ionian.model_check.recovery.listing import EarlyStates, replayed, starts_in_boxes
 from ionian.model_check.recovery.result import STUCK, Alarm, Finding, RecoveryResult, Undecided
 from ionian.model_check.recovery.scopes import Live
@@ -25,6 +25,7 @@ from ionian.model_check.shared.running.history import with_history
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.platforms.engine_lock import exclusive
 from ionian.platforms.progress import doing
+from ionian.platforms.threads import shortage
 from ionian.platforms.time_limit import TimeLimit
 from ionian.spec.language import Map, Protocol, ScopeError, SpecError, State
 
@@ -74,6 +75,18 @@ def check_recovery(
     except SpecError as error:
         reason = str(error).partition("\n")[0]  # it may need a switch or a larger scope
     return replace(unknown, reason=reason, is_interrupted=reason == INTERRUPTED)
+
+
+def recovery_scopes(default: Protocol) -> list[Protocol]:
+    """What a check without sizes covers: the declared scope, and then each switch turned on.
+
+    Raises SpecError for a mistake in the declaration.
+    """
+    try:
+        declared = parse_recovery(type(default), Protocol).declared
+    except Outdated:
+        return [default]  # `check_recovery` gives the reason
+    return scopes.starting_protocols(default, declared)
 
 
 @dataclass(frozen=True)
@@ -126,7 +139,8 @@ class _Check:
         except Stopped as stop:
             if str(stop) != effort.EFFORT_SPENT:
                 raise
-            raise Undecided("a start seems stuck, but the effort to confirm it is used up") from None
+            reason = "a start seems stuck, but the effort to confirm it is used up"
+            raise Undecided(reason) from None
         return replace(found, finding=finding, alarm=alarm)
 
     def _effort(self) -> AbstractContextManager[None]:
@@ -160,7 +174,7 @@ class _Check:
         return Starts.of_state(trace.states[-1], self.live_sets, self.own)
 
     def _first_stuck(self, starts: Starts, *, needs_leader: bool = False) -> _Stuck | None:
-        """Starts with a leader come first: they need no new terms, so their verdict can be exact."""
+        """Starts with a leader come first: they need no new terms, so "never" may follow."""
         near = self.near
         has_leader = near.have_leaders(starts.packed(near.layout, near.after_faults))
         order = np.argsort(~has_leader, kind="stable")
@@ -221,6 +235,7 @@ class _Check:
 
     def _alarm(self, trace: Trace, live: Live) -> tuple[Finding, Alarm]:
         after_faults = self.far.after_faults
+        refuse_crashed_nodes(after_faults, _end_of(trace, after_faults), live)
         closure = self._closure(after_faults, trace, live)
         is_exact = not self._meets_a_bound(closure, trace, live) and closure.is_certified()
         declared = self.recovery.declared
@@ -250,14 +265,18 @@ class _Check:
         return not closure.is_as_large_as(self._closure(smaller, trace, live))
 
     def _closure(self, after_faults: AfterFaults, trace: Trace, live: Live) -> Closure:
-        """What can follow a run in a larger scope. The run is replayed, so its end is reachable."""
-        spec = after_faults.spec
-        steps = [step for step, _ in trace.steps]
-        for initial in spec.initial_states(any_history=True):
-            if _extends(initial, trace.initial) and (run := replayed(spec, initial, steps)):
-                start = Starts.of_state(run.states[-1], [live], after_faults)
-                return Closure(after_faults, start, self.limits)
-        raise Undecided("a start seems stuck, but its run is not possible in a larger scope")
+        start = Starts.of_state(_end_of(trace, after_faults), [live], after_faults)
+        return Closure(after_faults, start, self.limits)
+
+
+def _end_of(trace: Trace, after_faults: AfterFaults) -> State:
+    """The state after a run in a larger scope. CPython replays it, so that state is reachable."""
+    spec = after_faults.spec
+    steps = [step for step, _ in trace.steps]
+    for initial in spec.initial_states(any_history=True):
+        if _extends(initial, trace.initial) and (run := replayed(spec, initial, steps)):
+            return run.states[-1]
+    raise Undecided("a start seems stuck, but its run is not possible in a larger scope")
 
 
 def _extends(larger: State, smaller: State) -> bool:

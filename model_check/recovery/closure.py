@@ -14,6 +14,7 @@ from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
 from ionian.model_check.explore.common.certificate import TooLarge
 from ionian.model_check.explore.common.chunks import Words
 from ionian.model_check.explore.common.contract import NotCompilable, Options, Stopped, Violation
+from ionian.model_check.explore.native.generating.layout import Layout
 from ionian.model_check.explore.search.covering.certificate import certificate_of_covering
 from ionian.model_check.explore.search.covering.loops import HALF
 from ionian.model_check.explore.search.covering.search import CoveringSearch
@@ -21,7 +22,6 @@ from ionian.model_check.recovery.after_faults import HAS_NO_LEADER, AfterFaults
 from ionian.model_check.recovery.result import Undecided
 from ionian.model_check.recovery.search import options_for
 from ionian.model_check.recovery.starts import Starts
-from ionian.model_check.explore.native.generating.layout import Layout
 from ionian.platforms.time_limit import poll
 from ionian.spec.language import State
 

@@ -5,7 +5,7 @@ is marked as recovering, so most later searches end after a few steps. Any other
 visited only for the start that has made it: that search has ended before it knew the answer.
 
 The stack is the buffer of successors itself. The last row is expanded next, and its successors
-replace it. So the spec's last action is tried first, which in Raft and Paxos is nearest to the goal.
+replace it. So the spec's last action is tried first. In Raft and Paxos, it is nearest to the goal.
 """
 
 from ionian.model_check.explore.native.compiling.kernel import (

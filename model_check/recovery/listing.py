@@ -37,8 +37,8 @@ _COPIES_OF_ROWS = 6
 
 
 def _options(protocol: Protocol, after_faults: AfterFaults, limits: Options) -> Options:
-    symmetry = is_symmetric(protocol)
-    return replace(limits, symmetry=symmetry, eager=True, cover=True, reducible=after_faults.messages)
+    reduced = replace(limits, eager=True, cover=True, reducible=after_faults.messages)
+    return replace(reduced, symmetry=is_symmetric(protocol))
 
 
 def starts_in_boxes(
@@ -166,7 +166,8 @@ class EarlyStates(CoveringSearch):
             value = state[variable.name]
             if variable.name in after_faults.local and not after_faults.sees_down_nodes:
                 nodes = (key[0] if variable.keys[1:] else key for key, _ in value.items())
-                value = list(itertools.compress(value.values(), (sort_key(n) in live for n in nodes)))
+                are_live = (sort_key(node) in live for node in nodes)
+                value = list(itertools.compress(value.values(), are_live))
             view.append(value)
         return view
 

@@ -5,10 +5,8 @@ from enum import StrEnum
 from typing import Any
 
 from ionian.model_check.shared.explaining.refusal import Refusal
-
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.verdicts.verdict import as_json
-
 
 STUCK = "recovery_check"
 """What the run of an alarm violates. It is the name of the declaration."""
@@ -111,11 +109,11 @@ class RecoveryResult:
     searched_states: int = 0
 
     @property
-    def status(self) -> int:
-        """The exit status that this result demands."""
+    def verdict(self) -> str:
+        """The verdict of a check that has nothing else to report."""
         if self.alarm is None:
-            return 0
-        return 1 if self.finding is Finding.NEVER else 3
+            return "holds"
+        return "violated" if self.finding is Finding.NEVER else "inconclusive"
 
     def to_json(self) -> dict[str, Any]:
         """The result as JSON values, always with the same keys."""

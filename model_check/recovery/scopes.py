@@ -8,6 +8,7 @@ from ionian.language.declarations.optional_parts import sizes_of_parts
 from ionian.language.declarations.recovery import Recovery
 from ionian.language.parsing.recovery import ParsedRecovery
 from ionian.language.types import SortType
+from ionian.model_check.recovery.result import Undecided
 from ionian.spec.language import Protocol, Scope, ScopeError
 
 SPARE_IF_ORDERED = 3
@@ -56,9 +57,14 @@ def first_spare(protocol: Protocol, spare: Spare) -> Spare:
 
 
 def enlarged(protocol: Protocol, spare: Spare) -> Protocol:
-    """The protocol with further elements. Raises ScopeError if it allows no such scope."""
+    """The protocol with further elements. Raises Undecided if it allows no such scope."""
     sizes = {name: protocol.scope.sizes[name] + count for name, count in spare.items()}
-    return _at(protocol, protocol.scope.replace(**sizes))
+    try:
+        return _at(protocol, protocol.scope.replace(**sizes))
+    except ScopeError as error:
+        problem = str(error).partition(";")[0]
+        fix = "to keep the size of a sort, give it 0 in `Recovery(spare=Scope(...))`"
+        raise Undecided(f"a recovery needs a larger scope, but {problem}; {fix}") from None
 
 
 def live_sets(protocol: Protocol, nodes: SortType, max_down: int | None) -> list[Live]:

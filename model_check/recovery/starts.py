@@ -103,7 +103,7 @@ class Starts:
         return frozenset(map(sort_key, column.values[column.numbers[number]]))
 
     def packed(self, layout: Layout, after_faults: AfterFaults) -> PackedStarts:
-        """The rows for a derived spec, whose scope may be larger. All sets of messages are empty."""
+        """The rows for a derived spec, whose scope may be larger. They have no messages."""
         columns = dict(self.columns)
         columns |= {lost_copy(name): columns[name] for name in after_faults.remembered}
         needs_no_request = not after_faults.declared.request

@@ -25,12 +25,14 @@ from ionian.report.counterexamples.counterexample import (
     print_trace,
 )
 from ionian.report.counterexamples.questions import check_asked
+from ionian.report.counterexamples.stuck_run import headline, print_why_stuck
 from ionian.report.shared.printing import (
     console,
     print_next,
     print_origin,
     print_scope,
     print_verdict,
+    put,
 )
 from ionian.spec.language import Protocol
 
@@ -92,7 +94,10 @@ def _print_violation(out: Console, protocol: Protocol, found: RunViolation, step
     if not found.is_at(steps):
         out.print(Text(f"step {len(found.run.steps)} violates {found.property}:"))
     mapping = next((r for r in protocol.ir.refinements if r.name == found.property), None)
-    if mapping is not None:
+    if found.stuck is not None:
+        print_why_stuck(out, found.stuck)
+        put(out, headline(found.stuck), 0, style="bold")
+    elif mapping is not None:
         images = refused_images(protocol, mapping.name, found.run)
         print_images(out, mapping.target.__name__, found.run, images)
     else:

@@ -29,6 +29,7 @@ from ionian.report.counterexamples.counterexample import reason_lines
 from ionian.report.counterexamples.other_invariants import other_invariants
 from ionian.report.counterexamples.questions import answers_in_recording, diagram_with_answers
 from ionian.report.counterexamples.recording import Recording, renamed
+from ionian.report.counterexamples.stuck_run import reason_for_page
 from ionian.spec.language import Protocol, State
 
 _TEMPLATE, _STYLE = Path(__file__).with_name("page.html"), Path(__file__).with_name("style.css")
@@ -45,6 +46,9 @@ def write_page(protocol: Protocol, trace: Trace, *, reason: Json = None) -> str:
     """
     shown = diagram_with_answers(protocol, trace)
     found = RunChecker(protocol).violation(trace, trace.violates)
+    if found is not None and found.stuck is not None:
+        data = _data(protocol, replace(trace, violates=""), shown)
+        return _page(data, shown, reason_for_page(found.stuck))
     if found is None or found.is_at(len(trace.steps)):
         return _page(_data(protocol, trace, shown), shown, reason)
     blamed = len(found.run.steps)

@@ -4,6 +4,7 @@
 - `reservations.py`: the first line of a verdict that has missed witnesses or is not proved.
 - `several_scopes.py`: one verdict for the scopes, the proof and the walks of a check without sizes.
 - `scope_rows.py`: a line for each of these scopes.
+- `recovery.py`: whether the cluster can always recover.
 - `any_check.py`: chooses among these reports.
 - `answer.py`: `check --witness` and `check --invariant`.
 - `search_progress.py`: the status line of a running search, and its estimate.

@@ -1,0 +1,118 @@
+"""Says why the cluster cannot recover after a run, in the terminal and on a page."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+
+from rich.console import Console
+
+from ionian.model_check.recovery.result import Alarm, BlockedStep, Finding, RecoveryResult
+from ionian.model_check.shared.running.itf import Json
+from ionian.model_check.shared.running.trace import Origin
+from ionian.model_check.shared.words.wording import counted, listed
+from ionian.report.shared.printing import put
+from ionian.report.shared.size_labels import size_label
+
+_MAX_GUARDS = 3
+
+
+@dataclass(frozen=True)
+class _Line:
+    text: str
+    indent: int = 0
+    style: str = ""
+
+
+def print_why_stuck(out: Console, result: RecoveryResult) -> None:
+    """Print what is assumed after the run, and which steps can never happen again."""
+    assert result.alarm is not None
+    put(out, assumptions(result.alarm), 0, style="bold")
+    for line in _reasons(result, result.alarm):
+        put(out, line.text, line.indent, style=line.style)
+
+
+def reason_for_page(result: RecoveryResult) -> Json:
+    """The same, as `write_page` takes it."""
+    assert result.alarm is not None
+    lines = [line.text for line in _reasons(result, result.alarm)]
+    return {
+        "verdict": result.verdict.upper(),
+        "name": "recovery",
+        "doc": f"{headline(result)}. {assumptions(result.alarm)}",
+        "values": list[Json](lines),
+    }
+
+
+def _reasons(result: RecoveryResult, alarm: Alarm) -> Iterator[_Line]:
+    if result.kept:
+        yield _Line(f"kept, since not declared as messages: {', '.join(result.kept)}", style="dim")
+    if not alarm.blocked:
+        yield _Line("each action remains possible, but no run reaches the goal")
+    elif result.finding is Finding.NEVER:
+        yield _Line("never possible again:")
+    else:
+        yield _Line("not possible again within the bounds:")
+    guarded = [each for each in alarm.blocked if each.refusal is not None]
+    telling = [each for each in guarded if each.is_new or not each.is_first_guard]
+    explained = (telling or guarded)[:_MAX_GUARDS]
+    for each in explained:
+        yield from _guard(each)
+    if others := [each.action for each in alarm.blocked if each not in explained]:
+        yield _Line(", ".join(others), 2)
+    if alarm.hindered and not any(each.is_new for each in explained):
+        yield _Line("refused in some of the states that follow:")
+        for each in alarm.hindered[:_MAX_GUARDS]:
+            yield from _guard(each)
+
+
+def _guard(blocked: BlockedStep) -> Iterator[_Line]:
+    refusal = blocked.refusal
+    assert refusal is not None
+    yield _Line(f"{blocked.action}  ({refusal.place})", 2)
+    yield _Line(f"needs {refusal.conjunct}", 4, "red")
+    if refusal.values:
+        yield _Line(", ".join(f"{name} = {value}" for name, value in refusal.values), 4, "dim")
+
+
+def assumptions(alarm: Alarm) -> str:
+    """Who stays up, and what else is assumed after the run."""
+    who = f"{listed(alarm.live)} {_verb(alarm.live, 'stay')} up"
+    if alarm.down:
+        who += f", {listed(alarm.down)} {_verb(alarm.down, 'stay')} down"
+    if not alarm.trace.steps:
+        return f"From the initial state on, {who}."
+    text = f"Then all messages so far are lost; {who}."
+    if alarm.waiting_timers:
+        text += f" A live node leads, so there is no {' or '.join(alarm.waiting_timers)}."
+    return text
+
+
+def _verb(subjects: tuple[str, ...], verb: str) -> str:
+    return verb if subjects[1:] else f"{verb}s"
+
+
+def headline(result: RecoveryResult) -> str:
+    """What follows the verdict of an alarm."""
+    alarm = result.alarm
+    assert alarm is not None
+    if result.finding is Finding.FEWER_FAULTS:
+        assert result.origin.protocol is not None
+        name = result.origin.protocol.ir.name
+        than = alarm.parent or "its quorums suggest"
+        nodes = len(alarm.live) + len(alarm.down)
+        return (
+            f"{name} tolerates fewer faults than {than}: a new cluster works with "
+            f"{alarm.max_down} of {nodes} nodes down, but not with {len(alarm.down)}"
+        )
+    steps = counted(len(alarm.trace.steps), "step")
+    stuck = f"stuck after {steps}: {listed(alarm.live)}"
+    if result.finding is Finding.NEVER:
+        return f"{stuck} can never recover"
+    return f"{stuck} cannot recover {bounds_in_words(result.origin, alarm)}"
+
+
+def bounds_in_words(origin: Origin, alarm: Alarm) -> str:
+    """Such as "within 3 more ballots and 2 more values"."""
+    assert origin.protocol is not None
+    most_first = sorted(alarm.spare, key=lambda spare: -spare[1])
+    more = (f"{count} more {size_label(origin.protocol, name)}" for name, count in most_first)
+    return f"within {listed(more)}" if alarm.spare else "within this scope"

@@ -1,0 +1,39 @@
+"""Recognizes a "live" node that has crashed, in a variant that models crashes itself.
+
+Raft's `restart` is a crash and a restart in one step, so it is a fault. A variant may split it, and
+keep the name for the second half. A node that waits for that step is down, and not stuck.
+"""
+
+from typing import Any
+
+from ionian.language.types import elements_of
+from ionian.model_check.recovery.after_faults import AfterFaults
+from ionian.model_check.recovery.result import Undecided
+from ionian.model_check.recovery.scopes import Live
+from ionian.model_check.shared.running.evaluation import successors
+from ionian.spec.language import State, Step
+
+
+def refuse_crashed_nodes(after_faults: AfterFaults, state: State, live: Live) -> None:
+    """Raise Undecided if a node can take no step but a fault, and other steps after that."""
+    faults = after_faults.declared.faults
+    nodes = elements_of(after_faults.recovery.nodes, after_faults.spec.context.sizes)
+    for node in (nodes[number] for number in sorted(live)):
+        steps = _steps_of(node, state, after_faults)
+        if any(step.action not in faults for step in steps):
+            continue
+        for fault, after in steps.items():
+            if any(step.action not in faults for step in _steps_of(node, after, after_faults)):
+                raise Undecided(
+                    f"a node may be able to do nothing until `{fault.action}`, which counts as a "
+                    "fault; if it is none, declare a `Recovery` with your own `faults`"
+                )
+
+
+def _steps_of(node: Any, state: State, after_faults: AfterFaults) -> dict[Step, State]:
+    """The steps of the spec itself that use a node's variables, and have an effect."""
+    return {
+        step: after
+        for step, after in successors(after_faults.spec, state)
+        if after != state and node in after_faults.nodes_of(step)
+    }
