@@ -1,9 +1,10 @@
 """Raft: leader election and log replication, Figure 2 of the Raft paper.
 
 Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm (Extended Version)"
-(2014), whose sections and figures are cited below. Messages form grow-only sets: each may arrive
-any number of times, in any order, or never. A step is one event at one node, handled to completion.
-`docs/reference/specs.md` lists where the paper leaves a choice, and where this spec differs.
+(2014); sections and figures below are those of this paper. Messages form grow-only sets: any of
+them may be delivered any number of times, in any order, or never. A step is one event at one node,
+handled to completion as Figure 2 says. `docs/reference/specs.md` lists where the paper leaves a
+choice, and where this spec differs from it.
 
 Each safety rule has a name, so that `ionian break` can remove it and show what goes wrong. A guard
 names its rule with `rule=`, and other code with `in_force(name)`, which is true unless that rule
@@ -11,6 +12,7 @@ has been removed. So read `x or not in_force(...)` as `x`.
 """
 
 from enum import Enum
+from typing import ClassVar
 
 from ionian.spec.abstract.replicated_log import Entry, Index, ReplicatedLog, Term, Value
 from ionian.spec.language import (
@@ -744,7 +746,7 @@ class Raft(Protocol):
             if self.role[n] == Role.LEADER and self.last_term(n) == self.current_term[n]
         )
 
-    recovery_check = Recovery(
+    recovery_check: ClassVar[Recovery | None] = Recovery(
         nodes=Node,
         goal="all_learn_of_a_commit",
         messages=("vote_requests", "vote_replies", "append_requests", "append_replies"),

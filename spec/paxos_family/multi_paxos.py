@@ -4,8 +4,9 @@ Ballots and promises hold for all slots at once.
 
 Lamport, "Paxos Made Simple" (2001), section 3. A leader goes through phase 1 once; then each
 command is one step of phase 2a in a slot of its choice, in any order and as many concurrently as it
-likes. What a new leader proposes in a gap, a no-op, is a value like any other. The implementation
-adds batches, retransmissions and commit notifications, which have no state that safety depends on.
+likes. What a new leader proposes in a gap, a no-op, is a value like any other. Batches,
+retransmissions and commit notifications are left to the implementation: they add no state that
+safety depends on.
 
 The switch `leases` adds leader leases, in the second half of the class: the holder of a lease
 answers reads locally. Corbett et al., "Spanner" (2012), section 4.1.1 and appendix A. A clock shows
@@ -15,6 +16,8 @@ interval, and an acceptor against the early end. So a wide interval costs time, 
 A ballot identifies its leader; a leader that restarts takes a new ballot. The leader names the end
 of the lease in its request, so the spec needs no durations.
 """
+
+from typing import ClassVar
 
 from ionian.spec.abstract.consensus import Value
 from ionian.spec.abstract.consensus_log import ConsensusLog, Slot
@@ -481,7 +484,7 @@ class MultiPaxos(Protocol):
             )
         )
 
-    recovery_check = Recovery(
+    recovery_check: ClassVar[Recovery | None] = Recovery(
         nodes=Acceptor,
         goal="every_slot_is_chosen",
         messages=("prepares", "promises", "lease_grants", "announcements"),
