@@ -1,4 +1,4 @@
-"""The one function that checks a spec: its scopes, its proof, its switches, and then walks."""
+"""The one function that checks a spec: its scopes, its proof, its switches, walks, and recovery."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext
@@ -6,6 +6,7 @@ from contextlib import contextmanager, nullcontext
 from ionian.checks.findings import Findings
 from ionian.checks.listener import Listener
 from ionian.checks.proof import Attempt, asked_of, proving
+from ionian.checks.recovery import planned_starts
 from ionian.checks.request import CheckRequest
 from ionian.checks.result import CheckResult, results_of
 from ionian.checks.searches import Searches
@@ -13,10 +14,11 @@ from ionian.model_check.checking.check import search_for_witnesses
 from ionian.model_check.checking.default_check import DefaultCheckResult
 from ionian.model_check.checking.further_walks import FurtherWalks
 from ionian.model_check.checking.vacuity import Demands, objections_to
-from ionian.model_check.explore.common.contract import ending_in_order
+from ionian.model_check.explore.common.contract import Stopped, ending_in_order
 from ionian.model_check.explore.common.scope_lists import ScopeList
 from ionian.platforms.engine_lock import exclusive
 from ionian.platforms.interrupts import report
+from ionian.spec.language import Protocol
 
 _PROVING = "proving the spec for any size"
 
@@ -41,6 +43,7 @@ def check_spec(request: CheckRequest, listener: Listener | None = None) -> Check
 
 
 def _without_sizes(request: CheckRequest, listener: Listener) -> Findings:
+    starts = planned_starts(request)  # a mistake in their declaration need not wait for the proof
     with _proving(request, listener) as attempt:
         searches = Searches(request, listener, attempt.use_idle_time if attempt else lambda: None)
         searched = searches.thorough() if request.thorough else searches.planned()
@@ -59,6 +62,8 @@ def _without_sizes(request: CheckRequest, listener: Listener) -> Findings:
             searches.with_switches(found)
     if not found.is_over and _needs_walks(found):
         _walk(found, listener)
+    if starts and not found.is_over:
+        _check_recovery(found, starts, listener)
     return found
 
 
@@ -117,6 +122,24 @@ def _walk(found: Findings, listener: Listener) -> None:
 
     with _stage(found, "the random walks in larger scopes", listener):
         found.found_by_walks = walks.run(show)
+
+
+def _check_recovery(found: Findings, starts: list[Protocol], listener: Listener) -> None:
+    """It comes last, so that an alarm hides no violation of safety."""
+    from ionian.model_check.recovery.check import check_recovery  # noqa: PLC0415  # it loads LLVM
+
+    options = found.request.options
+    with _stage(found, "the check of recovery", listener):
+        listener.task("checking that the cluster can always recover")
+        for protocol in starts:
+            result = check_recovery(
+                protocol, max_time=options.max_time, max_memory=options.max_memory
+            )
+            if result.is_stopped:
+                raise Stopped(result.reason)
+            found.recovery.append(result)
+            if result.alarm is not None:
+                return
 
 
 def _simplify(found: Findings) -> None:

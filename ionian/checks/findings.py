@@ -2,12 +2,14 @@
 
 A violation anywhere is the verdict, also if the proof holds. Without one, a check passes only with
 the evidence that the original has: its witnesses, and its proof. Where a property is not proved,
-the listed scopes are all the evidence, so each of them must finish.
+the listed scopes are all the evidence, so each of them must finish. And the cluster must not be
+found stuck.
 """
 
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 
+from ionian.checks.recovery import recovery_caveats
 from ionian.checks.request import CheckRequest
 from ionian.checks.result import CheckResult, Searched, results_of
 from ionian.model_check.checking.default_check import DefaultCheckResult
@@ -17,6 +19,7 @@ from ionian.model_check.checking.several_scopes import way_out
 from ionian.model_check.checking.small_defaults import limits_of_default_scope
 from ionian.model_check.explore.common.effort import EFFORT_SPENT
 from ionian.model_check.explore.confirm.result import LARGER_SCOPES, Result
+from ionian.model_check.recovery.result import RecoveryResult
 from ionian.model_check.shared.loading.conditions import nothing_found
 from ionian.model_check.shared.running.evaluation import TYPE_INVARIANT
 from ionian.model_check.shared.running.switches import (
@@ -46,6 +49,7 @@ class Findings:
     lost: tuple[str, ...] = ()
     walked: list[Walked] = field(default_factory=list)
     found_by_walks: Result | None = None
+    recovery: list[RecoveryResult] = field(default_factory=list)
     shortfalls: tuple[Caveat, ...] = ()
     stage: str = ""
     """The latest stage after the listed scopes, in words."""
@@ -93,6 +97,9 @@ class Findings:
             caveats = self._without_a_run(searched)
         objection = "" if violated is not None or stopped else _objection(caveats)
         verdict = "inconclusive" if stopped or objection else "holds"
+        if stuck := next((each for each in self.recovery if each.alarm), None):
+            verdict = stuck.verdict
+            objection = "" if verdict == "violated" else "the cluster may be unable to recover"
         return CheckResult(
             request=self.request,
             verdict=verdict if violated is None else "violated",
@@ -105,6 +112,7 @@ class Findings:
             proof=self.proof,
             lost=self.lost,
             walked=tuple(self.walked),
+            recovery=tuple(self.recovery),
             shortfalls=self.shortfalls,
             unreached=unreached,
         )
@@ -146,7 +154,7 @@ class Findings:
         found += self._unfinished()
         if unreached and obstacle(found) is None:
             found.append(_STRICTER)
-        return found
+        return [*found, *recovery_caveats(request, self.recovery)]
 
     def _unfinished(self) -> Iterator[Caveat]:
         is_proved = self.proof is not None and self.proof.is_proved

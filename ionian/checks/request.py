@@ -35,6 +35,7 @@ class CheckRequest:
     proves: bool = True
     walks: bool = True
     """Whether random walks follow if a property is not proved."""
+    checks_recovery: bool = True
     unreached: Collection[str] | None = None
     """For an assertion: the only witnesses and actions that the searches need not reach."""
     asked_scope: Scope | None = None

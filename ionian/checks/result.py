@@ -9,6 +9,7 @@ from ionian.model_check.checking.further_walks import Walked
 from ionian.model_check.checking.proof_outcome import ProofOutcome
 from ionian.model_check.checking.thorough import ThoroughResult
 from ionian.model_check.explore.confirm.result import Result
+from ionian.model_check.recovery.result import RecoveryResult
 from ionian.model_check.shared.explaining.explain import Explanation
 from ionian.model_check.shared.running.trace import Origin, Trace, short
 from ionian.model_check.shared.verdicts.verdict import BaseResult, as_json
@@ -19,7 +20,7 @@ type Searched = Result | DefaultCheckResult | ThoroughResult
 
 @dataclass(frozen=True, kw_only=True, repr=False)
 class CheckResult(BaseResult):
-    """One verdict for all scopes, the proof and the walks. Nothing in it is computed again."""
+    """One verdict for the scopes, the proof, the walks and recovery. Nothing is computed again."""
 
     request: CheckRequest
     verdict: str
@@ -38,6 +39,8 @@ class CheckResult(BaseResult):
     lost: tuple[str, ...]
     """The unproved properties that the original has proved, even if the spec accepts that."""
     walked: tuple[Walked, ...]
+    recovery: tuple[RecoveryResult, ...]
+    """One result for each scope of starts, up to the first alarm. Empty if that was skipped."""
     shortfalls: tuple[Caveat, ...]
     """What the searches should have reached, and did not."""
     unreached: tuple[str, ...]
@@ -61,13 +64,22 @@ class CheckResult(BaseResult):
         return [result for result in results_of(self.searched) if result]
 
     @property
+    def stuck(self) -> RecoveryResult | None:
+        """The result with a run after which the cluster cannot recover."""
+        return next((each for each in self.recovery if each.alarm is not None), None)
+
+    @property
     def origin(self) -> Origin:
-        """The spec, with the violated scope if there is one."""
+        """The spec, with the scope of the run if there is one."""
+        if self.stuck is not None:
+            return self.stuck.origin
         return self.searched.origin if self.violated is None else self.violated.origin
 
     @property
     def trace(self) -> Trace | None:
-        """The run that violates a property."""
+        """The run that violates a property, or that ends stuck."""
+        if self.stuck is not None and self.stuck.alarm is not None:
+            return self.stuck.alarm.trace
         return None if self.violated is None else self.violated.trace
 
     @property
@@ -94,9 +106,12 @@ class CheckResult(BaseResult):
             "proof": self.proof,
             "lost_proofs": self.lost,
             "walked_scopes": self.walked,
+            "recovery": self.recovery or None,
             "scope_warnings": [],
             **self._of_scopes(described),
         }
+        if self.stuck is not None:
+            found |= {**self.origin.to_json(), "property": self.property, "trace": self.trace}
         return {**described.to_json(), **as_json(found)}
 
     def _described(self) -> Result:
@@ -132,7 +147,7 @@ class CheckResult(BaseResult):
     @property
     def property(self) -> str:
         """The violated property. Empty if there is none."""
-        return "" if self.violated is None else self.violated.property
+        return "" if self.trace is None else self.trace.violates
 
 
 def results_of(searched: Searched) -> list[Result]:

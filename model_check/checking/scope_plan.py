@@ -6,11 +6,14 @@ replaced by the nearest scope that `init` allows.
 """
 
 from collections.abc import Collection, Iterator
+from contextlib import suppress
 from dataclasses import dataclass
 from itertools import combinations
 
+from ionian.language.declarations.optional_parts import sizes_of_parts
+from ionian.language.parsing.recovery import Outdated, parse_recovery
 from ionian.model_check.explore.common.scope_lists import ScopeList, can_begin
-from ionian.spec.language import Protocol, Scope
+from ionian.spec.language import Protocol, Scope, ScopeError
 
 
 @dataclass(frozen=True)
@@ -82,6 +85,28 @@ def scope_for_switch(protocol: Protocol, switch: str) -> Scope | None:
     listed = (entry.scope for entry in ScopeList.of(spec).entries if switch in entry.scope.sizes)
     allowed = (scope for scope in listed if can_begin(spec, scope, protocol.without))
     return next(allowed, None) or with_switch(protocol, protocol.scope, switch)
+
+
+def scopes_for_recovery(protocol: Protocol) -> list[Protocol]:
+    """The scope that the spec's `Recovery` declares, and then that with each further switch on.
+
+    Raises SpecError for a mistake in the declaration.
+    """
+    spec = type(protocol)
+    try:
+        declared = parse_recovery(spec, Protocol).declared.scope or Scope()
+    except Outdated:
+        return [protocol]  # the check gives the reason
+    usual = plan_for(protocol).listed[0]
+    first = usual
+    with suppress(ScopeError):  # a variant may need more elements than its parent has declared
+        first = nearest_allowed(protocol, usual.replace(**declared.sizes), usual)
+    scopes = [first]
+    for switch, _ in spec.ir.switches:
+        if not any(switch in scope.sizes for scope in scopes):
+            sized = first.replace(**sizes_of_parts(spec, {switch: 1}))
+            scopes += filter(None, [with_switch(protocol, sized, switch)])
+    return [spec(scope) for scope in scopes]
 
 
 def _mixtures(scope: Scope, other: Scope) -> Iterator[Scope]:

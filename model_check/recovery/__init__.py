@@ -22,7 +22,7 @@ A false alarm is worse than a miss, so a start gets every chance:
 Start at `check.py`.
 
 - `result.py`: the verdict.
-- `scopes.py`: the sizes of the starts and of the recoveries, and the sets of live nodes.
+- `scopes.py`: the sizes of the recoveries, and the sets of live nodes.
 - `after_faults.py`: derives the IR in which only live nodes act.
 - `listing.py`: lists the reachable states, and finds a short run to one.
 - `starts.py`: turns these states into starts, and into rows for any scope.

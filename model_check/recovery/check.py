@@ -31,7 +31,6 @@ from ionian.spec.language import Map, Protocol, ScopeError, SpecError, State
 
 EFFORT_SECONDS = 10.0
 """The nominal seconds for all starts of a scope. An alarm gets as many again, for its report."""
-INTERRUPTED = "interrupted"
 _FIRST_STATES = 2_000
 _GROWTH = 8
 
@@ -62,31 +61,16 @@ def check_recovery(
             check = _Check(protocol, recovery, limits, effort_seconds)
             unknown = replace(unknown, lost=check.lost, kept=check.kept)
             return check.result(unknown, after)
-    except KeyboardInterrupt:
-        reason = time_is_up(max_time) if timer.has_interrupted else INTERRUPTED
-    except Stopped as stop:
-        reason = str(stop)
-        if timer.has_interrupted:
-            reason = time_is_up(max_time)
+    except (KeyboardInterrupt, Stopped) as stop:
+        reason = time_is_up(max_time) if timer.has_interrupted else str(stop) or "interrupted"
+        return replace(unknown, reason=reason, is_stopped=reason != effort.EFFORT_SPENT)
     except MemoryError as error:
-        reason = shortage(error)
-    except (Undecided, NotCompilable, ScopeError) as error:
-        reason = error.args[0]
-    except SpecError as error:
-        reason = str(error).partition("\n")[0]  # it may need a switch or a larger scope
-    return replace(unknown, reason=reason, is_interrupted=reason == INTERRUPTED)
-
-
-def recovery_scopes(default: Protocol) -> list[Protocol]:
-    """What a check without sizes covers: the declared scope, and then each switch turned on.
-
-    Raises SpecError for a mistake in the declaration.
-    """
-    try:
-        declared = parse_recovery(type(default), Protocol).declared
-    except Outdated:
-        return [default]  # `check_recovery` gives the reason
-    return scopes.starting_protocols(default, declared)
+        return replace(unknown, reason=shortage(error), is_stopped=True)
+    except (Undecided, NotCompilable) as error:
+        return replace(unknown, reason=error.args[0])
+    except (ScopeError, SpecError) as error:
+        # It needs lost messages or a larger scope, so it is no error in the scopes of the check.
+        return replace(unknown, reason=str(error).partition("\n")[0])
 
 
 @dataclass(frozen=True)

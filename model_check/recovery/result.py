@@ -1,5 +1,6 @@
 """The verdict of a check of recovery."""
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 from enum import StrEnum
 from typing import Any
@@ -7,6 +8,7 @@ from typing import Any
 from ionian.model_check.shared.explaining.refusal import Refusal
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.verdicts.verdict import as_json
+from ionian.model_check.shared.words.caveats import Caveat
 
 STUCK = "recovery_check"
 """What the run of an alarm violates. It is the name of the declaration."""
@@ -23,6 +25,12 @@ class Finding(StrEnum):
     FEWER_FAULTS = "fewer_faults"
     """Even the initial state is stuck, but only if too many nodes are down."""
     NOT_COVERED = "not_covered"
+
+
+def kept_sets(names: Iterable[str]) -> Caveat:
+    """The assumption that some sets survive the loss of all messages."""
+    what = "sets that a recovery keeps, as they are not declared as messages"
+    return Caveat("assumed", what, tuple(names), routine=True)
 
 
 class Undecided(Exception):
@@ -74,7 +82,7 @@ class Alarm:
     """With FEWER_FAULTS: the base class that declares the check, if there is one."""
 
     def to_json(self) -> dict[str, Any]:
-        """The alarm as JSON values."""
+        """The alarm as JSON values. The run is beside it, as for any other violation."""
         return {
             "live": list(self.live),
             "down": list(self.down),
@@ -85,7 +93,6 @@ class Alarm:
             "blocked": as_json(self.blocked),
             "hindered": as_json(self.hindered),
             "max_down": self.max_down,
-            "trace": as_json(self.trace),
         }
 
 
@@ -97,7 +104,8 @@ class RecoveryResult:
     finding: Finding
     reason: str = ""
     """Why recovery is not covered."""
-    is_interrupted: bool = False
+    is_stopped: bool = False
+    """Whether that is Ctrl-C, or a limit of time or memory."""
     alarm: Alarm | None = None
     max_down: int = 0
     """The most nodes that are down in a start."""

@@ -1,11 +1,8 @@
-"""The sizes of the starts and of the recoveries, and the sets of live nodes."""
+"""The sizes of the recoveries, and the sets of live nodes."""
 
 import itertools
 from collections.abc import Mapping
-from contextlib import suppress
 
-from ionian.language.declarations.optional_parts import sizes_of_parts
-from ionian.language.declarations.recovery import Recovery
 from ionian.language.parsing.recovery import ParsedRecovery
 from ionian.language.types import SortType
 from ionian.model_check.recovery.result import Undecided
@@ -19,21 +16,6 @@ type Live = frozenset[int]
 """The numbers of the nodes that are up."""
 type Spare = Mapping[str, int]
 """How many further elements each sort gets."""
-
-
-def starting_protocols(default: Protocol, declared: Recovery) -> list[Protocol]:
-    """A spec at the scope of its starts, and then with each further switch on."""
-    spec = type(default)
-    first = default
-    with suppress(ScopeError):  # a variant may need more elements than its parent has declared
-        first = _at(default, default.scope.replace(**(declared.scope or Scope()).sizes))
-    found = [first]
-    for switch, _ in spec.ir.switches:
-        if switch not in first.scope.sizes:
-            sizes = {switch: 1} | sizes_of_parts(spec, {switch: 1})
-            with suppress(ScopeError):  # it excludes the quorum system that the user has chosen
-                found.append(_at(first, first.scope.replace(**sizes)))
-    return found
 
 
 def spare_of(protocol: Protocol, recovery: ParsedRecovery) -> Spare:
@@ -59,8 +41,10 @@ def first_spare(protocol: Protocol, spare: Spare) -> Spare:
 def enlarged(protocol: Protocol, spare: Spare) -> Protocol:
     """The protocol with further elements. Raises Undecided if it allows no such scope."""
     sizes = {name: protocol.scope.sizes[name] + count for name, count in spare.items()}
+    systems = protocol.quorum_systems
     try:
-        return _at(protocol, protocol.scope.replace(**sizes))
+        scope = protocol.scope.replace(**sizes)
+        return type(protocol)(scope, without=tuple(protocol.without), quorums=systems)
     except ScopeError as error:
         problem = str(error).partition(";")[0]
         fix = "to keep the size of a sort, give it 0 in `Recovery(spare=Scope(...))`"
@@ -79,7 +63,3 @@ def live_sets(protocol: Protocol, nodes: SortType, max_down: int | None) -> list
             if has_quorums and not any(smaller < live for smaller in found):
                 found.append(live)
     return found
-
-
-def _at(protocol: Protocol, scope: Scope) -> Protocol:
-    return type(protocol)(scope, without=tuple(protocol.without), quorums=protocol.quorum_systems)

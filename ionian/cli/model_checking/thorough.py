@@ -31,6 +31,14 @@ def has_explicit_sizes() -> bool:
     return bool(_given())
 
 
+def explicit_sizes() -> list[str]:
+    """The names of the sizes and switches that the user has given."""
+    context = click.get_current_context()
+    names = (str(option.name) for option in context.meta["scope_options"])
+    source = context.get_parameter_source
+    return [n.removeprefix("scope_") for n in names if source(n) is ParameterSource.COMMANDLINE]
+
+
 def thorough_suggestion(origin: Origin, scope_list: ScopeList, claims: Sequence[Claim] = ()) -> str:
     """The command that checks all listed scopes, and what it costs."""
     if not scope_list.entries:

@@ -40,8 +40,8 @@ COMMON = {
 GROUPS = {
     "Input": "format initial-values key missing-key",
     "What to check": """
-        strict no-proof without quorums property liveness constraint no-deadlock unfair from at
-        action membership-changes candidates max-set-size waive variant call
+        strict no-proof no-recovery without quorums property liveness constraint no-deadlock unfair
+        from at action membership-changes candidates max-set-size waive variant call
         """,
     "Runs": """
         duration model clients leases drift clock-error real virtual kills

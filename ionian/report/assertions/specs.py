@@ -30,6 +30,7 @@ def assert_holds(
     *,
     unreached: Collection[str] = (),
     proof: bool = True,
+    recovery: bool = True,
     **options: Any,
 ) -> Result:
     """Check a protocol (a class at a scope, or an instance) and return the result.
@@ -40,8 +41,8 @@ def assert_holds(
     `@leads_to` was never true. `unreached` names those for which this is fine.
 
     Without a scope, it is checked as by the command: in all its listed scopes and, unless
-    `proof=False`, by its proof. The result is then that of the default scope, and its `warnings`
-    name what stays open.
+    `proof=False`, by its proof. Unless `recovery=False`, the cluster must also be able to recover.
+    The result is then that of the default scope, and its `warnings` name what stays open.
     """
     __tracebackhide__ = True
     protocol = searchable(spec, scope)
@@ -51,6 +52,7 @@ def assert_holds(
         has_sizes=scope is not None or protocol.__has_sizes__,
         settings={"progress": None, **options},
         proves=proof,
+        checks_recovery=recovery,
         walks=options.get("walks", True),
         # A test may be older than a shipped witness, and an upgrade of Ionian must not fail it.
         unreached={*unreached, *added_by_releases(protocol)},
@@ -60,11 +62,11 @@ def assert_holds(
     found = check_spec(request)
     if found.stopped == "interrupted" and not request.has_one_scope:
         raise KeyboardInterrupt  # the user wants to end the tests, not to fail this one
-    if missed := list(found.unreached):
+    if found.stuck is None and (missed := list(found.unreached)):
         by_rounds = found.searches[0].rounds
         if by_rounds and options.get("rounds") is None:
             # Only a search without rounds can show that they are out of reach.
-            again = options | {"rounds": False}
+            again = options | {"rounds": False, "recovery": recovery}
             return assert_holds(spec, scope, unreached=unreached, proof=proof, **again)
         misses = "found no run to" if by_rounds else "never reached"
         fix = f"Raise the scope, or allow it: unreached={missed}"
@@ -80,6 +82,7 @@ def _with_warnings(found: CheckResult) -> Result:
     printed = [str(scope.caveat()) for scope in empty_scopes(found.passed_as_listed)]
     if found.proof is not None and not found.is_proved:
         printed.append(f"not proved: {found.proof.obstacle}")
+    printed += (f"recovery is not covered: {each.reason}" for each in found.recovery if each.reason)
     for warning in printed:
         # Python's own warnings would fail the tests of a project that turns them into errors.
         print(f"warning: {warning}", file=sys.stderr)  # noqa: T201

@@ -5,7 +5,13 @@ from dataclasses import dataclass
 
 from rich.console import Console
 
-from ionian.model_check.recovery.result import Alarm, BlockedStep, Finding, RecoveryResult
+from ionian.model_check.recovery.result import (
+    Alarm,
+    BlockedStep,
+    Finding,
+    RecoveryResult,
+    kept_sets,
+)
 from ionian.model_check.shared.running.itf import Json
 from ionian.model_check.shared.running.trace import Origin
 from ionian.model_check.shared.words.wording import counted, listed
@@ -44,7 +50,7 @@ def reason_for_page(result: RecoveryResult) -> Json:
 
 def _reasons(result: RecoveryResult, alarm: Alarm) -> Iterator[_Line]:
     if result.kept:
-        yield _Line(f"kept, since not declared as messages: {', '.join(result.kept)}", style="dim")
+        yield _Line(str(kept_sets(result.kept)), style="dim")
     if not alarm.blocked:
         yield _Line("each action remains possible, but no run reaches the goal")
     elif result.finding is Finding.NEVER:

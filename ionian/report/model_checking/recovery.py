@@ -1,13 +1,29 @@
 """The report of a check of recovery: one line for a pass, and the whole story for an alarm."""
 
+from collections.abc import Sequence
+
 from rich.console import Console
 
-from ionian.model_check.recovery.result import Alarm, Finding, RecoveryResult
+from ionian.model_check.recovery.result import Alarm, Finding, RecoveryResult, kept_sets
 from ionian.model_check.shared.words.wording import counted
 from ionian.report.counterexamples.counterexample import print_trace
 from ionian.report.counterexamples.stuck_run import bounds_in_words, headline, print_why_stuck
-from ionian.report.shared.printing import print_scope, print_verdict, put
+from ionian.report.shared.printing import print_origin, print_scope, print_verdict, put
 from ionian.report.shared.size_labels import scope_in_words
+
+
+def print_recovery(out: Console, result: RecoveryResult, *, full: bool = False) -> None:
+    """Print the whole report of a check that is only about recovery."""
+    print_origin(out, result.origin)
+    if result.alarm is not None:
+        print_alarm(out, result, full=full)
+    elif result.finding is Finding.RECOVERS:
+        print_passes(out, [result])
+        if result.kept:
+            put(out, str(kept_sets(result.kept)), 0, style="dim")
+        put(out, "not covered: safety, larger scopes, timers and livelocks", 0, style="dim")
+    else:
+        print_verdict(out, "inconclusive", f"recovery is not covered: {result.reason}")
 
 
 def print_alarm(out: Console, result: RecoveryResult, *, full: bool = False) -> None:
@@ -22,7 +38,7 @@ def print_alarm(out: Console, result: RecoveryResult, *, full: bool = False) -> 
     print_verdict(out, result.verdict, headline(result))
     print_scope(out, result.origin)
     put(out, _evidence(result, alarm), 0, style="dim")
-    put(out, advice(result), 0)
+    put(out, _advice(result), 0)
 
 
 def _evidence(result: RecoveryResult, alarm: Alarm) -> str:
@@ -35,7 +51,7 @@ def _evidence(result: RecoveryResult, alarm: Alarm) -> str:
     return text
 
 
-def advice(result: RecoveryResult) -> str:
+def _advice(result: RecoveryResult) -> str:
     """The line with which a class accepts an alarm."""
     assert result.alarm is not None
     if result.finding is Finding.FEWER_FAULTS:
@@ -44,7 +60,10 @@ def advice(result: RecoveryResult) -> str:
     return "if the design is meant to stop, add to the class: recovery_check = None"
 
 
-def pass_in_words(result: RecoveryResult) -> str:
-    """The faults and the scope of a pass."""
-    down = counted(result.max_down, "node") if result.max_down else "no node"
-    return f"with {down} down; {scope_in_words(result.origin)}"
+def print_passes(out: Console, results: Sequence[RecoveryResult]) -> None:
+    """Print a line for each scope from all of whose states the cluster can recover."""
+    for result in results:
+        if result.finding is Finding.RECOVERS:
+            down = counted(result.max_down, "node") if result.max_down else "no node"
+            scope = scope_in_words(result.origin)
+            print_verdict(out, "recovers", f"with {down} down; scope: {scope}")

@@ -7,13 +7,16 @@ from rich.console import Console
 from ionian.checks.result import CheckResult
 from ionian.model_check.checking.default_check import DefaultCheckResult
 from ionian.model_check.checking.thorough import ThoroughResult
+from ionian.model_check.recovery.result import RecoveryResult
 from ionian.model_check.shared.loading.conditions import nothing_found
 from ionian.model_check.shared.words.wording import counted, listed
 from ionian.report.model_checking.check import holds_in, naming_properties, print_result
+from ionian.report.model_checking.recovery import print_alarm, print_passes
 from ionian.report.model_checking.reservations import with_reservations
 from ionian.report.model_checking.scope_rows import print_searches, print_walks
 from ionian.report.shared.printing import (
     print_caveats,
+    print_finding,
     print_verdict,
     print_verdict_and_caveats,
     put,
@@ -80,10 +83,25 @@ def print_violation(
     out: Console, found: CheckResult, *, full: bool, stats: bool, shown: Shown
 ) -> None:
     """Print the report of the violated scope, and what the other parts of the check add to it."""
+    if found.stuck is not None:
+        _print_stuck(out, found, found.stuck, full=full)
+        return
     assert found.violated is not None
     print_result(out, found.violated, full=full, stats=stats, shown=shown.notes)
     own = found.violated.caveats
     print_caveats(out, [each for each in found.caveats if each not in own])
+
+
+def _print_stuck(out: Console, found: CheckResult, stuck: RecoveryResult, *, full: bool) -> None:
+    """Print the alarm, and then what is known about safety."""
+    print_walks(out, found.walked)
+    out.print()
+    print_alarm(out, stuck, full=full)
+    safety = f"safety holds in {counted(len(found.passed), 'scope')}"
+    put(out, safety + ", and is proved" * found.is_proved, 0, style="dim")
+    for caveat in found.caveats:
+        if not caveat.routine:
+            print_finding(out, str(caveat))
 
 
 def print_outcome(
@@ -93,6 +111,7 @@ def print_outcome(
 
     def what_holds() -> None:
         print_proved(out, found)
+        print_passes(out, found.recovery)
         naming_properties(out, found.passed, full=full)()
 
     print_verdict_and_caveats(out, found, meaning, what_holds=what_holds, stats=stats, scopes=())

@@ -17,6 +17,7 @@ _ARGUMENTS = {
     "--engine interpreter": 'engine="interpreter"',
     "--from": "`start`",
     "--full": "result.properties",
+    "--no-recovery": "recovery=False",
     "--on ray": 'on="ray"',
     "--property": "`properties`",
     "--property NAME": 'properties=("NAME",)',

@@ -6,7 +6,8 @@ import pytest
 
 from ionian import Protocol
 from ionian.language.parsing.recovery import checks_recovery, opts_out
-from ionian.model_check.recovery.check import check_recovery, recovery_scopes
+from ionian.model_check.checking.scope_plan import scopes_for_recovery
+from ionian.model_check.recovery.check import check_recovery
 from ionian.model_check.recovery.result import STUCK, Finding
 from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
 from ionian.model_check.shared.running.trace import first_invalid_step
@@ -33,7 +34,7 @@ class ReadOnly(Raft, variant=True):
 
 
 def results_of(spec):
-    return [check_recovery(protocol) for protocol in recovery_scopes(spec())]
+    return [check_recovery(protocol) for protocol in scopes_for_recovery(spec())]
 
 
 def test_which_shipped_specs_are_checked():
@@ -65,7 +66,7 @@ def test_pre_vote_recovers_within_the_effort():
 
 @pytest.mark.parametrize("edit", EDITS)
 def test_an_edit(edit):
-    protocol = recovery_scopes(edit())[0]
+    protocol = scopes_for_recovery(edit())[0]
     result = check_recovery(protocol)
     assert result.finding == edit.__doc__.partition(":")[0], result.reason
     if result.alarm is not None:
@@ -82,7 +83,7 @@ def test_each_switch_is_also_checked_while_it_is_on():
 
 @pytest.mark.long
 def test_a_step_that_polls_all_nodes_hears_only_the_live_ones():
-    result = check_recovery(recovery_scopes(KeepsItsTerm())[1])
+    result = check_recovery(scopes_for_recovery(KeepsItsTerm())[1])
     assert result.finding is Finding.NEVER
     assert "timeout" in [each.action for each in result.alarm.blocked]
 
