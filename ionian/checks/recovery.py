@@ -6,7 +6,7 @@ from ionian.checks.request import CheckRequest
 from ionian.language.parsing.recovery import checks_recovery, opts_out
 from ionian.model_check.checking.scope_plan import scopes_for_recovery
 from ionian.model_check.recovery.result import Finding, RecoveryResult, kept_sets
-from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, not_covered
+from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat
 from ionian.spec.language import Protocol
 
 RECOVERY = "recovery"
@@ -50,7 +50,6 @@ def recovery_caveats(request: CheckRequest, results: Sequence[RecoveryResult]) -
             switches = (name for name, _ in request.spec.ir.switches)
             on = "".join(f" with {name}" for name in switches if name in result.origin.scope.sizes)
             yield Caveat("skipped", f"{RECOVERY}{on} is not covered: {result.reason}")
-    if passed := [result for result in results if result.finding is Finding.RECOVERS]:
-        if kept := dict.fromkeys(name for result in passed for name in result.kept):
-            yield kept_sets(kept)
-        yield from not_covered("skipped", "timers and livelocks")
+    passed = (result for result in results if result.finding is Finding.RECOVERS)
+    if kept := dict.fromkeys(name for result in passed for name in result.kept):
+        yield kept_sets(kept)

@@ -66,7 +66,10 @@ class AfterFaults:
         """The spec itself, without the history that the goal does not read."""
         variables = {v.name: v for v in self.spec.ir.variables}
         self.messages = frozenset(self.declared.messages) & variables.keys()
-        self.remembered = tuple(name for name in self.declared.remembered if name in variables)
+        domains = (p.domain for action in self.spec.ir.actions for p in action.parameters)
+        received = ir.reads(*domains)
+        self.remembered = tuple(name for name in self.declared.remembered if name in received)
+        """Only these need a copy. The other remembered sets are never received."""
         self.kept = tuple(v for v in variables.values() if v.name not in self.messages)
         self.local = frozenset(v.name for v in self.kept if v.keys[:1] == (recovery.nodes,))
         self.participants = {a.name: self._participants(a) for a in self.spec.ir.actions}

@@ -96,9 +96,9 @@ class _Check:
         self.spare = scopes.spare_of(protocol, recovery)
         self.nodes = elements_of(recovery.nodes, protocol.context.sizes)
         self.live_sets = scopes.live_sets(protocol, recovery.nodes, recovery.declared.max_down)
+        lost = {*recovery.declared.messages, *recovery.declared.remembered}
         sets = (v.name for v in self.own.kept if isinstance(v.type, SetType))
-        self.kept = tuple(name for name in sets if name not in self.own.remembered)
-        lost = {*self.own.messages, *self.own.remembered}
+        self.kept = tuple(name for name in sets if name not in lost)
         self.lost = tuple(v.name for v in protocol.ir.variables if v.name in lost)
         self.searches: list[RecoverySearch] = []
 

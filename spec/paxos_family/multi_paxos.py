@@ -488,7 +488,8 @@ class MultiPaxos(Protocol):
         nodes=Acceptor,
         goal="every_slot_is_chosen",
         messages=("prepares", "promises", "lease_grants", "announcements"),
-        remembered=("accepts",),  # a leader knows what it has proposed
+        # A leader knows what it has proposed, and a chosen value stays chosen.
+        remembered=("accepts", "accepteds"),
         scope=Scope(value=1),
         spare=Scope(slot=0),
     )

@@ -43,7 +43,10 @@ def declared(spec):
 
 def test_a_subclass_adds_to_the_inherited_declaration():
     found = declared(Extended)
-    assert (found.messages, found.remembered) == (("prepares", "promises", "accepts"), ())
+    assert (found.messages, found.remembered) == (
+        ("prepares", "promises", "accepts"),
+        ("accepteds",),
+    )
     assert (found.scope, found.max_down) == (Scope(ballot=2, value=1), 0)
     assert found.goal == "a_value_is_chosen"
 

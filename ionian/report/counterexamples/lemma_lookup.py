@@ -5,6 +5,7 @@ from typing import TYPE_CHECKING
 from rich.console import Console
 
 from ionian.language.unedited import is_unedited
+from ionian.model_check.recovery.result import STUCK
 from ionian.model_check.shared.running.trace import Trace, shipped_name
 from ionian.page_paths import with_paths
 from ionian.proofs import SHIPPED
@@ -20,7 +21,8 @@ def print_lemmas_along(out: Console, trace: Trace | None, asked: bool | None = N
     if trace is None or trace.origin.protocol is None or asked is False:
         return
     spec = type(trace.origin.protocol)
-    if not asked and (is_unedited(spec.ir.place.file) or trace.loop is not None):
+    is_about_safety = trace.loop is None and trace.violates != STUCK
+    if not asked and (is_unedited(spec.ir.place.file) or not is_about_safety):
         return
     try:
         found = _along(spec, trace)

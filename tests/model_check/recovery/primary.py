@@ -12,6 +12,7 @@ from ionian import (
     action,
     invariant,
     is_quorum,
+    may_end,
     record,
     require,
     witness,
@@ -104,6 +105,10 @@ class Primary(Protocol):
     @witness
     def a_write_begins(self) -> bool:
         return any(self.is_writing[n] for n in Node)
+
+    @may_end
+    def may_wait(self) -> bool:
+        return True
 
     def all_have_finished(self, live: Set[Node]) -> bool:
         return not any(self.is_writing[n] for n in live)

@@ -1,0 +1,173 @@
+"""When a check asks whether the cluster can recover, and what its report and status then are."""
+
+import json
+from functools import partial
+
+import pytest
+
+from ionian import assert_holds
+from ionian.cli.main import run
+from ionian.model_check.recovery import check
+from tests.model_check.recovery import primary
+
+pytestmark = pytest.mark.slow
+
+SPECS = f"""
+from ionian import Recovery, Scope, Set, Switch, action, constraint, require
+from {primary.__name__} import Node, Primary
+
+
+class Pair(Primary):
+    default_scope = Scope(node=2)
+
+    @constraint
+    def always(self) -> bool:
+        return True
+
+
+class Stuck(Pair, variant=True):
+    @action
+    def send(self, n: Node) -> None:
+        require(True, rule="a rule")
+        super().send(n)
+        self.has_sent[n] = True
+
+
+class MeantToStop(Stuck):
+    recovery_check = None
+
+
+class StuckIfThrifty(Pair, variant=True):
+    thrifty: Switch
+
+    @action
+    def send(self, n: Node) -> None:
+        super().send(n)
+        self.has_sent[n] = self.thrifty
+
+
+class NeedsAll(Primary, variant=True):
+    @action
+    def finish(self, n: Node) -> None:
+        require(len(self.acked[n]) == len(Node))
+        super().finish(n)
+
+
+class NeedsAllByDesign(NeedsAll):
+    recovery_check = Recovery(max_down=0)
+
+
+class Misspelt(Pair):
+    recovery_check = Recovery(messages=("copy",))
+"""
+
+
+@pytest.fixture
+def command(tmp_path, monkeypatch, capsys):
+    (tmp_path / "specs.py").write_text(SPECS)
+    monkeypatch.chdir(tmp_path)
+
+    def status_and_text(words):
+        status = run(words.split())
+        captured = capsys.readouterr()
+        assert max(map(len, captured.out.splitlines()), default=0) <= 80
+        return status, " ".join((captured.out + captured.err).split())
+
+    return status_and_text
+
+
+def test_a_pass_names_its_scope(command, tmp_path):
+    status, text = command("check specs.py:Pair --json out.json")
+    assert status == 0
+    assert "RECOVERS with no node down; scope: 2 nodes, 2 versions" in text
+    (result,) = json.loads((tmp_path / "out.json").read_text())["recovery"]
+    assert (result["finding"], result["lost"]) == ("recovers", ["copies", "acks"])
+
+
+def test_an_alarm_has_a_run_that_can_be_saved_and_replayed(command, tmp_path):
+    files = "--itf run.itf --html run.html --json out.json"
+    status, text = command(f"check specs.py:Stuck --no-proof {files}")
+    assert status == 1
+    assert "n1 and n2 can never recover" in text
+    assert "needs not self.has_sent[n]" in text
+    assert "add to the class: recovery_check = None" in text
+    assert "can never recover" in (tmp_path / "run.html").read_text()
+    saved = json.loads((tmp_path / "out.json").read_text())
+    assert (saved["verdict"], saved["property"]) == ("violated", "recovery_check")
+    assert saved["trace"][-1]["action"] == "send"
+
+    status, text = command("replay run.itf")
+    assert (status, "can never recover" in text) == (0, True)
+    document = json.loads((tmp_path / "run.itf").read_text())
+    del document["states"][1:]
+    (tmp_path / "short.itf").write_text(json.dumps(document))
+    status, text = command("replay short.itf")
+    assert (status, "does not violate recovery_check" in text) == (1, True)
+
+
+@pytest.mark.parametrize(
+    ("words", "reason"),
+    [
+        ("MeantToStop", "the spec opts out"),
+        ("Stuck --no-recovery", "skipped with --no-recovery"),
+        ("Stuck --without a-rule", "skipped with --without"),
+        ("Stuck --constraint always", "skipped with --constraint"),
+        ("Stuck --quorums explicit:1", "skipped with --quorums"),
+    ],
+)
+def test_a_skipped_check_is_named(command, words, reason):
+    status, text = command(f"check specs.py:{words} --no-deadlock")
+    assert status == 0
+    assert f"recovery ({reason})" in text.partition("not covered:")[2]
+
+
+def test_a_question_is_not_about_recovery(command):
+    status, text = command("check specs.py:Stuck --invariant only_writers_count")
+    assert status == 0
+    assert "recovery" in text.partition("not covered:")[2]
+
+
+def test_sizes_need_the_option_liveness(command):
+    assert command("check specs.py:Stuck --versions 3")[0] == 0
+    status, text = command("check specs.py:Stuck --versions 3 --liveness")
+    assert (status, "scope: 2 nodes, 3 versions" in text) == (1, True)
+    status, text = command("check specs.py:Pair --nodes 3 --liveness")
+    assert status == 0
+    assert "RECOVERS with 1 node down; scope: 3 nodes" in text
+
+
+def test_each_switch_is_turned_on(command):
+    status, text = command("check specs.py:StuckIfThrifty")
+    assert status == 1
+    assert "thrifty = 1" in text.partition("VIOLATED")[2]
+
+
+def test_fewer_faults_are_named_with_the_line_that_accepts_them(command):
+    status, text = command("check specs.py:NeedsAll")
+    assert status == 3
+    assert "NeedsAll tolerates fewer faults than Primary" in text
+    assert "recovery_check = Recovery(max_down=0)" in text
+    assert command("check specs.py:NeedsAllByDesign")[0] == 0
+
+
+def test_the_status_stays_if_the_effort_runs_out(command, monkeypatch):
+    monkeypatch.setattr(check, "check_recovery", partial(check.check_recovery, effort_seconds=0))
+    status, text = command("check specs.py:Stuck")
+    assert status == 0
+    assert "recovery is not covered: the effort for this scope is used up" in text
+    assert "RECOVERS" not in text
+
+
+def test_a_mistake_in_the_declaration_is_an_error(command):
+    status, text = command("check specs.py:Misspelt")
+    assert (status, "specs.py:" in text, "`copy`" in text) == (2, True, True)
+
+
+class SendsOnce(primary.Primary):
+    default_scope = primary.Primary.default_scope.replace(node=2, sends_once=1)
+
+
+def test_assert_holds():
+    with pytest.raises(AssertionError, match="can never recover"):
+        assert_holds(SendsOnce)
+    assert assert_holds(SendsOnce, recovery=False)
