@@ -9,7 +9,8 @@ from typing import Any
 from ionian.language import ir
 from ionian.language.declarations.recovery import Recovery
 from ionian.language.declarations.scope_sizes import sort_option
-from ionian.language.errors import SpecError, nearest_or
+from ionian.language.errors import SpecError, is_shipped, nearest_or
+from ionian.language.introspection.inline_names import is_inline
 from ionian.language.introspection.marks import HELPERS
 from ionian.language.introspection.parse_record import parser_lock, reading_of
 from ionian.language.parsing.parser import definitions_of
@@ -24,7 +25,7 @@ _ADDRESSEE = re.compile(r"(\w+)\((\w+)\)")
 
 
 class Outdated(Exception):
-    """An inherited declaration names something that a variant no longer has."""
+    """An inherited or shipped declaration names something that the spec no longer has."""
 
 
 @dataclass(frozen=True)
@@ -52,11 +53,37 @@ def checks_recovery(cls: type) -> bool:
     return bool(_owners(cls)) and not opts_out(cls)
 
 
+def declared_helpers(cls: type) -> set[str]:
+    """The plain methods that the declarations of a class name. Nothing else may call them."""
+    declarations = ((owner, vars(owner)[ATTRIBUTE]) for owner in _owners(cls))
+    return {
+        name
+        for owner, own in declarations
+        if isinstance(own, Recovery)
+        for name in (own.goal, own.has_leader)
+        if isinstance(name, str) and not is_inline(getattr(owner, name, None))
+    }
+
+
 def parse_recovery(cls: type, base: type) -> ParsedRecovery:
     """The declaration of a class that has one and does not opt out.
 
-    Raises SpecError for a mistake in it, and Outdated if a variant has made it unusable.
+    Raises SpecError for a mistake in it. Raises Outdated if it was right, until a variant or an
+    edit of a shipped spec changed what it names.
     """
+    try:
+        return _parse(cls, base)
+    except SpecError as error:
+        if is_shipped(error.file) and _is_only_shipped(cls):
+            raise Outdated(error.message) from None
+        raise
+
+
+def _is_only_shipped(cls: type) -> bool:
+    return all(is_shipped(_place(owner, cls).file) for owner in _owners(cls))
+
+
+def _parse(cls: type, base: type) -> ParsedRecovery:
     owners: list[type] = []
     for owner in _owners(cls):
         own = vars(owner)[ATTRIBUTE]
@@ -92,7 +119,7 @@ def parse_recovery(cls: type, base: type) -> ParsedRecovery:
     except Outdated as misfit:
         own = vars(cls).get(ATTRIBUTE)
         if isinstance(own, Recovery) and own.addressees:
-            raise _place(cls, cls).error(f"`{ATTRIBUTE}` does not fit: {misfit}") from None
+            raise _place(cls, cls).error(f"{misfit}; name a parameter of that sort") from None
         raise
     return parsed
 
@@ -223,9 +250,9 @@ def _refuse_outdated(parsed: ParsedRecovery, spec: ir.ProtocolIR) -> None:
     actions = [action.name for action in spec.actions]
     request = parsed.declared.request
     if request and request not in actions:
-        raise Outdated(f"its `request`, {request}, is not an action of {spec.name}")
+        raise Outdated(f"`{ATTRIBUTE}` needs a `request` other than {request}, which is dropped")
     parameters = _parameters(spec)
     for action, name in parsed.addressees:
         parameter = parameters.get((action, name))
         if action in actions and (parameter is None or parameter.type != parsed.nodes):
-            raise Outdated(f"its addressee, {action}({name}), is not a node in {spec.name}")
+            raise Outdated(f"the addressee {action}({name}) of `{ATTRIBUTE}` is not a node")

@@ -58,6 +58,11 @@ class Guards:
                 found += [self._nearest(name, own)] if own else []
         return tuple(found)
 
+    def later_guards(self, names: Sequence[str]) -> tuple[BlockedStep, ...]:
+        """Those of some actions whose steps pass their first guard, but sometimes no later one."""
+        found = (self._nearest(name, list(self._refused(name))) for name in names)
+        return tuple(each for each in found if each.refusal and not each.is_first_guard)
+
     def _is_new(self, file: str) -> bool:
         """Whether a file is not that of the spec that has declared the check."""
         return file != class_text(self.after_faults.recovery.first_owner).source.file

@@ -53,7 +53,7 @@ def check_recovery(
     try:
         recovery = parse_recovery(type(protocol), Protocol)
     except Outdated as misfit:
-        return replace(unknown, reason=f"`recovery_check` does not fit: {misfit}")
+        return replace(unknown, reason=str(misfit))
     limits = Options(max_time=max_time, max_memory=max_memory)
     timer = TimeLimit(max_time)
     try:
@@ -227,6 +227,10 @@ class _Check:
         timers = [name for name in idle if name in declared.timers and closure.always_has_leader]
         guards = Guards(closure, after_faults)
         possible = [a for a in closure.actions if a not in (*idle, *declared.faults)]
+        blocked = guards.blocked([name for name in idle if name not in timers])
+        hindered = guards.new_guards(possible)
+        if not (hindered or blocked):
+            hindered = guards.later_guards(possible)
         alarm = Alarm(
             trace=replace(trace, violates=STUCK),
             live=tuple(str(node) for k, node in enumerate(self.nodes) if k in live),
@@ -235,8 +239,8 @@ class _Check:
             waiting_timers=tuple(timers),
             spare=tuple(self.spare.items()),
             following_states=len(closure),
-            blocked=guards.blocked([name for name in idle if name not in timers]),
-            hindered=guards.new_guards(possible),
+            blocked=blocked,
+            hindered=hindered,
         )
         return Finding.NEVER if is_exact else Finding.NOT_WITHIN_BOUNDS, alarm
 

@@ -75,7 +75,7 @@ class Alarm:
     blocked: tuple[BlockedStep, ...]
     """The actions that none of these states enables."""
     hindered: tuple[BlockedStep, ...]
-    """The other actions that a variant's guard refuses in some of them."""
+    """Other actions that are refused in some of them, if possible by a variant's guard."""
     max_down: int | None = None
     """With FEWER_FAULTS: how many nodes may be down, so that the initial state recovers."""
     parent: str = ""

@@ -80,6 +80,7 @@ def test_a_pass_names_its_scope(command, tmp_path):
     status, text = command("check specs.py:Pair --json out.json")
     assert status == 0
     assert "RECOVERS with no node down; scope: 2 nodes, 2 versions" in text
+    assert "nothing calls" not in text
     (result,) = json.loads((tmp_path / "out.json").read_text())["recovery"]
     assert (result["finding"], result["lost"]) == ("recovers", ["copies", "acks"])
 

@@ -1,6 +1,7 @@
 """The shipped specs recover, and each edit gets the finding that its docstring begins with."""
 
 import inspect
+from dataclasses import replace
 
 import pytest
 
@@ -88,7 +89,14 @@ def test_a_step_that_polls_all_nodes_hears_only_the_live_ones():
     assert "timeout" in [each.action for each in result.alarm.blocked]
 
 
+def test_an_edit_in_place_that_outdates_the_declaration_is_no_error(monkeypatch):
+    monkeypatch.setattr(Raft, "recovery_check", replace(Raft.recovery_check, faults=("crash",)))
+    (result,) = results_of(Raft)
+    assert result.finding is Finding.NOT_COVERED
+    assert "names `crash`, which is not an action" in result.reason
+
+
 def test_a_variant_without_the_request_is_not_covered():
     (result,) = results_of(ReadOnly)
     assert result.finding is Finding.NOT_COVERED
-    assert "client_request, is not an action of ReadOnly" in result.reason
+    assert "other than client_request, which is dropped" in result.reason

@@ -102,7 +102,7 @@ def test_never_names_the_guard_and_the_live_nodes():
     assert (result.finding, result.verdict) == (Finding.NEVER, "violated")
     assert (len(alarm.live), len(alarm.down)) == (2, 1)
     assert [step.action for step, _ in alarm.trace.steps] == ["write", "send"]
-    assert "finish" not in [each.action for each in alarm.blocked]
+    assert "not self.has_sent[n]" in [each.refusal.conjunct for each in alarm.hindered]
     assert result.lost == ("copies", "acks")
     assert result.to_json().keys() == check_recovery(primary()).to_json().keys()
 
