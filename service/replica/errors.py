@@ -30,7 +30,7 @@ class CommandFailed(ReplicaError):
 
 
 class ResultLost(ReplicaError):
-    """The command was applied, but its result was not kept, or cannot be sent or decoded."""
+    """The command was applied, but its result was not kept, or cannot be copied or decoded."""
 
 
 class ClaimLost(ReplicaError):
@@ -63,6 +63,10 @@ class DamagedFile(DiskError):
 
 class WrongFolder(DiskError):
     """The folder was wiped, or belongs to another node, another cluster or a later release."""
+
+
+class MissingVersion(Exception):
+    """The cause of a NotApplied: some member lacks the command's version of `apply`, or may."""
 
 
 class Unreadable(Exception):

@@ -144,7 +144,7 @@ class Client:
         Calls that overlap are applied in any order. A command that was cancelled or has timed out
         is never applied after one that was submitted since.
         """
-        data = entries.check_size(self._codec.encode(command))
+        data = entries.encode_command(command, self._codec)
         check_number("version", version)
         async with self._calling(timeout) as call, self._numbering(call) as number:
 
@@ -176,7 +176,7 @@ class Client:
     async def _query(self, question: object, timeout: float | None, waits: bool) -> Any:
         if callable(question):
             raise TypeError("a client cannot send a function; pass a value for the object's query")
-        data = entries.check_size(self._codec.encode(question))
+        data = entries.encode_command(question, self._codec)
         async with self._calling(timeout) as call:
             call.waits = waits
             answer = await self._insist(call, partial(Query, question=data, waits=waits))

@@ -60,6 +60,7 @@ class Applier:
         self._on_apply = on_apply
         self._queue: deque[bytes | Callable[[], object]] = deque()
         self._steps: Steps | None = None
+        self._interposed: deque[Steps] = deque()
         self._lent = False
         """Whether a thread is using the object."""
         self._context = copy_context()
@@ -81,6 +82,10 @@ class Applier:
     def then(self, work: Callable[[], object]) -> None:
         """Queue short work for the event loop. It may return a generator of further `Steps`."""
         self._queue.append(work)
+
+    def interpose(self, steps: Steps) -> None:
+        """Within `watch` or queued work: do these steps before the object changes again."""
+        self._interposed.append(steps)
 
     def announce(self, index: int, is_restored: bool = False) -> None:
         """Show the changed object to the user's `on_apply`, and to the calls that wait for it."""
@@ -165,10 +170,14 @@ class Applier:
                 rest = item()
                 if isinstance(rest, GeneratorType):
                     yield from rest
+                while self._interposed:
+                    yield from self._interposed.popleft()
                 yield None
 
     def _announcing(self, steps: Steps) -> Steps:
         for work in steps:
             if work is None:
                 self.announce(self.applied_index + 1)
+                while self._interposed:
+                    yield from self._interposed.popleft()
             yield work

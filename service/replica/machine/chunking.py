@@ -21,6 +21,7 @@ from operator import attrgetter, length_hint
 from typing import Any, NamedTuple
 
 from ionian.service.replica.machine import columns
+from ionian.service.replica.machine.declared_types import MAPPINGS
 from ionian.service.replica.machine.values import (
     MAX_STATE_DEPTH,
     PLAIN,
@@ -30,11 +31,11 @@ from ionian.service.replica.machine.values import (
 )
 
 PART_BYTES = 1 << 20
-_CONTAINERS: frozenset[type] = frozenset({list, tuple, dict, set, frozenset})
+_CONTAINERS: frozenset[type] = frozenset({list, tuple, set, frozenset, *MAPPINGS})
 _KNOWN = SCALARS | _CONTAINERS
 _NATIVE = SCALARS | {list, dict}
 _TEXTS: frozenset[type] = frozenset({str, bytes})
-_DICTS: frozenset[type] = frozenset({dict})
+_DICTS: frozenset[type] = frozenset(MAPPINGS)
 _ITEM_BYTES = 16
 _AT_ONCE = 4096
 
@@ -75,7 +76,7 @@ def _pieces(value: Any, room: int, codec: Codec) -> Iterator[_Piece]:
         for start in range(0, len(value), step):
             yield _Piece(b"V", codec.encode(value[start : start + step]))
     else:
-        rest = chain.from_iterable(value.items()) if kind is dict else iter(value)
+        rest = chain.from_iterable(value.items()) if kind in _DICTS else iter(value)
         while items := list(islice(rest, _AT_ONCE)):
             yield from _runs(items, room - 1, codec)
     yield _Piece(b")", codec.encode(None))
@@ -124,7 +125,7 @@ def is_small(value: Any, limit: int, codec: Codec) -> bool:
     limit -= _ITEM_BYTES * len(value)  # most results have only this level
     if limit < 0:
         return False
-    level = [*value, *value.values()] if kind is dict else [*value]
+    level = [*value, *value.values()] if kind in _DICTS else [*value]
     if SCALARS.issuperset(map(type, level)):
         return sum(map(length_hint, level)) <= limit
     return _size(level, limit, MAX_STATE_DEPTH, codec) is not _Size.LARGE
@@ -163,7 +164,7 @@ def _size(values: list[Any], limit: int, room: int, codec: Codec) -> _Size:
         if containers:
             levels.append(([*chain.from_iterable(containers)], room - 1))
         if dicts := _only(_DICTS, containers, kinds & _CONTAINERS):
-            levels.append(([*chain.from_iterable(map(dict.values, dicts))], room - 1))
+            levels.append(([*chain.from_iterable([one.values() for one in dicts])], room - 1))
     return found
 
 
@@ -208,6 +209,6 @@ def _read_runs(pieces: Iterator[_Piece], codec: Codec, record: str = "") -> Iter
 def _filled(empty: Any, items: Iterator[Any]) -> object:
     if isinstance(empty, str | bytes):
         return empty.join(items)
-    if isinstance(empty, dict):
-        return dict(zip(items, items, strict=True))
+    if isinstance(empty, MAPPINGS):
+        return type(empty)(zip(items, items, strict=True))
     return type(empty)(items)

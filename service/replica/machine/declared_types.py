@@ -4,6 +4,7 @@ Only a declared class is ever made from bytes. It is known by its name alone, si
 program may be `__main__` in one process and a module in another.
 """
 
+import builtins
 import dataclasses
 from collections.abc import Callable, Collection, Iterable
 from contextlib import suppress
@@ -18,7 +19,10 @@ from ionian.service.replica.errors import Unreadable
 from ionian.service.replica.machine import time_zones
 from ionian.service.replica.machine.records import Record
 
-_KINDS = "dataclasses, enums, UUID, datetime, date, time, timedelta and Decimal"
+_KINDS = "dataclasses, enums, frozendict, UUID, datetime, date, time, timedelta and Decimal"
+_FROZEN_DICT: list[Any] = [builtins.frozendict] if hasattr(builtins, "frozendict") else []
+"""It is new in Python 3.15. It must be declared, since other members may be unable to read it."""
+MAPPINGS: tuple[Any, ...] = (dict, *_FROZEN_DICT)
 
 
 class _Form(NamedTuple):
@@ -39,6 +43,7 @@ _STANDARD: dict[type, _Form] = {
     date: _Form(date.isoformat, date.fromisoformat),
     timedelta: _Form(lambda t: [t.days, t.seconds, t.microseconds], lambda p: timedelta(*p)),
     Decimal: _Form(str, Decimal),
+    **{kind: _Form(dict, kind) for kind in _FROZEN_DICT},
 }
 
 

@@ -13,6 +13,7 @@ from msgspec import Raw, Struct, msgpack
 from msgspec.structs import astuple
 
 from ionian.service.replica.formats import FIRST, SECOND
+from ionian.service.replica.machine.values import Codec
 
 MAX_COMMAND = 4 << 20
 UNVERSIONED = 0
@@ -74,6 +75,12 @@ class _Unread(Head):
 
 _decode_batch = msgpack.Decoder(Batch).decode
 _decode_head = msgpack.Decoder(_Unread).decode
+
+
+def encode_command(command: object, codec: Codec) -> bytes:
+    """Encode a command, or a value that is to be a part of one. Raises TypeError or ValueError."""
+    codec.check_size(command, MAX_COMMAND, "the command")
+    return check_size(codec.encode(command))
 
 
 def check_size(command: bytes) -> bytes:

@@ -7,7 +7,7 @@ from enum import Flag
 from hashlib import blake2b
 from typing import Any
 
-from ionian.service.replica.machine.declared_types import bits_of
+from ionian.service.replica.machine.declared_types import MAPPINGS, bits_of
 from ionian.service.replica.machine.log_format import LogFormat
 
 
@@ -19,7 +19,7 @@ def fingerprint(value: Any, reading: LogFormat) -> bytes:
         for name in reading.named_forms.fields_at_default(value):
             del fields[name]
         items = [fingerprint(fields, reading)]
-    elif kind is dict:
+    elif kind in MAPPINGS:
         items = sorted(fingerprint(k, reading) + fingerprint(v, reading) for k, v in value.items())
     elif kind is set or kind is frozenset:
         items = sorted(fingerprint(item, reading) for item in value)

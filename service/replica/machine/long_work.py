@@ -6,18 +6,19 @@ from dataclasses import dataclass
 
 
 @dataclass(frozen=True)
-class Copy:
-    """Return this from `snapshot` with a state that no later command changes.
+class Copy[T = object]:
+    """Return this from `snapshot`, `apply` or a query, with a value that nothing changes later.
 
-    The object then keeps serving commands and reads while the state is encoded and written.
+    The caller then gets that value itself, and not a copy of it. After `snapshot`, the object keeps
+    serving commands and reads while the state is encoded and written.
     """
 
-    state: object
+    state: T
 
 
-def state_of(snapshot: object) -> object:
-    """The state in what `snapshot` has returned."""
-    return snapshot.state if type(snapshot) is Copy else snapshot
+def state_of(returned: object) -> object:
+    """What a method of the object has returned, without a `Copy` around it."""
+    return returned.state if type(returned) is Copy else returned
 
 
 class LongWork[T]:
@@ -43,6 +44,14 @@ class LongWork[T]:
         self.run()
         return self._outcome.result()
 
+
+def result_of(returned: object) -> object:
+    """What a method of the object has returned, once its long work is done."""
+    return returned.result() if type(returned) is LongWork else returned
+
+
+type Answer[T] = LongWork[Copy[T]] | LongWork[T] | Copy[T] | T
+"""What a query may return for its caller to get a T."""
 
 PAUSE = LongWork[object](lambda: None)
 """In place of work for a thread: nothing can be applied until the node's next event."""

@@ -7,21 +7,23 @@ a correct `restore` may bring a list back in place of a deque.
 Nodes of different releases compare these forms, so they must never change. Each entry says whether
 its results take these, or those of `named_outcomes.py`.
 
-These are compared by value: plain values and their subclasses, deques, enums, decimals, fractions,
-UUIDs, dates, times, paths, and the compared fields of dataclasses and msgspec structs. For any
-other object, only the class name is compared. The comparison goes 16 levels deep and covers at most
-65,536 items; for a larger container, it covers only the length.
+These are compared by value: plain values and their subclasses, frozendicts, deques, enums,
+decimals, fractions, UUIDs, dates, times, paths, and the compared fields of dataclasses and msgspec
+structs. For any other object, only the class name is compared. The comparison goes 16 levels deep
+and covers at most 65,536 items; for a larger container, it covers only the length.
 """
 
 import dataclasses
 import math
 from collections import deque
 from collections.abc import Collection
+from contextlib import suppress
 from datetime import UTC, date, datetime, time, timedelta
 from decimal import Decimal
 from enum import Enum
 from fractions import Fraction
 from hashlib import blake2b
+from operator import length_hint
 from pathlib import PurePath
 from typing import Any
 from uuid import UUID
@@ -30,6 +32,7 @@ from msgspec import Struct, msgpack
 
 from ionian.service.replica.errors import Unreadable
 from ionian.service.replica.machine import values
+from ionian.service.replica.machine.declared_types import MAPPINGS
 
 AS_THEY_ARE = frozenset({type(None), bool, int, str, bytes})
 """A result of these types is its own form. Floats are not, since NaNs differ between processors."""
@@ -37,6 +40,8 @@ AS_THEY_ARE = frozenset({type(None), bool, int, str, bytes})
 _MAX_ITEMS = 1 << 16
 """Bounds the work for one result, even for a graph with many paths to the same object."""
 _MAX_DEPTH = 16
+_LONG_BYTES = 1 << 16
+"""From this length on, MessagePack gives bytes the head C6 with a length in four bytes."""
 _SEQUENCES = (list, tuple, deque)
 _BY_FORMAT = (Enum, Decimal)
 _KNOWN_BY_TEXT = (Decimal, Fraction, UUID, date, time, timedelta, PurePath)
@@ -50,7 +55,22 @@ def of_error(error: Exception) -> object:
 
 def checksum(index: int, forms: list[object]) -> int:
     """A 32-bit checksum of the forms of one entry's commands."""
+    if max(map(length_hint, forms), default=0) >= _LONG_BYTES:
+        with suppress(OverflowError, UnicodeEncodeError):
+            return _checksum_in_place(index, forms)
     return int.from_bytes(blake2b(encode([index, forms]), digest_size=4).digest())
+
+
+def _checksum_in_place(index: int, forms: list[object]) -> int:
+    """The same, without a copy of long bytes. If msgspec runs out of memory, the process dies."""
+    hashed = blake2b(_encode([index, [None] * len(forms)])[: -len(forms)], digest_size=4)
+    for form in forms:
+        if type(form) is bytes and len(form) >= _LONG_BYTES:
+            hashed.update(b"\xc6" + len(form).to_bytes(4))
+            hashed.update(form)
+        else:
+            hashed.update(_encode(form))
+    return int.from_bytes(hashed.digest())
 
 
 class Forms:
@@ -77,7 +97,7 @@ class Forms:
             return ["nested"]
         if isinstance(value, _SEQUENCES):
             return ["sequence", len(value), self._forms(value, room, depth)]
-        if isinstance(value, dict):
+        if isinstance(value, MAPPINGS):
             return ["dict", len(value), _in_order(self._pairs(value, room // 2, depth))]
         if isinstance(value, float):
             return ["nan"] if math.isnan(value) else float(value)

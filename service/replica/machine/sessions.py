@@ -10,6 +10,7 @@ A snapshot has the same form as in the oldest folders until an entry with a vers
 
 from collections import deque
 from collections.abc import Callable, Collection, Generator, Iterable, Iterator
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
 from itertools import chain
@@ -25,7 +26,7 @@ from ionian.service.replica.errors import (
 from ionian.service.replica.formats import SECOND, SECOND_ENTRY, SECOND_SNAPSHOT
 from ionian.service.replica.machine import chunking, clients, counters, entries, outcomes, values
 from ionian.service.replica.machine.clients import Clients, Ticket
-from ionian.service.replica.machine.copies import copied
+from ionian.service.replica.machine.copies import copied, waited_for
 from ionian.service.replica.machine.default_overrides import Overrides
 from ionian.service.replica.machine.defaults import allowing_losses, check_losses, for_backup
 from ionian.service.replica.machine.digests import Digests, Mark
@@ -246,14 +247,14 @@ class Sessions:
                     yield result
                     result = result.result()
             except BaseException as error:
-                self._note_failure(error, index, done)
+                yield from self._note_failure(error, index, is_own, done)
             else:
                 if type(result) in _WHOLE_NUMBERS:  # the usual case, for which each call counts
                     results.append(result)
                     kept.append(result)
                     forms.append(result)
-                else:
-                    self._note_result(result, index, is_own, done)
+                elif not self._note_result(result, index, is_own, done):
+                    results[-1] = yield from _detached(result)
             if ticket is not None:
                 self._clients.keep(ticket, kept[-1])
             yield None
@@ -329,20 +330,25 @@ class Sessions:
             done.add(self._result(known.kept), known.kept, ["client"])
         return known is None
 
-    def _note_result(self, result: object, index: int, is_own: bool, done: _Done) -> None:
+    def _note_result(self, result: object, index: int, is_own: bool, done: _Done) -> bool:
+        """Returns False if the caller still needs a copy of the result."""
         if type(result) is bytes and len(result) <= MAX_KEPT_RESULT:  # the same, in fewer steps
             done.add(result, values.encode_unchecked(result), result)
-            return
+            return True
+        is_private = type(result) is Copy or type(result) in values.SCALARS
+        result = state_of(result)
         data = _kept(result, self.codec)
         try:
             form = self.reading.form_of(result, index)
         except Unreadable as error:
             raise self._outdated(f"index {index}", error) from None
-        if is_own and type(result) not in values.SCALARS:
-            result = self.codec.decode(data) if data else copied(result)
-        done.add(result, data, form)
+        needs_copy = is_own and not is_private
+        done.add(self.codec.decode(data) if needs_copy and data else result, data, form)
+        return bool(data) or not needs_copy
 
-    def _note_failure(self, error: BaseException, index: int, done: _Done) -> None:
+    def _note_failure(
+        self, error: BaseException, index: int, is_own: bool, done: _Done
+    ) -> Iterator[LongWork[object]]:
         """An exception is a command's outcome, unless other nodes may well not have raised it."""
         if isinstance(error, Unreadable):
             raise self._outdated(f"index {index}", error) from None
@@ -354,9 +360,11 @@ class Sessions:
         is_skipped = type(error) is _Skipped
         text = _SKIPPED if is_skipped else f"apply raised {_described(error)}"
         self.failures.append(Raised(index, text))
-        failure = Failure(CommandFailed(text))
-        failure.error.__cause__ = None if is_skipped else error
-        done.add(failure, text, outcomes.of_error(error))
+        failed = CommandFailed(text)
+        done.add(Failure(failed), text, outcomes.of_error(error))
+        if is_own and not is_skipped:
+            with suppress(TypeError):  # the message still describes it
+                failed.__cause__ = yield from waited_for(copied(error))
 
     def _way_past(self, index: int) -> str:
         skip = f'skip=["{entries.name(index, self._entry)}"]'
@@ -505,6 +513,13 @@ class Sessions:
             )
         except Unreadable as error:
             return Failure(ResultLost(f"the command was applied, but its result holds {error}"))
+
+
+def _detached(result: object) -> Generator[LongWork[object], None, object]:
+    try:
+        return (yield from waited_for(copied(result)))
+    except TypeError as refusal:
+        return Failure(ResultLost(f"the command was applied, but {refusal}"))
 
 
 def _described(error: Exception) -> str:

@@ -23,7 +23,7 @@ from itertools import accumulate, chain, islice
 from operator import attrgetter
 from typing import Any, NamedTuple
 
-from ionian.service.replica.machine.declared_types import bits_of
+from ionian.service.replica.machine.declared_types import MAPPINGS, bits_of
 from ionian.service.replica.machine.state_summary import MAX_FIELDS, Summary
 from ionian.service.replica.machine.values import MAX_STATE_DEPTH, SCALARS, Codec
 
@@ -115,7 +115,7 @@ class StateHash:
             names = sorted(record.fields)
             columns = [self._forms(list(map(attrgetter(name), values)), room) for name in names]
             return self._records(kind, names, columns, len(values), self._omitted_in(kind))
-        if kind not in (dict, list, tuple, set, frozenset):
+        if kind not in (list, tuple, set, frozenset, *MAPPINGS):
             return self._others(values)
         sizes = list(map(len, values))
         items = list(chain.from_iterable(values))
@@ -127,9 +127,9 @@ class StateHash:
                 return self._ordered(forms, sizes, is_tuple=False)
             return self._lists(items, forms, sizes)
         keys = self._keys(items, room)
-        if kind is not dict:
+        if kind not in MAPPINGS:
             return self._unordered(b"S", keys, sizes)
-        mapped = self._forms(list(chain.from_iterable(map(dict.values, values))), room)
+        mapped = self._forms([*chain.from_iterable([one.values() for one in values])], room)
         return self._unordered(b"D", self._pairs(items, sizes, keys, mapped), sizes)
 
     def _keys(self, values: list[Any], room: int) -> Forms:

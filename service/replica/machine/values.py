@@ -91,6 +91,37 @@ class Codec:
             raise ValueError(f"cannot replicate {error}") from None
         return data
 
+    def check_size(self, value: object, limit: int, what: str) -> None:
+        """Raise ValueError if a value's encoding would certainly exceed a limit.
+
+        A value that refers to one part many times may be far larger than its memory. This counts
+        at least a byte for each item, so the limit also bounds the work.
+        """
+        room = limit
+        level: list[Any] = [value]
+        for _ in range(2 * MAX_STATE_DEPTH):  # `encode` refuses what is deeper
+            below: list[object] = []
+            for item in level:
+                kind = type(item)
+                if kind is str or kind is bytes:
+                    room -= len(item)
+                elif kind is int:
+                    room -= item.bit_length() >> 3
+                elif kind is dict:
+                    room -= 2 * len(item)
+                    below += item
+                    below += item.values()
+                elif kind is list or kind in CODES:
+                    room -= len(item)
+                    below += item
+                elif kind in self.declared.forms:
+                    below.append(self._form(item))
+                if room < 0:
+                    raise ValueError(f"{what} has more than the limit of {limit} bytes; split it")
+            if not below:
+                return
+            level = below
+
     def _prepared(self, value: Any, plain: frozenset[type], room: int) -> object:
         """The value, with extensions in place of what MessagePack lacks."""
         kind = type(value)

@@ -6,7 +6,7 @@ from typing import Any, Self, Unpack
 
 from ionian.service.replica.errors import Stopped
 from ionian.service.replica.loop_thread import LoopThread
-from ionian.service.replica.machine.long_work import LongWork
+from ionian.service.replica.machine.long_work import Answer, Copy
 from ionian.service.replica.machine.sessions import StateMachine
 from ionian.service.replica.member.divergence.state_comparison import StateComparison
 from ionian.service.replica.member.replica import Replica
@@ -69,7 +69,7 @@ class BlockingReplica[M: StateMachine]:
 
     def read[T](
         self,
-        query: Callable[[M], LongWork[T] | T],
+        query: Callable[[M], Answer[T]],
         *,
         timeout: float | None = None,
         stale: bool = False,
@@ -77,7 +77,9 @@ class BlockingReplica[M: StateMachine]:
         """Call `query` with the object, which has every command that was acknowledged anywhere."""
         return self._call(lambda: self._replica.read(query, timeout=timeout, stale=stale))
 
-    def wait_for[T](self, query: Callable[[M], T | None], *, timeout: float | None = None) -> T:
+    def wait_for[T](
+        self, query: Callable[[M], Copy[T] | T | None], *, timeout: float | None = None
+    ) -> T:
         """Return the first answer of `query` that is true. It runs after each command."""
         return self._call(lambda: self._replica.wait_for(query, timeout=timeout))
 

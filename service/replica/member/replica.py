@@ -23,7 +23,7 @@ from ionian.service.replica.errors import (
 )
 from ionian.service.replica.machine import class_schemas, entries, single_use, values
 from ionian.service.replica.machine.compared_state import METHOD, InitialState, compares_snapshot
-from ionian.service.replica.machine.long_work import LongWork
+from ionian.service.replica.machine.long_work import Answer, Copy
 from ionian.service.replica.machine.sessions import StateMachine, version_of
 from ionian.service.replica.member import settings
 from ionian.service.replica.member.client_requests.reads import Kind
@@ -187,12 +187,13 @@ class Replica[M: StateMachine]:
             NotApplied: The command was not applied, and never will be.
             OutcomeUnknown: It was proposed, but no result came in time.
             CommandFailed: `apply` raised an exception.
-            ResultLost: It was applied, but the result is not known here.
+            ResultLost: It was applied, but the result is not known here, or cannot be copied.
             TypeError, ValueError: It is neither plain nor of a declared type, or larger than
                 4 MiB, or this node's object lacks the version.
         """
         driver = self._running()
         seconds = self._seconds(timeout)
+        self._codec.check_size(command, entries.MAX_COMMAND, "the command")
         try:
             data = values.encode(command)
         except values.UndeclaredType:
@@ -207,14 +208,14 @@ class Replica[M: StateMachine]:
 
     async def read[T](
         self,
-        query: Callable[[M], LongWork[T] | T],
+        query: Callable[[M], Answer[T]],
         *,
         timeout: float | None = None,
         stale: bool = False,
     ) -> T:
         """Call `query` with the object, which has every command that was acknowledged anywhere.
 
-        The query must change nothing. The caller gets a copy of its answer, as in `submit`.
+        The query must change nothing. The caller gets a copy of its answer, or else TypeError.
         With `stale`, no other node is asked, and the object may be behind by any amount. But it
         never goes back, so after a start the call waits until the node has applied its log.
         """
@@ -222,7 +223,7 @@ class Replica[M: StateMachine]:
         return answer
 
     async def wait_for[T](
-        self, query: Callable[[M], T | None], *, timeout: float | None = None
+        self, query: Callable[[M], Copy[T] | T | None], *, timeout: float | None = None
     ) -> T:
         """Return the first answer of `query` that is true. Raises NotApplied at the timeout.
 
@@ -279,7 +280,8 @@ class Replica[M: StateMachine]:
         def has_ended() -> bool:
             is_put_off = isinstance(snapshots.failure, NoDescriptor)
             has_failed = snapshots.failure not in (None, earlier_failure) and not is_put_off
-            return driver.log.snapshot_index >= index or has_failed
+            is_for_this_call = snapshots.failed_index >= index
+            return driver.log.snapshot_index >= index or (has_failed and is_for_this_call)
 
         snapshots.demand(index)
         driver.wake()

@@ -11,6 +11,7 @@ from contextlib import asynccontextmanager
 from typing import Any, cast
 
 from ionian.service.replica.errors import NotApplied, OutcomeUnknown, Unreadable
+from ionian.service.replica.machine.entries import encode_command
 from ionian.service.replica.machine.values import codec_for
 from ionian.service.replica.objects.access import Access, Home, Owner
 from ionian.service.replica.objects.claim_guard import OWN_SHARE
@@ -84,7 +85,7 @@ class Dict[T](_Values[T]):
         return await self._value(await self._access.wait_for(*question, timeout=timeout))
 
     def _data(self, value: T | None) -> bytes | None:
-        return None if value is None else self._codec.encode(value)
+        return None if value is None else encode_command(value, self._codec)
 
 
 def _checked(key: str) -> str:
@@ -100,7 +101,7 @@ class Queue[T](_Values[T]):
 
     async def put(self, item: T) -> None:
         """Add an item."""
-        await self._access.do("put", self.name, self._codec.encode(item))
+        await self._access.do("put", self.name, encode_command(item, self._codec))
 
     async def size(self) -> int:
         """The number of items that wait. Taken ones do not count."""

@@ -11,7 +11,6 @@ from types import FrameType
 from typing import Any
 
 from ionian.service.replica.machine import long_work, values
-from ionian.service.replica.machine.long_work import LongWork
 from ionian.service.replica.machine.sessions import StateMachine
 
 type View = Callable[[Any], object]
@@ -38,8 +37,7 @@ def snapshot_of(machine: StateMachine) -> object:
 
 def apply(machine: StateMachine, command: object) -> object:
     """Apply a command, with its long work."""
-    result = machine.apply(command)
-    return result.result() if type(result) is LongWork else result
+    return long_work.state_of(long_work.result_of(machine.apply(command)))
 
 
 def step(machine: StateMachine, command: bytes, view: View | None) -> Seen:

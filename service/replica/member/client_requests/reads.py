@@ -15,13 +15,12 @@ from dataclasses import dataclass
 from enum import Enum, auto
 from functools import partial
 from itertools import takewhile
-from types import GeneratorType
 from typing import Any
 
-from ionian.service.replica.errors import NotApplied, Overloaded
+from ionian.service.replica.errors import NotApplied, Overloaded, described
 from ionian.service.replica.machine.applier import Applier, Steps
-from ionian.service.replica.machine.copies import copied
-from ionian.service.replica.machine.long_work import LongWork
+from ionian.service.replica.machine.copies import copied, copied_answer, waited_for
+from ionian.service.replica.machine.long_work import LongWork, result_of, state_of
 from ionian.service.replica.member.divergence.comparison import Comparison
 from ionian.service.replica.roster import Roster
 from ionian.service.replica.system.current import system
@@ -168,6 +167,8 @@ class Reads:
         """An error does not count yet: it may come from a state before the call."""
         self._ask_object(read)
         sighting = read.sighting
+        if type(read.value) is LongWork:
+            self._applier.interpose(iter([read.value]))
         if read.value is not None:
             read.sighting = _EarlyAnswer(read.value, index)
         elif sighting is not None and sighting.ended_at is None:
@@ -198,13 +199,24 @@ class Reads:
         if self._has_lease:  # waiting for the peers would cost the round trip that it saves
             read.index = self._comparison.doubted_index()
         is_answered = (read.sighting is not None and self._has_seen(read)) or self._ask_object(read)
+        if not is_answered:
+            self._watch(read)
+        elif type(read.value) is LongWork or read.error is not None:
+            yield from self._finish(read)
+        else:
+            self._hand_out(read)
+
+    def _finish(self, read: _Read) -> Steps:
+        """Do a query's long work. An exception is copied too, since it may hold the state."""
         if type(read.value) is LongWork:
             yield read.value
             _record(read, read.value.result)
-        if is_answered:
-            self._hand_out(read)
-        else:
-            self._watch(read)
+        if (error := read.error) is not None:
+            try:
+                read.error = yield from waited_for(copied(error))
+            except TypeError as refusal:
+                read.error = TypeError(f"the query raised {described(error)}, but {refusal}")
+        self._hand_out(read)
 
     def _ask_object(self, read: _Read) -> bool:
         """Run the query. False if the call must wait for a change."""
@@ -222,7 +234,7 @@ class Reads:
             elif read.result.done() or self._ask_object(read):
                 del self.watching[read]
                 read.index = index
-                self._hand_out(read)
+                self._applier.interpose(self._finish(read))
         if not self.watching:
             self._applier.watch = None
 
@@ -307,18 +319,11 @@ def _true_answer(query: Callable[[Any], object], machine: object) -> object:
     answer = query(machine)
     if type(answer) is LongWork:
         raise TypeError("wait_for runs its query after each command, so it cannot be LongWork")
-    return _detached(answer) if answer else None
+    return copied_answer(answer) if state_of(answer) else None
 
 
 def _answer(query: Callable[[Any], object], machine: object) -> object:
     answer = query(machine)
     if type(answer) is LongWork:
-        return LongWork(lambda: _detached(answer.result()))
-    return _detached(answer)
-
-
-def _detached(answer: object) -> object:
-    """An answer through which the caller cannot reach the object."""
-    if type(answer) is GeneratorType:  # it would read the object later, beside the commands
-        return (item for item in [copied(each) for each in answer])
-    return copied(answer)
+        return LongWork(lambda: result_of(copied_answer(answer.result())))
+    return copied_answer(answer)

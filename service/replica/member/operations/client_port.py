@@ -16,7 +16,7 @@ from ionian.service.replica.errors import (
     described,
 )
 from ionian.service.replica.machine import clients, entries, values
-from ionian.service.replica.machine.long_work import LongWork
+from ionian.service.replica.machine.long_work import LongWork, state_of
 from ionian.service.replica.member.client_requests.commands import NotForwarded
 from ionian.service.replica.member.client_requests.reads import Kind
 from ionian.service.replica.member.node.driver import Driver
@@ -171,7 +171,7 @@ class _ClientConnection:
         if not frame.oldest <= frame.number < frame.oldest + clients.WINDOW:
             raise ValueError(f"a client has at most {clients.WINDOW} commands in flight")
         # In the log, a command that cannot be read would stop every node.
-        command = entries.check_size(self._codec.encode(self._codec.decode(frame.command)))
+        command = entries.encode_command(self._codec.decode(frame.command), self._codec)
         ticket = clients.Ticket(frame.session, frame.nonce, frame.number, frame.oldest, command)
         return submit.submit(self._driver, clients.encode(ticket), frame.timeout, frame.version)
 
@@ -184,18 +184,15 @@ class _ClientConnection:
             raise TypeError(f"{type(machine).__name__}.query is missing; clients read through it")
         question = self._codec.decode(frame.question)
 
-        def encoded(answer: object) -> bytes:
-            return self._codec.encode(answer, values.MAX_STATE_DEPTH)
-
         def query(machine: Any) -> object:
             if not frame.waits:
                 self._check_backlog()
             answer = machine.query(question)
             if type(answer) is LongWork:
-                return LongWork(lambda: encoded(answer.result()))
+                return LongWork(lambda: self._encoded(answer.result()))
             if frame.waits:
-                return encoded(answer) if answer else None
-            data = encoded(answer)
+                return self._encoded(answer) if state_of(answer) else None
+            data = self._encoded(answer)
             self._computed += len(data) - self._sizes.get(frame.call, 0)
             self._sizes[frame.call] = len(data)
             return data
@@ -204,6 +201,10 @@ class _ClientConnection:
         result = self._driver.reads.add(query, frame.timeout, kind)
         self._driver.wake()
         return result
+
+    def _encoded(self, returned: object) -> bytes:
+        self._codec.check_size(state_of(returned), MAX_ANSWER, "the result")
+        return self._codec.encode(state_of(returned), values.MAX_STATE_DEPTH)
 
     def _end_command(self, call: int, result: asyncio.Future[Any]) -> None:
         """Answer a command that was accepted, so only `Commands` can say that it is not applied."""
@@ -214,7 +215,7 @@ class _ClientConnection:
             self._fail(call, failure, "unknown")
             return
         try:
-            data = _within_limit(self._codec.encode(result.result(), values.MAX_STATE_DEPTH))
+            data = _within_limit(self._encoded(result.result()))
         except Exception as error:  # the user's classes take part, and may raise anything
             lost = f"the command was applied, but its result cannot be sent: {described(error)}"
             self._fail(call, ResultLost(lost), "lost")

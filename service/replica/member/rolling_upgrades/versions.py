@@ -5,7 +5,7 @@ from collections.abc import Callable, Mapping
 from typing import Any
 
 from ionian.impl.raft import Raft
-from ionian.service.replica.errors import NotApplied
+from ionian.service.replica.errors import MissingVersion, NotApplied
 from ionian.service.replica.machine.entries import UNVERSIONED
 from ionian.service.replica.machine.sessions import Sessions
 from ionian.service.replica.roster import Roster
@@ -44,7 +44,9 @@ class Versions:
         if objections:
             refusal = f"a command of version {version} needs that version on every member"
             fix = "upgrade and start all members, or remove these"
-            result.set_exception(NotApplied(f"{refusal}, but {' and '.join(objections)}; {fix}"))
+            error = NotApplied(f"{refusal}, but {' and '.join(objections)}; {fix}")
+            error.__cause__ = MissingVersion(version)
+            result.set_exception(error)
         else:
             self._admitted = version
 

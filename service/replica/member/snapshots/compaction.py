@@ -74,6 +74,7 @@ class SnapshotMachine:
     ) -> None:
         self.failure: Exception | None = None
         """Why the last snapshot failed."""
+        self.failed_index = 0
         self.compacted_at: float | None = None
         self._hooks = hooks
         self._turn = turn
@@ -219,22 +220,19 @@ class SnapshotMachine:
         if index < self._log.storage.first_index():
             return
         name = snapshots.new_name(index)
-        is_demanded = self._demanded >= self._log.storage.first_index()
         async with closed_in_thread() as opened:
-            writing = _Writing(self._applier.sessions, self._log, name, opened, is_demanded)
+            writing = _Writing(self._applier.sessions, self._log, name, opened)
             try:
                 await self._applier.lend(writing.begin, vital=False)
                 await in_thread(writing.finish)
             except NoSpace as error:
-                self.failure = error
-                self._demanded = 0
+                self._fail(error, index)
                 logger.warning("node %d: no snapshot was taken: %s", host.id, error)
                 return
             except DiskError:
                 raise
             except Exception as error:
-                self.failure = error
-                self._demanded = 0
+                self._fail(error, index)
                 # All nodes would fail alike. The log still holds everything, so they continue.
                 logger.exception("node %d: snapshot() failed, so the log keeps growing", host.id)
                 return
@@ -243,6 +241,13 @@ class SnapshotMachine:
         self._taken = _Taken(index, name, writing.lineage, self._began_at)
         logger.info("node %d: wrote %s, %d bytes", host.id, name, writing.size)
 
+    def _fail(self, error: Exception, index: int) -> None:
+        """A demand for a later snapshot stays: deletions since then may have made it fit."""
+        self.failure = error
+        self.failed_index = index
+        if self._demanded <= index:
+            self._demanded = 0
+
 
 class _Writing:
     """A snapshot's file. Both steps run in threads, and only the first needs the object."""
@@ -250,11 +255,10 @@ class _Writing:
     _writer: SnapshotWriter
     lineage: object
 
-    def __init__(
-        self, sessions: Sessions, log: Log, name: str, opened: ExitStack, is_optional: bool
-    ) -> None:
+    def __init__(self, sessions: Sessions, log: Log, name: str, opened: ExitStack) -> None:
         self._sessions = sessions
-        self._open = partial(snapshots.writer_in, log.folder, name, opened, is_optional=is_optional)
+        # The log still holds everything, so a snapshot that does not fit need not stop the node.
+        self._open = partial(snapshots.writer_in, log.folder, name, opened, is_optional=True)
         self.size = 0
 
     def begin(self) -> None:

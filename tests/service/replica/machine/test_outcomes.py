@@ -9,6 +9,7 @@ from collections import Counter, defaultdict, deque
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta, timezone
 from decimal import Decimal
+from hashlib import blake2b
 from pathlib import Path
 from typing import NamedTuple
 from uuid import UUID
@@ -140,3 +141,13 @@ async def test_awkward_results_stop_no_node(cluster):
     for command in range(4):
         await cluster[1].submit(command)
     assert await cluster.agreed() == [0, 1, 2, 3]
+
+
+@pytest.mark.parametrize(
+    "beside", [None, "text", ["sequence", 0, []], 1 << 70, "\ud800"], ids=ascii
+)
+@pytest.mark.parametrize("size", [65_535, 65_536])
+def test_the_checksum_of_long_bytes_is_that_of_their_encoding(size, beside):
+    for forms in ([bytes(size), beside], [beside] * 20 + [bytes(size)]):
+        plain = blake2b(outcomes.encode([7, forms]), digest_size=4).digest()
+        assert outcomes.checksum(7, forms) == int.from_bytes(plain)

@@ -1,13 +1,17 @@
 """Values come back as they were, whole or in parts."""
 
 from collections import defaultdict
+from dataclasses import dataclass
+from decimal import Decimal
 from enum import IntEnum
+from random import Random
 
 import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
 from ionian.service.replica.machine import chunking, values
+from ionian.service.replica.machine.values import Codec
 
 SCALARS = (
     st.none()
@@ -66,3 +70,45 @@ def test_a_value_that_contains_itself_is_refused():
     value.append(value)
     with pytest.raises(ValueError, match="contains itself"):
         list(chunking.split(value))
+
+
+@dataclass
+class Mail:
+    attachment: object
+
+
+def doubled(value, times):
+    for _ in range(times):
+        value = [value, value]
+    return value
+
+
+@pytest.mark.parametrize(
+    "value",
+    [
+        [{"attachment": bytes(1000)}] * 400,
+        [Mail("a" * 1000)] * 400,
+        [1 << 8000] * 400,
+        [(Decimal("1" * 1000),)] * 400,
+        doubled(0, 60),
+        doubled({}, 60),
+    ],
+    ids=["bytes", "records", "integers", "decimals", "subtrees", "empty leaves"],
+)
+def test_a_value_that_repeats_one_part_is_refused_before_it_is_encoded(value):
+    with pytest.raises(ValueError, match="the command has more than the limit of 100000 bytes"):
+        Codec([Mail, Decimal]).check_size(value, 100_000, "the command")
+
+
+def test_no_value_that_fits_is_refused():
+    random = Random(1)
+    codec = Codec([Mail, Decimal])
+
+    def draw(depth):
+        if not depth:
+            return random.choice([None, 0, -1, 255, 1 << 70, "", "é", b"ab", 1.5, Decimal(1)])
+        parts = [draw(random.randrange(depth)) for _ in range(random.randrange(4))]
+        return random.choice([parts, tuple(parts), dict(enumerate(parts)), Mail(parts), {1, 2}])
+
+    for value in [[0] * 1000, *(draw(4) for _ in range(300))]:
+        codec.check_size(value, len(codec.encode(value)), "it")

@@ -201,6 +201,8 @@ async def test_errors_of_apply_queries_and_values_reach_only_their_caller(cluste
         await replica.submit([object()])
     with pytest.raises(ValueError, match="limit"):
         await replica.submit(bytes(4 << 20))
+    with pytest.raises(ValueError, match="more than the limit"):  # found before it is encoded
+        await replica.submit([bytes(1 << 20)] * 5)
     assert await asyncio.gather(replica.submit("all"), replica.submit(None)) == [["all"], 2]
     await cluster.kill(1)
     await cluster.start(1, members=None)

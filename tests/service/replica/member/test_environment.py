@@ -2,14 +2,16 @@
 
 import asyncio
 import sys
+import threading
 from dataclasses import dataclass
 from decimal import Decimal
 from uuid import UUID
 
 import pytest
 
-from ionian import BlockingReplica, DiskError
+from ionian import BlockingReplica, Copy, DiskError
 from ionian.service.replica.machine.declared_types import Declared
+from ionian.service.replica.member.snapshots.compaction import SnapshotMachine
 from ionian.service.replica.system.files import Files
 from tests.service.replica.clusters import Journal
 from tests.service.replica.worlds import in_virtual_time
@@ -65,3 +67,45 @@ def test_a_deferred_annotation_hides_only_itself():
         parent: Order
 
     assert Declared([Order]).forms.keys() == {Order, Line, Later, UUID, Decimal}
+
+
+@pytest.mark.needs("replicas")
+def test_a_routine_snapshot_that_does_not_fit_stops_no_node(tmp_path, monkeypatch):
+    monkeypatch.setattr(Files, "free_bytes", lambda *_: 150_000)
+    for start in range(2):
+        with BlockingReplica(Journal(), folder=tmp_path, snapshot_bytes=50_000) as replica:
+            replica.submit(bytes(100_000))
+            while replica.status().error is None:
+                replica.read(lambda _: None)
+            assert "the last snapshot failed" in replica.status().error
+            assert replica.submit("a") == 2 * start + 2
+
+
+@pytest.mark.needs("replicas")
+def test_an_earlier_snapshot_that_does_not_fit_does_not_fail_a_later_one(tmp_path, monkeypatch):
+    has_begun, is_demanded = threading.Event(), threading.Event()
+
+    class Value(Journal):
+        def apply(self, value):
+            self.items = value
+
+        def snapshot(self):
+            return Copy(self.items)
+
+    def free_bytes(*_):
+        if has_begun.is_set():
+            is_demanded.wait()
+        has_begun.set()
+        return 150_000
+
+    def demand(self, index, demand=SnapshotMachine.demand):
+        demand(self, index)
+        is_demanded.set()
+
+    with BlockingReplica(Value(), folder=tmp_path, snapshot_bytes=50_000) as replica:
+        monkeypatch.setattr(Files, "free_bytes", free_bytes)
+        monkeypatch.setattr(SnapshotMachine, "demand", demand)
+        replica.submit(bytes(100_000))
+        has_begun.wait()
+        replica.submit(b"")
+        assert replica.snapshot() == replica.status().applied_index
