@@ -16,6 +16,7 @@ These limits are fixed:
 
 - 16 MiB of queued events per stream. Beyond that, watchers fall back to the history, and are then
   cancelled only by a compaction.
+- 1 GiB of records in one response, and of events in one revision unless a watcher takes fragments.
 - 50,000 open calls, and 256 MiB of partly received requests. Beyond that, a call fails.
 - 64 KiB of request headers. Beyond that, the call fails; 256 KiB close an HTTP/2 connection.
 - 10,000 connections per port, or fewer if the system grants too few open files; the log then says

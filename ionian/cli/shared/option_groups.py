@@ -48,7 +48,7 @@ GROUPS = {
         fsync jitter operations crashes set
         """,
     "Cluster": """
-        initial-cluster initial-cluster-state initial-cluster-token election-timeout restore
+        initial-cluster initial-cluster-state initial-cluster-token election-timeout restore skip
         on-difference accept-replay
         """,
     "Addresses": """

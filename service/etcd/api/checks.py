@@ -134,6 +134,12 @@ def leaves(request: pb.TxnRequest) -> Iterator[pb.RequestOp]:
             yield operation
 
 
+def may_return_records(operation: pb.RequestOp) -> bool:
+    """Whether the size of an operation's response depends on the store."""
+    wants_earlier = operation.request_put.prev_kv or operation.request_delete_range.prev_kv
+    return wants_earlier or operation.HasField("request_range")
+
+
 def has_put(request: pb.TxnRequest) -> bool:
     """Whether some branch needs space."""
     return any(operation.HasField("request_put") for operation in leaves(request))

@@ -21,7 +21,7 @@ class Code(IntEnum):
 
 
 class Error(Enum):
-    """A status code, and the text after `etcdserver: `."""
+    """A status code, a text, and who says it."""
 
     EMPTY_KEY = Code.INVALID_ARGUMENT, "key is not provided"
     KEY_NOT_FOUND = Code.INVALID_ARGUMENT, "key not found"
@@ -61,9 +61,15 @@ class Error(Enum):
     TIMEOUT = Code.UNAVAILABLE, "request timed out"
     UNHEALTHY = Code.UNAVAILABLE, "unhealthy cluster"
 
-    def __init__(self, code: Code, text: str) -> None:
+    RESPONSE_TOO_LARGE = (
+        Code.RESOURCE_EXHAUSTED,
+        "the response would exceed 1 GiB, so nothing was done; ask for fewer keys at once",
+        "ionian",
+    )
+
+    def __init__(self, code: Code, text: str, source: str = "etcdserver") -> None:
         self.code = code
-        self.text = f"etcdserver: {text}"
+        self.text = f"{source}: {text}"
 
 
 class CallError(Exception):

@@ -82,11 +82,14 @@ class RangeResponse(Message):
 
 
 class Records(Message):
-    """A `RangeResponse` with records that are encoded already."""
+    """The fields of any response that take records or keys, for those that are encoded already."""
 
     header: ResponseHeader = tag(1)
     kvs: list[bytes] = tag(2)
+    """Also the `prev_kv` of a Put."""
+    prev_kvs: list[bytes] = tag(3)
     count: int = tag(4)
+    keys: list[bytes] = tag(5)
 
 
 class PutRequest(Message):

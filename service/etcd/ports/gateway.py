@@ -3,10 +3,11 @@
 import asyncio
 import json
 import re
-from collections.abc import AsyncIterator, Callable, Iterator, Sequence
+from collections.abc import AsyncIterator, Callable, Iterable, Iterator, Sequence
 from contextlib import asynccontextmanager
 from functools import partial
 from http import HTTPStatus
+from itertools import chain
 from time import monotonic
 from typing import Any
 
@@ -17,7 +18,9 @@ from starlette.responses import Response
 from starlette.routing import Route
 from starlette.types import ASGIApp, Receive, Scope, Send
 
+from ionian.service.etcd.api import long_responses
 from ionian.service.etcd.api.errors import CallError, Code, Error, EtcdError, invalid, unimplemented
+from ionian.service.etcd.api.long_responses import LongResponse, coalesced, dumped, to_json
 from ionian.service.etcd.ports import monitoring
 from ionian.service.etcd.ports.deadlines import DeadlineExceeded, seconds_of
 from ionian.service.etcd.ports.metrics import Meter, Metrics
@@ -32,6 +35,7 @@ _ALSO_BELOW_KV = ("lease/revoke", "lease/timetolive", "lease/leases")
 _BASE64 = re.compile(r"[\w+/\r\n-]*={0,2}\s*", re.ASCII)
 _SHORT_BYTES = 32 << 10
 """Larger messages are converted in a thread."""
+_JSON = [(b"content-type", b"application/json")]
 _HTTP_STATUS = {
     Code.INVALID_ARGUMENT: 400,
     Code.OUT_OF_RANGE: 400,
@@ -99,7 +103,9 @@ async def _answer(
         meter.count(error.code)
         return _refusal(error)
     meter.count(Code.OK, monotonic() - began)
-    text = await _converted(partial(_to_json, method), encoded)
+    if isinstance(encoded, LongResponse):
+        return _Pieces(encoded)
+    text = await _converted(partial(to_json, method.response), encoded)
     return Response(text, media_type="application/json")
 
 
@@ -155,14 +161,10 @@ def _json_values(text: str) -> Iterator[object]:
             yield value
 
 
-def _to_json(method: Method, encoded: bytes) -> bytes:
-    response = method.response.FromString(encoded)
-    fields = json_format.MessageToDict(response, preserving_proto_field_name=True)
-    return _dumped(fields)
-
-
-def _dumped(value: dict[str, Any]) -> bytes:
-    return json.dumps(value, separators=(",", ":")).encode()
+async def _in_thread(pieces: Iterable[bytes]) -> AsyncIterator[bytes]:
+    rest = coalesced(pieces)
+    while piece := await asyncio.to_thread(next, rest, b""):
+        yield piece
 
 
 def _status(error: CallError) -> int:
@@ -171,7 +173,20 @@ def _status(error: CallError) -> int:
 
 def _refusal(error: CallError) -> Response:
     fields = {"error": error.text, "message": error.text, "code": error.code.value}
-    return Response(_dumped(fields), _status(error), None, "application/json")
+    return Response(dumped(fields), _status(error), None, "application/json")
+
+
+class _Pieces(Response):
+    """A response that is converted while it is sent, so its length is not announced."""
+
+    def __init__(self, response: LongResponse) -> None:
+        self._response = response
+
+    async def __call__(self, _scope: Scope, _receive: Receive, send: Send) -> None:
+        await send({"type": "http.response.start", "status": 200, "headers": _JSON})
+        async for piece in _in_thread(self._response.json_pieces()):
+            await send({"type": "http.response.body", "body": piece, "more_body": True})
+        await send({"type": "http.response.body"})
 
 
 class _Stream(Response):
@@ -199,14 +214,18 @@ class _Stream(Response):
             nonlocal has_begun
             if not has_begun:
                 has_begun = True
-                headers = [(b"content-type", b"application/json")]
-                await send({"type": "http.response.start", "status": status, "headers": headers})
+                await send({"type": "http.response.start", "status": status, "headers": _JSON})
             await send({"type": "http.response.body", "body": line, "more_body": bool(line)})
 
-        async def write_result(encoded: bytes) -> None:
-            result = await _converted(partial(_to_json, self._method), encoded)
+        async def write_result(encoded: long_responses.Response) -> None:
             try:
-                await write(b'{"result":%b}\n' % result)
+                if isinstance(encoded, LongResponse):
+                    line = chain([b'{"result":'], encoded.json_pieces(), [b"}\n"])
+                    async for piece in _in_thread(line):
+                        await write(piece)
+                else:
+                    result = await _converted(partial(to_json, self._method.response), encoded)
+                    await write(b'{"result":%b}\n' % result)
             except OSError:
                 raise client_left() from None
 
@@ -225,7 +244,7 @@ class _Stream(Response):
                 "message": error.text,
                 "http_status": HTTPStatus(status).phrase,
             }
-            await write(_dumped({"error": fields}) + b"\n", status)
+            await write(dumped({"error": fields}) + b"\n", status)
         await write(b"")
 
     async def _each_request(self) -> AsyncIterator[bytes]:

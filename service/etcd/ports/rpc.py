@@ -15,6 +15,7 @@ from urllib.parse import quote
 from starlette.types import ASGIApp, Receive, Scope, Send
 
 from ionian.service.etcd.api.errors import CallError, Code, invalid, unimplemented
+from ionian.service.etcd.api.long_responses import LongResponse, Response, coalesced
 from ionian.service.etcd.ports.deadlines import DeadlineExceeded, seconds_of
 from ionian.service.etcd.ports.http.site import WHOLE_RESPONSE
 from ionian.service.etcd.ports.metrics import Meter, Metrics
@@ -25,8 +26,6 @@ from ionian.service.etcd.services.methods import Streaming, Unary
 from ionian.service.etcd.services.task_helpers import race
 
 _PREFIX_BYTES = 5
-_PIECE_BYTES = 1 << 20
-"""A larger response is sent in pieces, so that it is never copied as a whole."""
 _GRPC = b"application/grpc"
 _WINDOW_BITS = {b"gzip": 16 + zlib.MAX_WBITS, b"deflate": zlib.MAX_WBITS}
 _PRINTABLE = bytes(range(0x20, 0x7F)).replace(b"%", b"")
@@ -148,7 +147,7 @@ class _Call(Body):
 
     def serve(
         self, member: Member, method: Unary | Streaming, request: bytes | None
-    ) -> Awaitable[bytes | None]:
+    ) -> Awaitable[Response | None]:
         """Gives the response; None after a stream. Without a `request`, it reads one."""
         needs_leader = self.headers.get(b"hasleader") == b"true"
         if isinstance(method, Streaming):
@@ -157,7 +156,7 @@ class _Call(Body):
             return self._read_and_answer(member, method, needs_leader)
         return methods.call(member, method, request, needs_leader)
 
-    async def _read_and_answer(self, member: Member, method: Unary, needs_leader: bool) -> bytes:
+    async def _read_and_answer(self, member: Member, method: Unary, needs_leader: bool) -> Response:
         request = await self._next_message()
         if request is None:
             raise invalid(f"the call of {method.name} has no request")
@@ -228,25 +227,25 @@ class _Call(Body):
 
     # --- To the client
 
-    async def _send_message(self, message: bytes) -> None:
+    async def _send_message(self, message: Response) -> None:
         prefix = len(message).to_bytes(_PREFIX_BYTES)
         try:
             if not self._has_begun:
                 self._has_begun = True
                 await self._send(_START)
-            for start in range(0, len(message) or 1, _PIECE_BYTES):
-                piece = prefix + message[start : start + _PIECE_BYTES]
-                await self._send({"type": "http.response.body", "body": piece, "more_body": True})
+            for piece in [message] if isinstance(message, bytes) else coalesced(message.pieces()):
+                body = prefix + piece
+                await self._send({"type": "http.response.body", "body": body, "more_body": True})
                 prefix = b""
         except OSError:  # a service would take it for an error of its own
             raise client_left() from None
 
-    def finish(self, response: bytes | None) -> Awaitable[None]:
-        if response is None or len(response) > _PIECE_BYTES:
+    def finish(self, response: Response | None) -> Awaitable[None]:
+        if response is None or isinstance(response, LongResponse):
             return self._finish_in_pieces(response)
         return self._send({**_WHOLE, "body": len(response).to_bytes(_PREFIX_BYTES) + response})
 
-    async def _finish_in_pieces(self, response: bytes | None) -> None:
+    async def _finish_in_pieces(self, response: LongResponse | None) -> None:
         if response is not None:
             await self._send_message(response)
         elif not self._has_begun:

@@ -8,6 +8,6 @@
 - `expiry.py`: the leader ends leases. `retention.py`: the leader compacts.
 - `backups.py`: the files of `etcdctl snapshot save`.
 - `member.py`: the replica, with etcd's errors. `urls.py`: etcd's form of addresses.
-- `response_header.py`: completes the header of each response.
+- `response_header.py`: completes the header of each response. `disk_space.py`: the disk's reserve.
 - `task_helpers.py`: runs tasks until the first ends, and yields during long work.
 """

@@ -5,10 +5,19 @@ from dataclasses import dataclass, field
 from itertools import groupby
 
 from ionian.service.etcd.api import messages as pb
+from ionian.service.etcd.api.errors import CallError, Code
+from ionian.service.etcd.api.long_responses import (
+    MAX_RECORD_BYTES,
+    RUN_BYTES,
+    LongResponse,
+    Response,
+    runs,
+)
 from ionian.service.etcd.store.keyspace import Changes
 
 _RESPONSE_BYTES = 1 << 20
-"""A response ends with the first revision that reaches this size. Many clients take only 4 MiB."""
+"""Only a response with a single revision is larger. Many clients take only 4 MiB."""
+_TOO_LARGE = "ionian: the events of one revision exceed 1 GiB; watch with fragment, or fewer keys"
 _EVENT_COST = 64
 """About the bytes that an event needs besides its records."""
 _KEPT_BYTES = 32 << 20
@@ -88,29 +97,47 @@ class Events:
         self.size += size
         return size
 
-    def responses(self, encoder: Encoder, fragment_bytes: int) -> Iterator[bytes]:
-        """The encoded responses. Only a watcher that allows fragments gets a revision in parts."""
+    def responses(self, encoder: Encoder, fragment_bytes: int) -> Iterator[Response]:
+        """The responses. Only a watcher that allows fragments gets a revision in parts.
+
+        Fragments never have two revisions, because a client keeps the header of the first one.
+        """
         wants_earlier = self.request.prev_kv
         may_split = self.request.fragment
+        room = min(_RESPONSE_BYTES, fragment_bytes) if may_split else _RESPONSE_BYTES
         pieces: list[bytes] = []
-        size = 0
+        size = last_revision = 0
         for news, positions in self.parts:
             for revision, group in groupby(positions, news.changes.revisions.__getitem__):
                 with_earlier = wants_earlier and revision > news.compacted
+                finished = len(pieces)
+                is_split = False
                 for position in group:
                     piece = encoder.encoded(news.changes, position, with_earlier)
+                    if finished and size + len(piece) >= room:
+                        yield self._response(pieces[:finished], last_revision)
+                        del pieces[:finished]
+                        finished = 0
+                        size = sum(map(len, pieces))
                     if may_split and pieces and size + len(piece) >= fragment_bytes:
                         yield self._response(pieces, revision, is_fragment=True)
                         pieces, size = [], 0
+                        is_split = True
                     pieces.append(piece)
                     size += len(piece)
-                if size >= _RESPONSE_BYTES:
+                    if size > MAX_RECORD_BYTES:
+                        raise CallError(Code.RESOURCE_EXHAUSTED, _TOO_LARGE)
+                if is_split:
                     yield self._response(pieces, revision)
                     pieces, size = [], 0
+                last_revision = revision
         if pieces:
             yield self._response(pieces, self.parts[-1][0].revision)
 
-    def _response(self, pieces: list[bytes], revision: int, is_fragment: bool = False) -> bytes:
+    def _response(self, pieces: list[bytes], revision: int, is_fragment: bool = False) -> Response:
         header = pb.ResponseHeader(revision=revision)
-        head = pb.WatchResponse(header=header, watch_id=self.watch_id, fragment=is_fragment)
-        return b"".join([head.SerializeToString(), *pieces])
+        fields = pb.WatchResponse(header=header, watch_id=self.watch_id, fragment=is_fragment)
+        head = fields.SerializeToString()
+        if len(pieces) == 1 or sum(map(len, pieces)) <= RUN_BYTES:
+            return b"".join([head, *pieces])
+        return LongResponse(pb.WatchResponse, [head, *map(b"".join, runs(pieces))])

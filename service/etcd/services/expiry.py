@@ -14,7 +14,8 @@ from sortedcontainers import SortedList
 
 from ionian.service.etcd.services.member import Member
 from ionian.service.etcd.store import commands
-from ionian.service.etcd.store.store import Store, paced
+from ionian.service.etcd.store.incremental import paced
+from ionian.service.etcd.store.store import Store
 from ionian.service.replica.errors import NotApplied
 from ionian.service.replica.machine.long_work import LongWork
 

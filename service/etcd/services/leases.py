@@ -9,12 +9,13 @@ from functools import partial
 
 from ionian.service.etcd.api import messages as pb
 from ionian.service.etcd.api.errors import Error, EtcdError
+from ionian.service.etcd.api.long_responses import Listed, Response, checked_size, completed
 from ionian.service.etcd.services.member import Member
 from ionian.service.etcd.services.task_helpers import forever, race
 from ionian.service.etcd.store import commands
-from ionian.service.etcd.store.incremental import sorted_in_runs
-from ionian.service.etcd.store.store import Store, paced
-from ionian.service.replica.machine.long_work import LongWork
+from ionian.service.etcd.store.incremental import copying_effort, paced, sorted_in_runs
+from ionian.service.etcd.store.store import Store
+from ionian.service.replica.machine.long_work import Answer, Copy, LongWork
 
 _MAX_TTL = 9_000_000_000
 _RENEWALS_AT_ONCE = 256
@@ -68,7 +69,7 @@ class Leases:
                 if (renewal := renewals.get_nowait()) and not renewal.cancel():
                     renewal.exception()  # nobody else will ask for it
 
-    async def time_to_live(self, request: pb.LeaseTimeToLiveRequest) -> bytes:
+    async def time_to_live(self, request: pb.LeaseTimeToLiveRequest) -> Response:
         """LeaseTimeToLive."""
         return await self._member.replica.read(partial(_time_to_live, request))
 
@@ -77,7 +78,7 @@ class Leases:
         return await self._member.replica.read(_list)
 
 
-def _time_to_live(request: pb.LeaseTimeToLiveRequest, store: Store) -> bytes | LongWork[bytes]:
+def _time_to_live(request: pb.LeaseTimeToLiveRequest, store: Store) -> Answer[Response]:
     response = pb.LeaseTimeToLiveResponse(header=store.header(), ID=request.ID, TTL=-1)
     keys: set[bytes] = set()
     if lease := store.leases.by_id.get(request.ID):
@@ -85,11 +86,11 @@ def _time_to_live(request: pb.LeaseTimeToLiveRequest, store: Store) -> bytes | L
         response.grantedTTL = lease.ttl
         keys = lease.keys if request.keys else keys
 
-    def answer() -> bytes:
-        response.keys.extend(sorted_in_runs(keys))
-        return response.SerializeToString()
+    def answer() -> Copy[Response]:
+        listed = Listed(response, "keys", sorted_in_runs(keys))
+        return Copy(completed(response, [listed], checked_size(listed)))
 
-    return paced(len(keys), answer)
+    return paced(copying_effort(len(keys), keys), answer)
 
 
 def _list(store: Store) -> bytes | LongWork[bytes]:

@@ -10,7 +10,7 @@ from ionian.service.etcd.store import commands, ranges
 from ionian.service.etcd.store.keyspace import SavedKeyspace, checksum
 from ionian.service.etcd.store.store import Store
 from ionian.service.replica.errors import DiskError, ReplicaError
-from ionian.service.replica.machine.long_work import LongWork
+from ionian.service.replica.machine.long_work import Copy, LongWork
 
 _DEFRAGMENT_SECONDS = 600
 
@@ -95,13 +95,13 @@ class Maintenance:
     async def _hash(self, revision: int) -> pb.HashKVResponse:
         response = pb.HashKVResponse()
 
-        def copy(store: Store) -> LongWork[SavedKeyspace]:
+        def copy(store: Store) -> LongWork[Copy[SavedKeyspace]]:
             keyspace = store.keyspace
             if revision > 0:
                 ranges.check_revision(keyspace, revision)
             response.header.revision = keyspace.revision
             response.compact_revision = keyspace.compacted
-            return LongWork(keyspace.snapshot)
+            return LongWork(lambda: Copy(keyspace.snapshot()))
 
         async with self._hashing:  # writes continue beside a copy, but each copy takes memory
             saved: SavedKeyspace = await self._member.look(copy)

@@ -3,23 +3,29 @@
 import asyncio
 import hashlib
 import logging
+import secrets
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass
+from itertools import count
+from pathlib import Path
 
 from ionian.service.etcd.api.errors import Error, EtcdError
+from ionian.service.etcd.api.long_responses import Response
+from ionian.service.etcd.services.disk_space import DiskSpace
 from ionian.service.etcd.services.response_header import HeaderFields
 from ionian.service.etcd.store import commands
 from ionian.service.etcd.store.commands import Command
-from ionian.service.etcd.store.store import Result, Store
+from ionian.service.etcd.store.store import Awaited, Result, Store
 from ionian.service.replica.errors import (
     CommandFailed,
+    MissingVersion,
     NotApplied,
     Overloaded,
     ReplicaError,
     Stopped,
 )
-from ionian.service.replica.machine.long_work import LongWork
+from ionian.service.replica.machine.long_work import Answer
 from ionian.service.replica.member.replica import Replica
 
 logger = logging.getLogger("ionian.service.etcd")
@@ -27,6 +33,11 @@ logger = logging.getLogger("ionian.service.etcd")
 QUARANTINED = (
     "this member is quarantined, because its data differs from the majority's; replace it, or "
     "release it by a restart with --on-difference report"
+)
+_FULL_QUOTA = "the quota is used up: delete keys, compact, and disarm the alarm"
+_FULL_DISK = (
+    "the disk is almost full: free some space, or delete keys, compact, and run "
+    "`etcdctl defrag --cluster`; then disarm the alarm"
 )
 GLANCE = 0.1
 """Seconds between two looks at the quarantine."""
@@ -99,7 +110,15 @@ def translated(error: ReplicaError) -> Exception:
 class Member:
     """What the services share. The replica must call `notice_leader`, and renew `summary`."""
 
-    def __init__(self, replica: Replica[Store], node: int, cluster: str, limits: Limits) -> None:
+    def __init__(
+        self,
+        replica: Replica[Store],
+        awaited: Awaited,
+        node: int,
+        cluster: str,
+        limits: Limits,
+        folder: Path,
+    ) -> None:
         self.replica = replica
         self.id = node
         self.limits = limits
@@ -113,6 +132,10 @@ class Member:
         """Set after three election timeouts without a leader, until there is one."""
         self.is_stopping = asyncio.Event()
         self.is_quarantined = asyncio.Event()
+        self._disk = DiskSpace(folder)
+        self._awaited = awaited
+        self._calls = count(secrets.randbits(62))
+        """From a random start, so that no other member and no earlier process has used them."""
         self._cluster_id = hashed(cluster)
         self._cutting_off: asyncio.TimerHandle | None = None
         self.signature = HeaderFields(self._cluster_id, self.id, self.term)
@@ -143,10 +166,46 @@ class Member:
 
     async def submit(self, command: Command) -> bytes:
         """Apply a command on all members. Returns the encoded response."""
-        result: Result = await self.replica.submit(commands.encode(command))
+        result = await self._apply(command, 1)
+        assert isinstance(result, bytes), "only the result of `Bounded` is a size"
+        return result
+
+    async def submit_bounded(self, write: commands.Write) -> Response:
+        """Submit a write that may return records."""
+        call = next(self._calls)
+        place = self._awaited[call] = []
+        try:
+            result = await self._apply(commands.Bounded(call, write), commands.BOUNDED_VERSION)
+        except NotApplied as error:
+            if not isinstance(error.__cause__, MissingVersion):
+                raise
+            return await self.submit(write)
+        finally:
+            del self._awaited[call]
+        if isinstance(result, bytes):
+            return result
+        if not place:  # this member has learned of the write from a snapshot
+            raise EtcdError(Error.TIMEOUT)
+        return place[0]
+
+    async def _apply(self, command: Command, version: int) -> bytes | int:
+        encoded = commands.encode(command)
+        self._disk.submitted += len(encoded)
+        try:
+            result: Result = await self.replica.submit(encoded, version=version)
+        finally:
+            self._disk.finished += len(encoded)
         if isinstance(result, str):
             raise EtcdError(Error[result])
         return result
+
+    async def enable_bounded(self, repeatable: Command) -> None:
+        """Log the version of `Bounded` once all members have it, so that none is asked again."""
+        while True:
+            with suppress(ReplicaError):
+                await self._apply(repeatable, commands.BOUNDED_VERSION)
+                return
+            await asyncio.sleep(self.limits.election_timeout)
 
     async def insist(self, command: Command) -> None:
         """Submit a command that can be repeated, until it is applied. Raises Stopped."""
@@ -163,7 +222,7 @@ class Member:
             else:
                 return
 
-    async def look[T](self, query: Callable[[Store], T | LongWork[T]]) -> T:
+    async def look[T](self, query: Callable[[Store], Answer[T]]) -> T:
         """Query this member's store, however long a snapshot keeps it busy."""
         while True:
             try:
@@ -174,10 +233,29 @@ class Member:
                 await asyncio.sleep(self.limits.election_timeout)
 
     async def check_space(self, size: int) -> None:
-        """Refuse a request that would exceed the quota, and raise the alarm."""
-        if self.summary.size + size > self.limits.quota_bytes:
-            if self.id not in self.summary.alarms:
-                logger.warning("the quota is used up: delete keys, compact, and disarm the alarm")
-                with suppress(ReplicaError):
-                    await self.submit(commands.SetAlarm(self.id, is_active=True))
+        """Refuse a request that would exceed the quota or the disk, and raise the alarm."""
+        # `apply` would refuse it too, but only after it has taken room in every log.
+        if self.summary.alarms:
+            is_active: bool = await self.replica.read(lambda store: bool(store.alarms))
+            if is_active:  # it may have been disarmed at another member
+                raise EtcdError(Error.NO_SPACE)
+        if size > self._disk.room:  # what is known may be from before a defragmentation
+            await self._disk.measure()
+        is_over_quota = self.summary.size + size > self.limits.quota_bytes
+        if is_over_quota or size > self._disk.room:
+            await self._raise_alarm(_FULL_QUOTA if is_over_quota else _FULL_DISK)
             raise EtcdError(Error.NO_SPACE)
+
+    async def watch_disk(self) -> None:
+        """Raise the alarm when the disk is full, as by the writes at other members. Never ends."""
+        while True:
+            await self._disk.measure()
+            if self._disk.room < 0 and self.is_ready.is_set():
+                await self._raise_alarm(_FULL_DISK)
+            await self._disk.pause()
+
+    async def _raise_alarm(self, advice: str) -> None:
+        if self.id not in self.summary.alarms:
+            logger.warning(advice)
+            with suppress(ReplicaError):
+                await self.submit(commands.SetAlarm(self.id, is_active=True))

@@ -8,6 +8,7 @@ from typing import Any
 from ionian.service.etcd.api import checks, health
 from ionian.service.etcd.api import messages as pb
 from ionian.service.etcd.api.errors import CallError, Code, Error, EtcdError
+from ionian.service.etcd.api.long_responses import Response
 from ionian.service.etcd.api.schema import Message
 from ionian.service.etcd.services.backups import Backups
 from ionian.service.etcd.services.cluster import ClusterService
@@ -21,7 +22,7 @@ from ionian.service.etcd.services.watch_stream import WatchStream
 from ionian.service.etcd.services.watchers import Watchers
 from ionian.service.replica.errors import ReplicaError
 
-type Send = Callable[[bytes], Awaitable[None]]
+type Send = Callable[[Response], Awaitable[None]]
 
 
 @dataclass(frozen=True)
@@ -46,7 +47,7 @@ class Method:
 class Unary(Method):
     """One request, one response."""
 
-    answer: Callable[[Any], Awaitable[bytes]]
+    answer: Callable[[Any], Awaitable[Response]]
 
 
 @dataclass(frozen=True)
@@ -127,7 +128,7 @@ async def _authenticate(_: pb.AuthenticateRequest) -> bytes:
     raise EtcdError(Error.AUTH_NOT_ENABLED)
 
 
-async def call(member: Member, method: Unary, data: bytes, needs_leader: bool) -> bytes:
+async def call(member: Member, method: Unary, data: bytes, needs_leader: bool) -> Response:
     """Answer an encoded request, or raise CallError. A client can ask to fail without a leader."""
     try:
         if member.is_quarantined.is_set():
@@ -136,7 +137,7 @@ async def call(member: Member, method: Unary, data: bytes, needs_leader: bool) -
         elif member.leader is None or not member.is_ready.is_set():
             await _admit(member, method, needs_leader)
         response = await method.answer(checks.parse(method.request, data))
-        return await member.signature.sign(response)
+        return member.signature.sign(response)
     except CallError:
         raise
     except Exception as error:
@@ -148,8 +149,8 @@ async def stream(
 ) -> None:
     """Serve a stream of encoded requests, or raise CallError."""
 
-    async def send_signed(response: bytes) -> None:
-        await send(await member.signature.sign(response))
+    async def send_signed(response: Response) -> None:
+        await send(member.signature.sign(response))
 
     async def serve() -> None:
         await _admit(member, method, needs_leader)

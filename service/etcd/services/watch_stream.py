@@ -16,6 +16,7 @@ from functools import partial
 
 from ionian.service.etcd.api import messages as pb
 from ionian.service.etcd.api.checks import check_enum
+from ionian.service.etcd.api.long_responses import Response
 from ionian.service.etcd.services.events import ChangeBatch, Events
 from ionian.service.etcd.services.member import Member
 from ionian.service.etcd.services.range_index import Span
@@ -23,6 +24,9 @@ from ionian.service.etcd.services.task_helpers import Turn, forever, race
 from ionian.service.etcd.services.watchers import AT_ONCE, Group, Watcher, Watchers
 from ionian.service.etcd.store.keyspace import NO_END
 from ionian.service.etcd.store.store import Store
+from ionian.service.replica.machine.long_work import Copy
+
+type _Send = Callable[[Response], Awaitable[None]]
 
 _LAG_BYTES = 16 << 20
 """While more than this waits, a watcher with a new event goes back to reading the history."""
@@ -40,10 +44,6 @@ class _Step:
 
     news: ChangeBatch
     watchers: list[Watcher]
-
-    def __deepcopy__(self, _: object) -> _Step:
-        """A read copies its answer. But the changes are a copy, and watchers have an identity."""
-        return self
 
 
 class WatchStream:
@@ -66,9 +66,7 @@ class WatchStream:
         self._has_room = asyncio.Event()
         self._has_room.set()
 
-    async def serve(
-        self, requests: AsyncIterator[pb.WatchRequest], send: Callable[[bytes], Awaitable[None]]
-    ) -> None:
+    async def serve(self, requests: AsyncIterator[pb.WatchRequest], send: _Send) -> None:
         """Serve until the call is cancelled."""
         self._watchers.lagging.add(self._behind)
         try:
@@ -142,33 +140,33 @@ class WatchStream:
 
     async def _read_history(self) -> None:
         """One step for all watchers that are behind. The earliest of them decides where it is."""
-        step = await self._member.look(self._next_step)
+        step: _Step | None = await self._member.look(self._next_step)
         if step is None:
             return
         matches = await self._behind.match(step.news.changes, Turn())
         self._take_step(step, matches)
 
-    def _next_step(self, store: Store) -> _Step | None:
+    def _next_step(self, store: Store) -> Copy[_Step | None]:
         """Some whole revisions. None if no watcher is behind any more."""
         keyspace = store.keyspace
         history = keyspace.history
         self._behind.end_compacted(keyspace.compacted)
         watchers = self._behind.listed()
         if not watchers:
-            return None
+            return Copy(None)
         first = history.position(min(watcher.start for watcher in watchers))
         is_last = len(history) - first <= AT_ONCE
         revision = keyspace.revision if is_last else history.revisions[first + AT_ONCE - 1]
         changes = history[first : history.position(revision + 1)]
         step = _Step(ChangeBatch(changes, revision, keyspace.compacted), watchers)
         if not is_last:
-            return step
+            return Copy(step)  # the changes are a copy, and watchers have an identity
         # Within this query, no write can slip between the history and the present.
         self._take_step(step, self._behind.match_at_once(changes))
         for watcher in watchers:
             self._behind.discard(watcher)
             self._watchers.add(watcher)
-        return None
+        return Copy(None)
 
     def _take_step(self, step: _Step, matches: dict[Span, list[int]]) -> None:
         news = step.news
@@ -259,7 +257,7 @@ class WatchStream:
         else:
             self._has_room.clear()
 
-    async def _send(self, send: Callable[[bytes], Awaitable[None]]) -> None:
+    async def _send(self, send: _Send) -> None:
         while True:
             await self._has_queued.wait()
             turn = Turn()
@@ -276,7 +274,7 @@ class WatchStream:
                 await turn.share()
             self._has_queued.clear()
 
-    async def _send_events(self, events: Events, send: Callable[[bytes], Awaitable[None]]) -> None:
+    async def _send_events(self, events: Events, send: _Send) -> None:
         responses = events.responses(self._watchers.encoder, self._member.limits.request_bytes)
         if events.size > _SHORT_BYTES:
             while response := await asyncio.to_thread(lambda: next(responses, b"")):

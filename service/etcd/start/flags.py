@@ -58,6 +58,7 @@ class Flags:
     auto_compaction_mode: str = "periodic"
     auto_compaction_retention: str = "0"
     restore: Path | None = None
+    skip: str = ""
     on_difference: OnDifference = "quarantine"
     accept_replay: str = ""
 
@@ -92,6 +93,7 @@ class Config:
     snapshot_bytes: int = 16 << 20
     retention: ByAge | ByCount | None = None
     restore: Path | None = None
+    skip: tuple[str, ...] = ()
     on_difference: OnDifference = "quarantine"
     accept_replay: tuple[str, ...] = ()
 
@@ -149,6 +151,7 @@ def configure(flags: Flags) -> Config:
         record=flags.record,
         retention=_retention(flags),
         restore=flags.restore,
+        skip=_skipped_entries(flags),
         on_difference=flags.on_difference,
         accept_replay=_accepted_replays(flags),
     )
@@ -164,6 +167,14 @@ def _accepted_replays(flags: Flags) -> tuple[str, ...]:
 
 def _data_dir(flags: Flags) -> Path:
     return flags.data_dir or Path(f"{flags.name}.ionian")
+
+
+def _skipped_entries(flags: Flags) -> tuple[str, ...]:
+    names = tuple(filter(None, flags.skip.split(",")))
+    if not all(re.fullmatch(r"[0-9]+-[0-9a-f]{8}", name) for name in names):
+        right = "--skip must be like 137-5d2e09af, as in the error that stopped the member"
+        raise StartError(f"{right}; got {flags.skip!r}")
+    return names
 
 
 def _retention(flags: Flags) -> ByAge | ByCount | None:

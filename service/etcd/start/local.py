@@ -28,6 +28,7 @@ _SHARED_FLAGS = {
     "auto_compaction_mode",
     "auto_compaction_retention",
     "restore",
+    "skip",
     "on_difference",
     "accept_replay",
 }

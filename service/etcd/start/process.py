@@ -7,6 +7,7 @@ import re
 import signal
 import sys
 from collections.abc import Callable
+from typing import Any
 
 import uvloop
 
@@ -15,7 +16,7 @@ from ionian.service.etcd.services.member import Member
 from ionian.service.etcd.services.task_helpers import race
 from ionian.service.etcd.start.flags import Config
 from ionian.service.etcd.start.server import serve
-from ionian.service.replica.errors import ReplicaError
+from ionian.service.replica.errors import ReplicaError, described
 
 _ID = re.compile(r"\b\d{13,19}\b")
 _WORDS = {
@@ -28,8 +29,12 @@ _WORDS = {
     "name a new folder": "name a new --data-dir",
     'on_difference="report"': "--on-difference report",
     "call snapshot()": "run `etcdctl defrag`",
+    "apply raised this at index": "it happened at the log's entry",
+    "fix apply or add memory, and start the node again": "add memory, and start the member again",
+    "Only if no node has": "Only if no member has",
 }
 _ACCEPT_REPLAY = re.compile(r'accept_replay=\["(.*?)"\]')
+_SKIP = re.compile(r'skip=\["(.*?)"\]')
 
 
 def _reworded(text: str) -> str:
@@ -37,6 +42,7 @@ def _reworded(text: str) -> str:
     for ours, theirs in _WORDS.items():
         text = text.replace(ours, theirs)
     text = _ACCEPT_REPLAY.sub(r"--accept-replay \1", text)
+    text = _SKIP.sub(r"--skip \1 at every member, until `etcdctl defrag --cluster` has run", text)
     return _ID.sub(lambda found: f"{int(found[0]):x}", text)
 
 
@@ -44,6 +50,9 @@ class _Formatter(logging.Formatter):
     def formatMessage(self, record: logging.LogRecord) -> str:  # noqa: N802  # logging's name
         record.message = _reworded(re.sub(r"^node \d+: ", "", record.message))
         return super().formatMessage(record)
+
+    def formatException(self, ei: Any) -> str:  # noqa: N802  # logging's name
+        return _reworded(super().formatException(ei))
 
 
 def run(
@@ -66,8 +75,8 @@ def run(
     gc.set_threshold(20_000)
     try:
         uvloop.run(_until_stopped(config, on_ready, lifeline))
-    except ReplicaError as error:
-        raise StartError(_reworded(str(error))) from None
+    except (ReplicaError, MemoryError) as error:
+        raise StartError(_reworded(described(error))) from None
 
 
 async def _until_stopped(

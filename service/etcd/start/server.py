@@ -84,6 +84,7 @@ class _LazyBackup:
 class _Server:
     def __init__(self, config: Config, who: Identity) -> None:
         self._config = config
+        self._store = Store()
         self._watchers = Watchers()
         self._was_seated = not who.joins or (config.data_dir / identity.SEATED).exists()
         self._unpacked = config.data_dir / identity.TRANSIT / "restored"
@@ -92,14 +93,16 @@ class _Server:
         except ValueError as error:  # the folder remembers peers that today's flags do not allow
             fix = "pass the flags for TLS, or --insecure, as at the first start"
             raise StartError(f"{str(error).partition(';')[0]}; {fix}") from None
-        self._member = Member(self.replica, who.id, who.cluster, config.limits)
+        self._member = Member(
+            self.replica, self._store.awaited, who.id, who.cluster, config.limits, config.data_dir
+        )
         self._backups = backups.Backups(self._member, self._unpacked.parent)
         self._ports: list[AbstractAsyncContextManager[None]] = []
 
     def _replica(self, who: Identity) -> Replica[Store]:
         config = self._config
         return Replica(
-            Store(),
+            self._store,
             folder=config.data_dir / identity.RAFT,
             id=who.id,
             members=who.members or None,
@@ -113,6 +116,7 @@ class _Server:
             election_timeout=config.limits.election_timeout,
             snapshot_bytes=config.snapshot_bytes,
             record=config.record,
+            skip=config.skip,
             accept_replay=config.accept_replay,
             on_difference=config.on_difference,
             on_apply=self._notice,
@@ -174,6 +178,7 @@ class _Server:
                     expiry.end_leases(self._member),
                     retention.compact(self._member, self._config.retention),
                     self._member.follow_quarantine(),
+                    self._member.watch_disk(),
                     self._belong(on_ready),
                     self._until_removed(),
                 )
@@ -185,13 +190,15 @@ class _Server:
         client_urls = tuple(map(str, config.advertised_urls or config.client_urls))
         http_urls = tuple(map(str, config.advertised_http_urls))
         member = self._member
-        await cluster.take_seat(member, Describe(member.id, config.name, client_urls, http_urls))
+        description = Describe(member.id, config.name, client_urls, http_urls)
+        await cluster.take_seat(member, description)
         if not self._was_seated:
             self._was_seated = True
             with suppress(OSError):  # the replica reports a disk that fails
                 (config.data_dir / identity.SEATED).touch()
         member.is_ready.set()
         on_ready(member)
+        await member.enable_bounded(description)
         await asyncio.Future()
 
     async def _until_removed(self) -> None:

@@ -3,7 +3,7 @@
 - `store.py`: the state machine. `commands.py`: what the log holds.
 - `transaction.py`: Put, DeleteRange and Txn. `ranges.py`: Range.
 - `keyspace.py`: the keys and their history. `leases.py`: the leases.
-- `incremental.py`: sorts and encodes without holding up the event loop.
+- `incremental.py`: keeps long work from holding up the event loop.
 
 Commands and snapshots are stored on users' disks. Later releases must read them, and must apply
 old commands as this one does.

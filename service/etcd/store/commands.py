@@ -89,6 +89,22 @@ class WantVoter(_Command, tag=12):
     member: int
 
 
+type Write = Put | DeleteRange | Txn
+
+BOUNDED_VERSION = 2
+"""The version of `apply` that knows `Bounded`."""
+
+
+class Bounded(_Command, tag=13):
+    """A write that may return records, and is refused if they exceed the limit of a response.
+
+    Its result is then their size. Only the member that waits for `call` builds the response.
+    """
+
+    call: int
+    write: Write
+
+
 type Command = (
     Put
     | DeleteRange
@@ -102,6 +118,7 @@ type Command = (
     | SetAlarm
     | Describe
     | WantVoter
+    | Bounded
 )
 
 encode = msgpack.Encoder().encode

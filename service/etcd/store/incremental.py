@@ -1,45 +1,30 @@
-"""Sorts and encodes large collections in small steps.
-
-One call into C holds the GIL to its end, even in a thread. With a million records, the member would
-miss its heartbeats.
-"""
+"""Keeps work on many or large records from holding up the event loop."""
 
 import heapq
-from collections.abc import Callable, Iterable, Iterator
-from itertools import islice
+from collections.abc import Callable, Iterable
 from typing import Any
 
-_RUN = 10_000
+from ionian.service.etcd.api.long_responses import runs
+from ionian.service.replica.machine.long_work import LongWork
+
+SHORT_EFFORT = 2000
+"""Work beyond this effort goes to a thread. The unit is a look at one small record."""
+BYTES_PER_LOOK = 2048
 
 
-def runs[T](items: Iterable[T]) -> Iterator[list[T]]:
-    """The items, some thousands at a time."""
-    rest = iter(items)
-    while run := list(islice(rest, _RUN)):
-        yield run
+def paced[T](effort: int, work: Callable[[], T]) -> T | LongWork[T]:
+    """Do the work at once, or in a thread if it is long."""
+    return LongWork(work) if effort > SHORT_EFFORT else work()
 
 
-def sorted_in_runs[T](
-    items: Iterable[T], key: Callable[[T], Any] = lambda item: item, reverse: bool = False
-) -> list[T]:
-    """The same as `sorted`."""
+def copying_effort(count: int, records: Iterable[bytes]) -> int:
+    """The effort to decode or copy some records. If there are many, their sizes do not matter."""
+    return count if count > SHORT_EFFORT else count + sum(map(len, records)) // BYTES_PER_LOOK
+
+
+def sorted_in_runs(
+    items: Iterable[bytes], key: Callable[[bytes], Any] = lambda item: item, reverse: bool = False
+) -> list[bytes]:
+    """The same as `sorted`, which would hold the GIL to its end."""
     in_order = [sorted(run, key=key, reverse=reverse) for run in runs(items)]
     return list(heapq.merge(*in_order, key=key, reverse=reverse))
-
-
-def encoded_in_runs(message: Any) -> bytes:
-    """The same as `SerializeToString`, for a response with long lists of records at any depth."""
-    parts = []
-    for field, value in message.ListFields():
-        if field.name in ("kvs", "prev_kvs"):
-            parts += [type(message)(**{field.name: run}).SerializeToString() for run in runs(value)]
-        elif field.message_type is None:
-            parts.append(type(message)(**{field.name: value}).SerializeToString())
-        else:
-            for inner in map(encoded_in_runs, value if field.name == "responses" else [value]):
-                parts += [_varint(field.number << 3 | 2), _varint(len(inner)), inner]
-    return b"".join(parts)
-
-
-def _varint(number: int) -> bytes:
-    return bytes([number]) if number < 128 else bytes([number & 127 | 128]) + _varint(number >> 7)

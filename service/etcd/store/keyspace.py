@@ -156,6 +156,19 @@ class Keyspace:
             self._ordered.add(key)
         return earlier
 
+    def undo(self, revision: int) -> None:
+        """Take back the latest revision, before anything else has seen it."""
+        history = self.history
+        first = history.position(revision)
+        for position in reversed(range(first, len(history))):
+            key = history.keys[position]
+            earlier = history.earlier[position]
+            self._replace(key, earlier)
+            self.size -= _cost(key, earlier) + _cost(key, history.records[position])
+        self.history = history[:first]
+        self.revision = revision - 1
+        self._pasts.clear()
+
     def compact(self, revision: int) -> None:
         """Forget the changes before a revision, and what its own changes have replaced."""
         history = self.history

@@ -9,32 +9,29 @@ from msgspec import DecodeError, msgpack
 from ionian.service.etcd.api import messages as pb
 from ionian.service.etcd.api.checks import has_put
 from ionian.service.etcd.api.errors import Error, EtcdError
+from ionian.service.etcd.api.long_responses import MAX_RECORD_BYTES, Response, completed
 from ionian.service.etcd.api.schema import Message
 from ionian.service.etcd.store import commands, ranges, transaction
 from ionian.service.etcd.store.commands import Command, Describe
-from ionian.service.etcd.store.incremental import encoded_in_runs, sorted_in_runs
+from ionian.service.etcd.store.incremental import copying_effort, paced, sorted_in_runs
 from ionian.service.etcd.store.keyspace import Keyspace, SavedKeyspace
 from ionian.service.etcd.store.leases import Lease, Leases
-from ionian.service.etcd.store.transaction import Transaction
-from ionian.service.replica.machine.long_work import Copy, LongWork
+from ionian.service.etcd.store.transaction import Request, Transaction
+from ionian.service.replica.machine.long_work import Answer, Copy, LongWork
 
-type Result = bytes | str
-"""An encoded response, or the name of an `Error`. A name survives snapshots whole."""
+type Result = bytes | str | int
+"""An encoded response, the name of an `Error`, or the size of the records of a `Bounded`."""
+type Awaited = dict[int, list[Response]]
+"""The calls of `Bounded` that wait at one member, each with the place for its response."""
 
-_SHORT_EFFORT = 2000
-"""Work on more records than this goes to a thread."""
+_REQUESTS: dict[type, type[Request]] = {
+    commands.Put: pb.PutRequest,
+    commands.DeleteRange: pb.DeleteRangeRequest,
+    commands.Txn: pb.TxnRequest,
+}
 _LEASE_COST = 512
 """The bytes that a lease counts for the quota."""
 _FORMAT = 1
-
-
-def paced[T](effort: int, work: Callable[[], T]) -> T | LongWork[T]:
-    """Do the work at once, or in a thread if it looks at many records."""
-    return LongWork(work) if effort > _SHORT_EFFORT else work()
-
-
-def _encoded(response: Message, records: int) -> bytes:
-    return encoded_in_runs(response) if records > _SHORT_EFFORT else response.SerializeToString()
 
 
 class _Saved(TypedDict):
@@ -50,7 +47,11 @@ class _Saved(TypedDict):
 class Store:
     """All that the members agree on, except who votes: Raft keeps that."""
 
+    apply_version = commands.BOUNDED_VERSION
+
     def __init__(self) -> None:
+        self.awaited: Awaited = {}
+        """Members differ in this. Neither the state nor a result depends on it."""
         self.keyspace = Keyspace()
         self.leases = Leases()
         self.members: dict[int, Describe] = {}
@@ -63,16 +64,22 @@ class Store:
         """The bytes that count for the quota."""
         return self.keyspace.size + _LEASE_COST * len(self.leases.by_id)
 
-    def range(self, request: pb.RangeRequest) -> bytes | LongWork[bytes]:
-        """The encoded response to a Range."""
+    def range(self, request: pb.RangeRequest) -> Answer[Response]:
+        """The response to a Range."""
+        keyspace = self.keyspace
         if ranges.is_simple(request):
-            return ranges.answer_simply(self.keyspace, request.key)
-        effort = ranges.effort(self.keyspace, request)
-        return paced(effort, lambda: b"".join(ranges.answer(self.keyspace, request)))
+            return ranges.answer_simply(keyspace, request.key)
+        effort = ranges.effort(keyspace, request)
+        return paced(effort, lambda: Copy(ranges.answer(keyspace, request)))
 
-    def read_txn(self, request: pb.TxnRequest) -> bytes | LongWork[bytes]:
-        """The encoded response to a Txn that has only ranges."""
-        return paced(transaction.effort(self.keyspace, request), partial(self._txn, request))
+    def read_txn(self, request: pb.TxnRequest) -> Answer[Response]:
+        """The response to a Txn that has only ranges."""
+
+        def answer() -> Copy[Response]:
+            reading = Transaction(self.keyspace, self.leases, MAX_RECORD_BYTES)
+            return Copy(completed(reading.run(request), reading.lists, reading.size))
+
+        return paced(transaction.effort(self.keyspace, request), answer)
 
     # --- Commands
 
@@ -84,20 +91,55 @@ class Store:
             found = "the log has an unknown command, probably of a later release"
             raise SystemExit(f"{found} ({error})") from None
         if type(command) is commands.Put:  # most commands are, and none is long
-            return self._put(pb.PutRequest.FromString(command.request))
-        return paced(self._effort(command), partial(self._result, command))
+            return self._write(pb.PutRequest.FromString(command.request))
+        match command:
+            case commands.Bounded():
+                request = _request_in(command.write)
+                work = partial(self._write_bounded, request, command.call)
+            case commands.Txn() | commands.DeleteRange():
+                request = _request_in(command)
+                work = partial(self._write, request)
+            case _:
+                return paced(self._effort(command), partial(self._result, command))
+        return paced(transaction.effort(self.keyspace, request), work)
+
+    def _write(self, request: Request) -> Result:
+        """The result is the whole response, since earlier releases have its checksum."""
+        changes = Transaction(self.keyspace, self.leases)
+        try:
+            response = self._run(changes, request)
+        except EtcdError as refused:
+            return refused.error.name
+        if not changes.size:
+            return response.SerializeToString()
+        whole = completed(response, changes.lists, changes.size)
+        return whole if isinstance(whole, bytes) else b"".join(whole.pieces())
+
+    def _write_bounded(self, request: Request, call: int) -> Result:
+        place = self.awaited.get(call)
+        changes = Transaction(self.keyspace, self.leases, MAX_RECORD_BYTES, place is not None)
+        try:
+            response = self._run(changes, request)
+        except EtcdError as refused:
+            return refused.error.name
+        if not changes.size:
+            return response.SerializeToString()
+        if place is not None:
+            place.append(completed(response, changes.lists, changes.size))
+        return changes.size
+
+    def _run(self, changes: Transaction, request: Request) -> Message:
+        if self.alarms and _needs_space(request):
+            raise EtcdError(Error.NO_SPACE)
+        return changes.run(request)
 
     def _effort(self, command: Command) -> int:
         match command:
-            case commands.DeleteRange():
-                deletion = pb.DeleteRangeRequest.FromString(command.request)
-                return self.keyspace.count(deletion.key, deletion.range_end)
-            case commands.Txn():
-                return transaction.effort(self.keyspace, pb.TxnRequest.FromString(command.request))
             case commands.Compact():
                 return len(self.keyspace.history)
             case commands.Revoke() | commands.Expire() if command.lease in self.leases.by_id:
-                return len(self.leases.by_id[command.lease].keys)
+                keys = self.leases.by_id[command.lease].keys
+                return copying_effort(len(keys), map(self.keyspace.live.__getitem__, keys))
         return 0
 
     def _result(self, command: Command) -> Result:
@@ -108,10 +150,6 @@ class Store:
 
     def _execute(self, command: Command) -> bytes:
         match command:
-            case commands.DeleteRange():
-                return self._delete_range(pb.DeleteRangeRequest.FromString(command.request))
-            case commands.Txn():
-                return self._txn(pb.TxnRequest.FromString(command.request))
             case commands.Grant():
                 return self._grant(command)
             case commands.Renew():
@@ -143,31 +181,9 @@ class Store:
         """The part of a response's header that all members share."""
         return pb.ResponseHeader(revision=self.keyspace.revision)
 
-    def _put(self, request: pb.PutRequest) -> Result:
-        if self.alarms:
-            return Error.NO_SPACE.name
-        response = pb.PutResponse()
-        try:
-            Transaction(self.keyspace, self.leases).put(request, response)
-        except EtcdError as refused:
-            return refused.error.name
-        return response.SerializeToString()
-
-    def _delete_range(self, request: pb.DeleteRangeRequest) -> bytes:
-        response = pb.DeleteRangeResponse()
-        Transaction(self.keyspace, self.leases).delete_range(request, response)
-        return _encoded(response, len(response.prev_kvs))
-
-    def _txn(self, request: pb.TxnRequest) -> bytes:
-        if self.alarms and has_put(request):
-            raise EtcdError(Error.NO_SPACE)
-        response = pb.TxnResponse()
-        changes = Transaction(self.keyspace, self.leases)
-        changes.txn(request, response)
-        return _encoded(response, changes.returned)
-
     def _grant(self, grant: commands.Grant) -> bytes:
-        self._check_space()
+        if self.alarms:
+            raise EtcdError(Error.NO_SPACE)
         if grant.lease in self.leases.by_id:
             raise EtcdError(Error.LEASE_EXISTS)
         self.leases.renew(Lease(grant.lease, grant.ttl), grant.now)
@@ -197,10 +213,6 @@ class Store:
         else:
             self.alarms.discard(alarm.member)
         return response.SerializeToString()
-
-    def _check_space(self) -> None:
-        if self.alarms:
-            raise EtcdError(Error.NO_SPACE)
 
     def _raise_counters(self, raised: Callable[[int], int]) -> None:
         """The replica calls this when the cluster has begun from a backup."""
@@ -238,3 +250,15 @@ class Store:
         self.members = msgpack.decode(saved["members"], type=dict[int, Describe])
         self.wanted_voters = saved["wanted_voters"]
         self.alarms = saved["alarms"]
+        for place in list(self.awaited.values()):  # these may come from a wrong state
+            place.clear()
+
+
+def _request_in(write: commands.Write) -> Request:
+    return _REQUESTS[type(write)].FromString(write.request)
+
+
+def _needs_space(request: Request) -> bool:
+    if isinstance(request, pb.TxnRequest):
+        return has_put(request)
+    return isinstance(request, pb.PutRequest)

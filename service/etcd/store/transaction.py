@@ -1,12 +1,16 @@
 """Put, DeleteRange and Txn. Each is checked before it changes anything, and takes one revision."""
 
+import math
 import operator
 from collections.abc import Callable
 from typing import Any
 
 from ionian.service.etcd.api import messages as pb
 from ionian.service.etcd.api.errors import Error, EtcdError
+from ionian.service.etcd.api.long_responses import Listed
+from ionian.service.etcd.api.schema import Message
 from ionian.service.etcd.store import ranges
+from ionian.service.etcd.store.incremental import BYTES_PER_LOOK, SHORT_EFFORT, copying_effort
 from ionian.service.etcd.store.keyspace import Keyspace
 from ionian.service.etcd.store.leases import Leases
 
@@ -17,49 +21,96 @@ _RELATIONS = (operator.eq, operator.gt, operator.lt, operator.ne)
 """By `CompareResult`."""
 
 
-def effort(keyspace: Keyspace, request: pb.TxnRequest) -> int:
-    """About how many records a transaction makes the store look at, at most."""
-    total = sum(keyspace.count(compare.key, compare.range_end) for compare in request.compare)
+type Request = pb.PutRequest | pb.DeleteRangeRequest | pb.TxnRequest
+
+
+def effort(keyspace: Keyspace, request: Request) -> int:
+    """The effort of a request, at most. It is not counted further once the request is long."""
+    if type(request) is pb.PutRequest:
+        return _effort_in(keyspace, request.key, b"")
+    if type(request) is pb.DeleteRangeRequest:
+        return _effort_in(keyspace, request.key, request.range_end)
+    assert type(request) is pb.TxnRequest
+    total = 0
+    for compare in request.compare:
+        total += _effort_in(keyspace, compare.key, compare.range_end)
+        if total > SHORT_EFFORT:
+            return total
     for operation in (*request.success, *request.failure):
-        total += 1
-        match operation.WhichOneof("request"):
-            case "request_range":
-                total += ranges.effort(keyspace, operation.request_range)
-            case "request_delete_range":
-                deletion = operation.request_delete_range
-                total += keyspace.count(deletion.key, deletion.range_end)
-            case "request_txn":
-                total += effort(keyspace, operation.request_txn)
+        inner = getattr(operation, str(operation.WhichOneof("request")))
+        if type(inner) is not pb.RangeRequest:
+            total += 1 + effort(keyspace, inner)
+        elif inner.range_end or inner.revision:
+            total += 1 + ranges.effort(keyspace, inner, is_copied=True)
+        else:
+            total += _effort_in(keyspace, inner.key, b"")
+        if total > SHORT_EFFORT:
+            break
     return total
 
 
-class Transaction:
-    """The changes of one request. Each method fills an empty response."""
+def _effort_in(keyspace: Keyspace, start: bytes, end: bytes) -> int:
+    if not end:
+        return 1 + len(keyspace.live.get(start, b"")) // BYTES_PER_LOOK
+    return copying_effort(keyspace.count(start, end), keyspace.records(start, end))
 
-    def __init__(self, keyspace: Keyspace, leases: Leases) -> None:
+
+class Transaction:
+    """The changes of one request, which is refused if its records have more bytes than `limit`."""
+
+    def __init__(
+        self, keyspace: Keyspace, leases: Leases, limit: float = math.inf, is_answered: bool = True
+    ) -> None:
         self._keyspace = keyspace
         self._leases = leases
+        self._limit = limit
+        self._is_answered = is_answered
         self._revision = keyspace.revision + 1
-        self.returned = 0
-        """The number of records in the lists of the response."""
+        self.lists: list[Listed] = []
+        """The records that the response lacks. They are kept only if the request is answered."""
+        self.size = 0
+        """The bytes of those records, whether they are kept or not."""
 
-    def put(self, request: pb.PutRequest, response: pb.PutResponse) -> None:
-        """A Put of its own."""
-        self._check_lease(request)
-        self._check_exists(request)
-        self._put(request, response)
+    def run(self, request: Request) -> Message:
+        """Execute the request. Returns its response without the records."""
+        response: Message
+        if isinstance(request, pb.PutRequest):
+            self._check_lease(request)
+            self._check_exists(request)
+            self._put(request, response := pb.PutResponse())
+        elif isinstance(request, pb.TxnRequest):
+            self._txn(request, response := pb.TxnResponse())
+        else:
+            self._delete_range(request, response := pb.DeleteRangeResponse())
+        return response
 
-    def delete_range(
+    def _return(self, listed: Listed) -> None:
+        """A range sees the earlier changes of its transaction, so its size is known only now."""
+        self.size += sum(map(len, listed.items))
+        if self.size > self._limit:
+            self._undo()
+            raise EtcdError(Error.RESPONSE_TOO_LARGE)
+        if self._is_answered and listed.items:
+            self.lists.append(listed)
+
+    def _undo(self) -> None:
+        history = self._keyspace.history
+        for position in reversed(range(history.position(self._revision), len(history))):
+            self._detach(pb.KeyValue.FromString(history.records[position]))
+            earlier = pb.KeyValue.FromString(history.earlier[position])
+            if earlier.lease:
+                self._leases.by_id[earlier.lease].keys.add(earlier.key)
+        self._keyspace.undo(self._revision)
+
+    def _delete_range(
         self, request: pb.DeleteRangeRequest, response: pb.DeleteRangeResponse
     ) -> None:
-        """A DeleteRange."""
         keyspace = self._keyspace
         keys = list(keyspace.keys(request.key, request.range_end))
+        if request.prev_kv:
+            self._return(Listed(response, "prev_kvs", [keyspace.live[key] for key in keys]))
         for key in keys:
-            if request.prev_kv:
-                response.prev_kvs.append(pb.KeyValue.FromString(keyspace.live[key]))
             self.delete(key)
-        self.returned += len(response.prev_kvs)
         response.deleted = len(keys)
         response.header.revision = keyspace.revision
 
@@ -69,8 +120,8 @@ class Transaction:
             self._detach(pb.KeyValue.FromString(self._keyspace.live[key]))
         self._keyspace.write(self._revision, key, b"")
 
-    def txn(self, request: pb.TxnRequest, response: pb.TxnResponse) -> None:
-        """A Txn. All comparisons, including nested ones, see the state before it."""
+    def _txn(self, request: pb.TxnRequest, response: pb.TxnResponse) -> None:
+        """All comparisons, including nested ones, see the state before it."""
         steps: list[tuple[pb.RequestOp, pb.ResponseOp]] = []
         self._choose(request, response, steps)
         for operation, _ in steps:
@@ -81,13 +132,12 @@ class Transaction:
                 ranges.check_revision(self._keyspace, operation.request_range.revision)
         for operation, result in steps:
             if operation.HasField("request_range"):
-                for part in ranges.answer(self._keyspace, operation.request_range):
-                    result.response_range.MergeFromString(part)
-                self.returned += len(result.response_range.kvs)
+                asked = operation.request_range
+                self._return(ranges.select(self._keyspace, asked, result.response_range))
             elif operation.HasField("request_put"):
                 self._put(operation.request_put, result.response_put)
             else:
-                self.delete_range(operation.request_delete_range, result.response_delete_range)
+                self._delete_range(operation.request_delete_range, result.response_delete_range)
         response.header.revision = self._keyspace.revision
 
     def _choose(
@@ -132,9 +182,9 @@ class Transaction:
         record = self._keyspace.live.get(key, b"")
         kv = pb.KeyValue.FromString(record)  # to change a message is faster than to make one
         if record:
-            self._detach(kv)
             if request.prev_kv:
-                response.prev_kv.CopyFrom(kv)
+                self._return(Listed(response, "kvs", [record]))
+            self._detach(kv)
         else:
             kv.key = key
             kv.create_revision = revision

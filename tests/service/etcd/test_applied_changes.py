@@ -1,5 +1,6 @@
 """A request that has taken effect is not refused, whatever fails afterwards."""
 
+from pathlib import Path
 from types import SimpleNamespace
 
 from ionian import Overloaded
@@ -27,7 +28,7 @@ async def test_serve_does_not_refuse_a_membership_change_that_it_has_made(virtua
             return (refusals.pop() if refusals else read)(query, **options)
 
         replica.remove_member, replica.read = remove_and_overload, read_or_refuse
-        service = ClusterService(Member(replica, 1, "", Limits()), has_peer_tls=False)
+        service = ClusterService(Member(replica, {}, 1, "", Limits(), Path()), has_peer_tls=False)
         return pb.MembersResponse.FromString(await service.remove(SimpleNamespace(ID=3)))
 
     def store():

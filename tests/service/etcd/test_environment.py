@@ -7,6 +7,7 @@ import re
 import resource
 import ssl
 import subprocess
+import sys
 from contextlib import closing
 
 import pytest
@@ -19,7 +20,8 @@ from ionian.service.etcd.ports.certificates import ClientTLS, Handshakes
 from ionian.service.etcd.ports.listening import StartError
 from ionian.service.etcd.start import identity
 from ionian.service.etcd.start.environment import check
-from tests.service.etcd.clients import Client, needs_etcd, refusal
+from tests.service.etcd.clients import EVERYTHING, Client, needs_etcd, refusal
+from tests.service.etcd.test_operation import page
 from tests.service.replica.network.test_renewals import cut_off, install
 
 
@@ -145,3 +147,62 @@ def test_defragmenting_without_room_fails_alone(tmp_path):
         client.Put(key=b"b")
         client.Compact(revision=client.Put(key=b"a").header.revision)
         client.Defragment()
+
+
+SMALL_DISK = """
+import os, shutil, sys, types
+from pathlib import Path
+from ionian.__main__ import main
+from ionian.service.replica.system.files import Files
+
+folder = Path(next(word for word in sys.argv if "--data-dir" in word).partition("=")[2])
+total = 24 << 20 if folder.name == "m1" else 1 << 30
+
+def usage(_=None):
+    used = sum(file.stat().st_size for file in folder.glob("raft/*"))
+    return types.SimpleNamespace(total=total, used=used, free=total - used)
+
+def write(self, descriptor, data, offset, write=Files.write):
+    if offset + len(data) - os.fstat(descriptor).st_size > free_bytes():
+        raise OSError(28, "No space left on device")
+    write(self, descriptor, data, offset)
+
+def free_bytes(*_):
+    try:
+        return usage().free
+    except FileNotFoundError:
+        return free_bytes()
+
+shutil.disk_usage, Files.free_bytes, Files.write = usage, free_bytes, write
+main()
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("size", [1, 2], ids=["its own writes", "writes at another member"])
+def test_a_full_disk_raises_the_alarm_and_leaves_a_way_out(tmp_path, size):
+    with Cluster((sys.executable, "-c", SMALL_DISK, "serve"), tmp_path, size) as cluster:
+        small = cluster.nodes[0]
+        with Client(cluster.nodes[-1].client) as client:
+
+            def fill():
+                for number in range(200):
+                    client.Put(key=b"%d" % number, value=bytes(200_000))
+
+            for _ in range(40):  # the refused ones must not fill the log
+                assert "database space exceeded" in refusal(fill)[1]
+            assert [alarm.memberID for alarm in client.Alarm().alarms] == [
+                int(small.status()["header"]["member_id"])
+            ]
+        assert "the disk is almost full" in small.log.read_text()
+        small.kill()
+        cluster.start(small)
+        until(lambda: page(small, "/readyz")[0] == 200)
+        with Client(small.client) as client:
+            deleted = client.DeleteRange(**EVERYTHING)
+            assert deleted.deleted > 60
+            client.Compact(revision=deleted.header.revision)
+            client.Defragment()
+            client.Alarm(action="DEACTIVATE", alarm="NOSPACE", memberID=deleted.header.member_id)
+            client.Put(key=b"a", value=bytes(1_000_000))
+            assert not client.Alarm().alarms

@@ -8,6 +8,7 @@ import pytest
 from msgspec import msgpack
 
 from ionian import LongWork, assert_replicates
+from ionian.service.etcd.api import long_responses
 from ionian.service.etcd.api import messages as pb
 from ionian.service.etcd.store import commands, incremental, ranges
 from ionian.service.etcd.store import keyspace as keyspaces
@@ -27,6 +28,10 @@ def apply(store, command):
     return result.result() if isinstance(result, LongWork) else result
 
 
+def whole(response):
+    return response if isinstance(response, bytes) else b"".join(response.pieces())
+
+
 def draw(random):
     key, other = random.sample(KEYS, 2)
     lease = random.randint(1, 2)
@@ -43,7 +48,8 @@ def draw(random):
     )
     choices = [
         *[put(key, value=random.randbytes(2), lease=random.randint(0, 2))] * 5,
-        *[commands.Txn(txn.SerializeToString())] * 3,
+        *[commands.Txn(txn.SerializeToString())] * 2,
+        commands.Bounded(1, commands.Txn(txn.SerializeToString())),
         commands.DeleteRange(pb.DeleteRangeRequest(key=key, range_end=other).SerializeToString()),
         commands.Compact(random.randrange(30)),
         *[commands.Grant(lease, 5, random.random())] * 2,
@@ -158,7 +164,7 @@ def test_pages_at_an_old_revision_take_linear_time(changed, record):
         def read_pages():
             for first in range(0, size, 10):
                 request = pb.RangeRequest(key=keys[first], range_end=b"l", limit=10, revision=2)
-                page = pb.RangeResponse.FromString(b"".join(ranges.answer(keyspace, request)))
+                page = pb.RangeResponse.FromString(ranges.answer(keyspace, request))
                 assert [kv.key for kv in page.kvs] == keys[first : first + 10]
                 assert page.count == size - first
                 keyspace.write(keyspace.revision + 1, keys[-1], b"meanwhile")
@@ -227,7 +233,7 @@ def test_work_on_many_keys_goes_to_a_thread():
     ):
         assert isinstance(store.range(pb.RangeRequest(**everything, **long)), LongWork)
     for short in ({"limit": 10}, {"count_only": True}):
-        assert isinstance(store.range(pb.RangeRequest(**everything, **short)), bytes)
+        assert isinstance(store.range(pb.RangeRequest(**everything, **short)).state, bytes)
     deletion = commands.DeleteRange(pb.DeleteRangeRequest(**everything).SerializeToString())
     comparison = commands.Txn(
         pb.TxnRequest(success=[{"request_txn": {"compare": [everything]}}]).SerializeToString()
@@ -237,28 +243,12 @@ def test_work_on_many_keys_goes_to_a_thread():
 
 
 def test_sorting_in_runs_is_stable(monkeypatch):
-    monkeypatch.setattr(incremental, "_RUN", 7)
+    monkeypatch.setattr(long_responses, "_RUN_ITEMS", 7)
     items = list(zip(Random(1).choices(range(5), k=50), count()))
     for reverse in (False, True):
         assert incremental.sorted_in_runs(items, lambda item: item[0], reverse) == sorted(
             items, key=lambda item: item[0], reverse=reverse
         )
-
-
-def test_encoding_in_runs_gives_the_same_bytes(monkeypatch):
-    monkeypatch.setattr(incremental, "_RUN", 7)
-    kvs = [{"key": bytes(number)} for number in range(300)]
-    inner = [
-        {"response_delete_range": {"prev_kvs": kvs, "deleted": 3}},
-        {"response_put": {"header": {}}},
-        {"response_txn": {}},
-    ]
-    outer = [
-        {"response_range": {"kvs": kvs, "more": True, "count": 9}},
-        {"response_txn": {"responses": inner}},
-    ]
-    response = pb.TxnResponse(header={"revision": 5}, succeeded=True, responses=outer)
-    assert incremental.encoded_in_runs(response) == response.SerializeToString()
 
 
 STORED_COMMANDS = {
@@ -274,6 +264,7 @@ STORED_COMMANDS = {
     "930a01c3": commands.SetAlarm(1, True),
     "950b01a16d91a17590": commands.Describe(1, "m", ("u",)),
     "920c01": commands.WantVoter(1),
+    "930d079203c400": commands.Bounded(7, commands.Txn(b"")),
 }
 
 

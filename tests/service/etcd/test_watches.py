@@ -19,7 +19,8 @@ from ionian.service.etcd.services.watchers import Watcher, Watchers
 from ionian.service.etcd.store import commands
 from ionian.service.etcd.store.keyspace import covers
 from ionian.service.etcd.store.store import Store
-from tests.service.etcd.test_store import apply, lines_run, put
+from ionian.service.replica.machine.long_work import state_of
+from tests.service.etcd.test_store import apply, lines_run, put, whole
 
 
 class Bench:
@@ -35,7 +36,7 @@ class Bench:
 
     async def look(self, query):
         await asyncio.sleep(0)
-        return query(self.store)
+        return state_of(query(self.store))
 
     def apply(self, *some):
         for command in some:
@@ -47,7 +48,7 @@ class Bench:
         assert (await self.next()).created
 
     async def next(self):
-        return pb.WatchResponse.FromString(await self.responses.get())
+        return pb.WatchResponse.FromString(whole(await self.responses.get()))
 
     async def each_request(self):
         while True:
@@ -290,3 +291,20 @@ def test_the_index_finds_exactly_the_ranges_that_hold_a_key():
         for _ in range(len(kept) // 2 + 1):
             spans.remove(kept.pop())
     assert vars(spans) == vars(Spans())
+
+
+@pytest.mark.parametrize("fragment", [False, True])
+@in_loop
+async def test_only_a_single_revision_is_large_or_in_fragments(fragment):
+    async with started() as bench:
+        sizes = [600_000, 100, 900_000, 100, 900_000]
+        bench.apply(*[put(b"%d" % key, value=bytes(size)) for key, size in enumerate(sizes)])
+        everything = {"key": b"0", "range_end": b"9", "prev_kv": True}
+        bench.apply(commands.DeleteRange(pb.DeleteRangeRequest(**everything).SerializeToString()))
+        bench.apply(put(b"0"))
+        await bench.create(**everything, start_revision=2, fragment=fragment)
+        deletion = [(7, [7] * 4, True), (7, [7], False)] if fragment else [(7, [7] * 5, False)]
+        earlier = [(3, [2, 3], False), (5, [4, 5], False), (6, [6], False)]
+        for expected in [*earlier, *deletion, (8, [8], False)]:
+            response = await bench.next()
+            assert (response.header.revision, revisions(response), response.fragment) == expected

@@ -1,7 +1,5 @@
 """Each response has one whole header, and no singular field twice. These tests need no etcd."""
 
-import asyncio
-
 import pytest
 
 from ionian.service.etcd.services.response_header import HeaderFields
@@ -71,17 +69,17 @@ def test_members_and_maintenance(client):
     assert client.MoveLeader(targetID=status.message.leader).fields() == []
 
 
-@pytest.mark.parametrize("size", [0, 200, 9 << 20])
+@pytest.mark.parametrize("size", [0, 200, 1 << 20])
 @pytest.mark.parametrize("revision", [0, 1, 2**63 - 1])
 def test_signing_gives_the_bytes_of_protobuf(revision, size):
     largest = 2**64 - 1
-    value = (bytes(range(251)) * (size // 251 + 1))[:size]  # no two steps of a copy are equal
+    value = (bytes(range(251)) * (size // 251 + 1))[:size]
     response = pb.RangeResponse(header={"revision": revision}, kvs=[{"value": value}], count=1)
-    signing = HeaderFields(largest, largest - 1, largest - 2).sign(response.SerializeToString())
+    signed = HeaderFields(largest, largest - 1, largest - 2).sign(response.SerializeToString())
     response.header.cluster_id = largest
     response.header.member_id = largest - 1
     response.header.raft_term = largest - 2
-    assert asyncio.run(signing) == response.SerializeToString()
+    assert signed == response.SerializeToString()
 
 
 def read(data):

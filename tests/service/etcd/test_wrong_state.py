@@ -15,12 +15,12 @@ pytestmark = pytest.mark.slow
 WITH_BUG = """
 from ionian.__main__ import main
 from ionian.service.etcd.store.store import Store
-put = Store._put
+put = Store._write
 def wrong_put(store, request):
     if request.key == b"odd":
         {}
     return put(store, request)
-Store._put = wrong_put
+Store._write = wrong_put
 main()
 """
 
