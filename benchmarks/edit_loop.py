@@ -1,8 +1,9 @@
-"""`python -m benchmarks.edit_loop CHECKOUT`: `ionian check raft` beside another release.
+"""`python -m benchmarks.edit_loop CHECKOUT`: checks and proofs beside another release.
 
-Each command runs from start to exit, first with an empty cache, and then after an edit of one
-action. The releases take turns, so a busy machine slows both alike. A figure is the median
-processor time of `--repeat` runs.
+Each command runs from start to exit, with an empty cache. `check raft` then runs again, with that
+cache, after an edit of one action. The releases take turns, so a busy machine slows both alike.
+A figure is the median of `--repeat` runs. The targets are for a comparison with 0.13.0, and must be
+met by the clock and in processor time.
 """
 
 import argparse
@@ -10,7 +11,8 @@ import compileall
 import shutil
 import sys
 import tempfile
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 from statistics import median
@@ -22,17 +24,27 @@ from ionian.folders import FOLDERS
 _PACKAGES = (*FOLDERS, "ionian")
 _STATEMENT = "        self.role[n] = Role.CANDIDATE\n"
 """A line of the action `timeout`. The edit repeats it, so the states stay the same."""
-WORK = {
-    "default": "check raft",
-    "smallest-figure-8": "check raft --terms 4 --index 1",
-    "figure-8": "check raft --nodes 5 --terms 5 --index 3",
+_CLOCKS: dict[str, Callable[[Run], float]] = {
+    "clock": lambda run: run.seconds,
+    "processor": lambda run: run.processor_seconds,
 }
 
 
 @dataclass(frozen=True)
-class _Turn:
-    empty_cache: Run
-    after_edit: Run
+class _Work:
+    """A command, and the largest share of the other release's time that it may take."""
+
+    command: str
+    target: float
+    repeats_after_edit: bool = False
+
+
+WORK = {
+    "default": _Work("check raft", 0.75, repeats_after_edit=True),
+    "paxos": _Work("check paxos", 1.0),
+    "prove": _Work("prove raft", 1.0),
+    "figure-8": _Work("check raft --nodes 5 --terms 5 --index 3", 1.0),
+}
 
 
 def copy_packages(checkout: Path, folder: Path) -> Path:
@@ -48,35 +60,43 @@ def copy_packages(checkout: Path, folder: Path) -> Path:
     return folder
 
 
-def _turn(command: str, code: Path) -> _Turn:
-    spec = code / "spec" / "raft.py"
+def _turn(work: _Work, code: Path) -> dict[str, Run]:
+    """The runs of one release, by their circumstances."""
+    with tempfile.TemporaryDirectory() as cache:
+        runs = {"empty cache": run_command(work.command, code, Path(cache), code)}
+        if work.repeats_after_edit:
+            with _edited(code / "spec" / "raft.py"):
+                runs["after an edit"] = run_command(work.command, code, Path(cache), code)
+    return runs
+
+
+@contextmanager
+def _edited(spec: Path) -> Iterator[None]:
     original = spec.read_text(encoding="utf-8")
     if original.count(_STATEMENT) != 1:
         raise BenchmarkError(f"{spec} has changed; choose another edit")
-    with tempfile.TemporaryDirectory() as cache:
-        empty_cache = run_command(command, code, Path(cache), code)
-        spec.write_text(original.replace(_STATEMENT, 2 * _STATEMENT), encoding="utf-8")
-        after_edit = run_command(command, code, Path(cache), code)
-    spec.write_text(original, encoding="utf-8")
-    return _Turn(empty_cache, after_edit)
+    spec.write_text(original.replace(_STATEMENT, 2 * _STATEMENT), encoding="utf-8")
+    try:
+        yield
+    finally:
+        spec.write_text(original, encoding="utf-8")
 
 
-def _compared(command: str, ours: Path, theirs: Path, repeat: int) -> Iterator[str]:
-    new: list[_Turn] = []
-    old: list[_Turn] = []
+def _compared(work: _Work, ours: Path, theirs: Path, repeat: int) -> Iterator[str]:
+    new: list[dict[str, Run]] = []
+    old: list[dict[str, Run]] = []
     for _ in range(repeat):
-        new.append(_turn(command, ours))
-        old.append(_turn(command, theirs))
-    cold = _ratio([turn.empty_cache for turn in new], [turn.empty_cache for turn in old])
-    yield f"{command}, empty cache: {cold}"
-    warm = _ratio([turn.after_edit for turn in new], [turn.after_edit for turn in old])
-    yield f"{command}, after an edit: {warm}"
-
-
-def _ratio(new: list[Run], old: list[Run]) -> str:
-    ours = median(run.processor_seconds for run in new)
-    theirs = median(run.processor_seconds for run in old)
-    return f"{ours:.1f} s beside {theirs:.1f} s, {ours / theirs:.2f} times as long"
+        new.append(_turn(work, ours))
+        old.append(_turn(work, theirs))
+    for when in new[0]:
+        yield f"{work.command}, {when} (target: {work.target:.2f})"
+        for name, seconds_of in _CLOCKS.items():
+            own = median(seconds_of(turn[when]) for turn in new)
+            other = median(seconds_of(turn[when]) for turn in old)
+            ratio = own / other
+            verdict = "met" if ratio <= work.target else "NOT MET"
+            times = f"{own:.1f} s beside {other:.1f} s"
+            yield f"  {name}: {times}, {ratio:.2f} times as long: {verdict}"
 
 
 def main(arguments: Sequence[str] | None = None) -> int:

@@ -15,4 +15,4 @@ def test_a_folder_that_is_no_checkout(tmp_path, capsys):
 @pytest.mark.long
 def test_a_quick_try(capsys):
     assert main([str(ROOT), "--rows", "default", "--repeat", "1"]) == 0
-    assert capsys.readouterr().out.count(" times as long") == 2
+    assert capsys.readouterr().out.count(" times as long") == 4
