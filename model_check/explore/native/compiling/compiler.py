@@ -66,8 +66,10 @@ class Level(IntEnum):
     """LLVM's standard pipeline, at four times the compile time again."""
 
 
-PATIENCE = 15e-6
-"""The seconds per instruction for which quick code runs before it is optimized."""
+PATIENCE = 30e-6
+"""The seconds per instruction for which quick code runs before it is optimized. That is how long
+optimizing takes, so a function that stops right then has at most doubled its cost.
+"""
 _LOOP_SECONDS, _PROGRAM_SECONDS = 2e-3, 0.6e-3
 """The same for cheap code. By then, full optimization would have saved about its compile time. It
 gains most for generated programs, whose short loops over nodes it unrolls.

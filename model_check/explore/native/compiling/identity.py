@@ -5,6 +5,7 @@ holds a called function, and also when a function or a constant is replaced in m
 layout of each class of records that a function names or declares, and of those in their fields.
 """
 
+import ctypes
 import functools
 import hashlib
 from collections.abc import Callable, Iterator
@@ -54,7 +55,8 @@ class _Description:
         elif isinstance(value, ModuleType) or callable(value):
             # Not its `repr`: that may contain an address, which differs in each process.
             self.parts.append(getattr(value, "__name__", type(value).__name__))
-            for name in () if value is np else names:
+            # Nothing of a library is lowered, and ctypes has caches that grow as the process runs.
+            for name in () if value is np or value is ctypes else names:
                 if hasattr(value, name):
                     self.parts.append(name)
                     self.add(getattr(value, name), tuple(n for n in names if n != name))

@@ -77,7 +77,8 @@ class BoxEngine(Engine):
             raise NotLocal("there is no initial state")
         self.base = self.rows_of(self.first)[0][: self.layout.fixed_words]
         with generating():
-            compile_ahead(self.code.answer, _ANSWER, level)
+            # The loops remember each answer, so only a long search repays better code for it.
+            compile_ahead(self.code.answer, _ANSWER, Level.QUICK)
 
     def await_code(self) -> None:
         """Wait for the compiler. Raises NotCompilable if it has failed."""

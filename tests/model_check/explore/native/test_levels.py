@@ -1,5 +1,6 @@
 """Code moves up through the levels of optimization in the background, and no result changes."""
 
+import ctypes
 import os
 import subprocess
 import sys
@@ -11,6 +12,7 @@ import pytest
 from ionian import Scope, check
 from ionian.model_check.explore.native.compiling import background, compiler
 from ionian.model_check.explore.native.compiling.compiler import NUMBER, Compiled, Entry, Level
+from ionian.model_check.explore.native.compiling.identity import identity
 from ionian.model_check.explore.native.compiling.lowering import lower
 from ionian.model_check.explore.search.boxes import store
 from ionian.spec.raft import Raft
@@ -95,6 +97,12 @@ def test_the_key_of_the_loops_is_the_same_in_each_process():
     command = [sys.executable, "-c", program]
     keys = {subprocess.check_output(command, env=os.environ | {"PYTHONHASHSEED": s}) for s in "12"}
     assert len(keys) == 1
+
+
+def test_the_key_of_the_loops_stays_the_same_while_other_code_is_loaded():
+    before = identity(store.commands.run)
+    ctypes.CFUNCTYPE(ctypes.c_float, *[ctypes.c_int8] * 23)
+    assert identity(store.commands.run) == before
 
 
 @pytest.mark.slow
