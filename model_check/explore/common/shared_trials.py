@@ -25,8 +25,8 @@ class Trial:
 
     @classmethod
     def of(cls, small: Protocol, options: Options) -> Trial:
-        """A trial that `max_time` stops has no outcome, so that limit does not matter."""
-        unlimited = replace(options, max_time=None)
+        """A trial has its own limit of boxes, and no outcome if `max_time` stops it."""
+        unlimited = replace(options, max_time=None, max_boxes=None)
         return cls(type(small), small.scope, frozenset(small.without), unlimited)
 
 
