@@ -19,7 +19,7 @@ from typing import Any
 import msgspec
 
 from ionian.checks.required_proofs import proved_parents, required_of
-from ionian.folders import folder_of
+from ionian.folders import PACKAGE, folder_of
 from ionian.language.source import read_text
 from ionian.language.unedited import is_unedited
 from ionian.model_check.checking.proof_outcome import ProofOutcome
@@ -45,6 +45,7 @@ _SOURCES = (
     ("proofs", "_records/*.hints.json"),
 )
 """The files that decide the outcome of a proof, besides the user's own."""
+_IN_THE_PACKAGE = ("shipped_proofs/*.py", "checks/*proof*.py")
 
 
 @dataclass(frozen=True)
@@ -152,7 +153,7 @@ class _Work:
         spec = self.spec
         own = proof_in_file(spec)
         texts = hashlib.sha256()
-        for file in (each for top, pattern in _SOURCES for each in _files(top, pattern)):
+        for file in _sources():
             texts.update(file.read_bytes())
         for base in own.__mro__[:-1]:
             with suppress(TypeError, OSError):  # a class in a notebook has no file
@@ -165,8 +166,11 @@ class _Work:
         return repr(("proof", about, texts.hexdigest(), z3.get_full_version()))
 
 
-def _files(top: str, pattern: str) -> list[Path]:
-    return sorted(folder_of(top).glob(pattern))
+def _sources() -> Iterator[Path]:
+    for top, pattern in _SOURCES:
+        yield from sorted(folder_of(top).glob(pattern))
+    for pattern in _IN_THE_PACKAGE:
+        yield from sorted(PACKAGE.glob(pattern))
 
 
 def _work_for(reference: str, *others: Any) -> _Work:

@@ -29,6 +29,7 @@ from ionian.model_check.shared.running.trace import Trace, base_suffix, shipped_
 from ionian.model_check.shared.verdicts.same_spec import check_fits_shipped_proof, is_proof_of
 from ionian.platforms.progress import announce
 from ionian.proofs import SHIPPED, proof_under_variants, shipped_proof
+from ionian.shipped_proofs.of_a_spec import has_lemmas
 from ionian.spec.language import Protocol, SpecError
 from ionian.type_hints import annotations_of
 
@@ -139,6 +140,15 @@ def with_inherited(load: Load, dropped: Collection[str] = ()) -> type[Protocol]:
     if (name := shipped_base(spec)) is None:
         return spec
     proof = proof_under_variants(name) if base_suffix(spec) else shipped_proof(name)
+    if name == "raft" and hasattr(spec, "open_term"):
+        from ionian.proofs.raft.pre_vote import PreVoteProof  # noqa: PLC0415  # slow to parse
+        from ionian.spec.raft_family.pre_vote import RaftWithPreVote  # noqa: PLC0415  # as above
+
+        if issubclass(spec, RaftWithPreVote):
+            proof = PreVoteProof
+        elif not has_lemmas(spec) and is_proof_of(spec, PreVoteProof):
+            # Loaded by its path, that file has a second class with the same steps.
+            return joined_class(spec, (PreVoteProof,), {})
     _refuse_clashes(spec, proof)
     idle = (name for name in _only_for(proof, spec.dropped_refinements) if not hasattr(spec, name))
     settings = {

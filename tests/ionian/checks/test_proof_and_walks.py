@@ -254,6 +254,22 @@ def test_the_brief_proof_suffices_for_a_shipped_spec(name):
 
 
 @pytest.mark.long
+@pytest.mark.parametrize(
+    "file",
+    [
+        "spec/raft_family/pre_vote.py",
+        "examples/first_ballot/variant.py",
+        "examples/follower_commit/variant.py",
+        "examples/variants/flexible_paxos.py",
+        *(f"proofs/chapters/reads.py:{name}" for name in ("Reads", "ReadIndex", "Leases")),
+    ],
+)
+def test_the_brief_proof_suffices_for_a_shipped_variant(file):
+    with proving(find_protocol(str(folder_of("spec").parent / file)), (), Options()) as attempt:
+        assert attempt.finish().obstacle == ""
+
+
+@pytest.mark.long
 @pytest.mark.parametrize("edit", list(EDITS)[:4])
 def test_an_edit_of_raft_in_place_gets_a_run(edit, tmp_path):
     copy = shutil.copytree(folder_of("spec"), tmp_path / "spec")
