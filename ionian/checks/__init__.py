@@ -14,4 +14,5 @@ build a request for it. So they cannot disagree.
 - `required_proofs.py`: the properties whose proof a spec must not lose.
 - `questions.py`: reads a check as the answer to `--witness` or `--invariant`; also `reach`.
 - `rule_removal.py`: the verdict of `break`.
+- `grading/`: runs the grader of the labs on the work of a class.
 """

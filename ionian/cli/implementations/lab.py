@@ -7,6 +7,8 @@ from pathlib import Path
 import click
 from rich.console import Console
 
+from ionian.checks.grading.grader_process import grade_all
+from ionian.checks.grading.submissions import Submission, submission_named, submissions_in
 from ionian.cli.shared.error_message import report_error
 from ionian.cli.shared.files import html_option, json_option, output_option, write_json
 from ionian.cli.shared.help_with_pages import GroupedCommandWithPages
@@ -23,8 +25,6 @@ from ionian.platforms.progress import live_line
 from ionian.platforms.shell import joined, quoted
 from ionian.report.labs.class_table import as_csv, as_json, print_grades, print_report
 from ionian.report.labs.grade import Request, grade
-from ionian.report.labs.grader_process import grade_all
-from ionian.report.labs.submissions import Submission, submission_named, submissions_in
 from ionian.report.shared.printing import console, print_next
 
 _seed_option = click.option(
@@ -162,6 +162,7 @@ def grade_class(
         with live_line(console(stderr=True), "grading") as progress:
             grade_all(
                 submissions,
+                grader=f"{__package__}.lab_grader",
                 seed=seed,
                 workers=workers,
                 seconds=max_time,

@@ -5,8 +5,5 @@
 - `places.py` finds the student's lines behind an event of that run.
 - `page.py` shows that run as a web page.
 - `proof.py` proves the handlers of Paxos.
-- `submissions.py` lists the work of a class, and `class_table.py` shows its grades.
-- `grader_process.py` runs `grader.py` on each submission, in a sandbox.
-- `uploads.py` finds the solution among a student's files.
-- `archives.py` recognizes an archive that is already unpacked.
+- `class_table.py` shows the grades of a class.
 """

@@ -10,8 +10,8 @@ from rich.console import Console
 from rich.table import Table
 from rich.text import Text
 
+from ionian.checks.grading.submissions import Submission
 from ionian.model_check.shared.words.wording import counted
-from ionian.report.labs.submissions import Submission
 from ionian.report.shared.printing import put
 from ionian.report.shared.terminal import visible
 

@@ -12,9 +12,9 @@ from pathlib import Path
 
 import pytest
 
+from ionian.checks.grading.grader_process import _result_in
 from ionian.cli.main import run
 from ionian.platforms import sandbox
-from ionian.report.labs.grader_process import _result_in
 from tests.conformance.labs.lab_edits import MISTAKES
 from tests.conformance.labs.lab_files import write
 

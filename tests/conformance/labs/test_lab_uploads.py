@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
+from ionian.checks.grading.submissions import submissions_in
 from ionian.cli.main import run
-from ionian.report.labs.submissions import submissions_in
 from tests.conformance.labs.lab_files import SKELETONS
 
 NODE = b"class Node:\n    pass\n"

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path, PurePosixPath
 
-from ionian.report.labs.uploads import is_visible
+from ionian.checks.grading.uploads import is_visible
 
 _UNREADABLE = (
     *(OSError, EOFError, ValueError, zipfile.BadZipFile, tarfile.TarError),

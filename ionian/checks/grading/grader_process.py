@@ -17,13 +17,12 @@ from pathlib import Path
 
 import psutil
 
+from ionian.checks.grading.submissions import ERROR, StageResult, Submission
+from ionian.checks.grading.uploads import is_visible
 from ionian.errors import IonianError
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 from ionian.platforms import sandbox
-from ionian.report.labs.submissions import ERROR, StageResult, Submission
-from ionian.report.labs.uploads import is_visible
 
-_GRADER = "ionian.report.labs.grader"
 _LOOK_EVERY = 0.05
 _MEASURE_EVERY = 0.5
 """Measuring a submission's time reads the system's whole list of processes."""
@@ -35,6 +34,7 @@ _MAX_OUTPUT = 1 << 24
 def grade_all(
     submissions: Sequence[Submission],
     *,
+    grader: str,
     seed: int,
     workers: int,
     seconds: float,
@@ -44,7 +44,7 @@ def grade_all(
 ) -> None:
     """Fill in the results. `seconds` limits the processor time of each submission.
 
-    Raises IonianError if a sandbox is needed, and the system offers none.
+    `grader` is the module that grades one. Raises IonianError if a sandbox is needed, and the system offers none.
     """
     waiting = deque(each for each in submissions if each.remaining)
     if waiting and in_sandbox and (reason := sandbox.why_unavailable()):
@@ -57,7 +57,7 @@ def grade_all(
         while waiting or running:
             while waiting and len(running) < workers:
                 running.append(_Grading(waiting.popleft()))
-                running[-1].start(seed, in_sandbox=in_sandbox, full=full)
+                running[-1].start(grader, seed, in_sandbox=in_sandbox, full=full)
             done = len(submissions) - len(waiting) - len(running)
             progress(f"{done} of {len(submissions)} submissions graded")
             time.sleep(_LOOK_EVERY)
@@ -80,7 +80,7 @@ class _Grading:
         self._process: subprocess.Popen[bytes] | None = None
         self._other_output = ""
 
-    def start(self, seed: int, *, in_sandbox: bool, full: bool) -> None:
+    def start(self, grader: str, seed: int, *, in_sandbox: bool, full: bool) -> None:
         """Copy the submission, and start its grader. Raises IonianError."""
         try:
             temporary = tempfile.TemporaryDirectory(prefix="ionian-", ignore_cleanup_errors=True)
@@ -91,7 +91,7 @@ class _Grading:
             home = writable / "home"
             home.mkdir(parents=True)
             file = _copy(self._submission, writable / "submission")
-            arguments = ["-m", _GRADER, str(file), self._submission.stages[0].lab, str(seed)]
+            arguments = ["-m", grader, str(file), self._submission.stages[0].lab, str(seed)]
             arguments += ["--full"] if full else []
             with output.open("wb") as written:
                 self._opened.callback(self._read, output)

@@ -5,12 +5,12 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from ionian.checks.grading.archives import is_unpacked
+from ionian.checks.grading.uploads import is_document, is_visible, solution_in
 from ionian.conformance.labs.stages import Stage, stages_of
 from ionian.errors import IonianError
 from ionian.language.errors import nearest_or
 from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
-from ionian.report.labs.archives import is_unpacked
-from ionian.report.labs.uploads import is_document, is_visible, solution_in
 
 ERROR = "error"
 """In place of a verdict, if the file cannot run."""

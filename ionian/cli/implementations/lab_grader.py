@@ -1,7 +1,7 @@
 """Grades one submission for `lab grade-all`: `python -m ... FILE LAB SEED [--full]`.
 
 It prints a line of JSON for each stage. The student's code runs in this process, and can print such
-lines too. So the reader (`grader_process.py`) checks them, and never uses pickle.
+lines too. So the reader (`checks/grading/`) checks them, and never uses pickle.
 """
 
 import io
@@ -14,13 +14,13 @@ from dataclasses import asdict
 from pathlib import Path
 from typing import NoReturn
 
+from ionian.checks.grading.submissions import ERROR, StageResult
 from ionian.conformance.labs.solution import Solution
 from ionian.conformance.labs.stages import stages_of
 from ionian.errors import IonianError
 from ionian.platforms.sandbox import limit_memory
 from ionian.platforms.standard_output import disconnect_streams
 from ionian.report.labs.grade import Request, graded
-from ionian.report.labs.submissions import ERROR, StageResult
 from ionian.report.shared.printing import console
 
 _UNWRAPPED = 1_000
