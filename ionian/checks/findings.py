@@ -17,7 +17,6 @@ from ionian.model_check.checking.further_walks import Walked
 from ionian.model_check.checking.proof_outcome import ProofOutcome
 from ionian.model_check.checking.several_scopes import way_out
 from ionian.model_check.checking.small_defaults import limits_of_default_scope
-from ionian.model_check.explore.common.effort import EFFORT_SPENT
 from ionian.model_check.explore.confirm.result import LARGER_SCOPES, Result
 from ionian.model_check.recovery.result import RecoveryResult
 from ionian.model_check.shared.loading.conditions import nothing_found
@@ -160,15 +159,15 @@ class Findings:
         is_proved = self.proof is not None and self.proof.is_proved
         searched = self.searched
         listed = searched.unfinished if isinstance(searched, DefaultCheckResult) else []
-        for result in [*([] if is_proved else listed), *self.switched]:
-            if result:
-                continue
-            sizes = " ".join(replace(result.origin, without=()).arguments()[1:])
-            what = f"{self._what_holds()}, but the search with {sizes} did not finish"
-            fix = "these sizes search it without a limit; or list a smaller scope"
-            if result.stopped != EFFORT_SPENT:
-                what, fix = f"with {sizes}, {result.stopped or result.objection}", ""
+        switched = [result for result in self.switched if not result]
+        if count := len(switched) + (0 if is_proved else len(listed)):
+            what = f"{self._what_holds()}, but {count} more did not finish, and no proof covers"
+            what += " them" if count > 1 else " it"
+            fix = "list smaller scopes, or give the sizes below to search without a limit"
             yield Caveat("skipped", what, (), fix, "not_green")
+        for result in switched:
+            sizes = " ".join(replace(result.origin, without=()).arguments()[1:])
+            yield Caveat("skipped", NOT_COVERED, (sizes,), str(result.stopped or result.objection))
 
     def _without_a_run(self, searched: Searched) -> tuple[Caveat, ...]:
         caveats = searched.caveats

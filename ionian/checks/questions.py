@@ -152,7 +152,7 @@ def reach(protocol: Protocol | type[Protocol], witness: str, **options: Any) -> 
             claims=claims,
         )
         checked = check_spec(request)
-    return answer_of(checked)
+    return answer_of(request.spec, checked)
 
 
 def claiming(protocol: Protocol, claims: Sequence[Claim]) -> Protocol:
@@ -168,9 +168,9 @@ def claiming(protocol: Protocol, claims: Sequence[Claim]) -> Protocol:
         raise
 
 
-def answer_of(checked: CheckResult) -> Answer:
+def answer_of(spec: type[Protocol], checked: CheckResult) -> Answer:
     """What a check of some claims says about the spec to which they were added."""
-    spec, claims = checked.request.spec, checked.request.claims
+    claims = checked.request.claims
     answer = Answer(claims=claims, checked=checked, explanation=checked.explanation)
     run = checked.trace
     if run is None:

@@ -21,7 +21,8 @@ YOUNG = method("young", "return all(not self.leases or not self.old[n] for n in 
 
 @pytest.mark.parametrize("command", COMMANDS[:-1])
 def test_every_verdict_names_the_switch_and_what_it_leaves_out(command, with_caveats, lock):
-    status, _, caveats = with_caveats(f"{command} {lock(LEASES, more=YOUNG)}")
+    sizes = "--nodes 2" * (command == "check")  # without them, it also searches with the switch on
+    status, _, caveats = with_caveats(f"{command} {lock(LEASES, more=YOUNG)} {sizes}")
     assert (status, caveats["switched off"]) == (0, ["leases"])
     assert caveats["properties of parts that are off"] == ["young"]
 
@@ -47,7 +48,10 @@ def test_fairness_and_liveness_of_the_part_go_with_it(lock):
         ", n: Node",
         "tuple[bool, bool]",
     )
-    assert_holds(find_protocol(str(lock(LEASES, more=ages + '    weakly_fair = ("expire(n)",)'))))
+    spec = find_protocol(str(lock(LEASES, more=ages + '    weakly_fair = ("expire(n)",)')))
+    assert_holds(spec, spec.default_scope)
+    with pytest.raises(AssertionError, match=r"leases=1.*violated, ages"):
+        assert_holds(spec)
 
 
 READERS = {

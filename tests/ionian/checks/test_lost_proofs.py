@@ -193,7 +193,7 @@ def test_an_unfinished_scope_passes_only_with_a_proof(
     monkeypatch.setattr(searches, "check", stopping)
     listed = "    thorough_scopes = (ThoroughScope(Scope(node=3), by_default=True),)\n"
     status, report, _ = ionian_check(text + listed, *options)
-    assert (status, "--nodes 3 did not finish" in report) == (expected, bool(expected))
+    assert (status, "1 more did not finish" in report) == (expected, bool(expected))
 
 
 @pytest.fixture

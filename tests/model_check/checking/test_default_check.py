@@ -61,6 +61,7 @@ def test_the_time_of_an_inherited_list_is_that_of_its_author(ionian_check):
 def test_the_existing_keys_describe_the_default_scope(ionian_check):
     bare, sized = (ionian_check(SPEC, *options)[2] for options in ([], ["--nodes", "2"]))
     varying = {"seconds", "compile_seconds", "memory", "audited_states", "caveats"}
+    varying |= {"further_scopes", "untested_in_all_scopes"}  # these are about all scopes
     assert all(bare[key] == value for key, value in sized.items() if key not in varying)
 
 

@@ -90,7 +90,7 @@ def test_break_uses_an_inherited_scope_if_it_fits(text, nodes, load_spec):
 def test_a_scope_that_does_not_finish_leaves_its_rule_untested(ionian_check, monkeypatch):
     monkeypatch.setattr(default_check, "MAX_SECONDS", 0)
     status, report = ionian_check(SPEC + COUNTED)
-    assert status == 0
+    assert status == 3
     assert f"{UNTESTED} (try --nodes 4)" in report
 
 
@@ -165,7 +165,9 @@ def test_an_assertion_without_a_scope_has_the_further_scopes(load_spec, monkeypa
     with pytest.raises(AssertionError, match=r"ballot=3.*violated, agreement"):
         assert_holds(variant)
     monkeypatch.setattr(default_check, "MAX_SECONDS", 0.0)
-    _, warning = assert_holds(variant, proof=False).warnings
+    with pytest.raises(AssertionError, match="2 more did not finish"):
+        assert_holds(variant, proof=False)
+    _, warning = assert_holds(load_spec(TWO_BALLOTS).Variant).warnings
     assert "ballot=3, value=2) is not covered" in warning
 
 

@@ -198,7 +198,7 @@ def test_a_question_tries_each_size_raised_by_one(ionian):
     status, report = ionian(f"{check} --witness '{AFTER.format(2)}'", unlisted)
     assert status == 0
     status, report = ionian(f"{check} --witness '{AFTER.format(4)}'")
-    assert (status, "\n--nodes 3: " in report) == (1, True)
+    assert (status, "\n--nodes 3 --rounds 2: " in report) == (1, True)
     assert ionian(f"{check} --nodes 2 --witness '{AFTER.format(2)}'")[0] == 1
 
 

@@ -7,6 +7,7 @@ import pytest
 
 from ionian.checks import searches as command
 from ionian.cli.main import run
+from ionian.cli.model_checking import check_progress
 from ionian.model_check.explore.common.contract import Progress
 from ionian.platforms import progress
 from ionian.report.model_checking import search_progress
@@ -77,7 +78,7 @@ def test_a_warning_appears_once_if_both_streams_share_a_file(
 
 def test_the_bare_check_has_one_progress_line_that_names_each_scope(load_spec, monkeypatch):
     displays, lines = [], []
-    display, checked = command.display, command.check
+    display, checked = check_progress.display, command.check
 
     def recorded(out, line, **_):
         displays.append(line)
@@ -87,7 +88,7 @@ def test_the_bare_check_has_one_progress_line_that_names_each_scope(load_spec, m
         lines.append(displays[-1]().plain.partition(";")[0])
         return checked(protocol, **settings)
 
-    monkeypatch.setattr(command, "display", recorded)
+    monkeypatch.setattr(check_progress, "display", recorded)
     monkeypatch.setattr(command, "check", looking)
     assert run(["check", load_spec(SPEC).__file__]) == 0
     assert len(set(displays)) == 1
