@@ -44,7 +44,8 @@ def grade_all(
 ) -> None:
     """Fill in the results. `seconds` limits the processor time of each submission.
 
-    `grader` is the module that grades one. Raises IonianError if a sandbox is needed, and the system offers none.
+    `grader` is the module that grades one. Raises IonianError if a sandbox is needed, and the
+    system offers none.
     """
     waiting = deque(each for each in submissions if each.remaining)
     if waiting and in_sandbox and (reason := sandbox.why_unavailable()):
