@@ -26,7 +26,13 @@ from typing import Any
 
 from ionian.conformance.mappings.variants import last_read
 from ionian.conformance.multi_paxos.leases import Leases
-from ionian.conformance.multi_paxos.mapping import CheckedNode, SpecMessage, slot, stored, translate
+from ionian.conformance.multi_paxos.mapping import (
+    CheckedNode,
+    Origin,
+    SpecMessage,
+    stored,
+    translate,
+)
 from ionian.conformance.multi_paxos.queries import MultiPaxosQueries
 from ionian.conformance.multi_paxos.timers import ElectionTimer
 from ionian.conformance.multi_paxos.variants import CORE
@@ -40,7 +46,7 @@ from ionian.conformance.paxos.acceptors import PROMISE, VOTE, PaxosChecker, Step
 from ionian.conformance.paxos.mapped_steps import MappedSteps
 from ionian.conformance.paxos.translation import Translation
 from ionian.impl.host import events
-from ionian.impl.multi_paxos import Commands, messages
+from ionian.impl.multi_paxos import NOOP, Commands, messages
 from ionian.impl.multi_paxos import Run as RunOfSlots
 from ionian.model_check.shared.given_steps.run import Run
 from ionian.spec.abstract.consensus import Value
@@ -68,6 +74,8 @@ class Checker(PaxosChecker):
         self._variant = last_read(CORE, variant)
         translation = Translation(list(hosts), next(iter(hosts.values())).config.quorums)
         self.slots, self.hosts = SLOTS, hosts
+        storage = next(iter(hosts.values())).disk.storage
+        self.origin = Origin(storage.max_bal, storage.log.commit_index)
         self._hosts_by_acceptor = {translation.acceptor(n): host for n, host in hosts.items()}
         self._has_leases = any(host.config.lease_ticks for host in hosts.values())
         if self._has_leases and not self._variant.tested.ir.switches:
@@ -76,14 +84,16 @@ class Checker(PaxosChecker):
         super().__init__(self._empty_run(translation), translation, CheckedNode, Accept)
         if variant:
             self.mapped = MappedSteps(self._variant, self.run, translation, hosts)
-        self._leases = Leases(hosts, self.search, translation) if self._has_leases else None
+        self._leases: Leases | None = None
+        if self._has_leases:
+            self._leases = Leases(hosts, self.search, translation, self.origin)
         self.reads = Reads(
             hosts,
             lambda some: any(q <= {*map(translation.acceptor, some)} for q in translation.quorums),
         )
         self._writing: dict[int, Sequence[RunOfSlots]] = {}
         """The votes that each node is writing."""
-        self._chosen: list[Value] = []
+        self._chosen = [translation.value(NOOP) for _ in range(self.origin.last_slot)]
         """What is chosen in the slots from the first on, up to the first gap."""
         self._in_slots: dict[Slot, Value] = {}
         self.command_counts = CommandCounts(messages.Propose)
@@ -133,7 +143,10 @@ class Checker(PaxosChecker):
 
     def records_in(self, message: messages.Message) -> Sent:
         """The messages of the spec that a node's message represents."""
-        return [*translate(message, self.translation, self._accept_in, self.slots)]
+        return [*self._translate(message)]
+
+    def _translate(self, m: messages.Message) -> Iterable[tuple[str, SpecMessage]]:
+        return translate(m, self.translation, self._accept_in, self.slots, self.origin)
 
     def covered(self) -> set[str]:
         """Whether the nodes have shown their timers, and the false clauses of a variant."""
@@ -155,6 +168,7 @@ class Checker(PaxosChecker):
         if m.slot in self._in_slots:
             return
         self._in_slots[m.slot] = m.value
+        slot = self.origin.slot
         while (following := self._in_slots.get(slot(len(self._chosen) + 1))) is not None:
             self._chosen.append(following)
         self.command_counts.commit(m.slot.number, self.translation.command(m.value))
@@ -176,9 +190,10 @@ class Checker(PaxosChecker):
         for m in {_content(m): m for m in sent}.values():
             if isinstance(m, (messages.Prepare, messages.Accept)):
                 self._check_ballot(event, m)
-            translated += translate(m, self.translation, self._accept_in, self.slots)
+            translated += self._translate(m)
         if translated or self.mapped or type(event) is not events.BeginWrite:
-            self.follow(event, a, translated, stored(host, a, self.translation, written))
+            on_disk = stored(host, a, self.translation, written, self.origin)
+            self.follow(event, a, translated, on_disk)
         reports = [m for m in sent if isinstance(m, _REPORTS) or hasattr(m, "commit_index")]
         claimed = max((m.commit_index for m in reports), default=0)
         if claimed > len(self._chosen):
@@ -264,7 +279,7 @@ class Checker(PaxosChecker):
         """Give the spec more slots if an event needs them."""
         needed = max([*(r.last_slot for r in written), *map(_last_slot, sent)], default=0)
         # A read by lease needs the promises for all further slots. An unused one represents them.
-        needed += self._has_leases
+        needed += self._has_leases - self.origin.last_slot
         if needed <= self.slots:
             return
         if needed > MAX_SLOTS:
@@ -315,7 +330,7 @@ class Checker(PaxosChecker):
         ballot, action, m = step
         if action != _GRANT:
             return super()._is_late(a, step)
-        disk = stored(self._hosts_by_acceptor[a], a, self.translation, [])
+        disk = stored(self._hosts_by_acceptor[a], a, self.translation, [], self.origin)
         return (disk["bound_to", (a,)], disk["bound_until", (a,)]) != (ballot, m.until)
 
     def _take_earlier(self, a: Acceptor, step: Step) -> bool:

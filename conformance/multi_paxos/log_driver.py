@@ -13,6 +13,7 @@ from typing import Any, ClassVar
 
 from ionian.conformance.multi_paxos.cluster import MultiPaxosCluster
 from ionian.conformance.scenarios.log_driver import LogDriver, draw_distance
+from ionian.conformance.scenarios.run_data.commands import PLAIN, command_from
 from ionian.impl.multi_paxos import NOOP, Ballot, Log, Run, Vote
 from ionian.platforms.engine_lock import exclusive_methods
 
@@ -85,7 +86,11 @@ class MultiPaxosLogDriver(LogDriver, MultiPaxosCluster):
         super().__init__(nodes, seed, **settings)
         self._pair = _Pair(Log(), _PlainLog())
         self._other: _Pair | None = None
-        self._ballot = Ballot(1, 1)
+        self._ballot = Ballot(settings.get("start_round", 1), 1)
+        if chosen := settings.get("start_index", 0):
+            for log in (self._pair.log, self._pair.plain):
+                log.vote(Run(self._ballot, 1, [NOOP] * chosen))
+                log.commit_index = chosen
         self._past_reads: list[Callable[[], None]] = []
 
     def operate(self, kind: str, random: Random) -> None:
@@ -132,8 +137,10 @@ class MultiPaxosLogDriver(LogDriver, MultiPaxosCluster):
         vote = plain.slots[slot - 1] if slot <= len(plain.slots) else None
         if vote is not None and (slot <= plain.commit_index or vote.ballot == self._ballot):
             return vote.command
-        is_no_op = (slot + self._ballot.round) % 5 == 0
-        return NOOP if is_no_op else b"%d of round %d" % (slot, self._ballot.round)
+        if (slot + self._ballot.round) % 5 == 0:
+            return NOOP
+        name = b"%d of round %d" % (slot, self._ballot.round)
+        return name if self._patterns == (PLAIN,) else command_from(self._patterns, slot, name)
 
     def commit_voted(self, back: int, ballots_back: int = 0) -> None:
         """A leader says that the slots are chosen, up to about the end of this log."""

@@ -13,11 +13,12 @@ checks what they claim.
 """
 
 from collections.abc import Callable, Iterator, Sequence
-from typing import Any, Protocol
+from typing import Any, NamedTuple, Protocol
 
 from ionian.conformance.oracles.checker import Cells, WrongEvent
 from ionian.conformance.oracles.describe import describe_ballot
 from ionian.conformance.paxos.translation import Translation
+from ionian.impl import paxos
 from ionian.impl.host.disk import MemoryDisk
 from ionian.impl.multi_paxos import MemoryStorage, Ready, Vote, messages
 from ionian.impl.multi_paxos import Run as RunOfSlots
@@ -58,18 +59,37 @@ class CheckedNode(Protocol):
     """The last slot that the node's state machine has applied."""
 
 
-def slot(number: int) -> Slot:
-    """The slot of the spec; the implementation counts from 1."""
-    return Slot(number - 1)
+class Origin(NamedTuple):
+    """The state in which all nodes start. The spec has only the later ballots and slots."""
+
+    max_bal: paxos.Ballot | None = None
+    last_slot: int = 0
+    """All slots up to here have chosen no-ops."""
+
+    def slot(self, number: int) -> Slot:
+        """The slot of the spec, which counts from 0."""
+        return Slot(number - 1 - self.last_slot)
+
+
+ZERO = Origin()
+"""For nodes that start with empty disks."""
 
 
 def stored(
-    host: CheckedNode, a: Acceptor, translation: Translation, written: Sequence[RunOfSlots]
+    host: CheckedNode,
+    a: Acceptor,
+    translation: Translation,
+    written: Sequence[RunOfSlots],
+    origin: Origin = ZERO,
 ) -> Cells:
     """The ballot on disk, and the votes on disk in the slots of a write."""
     storage = host.disk.storage
+    promised = None if storage.max_bal == origin.max_bal else storage.max_bal
+    if origin.max_bal is not None and (storage.max_bal is None or storage.max_bal < origin.max_bal):
+        ballot = describe_ballot(origin.max_bal)
+        raise WrongEvent(f"n{host.id} forgets its promise of {ballot}", variable="max_bal")
     found: dict[tuple[str, tuple[Any, ...]], object] = {
-        ("max_bal", (a,)): None if storage.max_bal is None else translation.ballot(storage.max_bal)
+        ("max_bal", (a,)): None if promised is None else translation.ballot(promised)
     }
     if host.config.lease_ticks:
         vote = storage.lease_vote
@@ -80,7 +100,7 @@ def stored(
         votes = {v.slot: v for v in storage.log.votes_from(first) if v.slot <= last}
         found.update(
             {
-                ("max_vote", (a, slot(s))): proposal(votes.get(s), translation)
+                ("max_vote", (a, origin.slot(s))): proposal(votes.get(s), translation)
                 for r in written
                 for s in range(r.first_slot, r.last_slot + 1)
             }
@@ -98,6 +118,7 @@ def translate(
     translation: Translation,
     accept_in: Callable[[Ballot, Slot], Accept | None],
     slots: int,
+    origin: Origin = ZERO,
 ) -> Iterator[tuple[str, SpecMessage]]:
     """The messages of the spec for a message, each with the variable that holds it.
 
@@ -106,10 +127,12 @@ def translate(
         translation: the names of the spec.
         accept_in: what a ballot proposes for a slot. An Accepted does not repeat the command.
         slots: the number of slots in the spec.
+        origin: where they begin.
 
     Raises:
         WrongEvent: an Accepted is for a slot in which its ballot proposes nothing.
     """
+    slot = origin.slot
     # A pattern with fields would silently skip a message whose field was renamed.
     match m:
         case messages.Prepare():
@@ -117,7 +140,7 @@ def translate(
         case messages.Promise():
             a, b = translation.acceptor(m.sender), translation.ballot(m.ballot)
             found = {v.slot: v for v in m.votes}
-            for s in range(m.first_slot, slots + 1):
+            for s in range(m.first_slot, origin.last_slot + slots + 1):
                 yield "promises", Promise(a, b, slot(s), proposal(found.get(s), translation))
         case messages.Accept():
             b = translation.ballot(m.ballot)

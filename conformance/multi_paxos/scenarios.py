@@ -18,6 +18,7 @@ from ionian.conformance.oracles.elections import RESTARTS
 from ionian.conformance.oracles.liveness import World
 from ionian.conformance.scenarios import quick_runs
 from ionian.conformance.scenarios.contract import CONTRACT_RUNS, demand_backpressure
+from ionian.conformance.scenarios.even_timeouts import timeouts_are_even
 from ionian.conformance.scenarios.first_attempt import (
     DEADLINE,
     FIRST_ATTEMPTS,
@@ -395,6 +396,7 @@ SCENARIOS = {
         batch_is_lost,
         late_lease_vote,
         *FREEDOMS_OF_LOGS,
+        timeouts_are_even,
     ),
     5: (far_behind, new_leader_opens_too_many_slots),
 }
@@ -429,6 +431,7 @@ RUNS = Runs(
     disturbances=DISTURBANCES,
     pending_runs=4,
     log_driver=MultiPaxosLogDriver,
+    varies_data=True,
     quick_runs=quick_runs.MULTI_PAXOS,
 )
 """How `impl/multi_paxos` is run."""

@@ -28,7 +28,7 @@ from ionian.model_check.shared.given_steps.run import Run
 from ionian.model_check.shared.running.effects import place_of_change
 from ionian.spec.language import Step
 
-HUGE = 1 << 40
+HUGE = 1 << 70
 """A scope that no run exceeds.
 A run enumerates no terms, ballots, indices or values, so a large scope costs nothing.
 """

@@ -84,8 +84,12 @@ class DrivenCluster:
 
     def propose(self, n: int, command: bytes | None = None) -> bool:
         """A client's command arrives; by default a new one. Returns whether the node accepts it."""
-        default = b"command %d" % (self.requests + 1)
+        default = self.command_of(self.requests + 1)
         return self._request("propose", n, command, default, events.Propose)
+
+    def command_of(self, request: int) -> bytes:
+        """The command that a request with this number has by default."""
+        return b"command %d" % request
 
     def propose_batch(self, n: int, count: int = 3) -> int | None:
         """Several new commands arrive together at a node of a replicated log.
@@ -97,7 +101,7 @@ class DrivenCluster:
         if host.node is None:
             return None
         self._note("propose_batch", n, count)
-        commands = [b"command %d" % (self.requests + number) for number in range(1, count + 1)]
+        commands = [self.command_of(self.requests + number) for number in range(1, count + 1)]
         self.requests += count
         return host.proposed_index if self._accepts(events.ProposeBatch(n, commands)) else None
 

@@ -30,6 +30,11 @@ class PaxosCluster(cluster.ScriptedCluster):
     }
     brisk: ClassVar[Mapping[str, Any]] = {"retry_ticks": 1, "backoff_ticks": 1}
 
+    def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
+        super().__init__(nodes, seed, **settings)
+        if fields := getattr(self.checker, "public_fields", None):
+            fields.used_rounds = settings.get("start_round", 0)
+
     def propose(self, n: int, command: bytes | None = None) -> bool:
         """A client's command arrives; by default a new one. Only a proposer accepts it."""
         return n in self.hosts[n].config.proposers and super().propose(n, command)

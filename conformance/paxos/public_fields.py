@@ -23,6 +23,9 @@ _PROPOSER_LEARNS = promise(
     "learns", "Unless it is refused, a proposer knows the value once it has the votes of a quorum."
 )
 _CHOSEN = safety("chosen", "A quorum has voted for the value of `chosen`, in its ballot.")
+_NEW_BALLOT = safety(
+    "new-ballots", "After a start, a proposer uses only rounds above its stored one."
+)
 _DONE = promise("public-fields", "A proposer's `phase` is DONE exactly if it knows the value.")
 _BALLOT = promise("public-fields", "A proposer's `ballot` is not below that of its requests.")
 _ROUND = promise("public-fields", "The `round` on disk is not below that of a proposal.")
@@ -46,6 +49,8 @@ class PublicFields:
         self._translation = translation
         self._chosen = chosen
         self._promises = promises
+        self.used_rounds = 0
+        """The round that the proposers have stored before the run. The spec does not know it."""
         self._heard: dict[int, _Heard] = defaultdict(_Heard)
         self._confirmed: set[Proposal] = set()
 
@@ -93,6 +98,8 @@ class PublicFields:
 
     def _check_request(self, host: PaxosHost, ballot: Ballot | None, m: Prepare | Accept) -> None:
         sent = f"n{host.id} has sent a request in ballot {describe_ballot(m.ballot)}"
+        if m.ballot.round <= self.used_rounds:
+            raise WrongEvent(f"{sent}, but had started with round {self.used_rounds}", _NEW_BALLOT)
         if ballot is None or ballot < m.ballot:
             self._promises.fail(f"{sent}, above its `ballot`", _BALLOT)
         written = host.disk.storage.proposer.round

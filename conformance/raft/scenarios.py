@@ -36,6 +36,7 @@ from ionian.conformance.raft.scripted_runs.resource_use import RESOURCE_USE
 from ionian.conformance.raft.scripted_runs.stale_state import STALE_STATE, clocks_begin_below_zero
 from ionian.conformance.scenarios import quick_runs
 from ionian.conformance.scenarios.cluster import MAX_TICKS
+from ionian.conformance.scenarios.even_timeouts import timeouts_are_even
 from ionian.conformance.scenarios.freedoms import FREEDOMS_OF_LOGS
 from ionian.conformance.scenarios.recovery.disturbances import DISTURBANCES, compaction_under_load
 from ionian.conformance.scenarios.runs import Runs, with_settings
@@ -264,6 +265,7 @@ SCENARIOS = {
         *STALE_STATE[3],
         *RESOURCE_USE,
         *FREEDOMS_OF_LOGS,
+        timeouts_are_even,
         clocks_begin_below_zero,
     ),
     5: (
@@ -319,6 +321,7 @@ RUNS = Runs(
     pending_work=PendingRaftWork,
     pending_runs=8,
     log_driver=RaftLogDriver,
+    varies_data=True,
     quick_runs=quick_runs.RAFT,
 )
 """How `impl/raft` is run."""

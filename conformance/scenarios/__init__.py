@@ -8,12 +8,13 @@
 - `cluster.py` is the cluster, and `replay.py` replays and prints its calls.
 - `log_cluster.py` adds an event for Raft and Multi-Paxos.
 - `log_driver.py` tests their logs without a cluster.
-- `random_runs/` is the generator of random runs.
+- `random_runs/` is the generator of random runs, and `run_data/` draws their commands and numbers.
 - `contract.py`, `first_attempt.py` and `resource_use.py` are scripted runs, which only seeds 0 and
   1 have. They check what the spec does not: the limits of the Config, a quick recovery from one
   fault, and traffic and memory.
 - `recovery/` disturbs a cluster under load, on links with a capacity.
 - `failing_calls.py` lets the storage and the clock of a node fail.
+- `even_timeouts.py` checks the distribution of election timeouts.
 - `duel.py` is a scripted run for both kinds of Paxos.
 - `worst_case_caller.py` has callers and storages that do all that their contracts permit.
 - `freedoms.py` has scripted runs for what else they permit.

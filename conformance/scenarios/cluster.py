@@ -10,8 +10,10 @@ from collections.abc import Callable, Collection, Hashable, Iterator, Mapping, S
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from contextvars import ContextVar
 from dataclasses import replace
+from importlib import import_module
 from itertools import product
 from random import Random
+from types import ModuleType
 from typing import Any, ClassVar, Self, cast
 
 from ionian.conformance.oracles.checks import (
@@ -34,6 +36,9 @@ from ionian.conformance.oracles.violation import ContractViolation
 from ionian.conformance.scenarios.enabled_logging import all_logging, logging_names
 from ionian.conformance.scenarios.limits import set_limit
 from ionian.conformance.scenarios.replay import Play
+from ionian.conformance.scenarios.run_data.commands import PLAIN, command_from
+from ionian.conformance.scenarios.run_data.encoding import decode_at
+from ionian.conformance.scenarios.run_data.first_state import STARTS, starting_at
 from ionian.conformance.scenarios.worst_case_caller import Advance, LaxCaller, relaxed
 from ionian.errors import IonianError
 from ionian.impl.host.host import CommandLog, Host
@@ -61,7 +66,7 @@ class ScriptedCluster(AdaptableCluster):
         variant: a file with a variant of the spec, and with its mapping.
         settings: options of the implementation's Config. `lax` selects the callers of
             `worst_case_caller.py`, and `ids` gives the nodes other ids than 1..nodes.
-            `logged` enables all logging.
+            `logged` enables all logging. `run_data/` explains the settings for a run's data.
     """
 
     protocol: ClassVar[str]
@@ -109,11 +114,16 @@ class ScriptedCluster(AdaptableCluster):
         self.hurried = self.hurried or _is_hurrying.get()
         config = dict(settings)
         self._is_lax: bool = config.pop("lax", False)
+        self._patterns: Sequence[bytes] = config.pop("commands", (PLAIN,))
+        self._tries_reserved: bool = config.pop("reserved", False)
+        is_encoded = config.pop("encoded", False)
         # A node may ask for the log level only once, when it starts.
         with self._enable_logging() if config.pop("logged", False) else nullcontext():
             hosts = self._make_hosts(nodes, seed, config)
             if self._is_lax:
                 hosts = relaxed(hosts, seed)
+        for host in hosts.values() if is_encoded else ():
+            decode_at(host, self.protocol)
         if self.hurried:
             super().__init__(hosts, lambda _: None, PATIENCE // 5)
         else:
@@ -149,7 +159,12 @@ class ScriptedCluster(AdaptableCluster):
         return True
 
     def _make_hosts(self, nodes: int, seed: int, settings: Mapping[str, Any]) -> Mapping[int, Host]:
-        return create_hosts(self.simulated, self.protocol, nodes, seed, settings)
+        core = import_module(self.package())
+        return create_hosts(self.simulated, core, self.protocol, nodes, seed, settings)
+
+    def command_of(self, request: int) -> bytes:
+        """The command that a request with this number has by default."""
+        return command_from(self._patterns, request)
 
     @staticmethod
     @contextmanager
@@ -465,18 +480,21 @@ def _unmet(events: int, otherwise: str, rule: str) -> ContractViolation:
 
 def create_hosts(
     simulated: type[SimulatedCluster],
+    core: ModuleType,
     protocol: str,
     nodes: int,
     seed: int,
     given: Mapping[str, Any],
 ) -> Mapping[int, Host]:
-    """The hosts for a run's settings. `simulated` may come from a revision without spares."""
+    """The hosts for a run's settings. `simulated` and `core` may be of an old revision."""
     config, spares = dict(given), dict[str, Any]()
     ids = tuple(config.pop("ids", range(1, nodes + 1)))
     if "ids" in given:
         if len(ids) != nodes or len(set(ids)) != nodes:
             raise IonianError(f"ids: give {nodes} distinct ids, one for each node; got {ids}")
         simulated = type("WithIds", (simulated,), {"ids": ids})
+    if start := {name: config.pop(name) for name in STARTS[protocol] if name in config}:
+        simulated = starting_at(simulated, core, start)
     if protocol == "paxos" and config.keys() & ROLES:
         return _with_roles(simulated(protocol, nodes).hosts(seed, CommandLog), config)
     tracer = TraceLines(len, ids) if config.pop("traced", False) else None

@@ -1,14 +1,42 @@
-"""The event that only the clusters of Raft and Multi-Paxos have: a Ready without work."""
+"""What only the clusters of Raft and Multi-Paxos have: Readys without work, reserved commands."""
 
+from ionian.conformance.oracles.checks import safety
 from ionian.conformance.oracles.queries import HAS_READY
 from ionian.conformance.scenarios.cluster import ScriptedCluster
-from ionian.impl.host import events
+from ionian.conformance.scenarios.run_data.commands import with_reserved
+from ionian.impl import paxos, raft
+from ionian.impl.host import LogHost, events
 from ionian.platforms.engine_lock import exclusive_methods
+
+_MISUSES: tuple[type[Exception], ...] = (raft.UsageError, paxos.UsageError)
+_RESERVED = safety(
+    "reserved-commands",
+    "A node refuses a command that the protocol would take as its own.",
+)
 
 
 @exclusive_methods
 class LogCluster(ScriptedCluster):
     """A cluster of one of Ionian's replicated logs."""
+
+    def _accepts(self, request: events.Event) -> bool:
+        if self._tries_reserved and isinstance(request, events.Propose | events.ProposeBatch):
+            self._demand_refusal(request.host)
+        return super()._accepts(request)
+
+    def _demand_refusal(self, n: int) -> None:
+        """A reserved command arrives. A refusal is no event, so the run continues as without it."""
+        host = self.hosts[n]
+        assert isinstance(host, LogHost), "only a replicated log reserves commands"
+        commands = with_reserved(self.protocol, self.requests, self.command_of(self.requests))
+        try:
+            if commands[1:] or self.requests % 2 == 0:
+                host.propose_batch(commands)
+            else:
+                host.propose(*commands)
+        except self.refusals + _MISUSES:
+            return
+        self.demand(False, f"n{n} accepts {commands!r}, which has a reserved command", _RESERVED)
 
     def begin_idle(self, n: int) -> None:
         """The node hands out a Ready although it has no work. Its caller has data of its own."""

@@ -25,6 +25,7 @@ from ionian.conformance.scenarios.limits import limits_restored
 from ionian.conformance.scenarios.outcome import Failure, Outcome
 from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
 from ionian.conformance.scenarios.replay import Play
+from ionian.conformance.scenarios.run_data.draw import draw_data
 from ionian.errors import IonianError
 from ionian.impl.host import events
 from ionian.model_check.shared.given_steps.run import Run
@@ -39,7 +40,7 @@ _SEEDS_IN_A_RUN = 10
 _SEQUENCES = 25
 """Of one seed of the driver."""
 _OPERATIONS = 80
-"""The length of a sequence. Each starts from an empty log, so a failing one is short."""
+"""The length of a sequence. Each starts from a new log, so a failing one is short."""
 _WITH_SMALL_LIMITS = 6
 """One sequence in this many lowers the limits in the code, such as the size of a cache."""
 _WATCHED_LISTS = 8
@@ -132,8 +133,10 @@ def drive_log(
         return Outcome(0, 0, covered=Counter([*covered, CHECK_OFF + reason]))
     calls = 0
     broken: dict[str, BrokenPromise] = {}
+    data_random = Random(f"data of the logs of {seed}")
     for number, random in _sequences_of(seed):
-        start = Play(driver, driver.size, number, draw_settings(random), waived=tuple(waived))
+        settings = draw_settings(random) | draw_data(data_random, driver.protocol)
+        start = Play(driver, driver.size, number, settings, waived=tuple(waived))
         with limits_restored(), hurried():
             outcome = _sequence(start, random, has_small_limits=number % _WITH_SMALL_LIMITS == 1)
         calls += outcome.events

@@ -220,14 +220,19 @@ class _SizedStorage:
 class LaxMultiPaxosCaller(LaxLogCaller, MultiPaxosHost):
     """Extends a host of Multi-Paxos."""
 
+    _synced: int | None = None
+    """The commit index with which the run has started. The spec has only the later slots."""
+
     def restart(self) -> None:
         """Often start with an old commit index or the old state machine (requirements 2, 8)."""
         true = self.disk.storage
-        if true.log.commit_index and self.chance.random() < 0.5:
-            true.log.commit_index = self.chance.randrange(true.log.commit_index)
+        if self._synced is None:
+            self._synced = true.log.commit_index
+        if true.log.commit_index > self._synced and self.chance.random() < 0.5:
+            true.log.commit_index = self.chance.randrange(self._synced, true.log.commit_index)
         is_empty = true.max_bal is None and not true.log.votes_from(1)
         with _showing(self.disk, None if is_empty else _SizedStorage(true)):
-            if self.applied_index and self.chance.random() < 0.5:
+            if self.applied_index > self._synced and self.chance.random() < 0.5:
                 self.resume()
             else:
                 super().restart()

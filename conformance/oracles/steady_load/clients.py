@@ -113,7 +113,7 @@ class SteadyLoad:
             return
         if is_forwarded and not adapter.promise.forwards:
             return
-        commands = [b"command %d" % (c.requests + number) for number in range(1, count + 1)]
+        commands = [c.command_of(c.requests + number) for number in range(1, count + 1)]
         c.refusal = None
         c.propose_batch(n, count) if commands[1:] else c.propose(n)
         request = Command(n, adapter.term_at(n), self._network.now, commands, is_forwarded)

@@ -14,6 +14,7 @@ from ionian.conformance.raft.log_driver.peer_messages import (
     vote,
 )
 from ionian.conformance.raft.log_driver.reads import NO_LIMIT, QUESTIONS, Reads
+from ionian.conformance.raft.plain_log import EntryList
 from ionian.conformance.scenarios.log_driver import draw_distance
 from ionian.impl.raft import Snapshot
 from ionian.platforms.engine_lock import exclusive_methods
@@ -51,7 +52,7 @@ class RaftLogDriver(Leaders, Reads):
     def why_off(cls) -> str:
         """A refactor may have given the messages other fields."""
         try:
-            append_entries(1, [], 1, 0, commit=0, number=0)
+            append_entries(1, EntryList(), 1, 0, commit=0, number=0)
             install_snapshot(1, Snapshot(1, 1, b""), number=0)
             acknowledgement(1, 0, number=0)
             vote(1, is_pre_vote=False)
@@ -112,7 +113,7 @@ class RaftLogDriver(Leaders, Reads):
         self.read_entries(back, random.choice([1, 2, 100]), NO_LIMIT)
         self._ask_any(random, back, 100)
         self.send(back, 0)
-        length = len(self._held)
+        length = self._held.last_index
         self.new_leader(lacking, random.choice([0, 0, 0, 1]))
         self.append(lacking + random.randrange(3))
         if random.random() < 0.3:
@@ -130,4 +131,4 @@ class RaftLogDriver(Leaders, Reads):
             self.work(NODE)
         self.read_again(0)
         self.ask_again(0)
-        self.send(back + len(self._held) - length, 0)
+        self.send(back + self._held.last_index - length, 0)

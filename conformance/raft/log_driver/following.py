@@ -1,13 +1,13 @@
 """Finds the list that the log of node 1 must equal, and checks the node's output against it."""
 
-from collections.abc import Sequence
+from dataclasses import replace
 from typing import Any, NamedTuple
 
 from ionian.conformance.oracles.checker import Unreadable
 from ionian.conformance.oracles.describe import describe_members
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.raft.log_driver.peer_messages import NODE, PEER, VOTERS
-from ionian.conformance.raft.plain_log import last_term, latest_members
+from ionian.conformance.raft.plain_log import EntryList
 from ionian.conformance.raft.refinement.mapping import RaftNode, members_of, view_of
 from ionian.conformance.scenarios.log_driver import LogDriver
 from ionian.impl.host import events
@@ -31,13 +31,17 @@ class FollowedNode(LogDriver, RaftCluster):
 
     def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
         super().__init__(nodes, seed, **settings)
-        self._lists: dict[int, list[Entry]] = {0: []}
+        storage = self.hosts[NODE].disk.storage
+        self._committed = storage.last_index()
+        self._first_term = storage.hard_state().current_term
+        self._empty = EntryList(self._committed, storage.term(self._committed))
+        self._lists = {self._first_term: self._empty}
         """The log of each term's leader."""
-        self._term = 0
+        self._term = self._first_term
         self._leader = NODE
-        self._committed = 0
-        self._held: list[Entry] = []
+        self._held = self._empty
         """The log of node 1, with its compacted entries."""
+        self._end = self._held.last_index, self._held.last_term
         self._requests: list[Request] = []
         """By `read_round`, which a reply repeats."""
         self._offered: set[int] = set()
@@ -74,13 +78,16 @@ class FollowedNode(LogDriver, RaftCluster):
         if self._config.dynamic_members:
             self._compare_members("n1 uses", members_of(host), self._held)
         if type(event) is events.Compact and (snapshot := host.disk.storage.snapshot()):
-            self._compare_members("the snapshot has", snapshot.members, self._held[: event.index])
+            self._compare_members(
+                "the snapshot has", snapshot.members, self._held.up_to(event.index)
+            )
 
-    def _as_applied(self) -> list[Entry]:
+    def _as_applied(self) -> EntryList:
         """The state machine gets an empty command in place of a configuration."""
         if not self._config.dynamic_members:
             return self._held
-        return [Entry(e.term, b"") if members_in(e.command) else e for e in self._held]
+        entries = [Entry(e.term, b"") if members_in(e.command) else e for e in self._held.entries]
+        return replace(self._held, entries=entries)
 
     def _follow_node(self, proposed: list[bytes]) -> None:
         """Find the list that the node's log must equal now."""
@@ -89,12 +96,14 @@ class FollowedNode(LogDriver, RaftCluster):
             if view.current_term > self._term:
                 self._term = view.current_term
                 self._leader = NODE
-            own = self._lists.setdefault(view.current_term, self._held[:])
+            own = self._lists.setdefault(view.current_term, self._held.up_to(self._held.last_index))
             # A leader also appends empty entries of its own.
-            commands = [b""] * (view.last_index - len(own) - len(proposed)) + proposed
-            own += [Entry(view.current_term, command) for command in commands]
-        self._held = self._lists.get(view.last_term, [])[: view.last_index]
-        if (len(self._held), last_term(self._held)) != (view.last_index, view.last_term):
+            commands = [b""] * (view.last_index - own.last_index - len(proposed)) + proposed
+            own.entries += [Entry(view.current_term, command) for command in commands]
+        if (view.last_index, view.last_term) != self._end:
+            self._held = self._lists.get(view.last_term, self._empty).up_to(view.last_index)
+            self._end = self._held.last_index, self._held.last_term
+        if (view.last_index, view.last_term) != self._end:
             end = f"entry {view.last_index} of term {view.last_term}"
             raise self._mismatch(f"the log of n1 ends with {end}, which no leader has appended")
         try:
@@ -118,8 +127,8 @@ class FollowedNode(LogDriver, RaftCluster):
                 self._check_reply(m, self._requests[m.read_round - 1])
 
     def _check_entries_sent(self, m: AppendEntries) -> None:
-        log = self._lists.get(m.term, [])
-        term = last_term(log[: m.prev_log_index])
+        log = self._lists.get(m.term, self._empty)
+        term = log.term_at(m.prev_log_index)
         if m.prev_log_term != term:
             sent = f"n1 sends term {m.prev_log_term} for index {m.prev_log_index}"
             raise self._mismatch(f"{sent}, but the list has term {term}")
@@ -134,21 +143,24 @@ class FollowedNode(LogDriver, RaftCluster):
             wrong = f"n1 has refused the entries after index {request.matched_index}"
             raise self._mismatch(f"{wrong}, but its log and that of n2 had the same term there")
 
-    def _compare(self, action: str, found: Entries | None, log: Sequence[Entry]) -> None:
+    def _compare(self, action: str, found: Entries | None, log: EntryList) -> None:
         if found is None:
             return
         if len(found.commands) != len(found.terms):
             lengths = f"{len(found.terms)} terms with {len(found.commands)} commands"
             raise self._mismatch(f"{action} {lengths}")
+        expected = log.run(found.first_index, found.last_index)
+        if (found.terms, found.commands) == (expected.terms, expected.commands):
+            return
         for index, entry in enumerate(found, found.first_index):
-            if index > len(log) or entry != log[index - 1]:
-                wanted = _shown(log[index - 1]) if index <= len(log) else "no such entry"
+            if entry != (listed := log.at(index)):
+                wanted = "no such entry" if listed is None else _shown(listed)
                 wrong = f"{action} {_shown(entry)} at index {index}"
                 raise self._mismatch(f"{wrong}, but the list has {wanted}")
 
-    def _compare_members(self, action: str, found: Members | None, log: Sequence[Entry]) -> None:
+    def _compare_members(self, action: str, found: Members | None, log: EntryList) -> None:
         first = Members(VOTERS)
-        wanted = latest_members(log) or first
+        wanted = log.latest_members() or first
         if (found or first) != wanted:
             wrong = f"{action} {describe_members(found or first)}"
             raise self._mismatch(f"{wrong}, but the list has {describe_members(wanted)}")

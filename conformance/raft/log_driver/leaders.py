@@ -1,7 +1,5 @@
 """The operations that change the log of node 1: elections, and what their leaders send."""
 
-from collections.abc import Sequence
-
 from ionian.conformance.raft.log_driver.following import FollowedNode, Request, entries_text
 from ionian.conformance.raft.log_driver.peer_messages import (
     NODE,
@@ -12,7 +10,8 @@ from ionian.conformance.raft.log_driver.peer_messages import (
     install_snapshot,
     vote,
 )
-from ionian.conformance.raft.plain_log import common_length, last_term, snapshot_of
+from ionian.conformance.raft.plain_log import EntryList
+from ionian.conformance.scenarios.run_data.commands import PLAIN, command_from
 from ionian.impl.host import events
 from ionian.impl.raft import Entry, Members
 from ionian.impl.raft.messages import AppendEntries, RequestVote
@@ -28,15 +27,16 @@ class Leaders(FollowedNode):
         earlier = [*self._lists.values()][-1 - min(terms_back, len(self._lists) - 1)]
         if not self._has_committed(earlier):
             return
-        kept = earlier[: max(len(earlier) - lacking, self._committed)]
+        kept = earlier.up_to(max(earlier.last_index - lacking, self._committed))
         self._note("new_leader", lacking, terms_back)
         self._term = 1 + max(self._term, self._node_term())
         self._leader = PEER
-        self._lists[self._term] = [*kept, Entry(self._term, b"")]
-        kept_entries = entries_text(1, len(kept)) if kept else "no entry"
+        kept_entries = entries_text(1, kept.last_index) if kept.last_index else "no entry"
+        kept.entries.append(Entry(self._term, b""))
+        self._lists[self._term] = kept
         self.description = (
             f"n2 wins term {self._term} with {kept_entries} of an earlier leader, "
-            f"and appends an empty entry {len(kept) + 1}"
+            f"and appends an empty entry {kept.last_index}"
         )
 
     def win_election(self) -> None:
@@ -65,37 +65,45 @@ class Leaders(FollowedNode):
         if self._leader == NODE and self.role(NODE) != "leader":
             return
         self._note("append", count, *([padding] if padding else []))
-        indexes = range(len(log) + 1, len(log) + 1 + count)
-        commands = [b"%d of term %d" % (index, self._term) + b"." * padding for index in indexes]
+        indexes = range(log.last_index + 1, log.last_index + 1 + count)
+        commands = [self._command_at(index) + b"." * padding for index in indexes]
         self.description = f"n{self._leader} appends {entries_text(indexes[0], indexes[-1])}"
         if self._leader == PEER:
-            log += [Entry(self._term, command) for command in commands]
+            log.entries += [Entry(self._term, command) for command in commands]
         elif not self._accepts(events.ProposeBatch(NODE, commands)):
             self.description = "n1 refuses some commands"
+
+    def _command_at(self, index: int) -> bytes:
+        """Its length does not depend on where the run has started."""
+        numbers = index - self._empty.start_index, self._term - self._first_term
+        if self._patterns == (PLAIN,):
+            return b"%d of term %d" % numbers
+        return command_from(self._patterns, index, b"%d.%d" % numbers)
 
     def append_members(self) -> None:
         """The peer appends a configuration. Only its learner is new, so the quorums stay."""
         if self._leader == PEER and self._config.dynamic_members:
             self._note("append_members")
             log = self._lists[self._term]
-            members = Members(VOTERS, learners=(100 * self._term + len(log),))
-            log.append(Entry(self._term, members.encode()))
-            self.description = f"n2 appends a configuration at index {len(log)}"
+            learner = 100 * (self._term - self._first_term) + len(log.entries)
+            members = Members(VOTERS, learners=(learner,))
+            log.entries.append(Entry(self._term, members.encode()))
+            self.description = f"n2 appends a configuration at index {log.last_index}"
 
     def commit(self, back: int) -> None:
         """The peer commits all but its last entries, or acknowledges what node 1 has sent last."""
         log = self._lists[self._term]
-        index = len(log) - back
+        index = log.last_index - back
         sent = self._last_sent.get(AppendEntries)
         if self._leader == PEER:
-            if index > self._committed and log[index - 1].term == self._term:
+            if index > self._committed and log.term_at(index) == self._term:
                 self._note("commit", back)
                 self._committed = index
                 self.description = f"n2 commits entry {index}"
         elif sent is not None and sent.term == self._term and self.role(NODE) == "leader":
             self._note("commit", back)
             index = sent.prev_log_index + len(sent.entries)
-            if last_term(log[:index]) == self._term:  # node 1 may commit it at any later time
+            if log.term_at(index) == self._term:  # node 1 may commit it at any later time
                 self._committed = max(self._committed, index)
             self._deliver(acknowledgement(self._term, index, number=sent.read_round))
 
@@ -105,8 +113,8 @@ class Leaders(FollowedNode):
             return
         self._note("send", back, count)
         log = self._lists[self._term]
-        agreed = common_length(self._held, log)
-        before = min(max(agreed - back, 0), len(log))
+        agreed = self._held.agrees_up_to(log)
+        before = min(max(agreed - back, log.start_index), log.last_index)
         is_held = self._node().log.first_index() - 1 <= before <= agreed
         number = len(self._requests) + 1
         message = append_entries(self._term, log, before + 1, count, self._committed, number)
@@ -117,25 +125,25 @@ class Leaders(FollowedNode):
 
     def send_snapshot(self, back: int) -> None:
         """The peer sends a snapshot, which ends this far before its commit index."""
-        covered = self._lists[self._term][: max(self._committed - back, 0)]
-        if not self._hears_peer() or not covered:
+        covered = self._lists[self._term].up_to(self._committed - back)
+        if not self._hears_peer() or not covered.entries:
             return
         self._note("send_snapshot", back)
-        snapshot = snapshot_of(covered)
+        snapshot = covered.snapshot()
         self._offered.add(snapshot.last_index)
         self._request_reply(install_snapshot(self._term, snapshot, len(self._requests) + 1), None)
 
     def _hears_peer(self) -> bool:
         return self._leader == PEER and self._node_term() <= self._term
 
-    def _has_committed(self, log: Sequence[Entry]) -> bool:
-        return log[: self._committed] == self._lists[self._term][: self._committed]
+    def _has_committed(self, log: EntryList) -> bool:
+        return log.up_to(self._committed) == self._lists[self._term].up_to(self._committed)
 
     def _request_reply(self, message: object, matched_index: int | None) -> None:
         log = self._lists[self._term]
-        agreed_before = common_length(self._held, log)
+        agreed_before = self._held.agrees_up_to(log)
         self._deliver(message)
-        agreed = common_length(self._held, log)
+        agreed = self._held.agrees_up_to(log)
         if agreed < agreed_before:
             raise self._mismatch(f"n1 has deleted entry {agreed + 1}, which its leader has too")
         self._requests.append(Request(matched_index, agreed))

@@ -1,9 +1,7 @@
 """The messages that the driver sends to node 1."""
 
-from collections.abc import Sequence
-
-from ionian.conformance.raft.plain_log import last_term, run_of
-from ionian.impl.raft import Entry, Snapshot
+from ionian.conformance.raft.plain_log import EntryList
+from ionian.impl.raft import Snapshot
 from ionian.impl.raft.messages import AppendEntries, AppendReply, InstallSnapshot, VoteReply
 
 NODE = 1
@@ -13,7 +11,7 @@ VOTERS = (1, 2, 3)
 
 
 def append_entries(
-    term: int, log: Sequence[Entry], first: int, count: int, commit: int, number: int
+    term: int, log: EntryList, first: int, count: int, commit: int, number: int
 ) -> AppendEntries:
     """Some entries of a list. The reply repeats `number`, as its `read_round`."""
     return AppendEntries(
@@ -21,8 +19,8 @@ def append_entries(
         sender=PEER,
         receiver=NODE,
         prev_log_index=first - 1,
-        prev_log_term=last_term(log[: first - 1]),
-        entries=run_of(log, first, first - 1 + count),
+        prev_log_term=log.term_at(first - 1),
+        entries=log.run(first, first - 1 + count),
         leader_commit=commit,
         read_round=number,
     )

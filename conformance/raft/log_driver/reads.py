@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 from ionian.conformance.oracles.checks import promise
 from ionian.conformance.raft.log_driver.following import FollowedNode, entries_text
 from ionian.conformance.raft.log_driver.peer_messages import NODE, PEER
-from ionian.conformance.raft.plain_log import NotAsked, PlainLog, common_length, last_term, run_of
+from ionian.conformance.raft.plain_log import NotAsked, PlainLog
 from ionian.impl.raft import Entries, HardState
 from ionian.platforms.engine_lock import exclusive_methods
 from ionian.type_hints import signature_of
@@ -63,11 +63,11 @@ class Reads(FollowedNode):
         self, back: int, count: int, max_bytes: int, read_ahead: int | None = None
     ) -> None:
         """Read some entries. The first one is this far before the end of the log."""
-        first = max(len(self._held) - back, self._node().log.first_index())
-        if first <= len(self._held):
+        first = max(self._held.last_index - back, self._node().log.first_index())
+        if first <= self._held.last_index:
             guess = () if read_ahead is None else (read_ahead,)
             self._note("read_entries", back, count, max_bytes, *guess)
-            last = min(first + count - 1, len(self._held))
+            last = min(first + count - 1, self._held.last_index)
             self._past_reads.append(_Read(first, last, max_bytes, read_ahead))
             self._read(self._past_reads[-1])
 
@@ -75,7 +75,7 @@ class Reads(FollowedNode):
         """Repeat one of the last reads, if the log has entries at those indexes."""
         if reads_back < len(self._past_reads):
             read = self._past_reads[-1 - reads_back]
-            if self._node().log.first_index() <= read.first and read.last <= len(self._held):
+            if self._node().log.first_index() <= read.first and read.last <= self._held.last_index:
                 self._note("read_again", reads_back)
                 self._read(read)
 
@@ -105,8 +105,8 @@ class Reads(FollowedNode):
     def ask(self, method: str, back: int, terms_ahead: int = 0, count: int = 1) -> None:
         """Call one of `QUESTIONS` for an index this far before the end, and a term near its own."""
         self._note("ask", method, back, terms_ahead, count)
-        index = max(len(self._held) - back, 0)
-        term = max(last_term(self._held[:index]) + terms_ahead, 0)
+        index = self._held.before_end(back)
+        term = max(self._held.term_at(index) + terms_ahead, 0)
         arguments: tuple[Any, ...] = (index, term)
         if method == "term":
             arguments = (index,)
@@ -117,8 +117,8 @@ class Reads(FollowedNode):
             arguments = (HardState(max(self._node_term() + terms_ahead, 0), vote),)
         elif method == "conflict":
             log = self._lists.get(self._term + terms_ahead, self._lists[self._term])
-            before = min(index, common_length(self._held, log))
-            arguments = (run_of(log, before + 1, before + count),)
+            before = min(index, self._held.agrees_up_to(log))
+            arguments = (log.run(before + 1, before + count),)
         self._past_questions.append(_Question(method, arguments))
         self._ask(self._past_questions[-1])
 
@@ -150,7 +150,7 @@ class Reads(FollowedNode):
         self._note("read_unstable")
         self.description = "the test reads the unstable entries of n1"
         found = unstable()
-        last = len(self._held)
+        last = self._held.last_index
         stable = last - len(found.terms) if found else last
         self._compare("n1's log.unstable() returns", found, self._held)
         if found:

@@ -39,6 +39,7 @@ from ionian.conformance.raft.refinement.mapping import (
     view_of,
 )
 from ionian.conformance.raft.refinement.numbering import Numbering
+from ionian.conformance.raft.refinement.origin import Origin
 from ionian.conformance.raft.refinement.reasons import Append, explain_differences
 from ionian.conformance.raft.refinement.rules.monitor import NodeMonitor, Rules
 from ionian.conformance.raft.refinement.sendable_messages import UNMADE
@@ -105,20 +106,23 @@ class Checker(RefinementChecker):
     def __init__(self, hosts: Mapping[int, RaftHost], variant: str = "") -> None:
         self.variant = load_variant(variant)
         numbering = Numbering(hosts)
-        run = _new_run(self.variant, len(hosts), next(iter(hosts.values())).config, numbering)
-        self.translation = Translation(lambda: run.peek("committed"), numbering)
+        first = next(iter(hosts.values()))
+        origin = Origin.of(first.disk.storage)
+        run = _new_run(self.variant, len(hosts), first.config, numbering)
+        for n in hosts if origin.term else ():
+            run.assign("current_term", numbering.node(n), Term(origin.term))
+        self.translation = Translation(lambda: run.peek("committed"), numbering, origin)
         self.mapped = MappedSteps(self.variant, run, self.translation)
         super().__init__(RaftSearch(run, self.translation, self.mapped), self.translation.legend)
-        self.nodes = {
-            n: NodeState(host, numbering.node(n), view_of(_node(host)), numbering=numbering)
-            for n, host in hosts.items()
-        }
+        self.nodes = {n: _first_state(host, numbering, origin) for n, host in hosts.items()}
         self.comparison = Comparison(self.run, self.translation, self.nodes.values())
         self.rules = Rules(run, hosts, is_variant=bool(variant))
         self.reads, self.beliefs = self.rules.reads, self.rules.beliefs
         self.promises = self.rules.promises
         self.safety = Safety()
         self.sampler = Sampler("raft", hosts)
+        if origin.last_index:
+            self.sampler.moments = ()  # it evaluates the invariant for each index from 1 on
         self.command_counts = CommandCounts(messages.Proposal)
         self._empty = 0
         self._off: set[str] = set()
@@ -230,7 +234,8 @@ class Checker(RefinementChecker):
             )
 
     def _read(self, t: TrackedNode, event: events.Read) -> None:
-        self.reads.asked(event.context, len(self.run.peek("committed")), event.host)
+        committed = len(self.run.peek("committed"))
+        self.reads.asked(event.context, t.state.origin.last_index + committed, event.host)
         self._queue(t, event)
 
     def _refusal(self, t: TrackedNode, event: auxiliary_events.Refusal) -> None:
@@ -334,7 +339,7 @@ class Checker(RefinementChecker):
         explain_crash(self.search, s, batch[finished:])
         storage = s.host.disk.storage
         hard_state, last = storage.hard_state(), storage.last_index()
-        covered = int(snapshot_index(s))
+        covered = s.origin.last_index + int(snapshot_index(s))
         s.view = View(
             hard_state.current_term,
             hard_state.voted_for,
@@ -475,7 +480,7 @@ class Checker(RefinementChecker):
         found = self.describe_violation(event, steps, differences, note)
         found.changes = self.comparison.changes(s, after, sent)
         found.reason = explain_differences(
-            differences, self.run, reached, view, s.node, event, batch
+            differences, self.run, reached, view, s.node, event, batch, s.origin
         )
         if not steps and not found.refusals:
             found.close = self.search.closest_steps(
@@ -499,7 +504,7 @@ class Checker(RefinementChecker):
         candidates: dict[type, list[object]] = {
             Node: [s.node for s in self.nodes.values() if s is not t.state],
             Term: [Term(view.current_term)],
-            Index: [Index(i) for i in sorted({view.commit_index, view.last_index})],
+            Index: [*sorted({*map(t.state.origin.position, (view.commit_index, view.last_index))})],
             Value: [
                 self.translation.value(command)
                 for e in batch
@@ -516,6 +521,18 @@ class Checker(RefinementChecker):
 def _node(host: RaftHost) -> Raft:
     assert host.node is not None, "the node is up"
     return host.node
+
+
+def _first_state(host: RaftHost, numbering: Numbering, origin: Origin) -> NodeState:
+    return NodeState(
+        host,
+        numbering.node(host.id),
+        view_of(_node(host)),
+        commit_index=origin.last_index,
+        applied=origin.last_index,
+        numbering=numbering,
+        origin=origin,
+    )
 
 
 @cache

@@ -33,9 +33,9 @@ class Comparison:
         """For each log, the first position written since the last comparison."""
 
     def note(self, s: NodeState, first: int | None) -> None:
-        """Remember that the log may have changed from a position on."""
-        if first is not None and first < self._low[s.node]:
-            self._low[s.node] = first
+        """Remember that the log may have changed from an index of the code on."""
+        if first is not None:
+            self._low[s.node] = min(self._low[s.node], max(first - s.origin.last_index, 1))
 
     def note_written(self, s: NodeState, e: NodeEvent) -> None:
         """Remember where an event wrote to the log."""
@@ -58,11 +58,10 @@ class Comparison:
         found = self._of_variables(
             s, _IN_VIEW, [s.numbering.vote(view.voted_for), view.current_term, view.role]
         )
-        if (held := len(run.peek("log", n))) != view.last_index:
-            first = min(held, view.last_index) + 1
-            found.append(
-                Difference("log", repr(n), _entries(held), _entries(view.last_index), first)
-            )
+        held, length = len(run.peek("log", n)), view.last_index - s.origin.last_index
+        if held != length:
+            first = min(held, length) + 1
+            found.append(Difference("log", repr(n), _entries(held), _entries(length), first))
         return found + self._of_commit(s, view)
 
     def of_event(self, s: NodeState, e: NodeEvent) -> list[Difference]:
@@ -97,17 +96,15 @@ class Comparison:
         It may lag behind: a node may learn of a commit later.
         """
         spec, found = self.run.peek("commit_index", s.node), view.commit_index
-        return (
-            []
-            if s.commit_index <= found <= spec
-            else [Difference("commit_index", repr(s.node), spec, found)]
-        )
+        if s.commit_index <= found <= s.origin.last_index + int(spec):
+            return []
+        return [Difference("commit_index", repr(s.node), spec, found - s.origin.last_index)]
 
     def _of_log(self, s: NodeState) -> list[Difference]:
         held, low = self.run.peek("log", s.node), self._low[s.node]
         self._low[s.node] = UNCHANGED
-        if s.unwritten is not None and s.unwritten.first_index < low:
-            low = s.unwritten.first_index
+        if s.unwritten is not None:
+            low = min(low, s.unwritten.first_index - s.origin.last_index)
         last = mapping.last_index(s)
         if len(held) == last < low:
             return []
@@ -146,9 +143,8 @@ class Comparison:
                 f"{name} applies entries up to {last}, but has committed only entries up to "
                 f"{s.view.commit_index}"
             )
-        if self.translation.as_applied(
-            self.run.peek("log", s.node)[first - 1 : last]
-        ) != self.translation.entries(committed):
+        held = self.run.peek("log", s.node)[s.origin.position(first - 1) : s.origin.position(last)]
+        if self.translation.as_applied(held) != self.translation.entries(committed):
             return f"{name} applies other entries at {first}..{last} than its log holds"
         s.applied = last
         return ""
@@ -162,7 +158,7 @@ class Comparison:
 
         The run must be in the state before the event.
         """
-        run, n, view = self.run, s.node, after or s.view
+        run, n, view = self.run, s.node, (after or s.view).in_spec(s.origin)
         shown = after or s.host.disk.storage.hard_state()
         values = {
             "current_term": shown.current_term,

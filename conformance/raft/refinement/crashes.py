@@ -63,7 +63,7 @@ def _stored_part(search: RaftSearch, s: NodeState, e: NodeEvent) -> Entries | No
     if e.appended is None:
         return None
     first = e.appended.first_index
-    stored = log(s, search.translation, first)
+    stored = log(s, search.translation, first - s.origin.last_index)
     count = common_length(search.translation.entries(e.appended), stored)
     return Entries(first, e.appended.terms[:count], e.appended.commands[:count]) if count else None
 
@@ -104,7 +104,7 @@ def _store(
     assert isinstance(append, AppendEntries)
     log = run.peek("log", n)
     if type(m) is messages.InstallSnapshot:
-        if s.host.disk.storage.first_index() > append.entries.last:
+        if s.host.disk.storage.first_index() > m.snapshot.last_index > s.origin.last_index:
             search.take("restore_in_silence", n, append)
         return
     prev = int(append.prev_log_index)

@@ -21,6 +21,7 @@ class MappedSteps(RunMapping):
     def __init__(self, variant: Variant, run: Run, translation: Translation) -> None:
         super().__init__(variant, run, translation)
         self._numbering = translation.numbering
+        self._origin = translation.origin
         self._explanations = [e for e in explanations_of(variant) if e.function.fits(self._spec)]
         functions = [each.function for each in self._explanations]
         self._fields = sorted({each.variable for each in functions} - {"", *View._fields})
@@ -45,6 +46,8 @@ class MappedSteps(RunMapping):
             return ()
         chosen = []
         special: dict[str, object] = {"id": n, "role": view.role}
+        if self._origin.last_index:  # only the shipped mapping has such runs, and it reads no other
+            special["commit_index"] = view.in_spec(self._origin).commit_index
         for each in self._explanations:
             function = each.function
             if not function.messages or type(m) in function.messages:

@@ -9,6 +9,7 @@ from typing import Any
 
 from ionian.conformance.oracles.violation import Difference, wrong_message
 from ionian.conformance.raft.refinement.mapping import View
+from ionian.conformance.raft.refinement.origin import Origin
 from ionian.conformance.raft.refinement.steps import NodeEvent
 from ionian.impl.host.events import Deliver, Event
 from ionian.impl.raft import messages
@@ -49,6 +50,7 @@ def explain_differences(
     n: Node,
     event: Event,
     batch: Sequence[NodeEvent],
+    origin: Origin,
 ) -> Reason | None:
     """The reason for the first difference that has one.
 
@@ -60,11 +62,13 @@ def explain_differences(
         n: The node.
         event: What happened.
         batch: The events at the node since its last disk write.
+        origin: Where the spec's indexes begin. The reason has those, as the differences do.
     """
     if not differences:
         return None
     message = next((m for e in reversed(batch) if isinstance(m := e.message, Append)), None)
-    wrong = _Wrong(before, by_spec, after, n, message, isinstance(event, Deliver))
+    is_delivered = isinstance(event, Deliver)
+    wrong = _Wrong(before, by_spec, after.in_spec(origin), n, message, is_delivered, origin)
     if (stays := wrong.stays_candidate()) is not None:
         return stays
     if differences[0].variable in _MESSAGES and (why := wrong_message(str(n), differences)):
@@ -83,6 +87,7 @@ class _Wrong:
     message: Append | None
     delivered: bool
     """Whether the event is the arrival of that message."""
+    origin: Origin
 
     def stays_candidate(self) -> Reason | None:
         """The reason where a candidate ignores that its term has a leader."""
@@ -119,7 +124,7 @@ class _Wrong:
             ):
                 return forgets_vote(str(self.n), str(reply.candidate), reply.term)
             case "append_replies" if isinstance(m := self.message, messages.AppendEntries):
-                sent, covered = d.implementation, m.prev_log_index + len(m.entries.terms)
+                sent, covered = d.implementation, self._last_index_of(m)
                 if isinstance(sent, AppendReply) and sent.success and sent.match_index != covered:
                     wrong = [("match_index", covered, sent.match_index)]
                     why = wrong_fields(f"{self.n}'s AppendReply", wrong)
@@ -189,15 +194,17 @@ class _Wrong:
             return commit_falls(str(self.n), before, found)
         if not isinstance(m, messages.AppendEntries):
             return None
-        covered = m.prev_log_index + len(m.entries.terms)
         return commits_otherwise(
             str(self.n),
             found,
             self._by_spec("commit_index"),
             self._this(m),
-            m.leader_commit,
-            covered,
+            int(self.origin.position(m.leader_commit)),
+            self._last_index_of(m),
         )
+
+    def _last_index_of(self, m: messages.AppendEntries) -> int:
+        return int(self.origin.position(m.prev_log_index + len(m.entries.terms)))
 
     def _by_spec(self, variable: str) -> Any:
         return getattr(self.by_spec, variable)[self.n]

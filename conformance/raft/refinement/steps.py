@@ -67,6 +67,7 @@ class RaftSearch(StepSearch):
     def __init__(self, run: Run, translation: Translation, mapped: MappedSteps) -> None:
         super().__init__(run)
         self.translation, self.mapped = translation, mapped
+        self._position = translation.origin.position
 
     def explain(self, s: NodeState, e: NodeEvent, sent: Sequence[messages.Message] = ()) -> None:
         """Take the steps for one event.
@@ -114,7 +115,8 @@ class RaftSearch(StepSearch):
                 is_new = self.translation.node(m.sender) not in run.peek("votes_granted", n)
                 return is_new and self._has_role(n, Role.CANDIDATE, m.term)
             case messages.AppendReply():
-                is_new = run.peek("match_index", n, self.translation.node(m.sender)) < m.match_index
+                known = run.peek("match_index", n, self.translation.node(m.sender))
+                is_new = known < self._position(m.match_index)
                 return is_new and self._has_role(n, LEADER, m.term)
         return True
 
@@ -137,7 +139,7 @@ class RaftSearch(StepSearch):
         if m.term != e.view.current_term:
             return False  # a refusal conveys only the term
         last = m.prev_log_index + len(m.entries.terms)
-        reply = AppendReply(Term(m.term), n, True, Index(last))
+        reply = AppendReply(Term(m.term), n, True, self._position(last))
         if not e.changed and reply in self.run.peek("append_replies"):
             return False  # the step would change nothing
         # The node may have ignored the entries. Only lengths are compared after an event, so a
@@ -145,8 +147,11 @@ class RaftSearch(StepSearch):
         differs = last == e.view.last_index and m.entries.terms[-1:] not in ([], [e.view.last_term])
         return not differs or ("append_replies", reply) in self.translation.translate_all(sent)
 
+    def _reply_with_commit_index(self, n: Node, view: View) -> AppendReply:
+        return AppendReply(Term(view.current_term), n, True, self._position(view.commit_index))
+
     def _answer_outdated_snapshot(self, s: NodeState, view: View) -> None:
-        reply = AppendReply(Term(view.current_term), s.node, True, Index(view.commit_index))
+        reply = self._reply_with_commit_index(s.node, view)
         if reply not in self.run.peek("append_replies"):
             self._approach_role(s, view)
             self.take("acknowledge_committed", s.node)
@@ -166,7 +171,8 @@ class RaftSearch(StepSearch):
         if e.appended is not None:
             for command in e.appended.commands:
                 self._append(n, command)
-        commits = view.role is LEADER and run.peek("commit_index", n) < view.commit_index
+        committed = self._position(view.commit_index)
+        commits = view.role is LEADER and run.peek("commit_index", n) < committed
         if commits and s.host.config.lease_ticks and self._commits_own_entry(n, view):
             self._end_old_leases(n)
         for step in chosen:
@@ -195,7 +201,8 @@ class RaftSearch(StepSearch):
     def _commits_own_entry(self, n: Node, view: View) -> bool:
         """Only then has a leader waited. A variant may let it learn of an earlier commit."""
         log = self.run.peek("log", n)
-        return view.commit_index > len(log) or log[view.commit_index - 1].term == view.current_term
+        committed = int(self._position(view.commit_index))
+        return committed > len(log) or log[committed - 1].term == view.current_term
 
     def _end_old_leases(self, n: Node) -> None:
         """End the leases in a leader's log. `rules/leases.py` has checked that it has waited."""
@@ -254,8 +261,9 @@ class RaftSearch(StepSearch):
                 or append in run.peek("append_requests")
             ):
                 continue
-            if type(m) is messages.InstallSnapshot:
-                self.take("send_snapshot", n, Index(m.snapshot.last_index))
+            # The snapshot from which the nodes have started is like a heartbeat.
+            if type(m) is messages.InstallSnapshot and append.entries.last:
+                self.take("send_snapshot", n, append.entries.last)
                 continue
             peer = self.translation.node(m.receiver)
             append = self._stronger(n, peer, append)
@@ -296,7 +304,7 @@ class RaftSearch(StepSearch):
         m, view = e.message, e.view
         if type(m) is not messages.AppendEntries or m.prev_log_index >= view.commit_index:
             return
-        reply = AppendReply(Term(view.current_term), s.node, True, Index(view.commit_index))
+        reply = self._reply_with_commit_index(s.node, view)
         if m.term != view.current_term or reply in self.run.peek("append_replies"):
             return
         if ("append_replies", reply) in self.translation.translate_all(sent):
@@ -307,11 +315,11 @@ class RaftSearch(StepSearch):
         replies, last = self.run.peek("append_replies"), len(self.run.peek("log", s.node))
         for m in sent:
             if type(m) is messages.AppendReply and m.success:
-                reply = AppendReply(Term(m.term), s.node, True, Index(m.match_index))
+                reply = AppendReply(Term(m.term), s.node, True, self._position(m.match_index))
                 if reply not in replies:
                     more = (
                         replace(reply, match_index=Index(i))
-                        for i in range(m.match_index + 1, last + 1)
+                        for i in range(int(reply.match_index) + 1, last + 1)
                     )
                     if (stronger := next((r for r in more if r in replies), None)) is not None:
                         self.translation.read_as(m, stronger)

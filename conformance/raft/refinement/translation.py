@@ -7,6 +7,7 @@ from typing import Protocol
 from ionian.conformance.oracles.checker import WrongEvent
 from ionian.conformance.oracles.describe import describe_members
 from ionian.conformance.raft.refinement.numbering import FROM_ONE, Numbering
+from ionian.conformance.raft.refinement.origin import ZERO, Origin
 from ionian.impl.raft import Entries, Snapshot, members_in, messages
 from ionian.spec.abstract.replicated_log import Entry, Index, Term, Value
 from ionian.spec.language import Window
@@ -70,12 +71,19 @@ class Translation:
     Args:
         agreed: gives the entries committed so far; a snapshot replaces the first of them.
         numbering: gives the spec's nodes.
+        origin: gives its terms and indexes.
     """
 
     def __init__(
-        self, agreed: Callable[[], Sequence[Entry]], numbering: Numbering = FROM_ONE
+        self,
+        agreed: Callable[[], Sequence[Entry]],
+        numbering: Numbering = FROM_ONE,
+        origin: Origin = ZERO,
     ) -> None:
         self.numbering = numbering
+        self.origin = origin
+        self.term = origin.spec_term
+        self.index = origin.position
         self._agreed = agreed
         self._values: dict[bytes, Value] = {}
         self.configurations: set[Value] = set()
@@ -86,7 +94,7 @@ class Translation:
     def legend(self) -> dict[str, str]:
         """What the values of the spec represent, and its nodes if they have other names."""
         values = {f"v{n}": _described(command) for n, command in enumerate(self._values, 1)}
-        return self.numbering.legend() | values
+        return self.numbering.legend() | self.origin.legend() | values
 
     def value(self, command: bytes) -> Value:
         """The Value of a command; equal commands have the same one."""
@@ -123,16 +131,13 @@ class Translation:
         """All messages that the spec has, too."""
         return [translated for m in sent if (translated := self.translate(m)) is not None]
 
-    term = Term
-    index = Index
-
     def node(self, number: int) -> Node:
         """A node."""
         return self.numbering.node(number)
 
     def window(self, after: int, run: Entries) -> Window[Index, Entry]:
         """The entries of an AppendEntries."""
-        return Window(Index, after, self.entries(run))
+        return Window(Index, int(self.index(after)), self.entries(run))
 
     def snapshot(self, snapshot: Snapshot) -> Window[Index, Entry]:
         """The entries that a snapshot represents."""
@@ -144,14 +149,17 @@ class Translation:
         The last one has the term that the snapshot gives.
         """
         agreed = self._agreed()
-        if last_index > len(agreed):
+        length = int(self.index(last_index))
+        if not length:
+            return ()
+        if length > len(agreed):
             raise WrongEvent(
-                f"a snapshot covers the log up to index {last_index}, but only {len(agreed)} "
-                "entries were ever committed"
+                f"a snapshot covers the log up to index {last_index}, but only "
+                f"{self.origin.last_index + len(agreed)} entries were ever committed"
             )
-        last = agreed[last_index - 1]
+        last = agreed[length - 1]
         return (
-            *agreed[: last_index - 1],
+            *agreed[: length - 1],
             last if last.term == last_term else Entry(Term(last_term), last.value),
         )
 

@@ -3,15 +3,13 @@
 from functools import partial
 from itertools import permutations
 
-from ionian.conformance.oracles.checks import (
-    promise,
-)
 from ionian.conformance.oracles.liveness import leadership
 from ionian.conformance.oracles.steady_load.requests import Transfer
 from ionian.conformance.raft.actions.situations import lose_all, snapshot_under_way
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.scenarios import first_attempt
 from ionian.conformance.scenarios.contract import ELECTS, LONG, stabilized
+from ionian.conformance.scenarios.even_timeouts import RANDOM_TIMEOUTS
 from ionian.conformance.scenarios.first_attempt import (
     DEADLINE,
     TIMEOUT,
@@ -27,10 +25,6 @@ from ionian.impl.raft.messages import InstallSnapshot, RequestVote
 _LEASE = 40
 _SPLITS = 12
 """Two timeouts are equal in one attempt of three."""
-_RANDOM_TIMEOUTS = promise(
-    "random-timeouts",
-    "Each election has a new random timeout, so that split votes end (Raft, section 5.2).",
-)
 
 
 @timed
@@ -87,7 +81,7 @@ def timeouts_vary(c: RaftCluster) -> None:
     for n in c.ids:
         c.pass_time([n], 12 * TIMEOUT)
     varies = all(len({*c.elections.timeouts(n)}) > 1 for n in c.hosts)
-    c.demand(varies, f"a node's timeout never changes: {c.elections}", _RANDOM_TIMEOUTS)
+    c.demand(varies, f"a node's timeout never changes: {c.elections}", RANDOM_TIMEOUTS)
 
 
 @with_settings(election_ticks=3, pre_vote=False)

@@ -104,11 +104,13 @@ class OldCode:
                 settings.pop(name, None)
         if isinstance(quorums := settings.get("quorums"), Weighted):
             settings["quorums"] = quorums.made_by(self._paxos)
-        settings.pop("traced", None)  # a tracer must change no output
-        settings.pop("logged", None)
+        # A tracer, logging and a codec must change no output. The events have the commands.
+        for name in ("traced", "logged", "encoded", "commands", "reserved"):
+            settings.pop(name, None)
         is_lax = settings.pop("lax", False)
         with_ids = type("WithIds", (self._simulated,), {"ids": ids})
-        found = create_hosts(with_ids, play.make.protocol, len(ids), play.seed, settings)
+        protocol = play.make.protocol
+        found = create_hosts(with_ids, self.package, protocol, len(ids), play.seed, settings)
         return relaxed(found, play.seed) if is_lax else found
 
 

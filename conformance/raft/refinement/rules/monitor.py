@@ -8,6 +8,7 @@ from ionian.conformance.oracles.promises import Promises
 from ionian.conformance.raft.refinement.auxiliary_events import Refusal
 from ionian.conformance.raft.refinement.mapping import View
 from ionian.conformance.raft.refinement.numbering import Numbering
+from ionian.conformance.raft.refinement.origin import Origin
 from ionian.conformance.raft.refinement.rules.candidates import Candidates
 from ionian.conformance.raft.refinement.rules.flow_control import Flow, check_sizes
 from ionian.conformance.raft.refinement.rules.leases import Lease
@@ -54,9 +55,10 @@ class Rules:
         self.is_variant = is_variant
         """A variant may give `leader` or `quorum` another meaning, so its queries are unchecked."""
         self.promises = Promises()
-        self.beliefs = Beliefs(run, self.promises, Numbering(hosts))
+        origin = Origin.of(next(iter(hosts.values())).disk.storage)
+        self.beliefs = Beliefs(run, self.promises, Numbering(hosts), origin)
         self.changes = Changes(hosts, self.promises)
-        self.reads = Reads(run, hosts)
+        self.reads = Reads(run, hosts, origin)
 
 
 class NodeMonitor:

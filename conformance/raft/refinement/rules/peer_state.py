@@ -28,6 +28,7 @@ from ionian.conformance.oracles.checks import (
 from ionian.conformance.oracles.promises import Promises
 from ionian.conformance.raft.refinement.mapping import View
 from ionian.conformance.raft.refinement.numbering import FROM_ONE, Numbering
+from ionian.conformance.raft.refinement.origin import ZERO, Origin
 from ionian.impl.liveness_oracle.guarantee import decides
 from ionian.impl.raft import Members, Raft, Role, messages
 from ionian.model_check.shared.given_steps.run import Run
@@ -72,7 +73,10 @@ class Belief(NamedTuple):
 class Beliefs:
     """The beliefs of all nodes of a run."""
 
-    def __init__(self, run: Run, promises: Promises, numbering: Numbering = FROM_ONE) -> None:
+    def __init__(
+        self, run: Run, promises: Promises, numbering: Numbering = FROM_ONE, origin: Origin = ZERO
+    ) -> None:
+        self._origin = origin
         self._numbering = numbering
         self._run = run
         self._promises = promises
@@ -149,6 +153,7 @@ class Beliefs:
                 raise WrongEvent(f"{wrong}, but has received none", _OF_VOTES, variable="votes")
         for peer, index in belief.matches.items() if role is spec.Role.LEADER else ():
             known = run.peek("match_index", node, self._numbering.node(peer))
+            known = self._origin.last_index + int(known)
             if index > known and peer != n:
                 wrong = f"n{n} believes that n{peer} holds its log up to entry {index}"
                 right = f"only entries up to {known}" if known else "nothing"
@@ -158,6 +163,7 @@ class Beliefs:
     def compare_own_copy(self, n: int, written: int) -> None:
         """Raise WrongEvent if a leader's commit needs a copy that is not on its disk."""
         counted = self._run.peek("counted", self._numbering.node(n))
+        counted = self._origin.last_index + int(counted)
         if counted > written:
             wrong = f"n{n} counted its own copy of entry {counted} before it had written the entry"
             raise WrongEvent(wrong, OWN_COPY, variable="commit_index")

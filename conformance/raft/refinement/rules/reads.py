@@ -25,6 +25,7 @@ from ionian.conformance.oracles.checks import (
 from ionian.conformance.oracles.reads import ReadId
 from ionian.conformance.raft.refinement.mapping import View
 from ionian.conformance.raft.refinement.numbering import Numbering
+from ionian.conformance.raft.refinement.origin import ZERO, Origin
 from ionian.conformance.raft.refinement.rules.removal_contexts import REMOVAL_ANSWER
 from ionian.conformance.raft.refinement.rules.replies import TO_THE_ASKER
 from ionian.impl.liveness_oracle.guarantee import decides
@@ -87,9 +88,10 @@ class Acknowledgements:
 class Reads(reads.Reads):
     """The reads of a run."""
 
-    def __init__(self, run: Run, nodes: Collection[int]) -> None:
+    def __init__(self, run: Run, nodes: Collection[int], origin: Origin = ZERO) -> None:
         super().__init__(nodes, lambda some: 2 * len(some) > len(nodes))
         self._run = run
+        self._origin = origin
         self._numbering = Numbering(nodes)
         self._reads: dict[ReadId, _Read] = {}
         self.waiting: dict[int, dict[ReadId, _Read]] = {n: {} for n in nodes}
@@ -162,7 +164,7 @@ class Reads(reads.Reads):
     def _read_by_lease(self, n: int, view: View) -> None:
         run, node = self._run, self._numbering.node(n)
         seen = [run.peek(name, node) for name in ("role", "current_term", "commit_index")]
-        is_seen = seen == [Role.LEADER, view.current_term, view.commit_index]
+        is_seen = seen == [Role.LEADER, view.current_term, self._origin.position(view.commit_index)]
         if is_seen and not run.take("read_by_lease", node):
             raise WrongEvent(f"n{n} still has a lease, but a later leader has committed")
 
