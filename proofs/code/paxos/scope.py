@@ -104,7 +104,11 @@ SCOPE = Scope(
             "weighted and listed quorums",
             "The refinement tests cover `Config.quorums`.",
             "Config.quorums explicit explicit(* weighted weighted(*",
-            Excluded(off={"quorums": None}, holders="Config", functions="*:explicit *:weighted"),
+            Excluded(
+                off={"quorums": None},
+                holders="Config",
+                functions="*:explicit *:weighted *:check_intersection",
+            ),
         ),
         Limit("liveness and timers", "The proof accepts a machine that never answers."),
         DEFENSIVE_CHECKS,

@@ -1,5 +1,6 @@
 """Mutants of `impl/paxos` and `impl/multi_paxos`."""
 
+from copy import copy
 from dataclasses import replace
 from types import SimpleNamespace
 
@@ -31,8 +32,12 @@ def _adds_up_all_ballots(handle, learner, m):
 
 
 def _one_is_a_quorum(kind):
-    one = {"quorums": bool, "phase_1_quorum": None, "phase_2_quorum": None}
-    return seeing("config", lambda p, m: replace(p.config, **one) if type(m) is kind else p.config)
+    def lax(config):
+        changed = copy(config)  # a new Config would refuse these quorums
+        vars(changed).update(is_quorum=bool, is_phase_1_quorum=bool, is_phase_2_quorum=bool)
+        return changed
+
+    return seeing("config", lambda p, m: lax(p.config) if type(m) is kind else p.config)
 
 
 def _reports(choose):

@@ -299,7 +299,9 @@ def test_the_quorums_are_those_of_the_config(runs):
     assert runs.run(2, 4).failure is None
 
 
-def test_quorums_must_meet():
+def test_quorums_must_meet(monkeypatch):
+    """Even if a refactor has lost the check of `Config`."""
+    monkeypatch.setattr("ionian.impl.multi_paxos.config.check_intersection", lambda *_: None)
     c = multi_paxos.MultiPaxosCluster(nodes=4, quorums=lambda present: len(present) >= 2)
     with pytest.raises(
         RefinementViolation, match=r"\{n1, n2\} and \{n3, n4\} are quorums without a common member"
