@@ -17,5 +17,6 @@ Also in this folder:
 - `candidates.py`: who may start an election during membership changes; checked, not proved.
 - `comparison.py`: how replicas compare the results of their commands; checked, not proved.
 - `quarantine.py`: what a replica may do after it was stopped for its state; checked, not proved.
+- `snapshot_wait.py`: adds a replica that starts with other code; checked, not proved.
 - `client_sessions.py`: how a client's retries apply a command at most once; checked, not proved.
 """
