@@ -4,6 +4,7 @@ Start `python counter.py 1`, `... 2` and `... 3` in three terminals, and type in
 """
 
 import argparse
+import signal
 import sys
 
 from ionian import BlockingReplica, ReplicaError
@@ -23,6 +24,8 @@ class Counter:
 
     def restore(self, value):
         self.value = value
+
+    comparable_state = snapshot
 
 
 def answer(replica, words, addresses):
@@ -50,6 +53,7 @@ def main():
     addresses = {n: f"127.0.0.1:{port}" for n, port in enumerate(asked.ports, 1)}
     members = {n: address for n, address in addresses.items() if n <= max(3, asked.id)}
 
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit())  # so that `with` closes the replica
     folder = f"data/{asked.id}"
     with BlockingReplica(
         Counter(), id=asked.id, members=members, folder=folder, join=asked.id > 3

@@ -1,6 +1,7 @@
 """A job queue behind a web server. Start `python job_queue.py N`, N = 1, 2, 3, and use any port."""
 
 import asyncio
+import signal
 import sys
 from contextlib import suppress
 from dataclasses import dataclass
@@ -44,6 +45,9 @@ async def main():
     routes = [Route("/jobs", add, methods=["POST"]), Route("/jobs/{id}", show)]
     on_error = {ReplicaError: lambda _, error: JSONResponse({"error": str(error)}, 503)}
     app = Starlette(routes=routes, exception_handlers=on_error)
+    # Uvicorn handles SIGTERM first, and then passes it on. The end of the block closes the replica.
+    loop, task = asyncio.get_running_loop(), asyncio.current_task()
+    signal.signal(signal.SIGTERM, lambda *_: loop.call_soon_threadsafe(task.cancel))
     async with replica, asyncio.TaskGroup() as tasks:
         tasks.create_task(uvicorn.Server(uvicorn.Config(app, HOST, int(PORT))).serve())
         while True:
@@ -53,5 +57,5 @@ async def main():
                     await results.set(str(job.id), job.text.upper())
 
 
-with suppress(KeyboardInterrupt):
+with suppress(KeyboardInterrupt, asyncio.CancelledError):
     asyncio.run(main())

@@ -17,6 +17,7 @@ Equal databases may differ in the unused bytes of their files, so `comparable_st
 
 import random
 import re
+import signal
 import sqlite3
 import sys
 import time
@@ -202,6 +203,7 @@ def execute(replica, statement, *parameters):
 
 if __name__ == "__main__":
     n = int(sys.argv[1])
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit())  # so that `with` closes the replica
     with BlockingReplica(Database(), id=n, members=MEMBERS, folder=f"data/{n}") as replica:
         for line in sys.stdin:
             try:

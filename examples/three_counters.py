@@ -5,6 +5,7 @@ Counting begins once two of them run. Kill any one, and the others keep counting
 
 import asyncio
 import contextlib
+import signal
 import sys
 
 from ionian import DiskError, Replica
@@ -28,6 +29,8 @@ class Counter:
         """Continue from a snapshot."""
         self.value = value
 
+    comparable_state = snapshot  # the nodes treat any difference in this as a bug
+
 
 async def main(n: int) -> None:
     """Add 1 every second, and print the total of all nodes."""
@@ -35,6 +38,8 @@ async def main(n: int) -> None:
     # The long timeout leaves time to start the other terminals.
     replica = Replica(Counter(), id=n, members=members, folder=f"data/{n}", timeout=300)
     async with replica:
+        # SIGTERM ends this block, which closes the replica.
+        asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, asyncio.current_task().cancel)
         while True:
             await replica.submit(1)  # on a majority's disks; applied once
             print(await replica.read(lambda counter: counter.value))  # linearizable
@@ -43,7 +48,7 @@ async def main(n: int) -> None:
 
 if __name__ == "__main__":
     try:
-        with contextlib.suppress(KeyboardInterrupt):
+        with contextlib.suppress(KeyboardInterrupt, asyncio.CancelledError):
             asyncio.run(main(int(sys.argv[1])))
     except DiskError as error:  # as on Windows, where a replica needs WSL
         sys.exit(f"error: {error}")
