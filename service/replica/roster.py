@@ -52,6 +52,15 @@ class Lease(Struct, frozen=True):
     """Reads are linearizable while each clock's rate is within this fraction of the true rate."""
 
 
+class Code(Struct, frozen=True, array_like=True):
+    """Checksums of the user's code. See `member/snapshots/other_code.py`."""
+
+    accepted: int = 0
+    """The code that may apply the log. Releases up to 0.13.0 leave it 0."""
+    waiting: int = 0
+    """The code of this incarnation, while it waits for a snapshot; else 0."""
+
+
 class Roster(Struct, frozen=True, omit_defaults=True):
     """A node's identity, and what it knows of the others."""
 
@@ -80,6 +89,7 @@ class Roster(Struct, frozen=True, omit_defaults=True):
     """When the cluster began from its backup, by the clock of `life`; else 0."""
     shapes: bytes = b""
     """This incarnation's class schemas. They enter `readers` once the node has confirmed them."""
+    code: Code = Code()
 
     @property
     def own_folder(self) -> str:
@@ -125,6 +135,14 @@ class Roster(Struct, frozen=True, omit_defaults=True):
         incarnation = max(self.life + _FAILED + 1, now)
         readers = {self.node: Reader(incarnation, shapes, is_binding=False)} | self.readers
         return replace(self, life=incarnation, shapes=shapes, readers=readers)
+
+    def with_code(self, version: int, checksum: int) -> Roster:
+        """This roster at a start, before the code is accepted."""
+        return replace(self, version=version, code=Code(self.code.accepted, waiting=checksum))
+
+    def after_wait(self) -> Roster:
+        """This roster, once this incarnation's code may apply the log."""
+        return replace(self, code=Code(accepted=self.code.waiting))
 
     def confirmed(self, defaults: bytes) -> Roster:
         """This roster, once the node has read the whole log with its current classes."""

@@ -44,12 +44,13 @@ def test_the_first_steps(tmp_path):
 @needs_etcd
 @pytest.mark.slow
 def test_a_backup_is_restored(tmp_path, monkeypatch):
-    save, restore = map(shlex.split, BACKUP.splitlines())
+    save, copy, restore = map(shlex.split, BACKUP.splitlines())
     monkeypatch.chdir(tmp_path)
     with Cluster(IONIAN, tmp_path, 1) as old:
         etcdctl(old.nodes[0].client, "put", "color", "blue")
         assert "Snapshot saved" in etcdctl(old.nodes[0].client, *save[1:])
     shutil.rmtree("m1")
+    shutil.copy(*copy[1:])
     with Cluster(IONIAN, tmp_path, 1, *restore[2:]) as new:
         assert etcdctl(new.nodes[0].client, "get", "color") == "color\nblue\n"
 

@@ -171,7 +171,7 @@ def three_processes(example, most_lines, folder):
 
 @pytest.mark.slow
 def test_the_scheduled_job_survives_the_kill_of_its_holder(tmp_path):
-    with three_processes("scheduled_job.py", 13, tmp_path) as (nodes, _):
+    with three_processes("scheduled_job.py", 18, tmp_path) as (nodes, _):
         tokens = []
         for is_first in (True, False):
             (ready, *_), _, _ = select.select([node.stdout for node in nodes], [], [], PATIENCE)
@@ -193,7 +193,7 @@ def ask(url, data=None):
 
 @pytest.mark.slow
 def test_the_job_queue_loses_no_job_in_a_kill(tmp_path):
-    with three_processes("job_queue.py", 52, tmp_path) as (nodes, addresses):
+    with three_processes("job_queue.py", 56, tmp_path) as (nodes, addresses):
         urls = [f"http://{address}/jobs" for address in addresses[3:6]]
         for url in urls:
             ask(f"{url}/{ask(url, b'all run')}")
@@ -201,6 +201,41 @@ def test_the_job_queue_loses_no_job_in_a_kill(tmp_path):
         time.sleep(0.2)  # each worker has a job now
         nodes[0].kill()
         assert [ask(f"{urls[1]}/{job}") for job in ids] == ["A", "B", "C", "D"]
+
+
+CLOSING = """
+import sys, ionian
+close = ionian.Replica.close
+async def closing(replica):
+    await close(replica)
+    print("closed", replica.status().error, flush=True)
+async def starting(replica, start=ionian.Replica.start):
+    await start(replica)
+    print("started", flush=True)
+ionian.Replica.close, ionian.Replica.start = closing, starting
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.needs("replicas")
+@pytest.mark.parametrize(
+    "example", ["counter", "three_counters", "sqlite_database", "scheduled_job", "job_queue"]
+)
+def test_an_example_closes_its_replica_on_sigterm(example, tmp_path):
+    program = (ROOT / "examples" / f"{example}.py").read_text(encoding="utf-8")
+    command = [sys.executable, "-c", CLOSING + on_free_ports(program), "1"]
+    with ExitStack() as stack:
+        if example == "counter":
+            command += ["--ports", *(reserve_address(stack).split(":")[1] for _ in range(3))]
+        pipes = {"stdin": PIPE, "stdout": PIPE, "stderr": PIPE}
+        node = stack.enter_context(subprocess.Popen(command, cwd=tmp_path, text=True, **pipes))
+        stack.callback(node.kill)
+        assert node.stdout.readline() == "started\n"
+        time.sleep(0.5)
+        node.terminate()
+        assert node.wait(PATIENCE) == 0
+        assert node.stdout.read().endswith("closed None\n")
+        assert "Traceback" not in node.stderr.read()
 
 
 def test_the_fields_that_discover_returns_are_described():

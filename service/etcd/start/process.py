@@ -33,7 +33,6 @@ _WORDS = {
     "fix apply or add memory, and start the node again": "add memory, and start the member again",
     "Only if no node has": "Only if no member has",
 }
-_ACCEPT_REPLAY = re.compile(r'accept_replay=\["(.*?)"\]')
 _SKIP = re.compile(r'skip=\["(.*?)"\]')
 
 
@@ -41,7 +40,6 @@ def _reworded(text: str) -> str:
     """Reword a replica's message for etcd operators, with ids as etcdctl shows them."""
     for ours, theirs in _WORDS.items():
         text = text.replace(ours, theirs)
-    text = _ACCEPT_REPLAY.sub(r"--accept-replay \1", text)
     text = _SKIP.sub(r"--skip \1 at every member, until `etcdctl defrag --cluster` has run", text)
     return _ID.sub(lambda found: f"{int(found[0]):x}", text)
 

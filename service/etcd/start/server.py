@@ -25,7 +25,7 @@ from ionian.service.etcd.start.flags import IDENTITY_FILE, Config
 from ionian.service.etcd.start.identity import Identity
 from ionian.service.etcd.store.commands import Describe
 from ionian.service.etcd.store.store import Store
-from ionian.service.replica.errors import Stopped, WrongFolder
+from ionian.service.replica.errors import DiskError, Stopped, WrongFolder
 from ionian.service.replica.member.replica import Replica
 
 
@@ -60,9 +60,7 @@ async def serve(config: Config, on_ready: Callable[[Member], object]) -> None:
 class _LazyBackup:
     """The path of the backup within a saved snapshot, which is unpacked on its first use.
 
-    A replica asks for the path only if its folder is new, or if `container` is not the file that it
-    was restored from, and does so in a thread. So an unchanged command line does not depend on the
-    file of `--restore`, which the next snapshot may have replaced.
+    A replica asks for the path in a thread, to restore it or to compare it with its own backup.
     """
 
     def __init__(self, saved: Path, unpacked: Path) -> None:
@@ -76,7 +74,7 @@ class _LazyBackup:
                 self._unpacked.parent.mkdir(exist_ok=True)
                 backups.unpack(self.container, self._unpacked)
             except (ValueError, OSError) as error:
-                raise StartError(f"cannot restore {self.container}: {error}") from None
+                raise DiskError(f"cannot restore {self.container}: {error}") from None
             self._is_unpacked = True
         return str(self._unpacked)
 

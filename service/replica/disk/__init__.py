@@ -1,9 +1,8 @@
 """A replica's folder: one file `raft-log`, and the file `snapshot-INDEX-TOKEN` that it names.
 
-The file `raft-results` has the checksums that a replay must repeat. A restored node has the path of
-its backup in `raft-origin`. A node that has diverged from the majority also has the file `diverged`
-or `quarantined`, perhaps with `quarantined-releasable`, until it is repaired. One whose object is
-slow to return its state has the file `slow`.
+A restored node has the path of its backup in `raft-origin`. A node that has diverged from the
+majority also has the file `diverged` or `quarantined`, perhaps with `quarantined-releasable`, until
+it is repaired. One whose object is slow to return its state has the file `slow`.
 
 The rules:
 
@@ -27,5 +26,5 @@ Only threads touch the folder, so a disk that hangs never blocks the event loop.
 
 - `files.py`: atomic file creation. `records.py`: checksums, and torn writes.
 - `log.py`: the host's `Disk`. `writer.py`: its thread. `snapshots.py`: snapshots and backups.
-- `markers.py`: the small files beside the log. `results.py`: the checksums of results.
+- `markers.py`: the small files beside the log.
 """

@@ -23,19 +23,10 @@ class Writer:
         self.synced_at = self._now()
         """The start of a node syncs its log, too."""
 
-    def flush(self, first: Callable[[], None]) -> None:
-        """Begin to make the log's queue durable. The thread does some other short work first."""
-
-        def work() -> None:
-            first()
-            self._log.flush()
-
+    def flush(self) -> None:
+        """Begin to make the log's queue durable."""
         self._began_at = self._now()
-        self._worker.do(work, self._flushed)
-
-    def do(self, work: Callable[[], None], done: Callable[[], None]) -> None:
-        """Do other work after the current write."""
-        self._worker.do(work, lambda error: done() if error is None else self._fail(error))
+        self._worker.do(self._log.flush, self._flushed)
 
     def busy_for(self) -> float:
         """The seconds for which the current write has lasted; 0 if there is none."""

@@ -26,8 +26,8 @@ Detecting divergence:
 
 - `outcomes.py`, `named_outcomes.py`: the canonical form of a result, in formats 1 and 2.
 - `digests.py`: the running digest of those forms. `fingerprints.py`: the state's hash in an audit.
-- `replay_check.py`: compares a replay's results with those that the node had before its restart.
 - `state_hash.py`: its hash for all other comparisons. `compared_state.py`: what these hash.
 - `state_summary.py`: tells a real difference from one that may be harmless.
 - `snapshot_code.py`: keeps a change of `snapshot` from stopping a node.
+- `code_checksum.py`: notices that the user's code has changed since the last start.
 """

@@ -13,7 +13,7 @@ from ionian.service.replica.machine import chunking
 from ionian.service.replica.machine.defaults import key_of
 from ionian.service.replica.machine.long_work import state_of
 from ionian.service.replica.machine.sessions import Sessions, StateMachine
-from ionian.service.replica.machine.snapshot_code import checksum_of_snapshot
+from ionian.service.replica.machine.snapshot_code import checksum_of_snapshot, strings_of_snapshot
 from ionian.service.replica.machine.values import Codec
 from ionian.service.replica.system.current import system
 
@@ -57,21 +57,24 @@ class InitialState:
     seconds: float
     shape: str
     """The type of that value, and for a list its length. An upgrade may change these."""
+    constants: set[str]
+    """The strings that `snapshot` has copied into it from constants, such as a version."""
 
     @classmethod
     def of(cls, machine: StateMachine, codec: Codec, method: str) -> InitialState:
         """Raises TypeError if the state cannot be stored, which should not show only after days."""
+        named = strings_of_snapshot(type(machine))
+        constants: set[str] = set()
         began = system().monotonic()
         try:
             state = state_of(getattr(machine, method)())
             seconds = system().monotonic() - began
-            for _ in chunking.split(state, codec):
-                pass
+            for part in chunking.split(state, codec):
+                constants.update(text for text in named if text.encode(errors="replace") in part)
         except TypeError as error:
             raise TypeError(f"{type(machine).__name__}.{method}(): {error}") from error
-        return cls(
-            seconds, f"list of {len(state)}" if type(state) is list else type(state).__name__
-        )
+        shape = f"list of {len(state)}" if type(state) is list else type(state).__name__
+        return cls(seconds, shape, constants)
 
 
 class ComparedState:
@@ -83,6 +86,7 @@ class ComparedState:
         self.method = method_of(sessions.machine)
         self.shape = f"{initial.shape} {checksum_of_snapshot(type(sessions.machine))}"
         """If this differs at two nodes, so may the values of equal states."""
+        self.constants = initial.constants
         self._seconds = max(initial.seconds, slow.get(self.method, 0))
         sessions.snapshot_seconds = self._seconds
         self._is_snapshot = compares_snapshot(sessions.machine)

@@ -43,11 +43,6 @@ class Digests:
             return None
         return Mark(self.last.origin, index, self._digests[index - self.first_index])
 
-    def checksum_at(self, index: int) -> int:
-        """The checksum of one entry. Its digest and the one before must be kept."""
-        position = index - self.first_index
-        return (self._digests[position] - self._digests[position - 1]) % _MODULUS
-
     def since(self, index: int) -> list[int]:
         """The digests from a kept index on."""
         return self._digests[index - self.first_index :].tolist()

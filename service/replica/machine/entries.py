@@ -115,6 +115,11 @@ def decode_head(entry: bytes) -> Head:
     return _decode_head(memoryview(entry)[9 if entry[:1] == _VERSIONED else 0 :])
 
 
+def has_commands(entry: bytes) -> bool:
+    """Whether an entry has work for `apply`."""
+    return bool(entry) and bool(decode_batch(entry).commands)
+
+
 def without_effect(node: int) -> bytes:
     """A no-op entry that every node must store. No node has incarnation 0."""
     return encode_batch(Batch(node, 0, 0, 0, []), UNVERSIONED)

@@ -3,7 +3,6 @@
 import math
 from contextvars import ContextVar
 from functools import lru_cache
-from zlib import crc32
 
 from ionian.service.replica.formats import FIRST, SECOND
 from ionian.service.replica.machine.default_overrides import Overrides
@@ -11,7 +10,6 @@ from ionian.service.replica.machine.defaults import Defaults
 from ionian.service.replica.machine.entries import Batch
 from ionian.service.replica.machine.named_outcomes import Baseline, NamedForms
 from ionian.service.replica.machine.outcomes import Forms
-from ionian.service.replica.machine.replay_check import NO_GUESS, UNKNOWN_GUESS
 from ionian.service.replica.machine.values import codec_of
 
 
@@ -67,14 +65,6 @@ class LogFormat:
             else:
                 self.fragile_index = index
         return form
-
-    def guess_at(self, index: int) -> int:
-        """What the checksum of the current entry depends on besides its results and the log."""
-        if index == self.fragile_index:
-            return UNKNOWN_GUESS
-        if index == self.guessed_index:
-            return 1 + crc32(ascii(sorted(self.named_forms.undeclared.items())).encode())
-        return NO_GUESS
 
     def restore(self, baseline: Baseline | None) -> None:
         """Load the baseline of a snapshot. One of format 1 has none."""

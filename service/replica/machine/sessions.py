@@ -34,7 +34,6 @@ from ionian.service.replica.machine.entries import UNVERSIONED, Batch, decode_ba
 from ionian.service.replica.machine.log_format import LogFormat
 from ionian.service.replica.machine.long_work import Copy, LongWork, state_of
 from ionian.service.replica.machine.named_outcomes import Baseline
-from ionian.service.replica.machine.replay_check import ReplayCheck
 from ionian.service.replica.system.current import system
 
 MAX_KEPT_RESULT = 4096
@@ -138,7 +137,7 @@ class Sessions:
     """The user's object and the sessions. `answer` receives the results of this incarnation.
 
     `verdict` is a digest of the majority, from which this node has diverged before. `skip` names
-    the entries whose commands are not applied. `replay` gets the checksums of the results.
+    the entries whose commands are not applied.
     """
 
     def __init__(
@@ -149,7 +148,6 @@ class Sessions:
         answer: Callable[[int, list[object]], None],
         verdict: Mark | None = None,
         skip: Collection[str] = (),
-        replay: ReplayCheck | None = None,
     ) -> None:
         self.machine = machine
         self.reading = LogFormat(machine)
@@ -171,7 +169,6 @@ class Sessions:
         self._incarnation = life
         self._answer = answer
         self._skip = skip
-        self._replay = replay
         self._entry = b""
         self._restored_with: Baseline = {}
         self._sessions: dict[int, _Session] = {}
@@ -259,20 +256,9 @@ class Sessions:
                 self._clients.keep(ticket, kept[-1])
             yield None
         self.applied_commands += len(results)
-        self._record_results(index, forms)
+        self._record(outcomes.checksum(index, forms))
         if is_own:
             self._answer(batch.number, results)
-
-    def _record_results(self, index: int, forms: list[object]) -> None:
-        """The check comes first, so that no peer hears the digest of a wrong replay."""
-        checksum = outcomes.checksum(index, forms)
-        replay = self._replay
-        if replay is not None and forms:
-            recorded = replay.add(index, checksum, self.reading.guess_at(index))
-            if recorded is not None:
-                causes = (failure.text for failure in self.failures if failure.index == index)
-                raise replay.error(recorded, next(causes, ""))
-        self._record(checksum)
 
     def _begin(self, batch: Batch) -> Callable[[Any], Any]:
         """Prepare for a batch. Returns what applies its commands."""

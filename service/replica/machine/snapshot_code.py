@@ -26,7 +26,25 @@ _WITH_VALUE = ("LOAD_SMALL_INT", "BINARY_OP", "COMPARE_OP", "IS_OP", "CONTAINS_O
 
 def checksum_of_snapshot(kind: type) -> int:
     """Read a class. None of its code runs."""
-    functions: list[list[str]] = []
+    functions = [each for each in _reach(kind)[0] if type(each) is FunctionType]
+    return crc32(ascii(sorted(_words_in(each.__code__) for each in functions)).encode())
+
+
+def strings_of_snapshot(kind: type) -> set[str]:
+    """The strings in the globals and class constants that this code names, such as a version."""
+    owners, attributes = _reach(kind)
+    constants = {name for name in attributes if name.isupper() or name == "__version__"}
+    parts = (
+        part
+        for owner in owners
+        if isinstance(owner, FunctionType | ModuleType | type)
+        for part in _parts_of(owner, constants if isinstance(owner, type) else attributes)
+    )
+    return {part for part in parts if type(part) is str}
+
+
+def _reach(kind: type) -> tuple[list[object], set[str]]:
+    """All that may have code for `snapshot`, and the attributes that this code names."""
     attributes = {"snapshot"}
     seen: dict[int, object] = {}
     new: dict[int, object] = {id(kind): kind}
@@ -34,12 +52,11 @@ def checksum_of_snapshot(kind: type) -> int:
         seen |= new
         for value in new.values():
             if type(value) is FunctionType:
-                functions.append(_words_in(value.__code__))
                 attributes.update(_names_in(value.__code__, _OF_ATTRIBUTES))
         # A new attribute may name a method of a class that was found earlier.
         parts = (part for value in seen.values() for part in _parts_of(value, attributes))
         new = {id(x): x for x in parts if id(x) not in seen and _may_have_users_code(x)}
-    return crc32(ascii(sorted(functions)).encode())
+    return list(seen.values()), attributes
 
 
 @lru_cache(maxsize=_MAX_VALUES)

@@ -11,11 +11,14 @@ bug can cause each of these too, and no hash can tell which it was. So they stop
   fields, the lengths of tuples and of mixed lists, and values that may be serialized, whose length
   or checksum a snapshot may hold too. It also covers `snapshot_code.py`.
 
+A release may also change a constant that `snapshot` copies into each state, such as a version. Only
+its share is taken out of `contents`, so a bug of the same release still shows there.
+
 A difference is real if the outlines are equal and the contents are not. Neither checksum ever
 makes two states equal.
 """
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from hashlib import blake2b
 from zlib import crc32
 
@@ -28,6 +31,10 @@ _BRACKETS = ("{", "[", "(")
 _MODULUS = 1 << 63
 _WEIGHTS = [int.from_bytes(blake2b(bytes([byte]), digest_size=6).digest()) for byte in range(256)]
 """A number for each byte. Equal sums of these mean the same bytes, in any order."""
+
+
+def _weight(text: str) -> int:
+    return sum(map(_WEIGHTS.__getitem__, text.encode(errors="replace")))
 
 
 class Summary:
@@ -50,11 +57,17 @@ class Summary:
     def add_value(self, value: object, form: bytes) -> None:
         """Add a value that is no container. `form` is its encoding or its hash."""
         if type(value) is str and len(value) <= _MAX_PLAIN_TEXT and not value.startswith(_BRACKETS):
-            self._contents += 1 + sum(map(_WEIGHTS.__getitem__, value.encode()))
+            self._contents += 1 + _weight(value)
         elif type(value) is str or type(value) is bytes:
             self.add_serialized(form)
         else:
             self._contents += crc32(form)
+
+    def leave_out(self, constants: Collection[str]) -> None:
+        """Take one copy of each string out of the contents."""
+        self._contents -= sum(map(_weight, constants))
+        if constants:  # release 0.13.0 has left them in, so its contents must not count
+            self.add_serialized(b"constants")
 
     def add_serialized(self, form: bytes) -> None:
         """Add a value whose parts cannot be seen."""

@@ -52,7 +52,7 @@ class BlockingReplica[M: StateMachine]:
             raise
 
     def close(self) -> None:
-        """Finish pending calls, transfer leadership, and release the folder and the port."""
+        """Finish pending calls, transfer leadership, take a snapshot, and release all resources."""
         self._thread.close()
 
     def wait_stopped(self) -> None:
@@ -90,6 +90,10 @@ class BlockingReplica[M: StateMachine]:
     def snapshot(self, *, timeout: float | None = None) -> int:
         """Take a snapshot at this node now, and compact its log. Returns the snapshot's index."""
         return self._call(lambda: self._replica.snapshot(timeout=timeout))
+
+    def fetch_snapshot(self, *, timeout: float | None = None) -> StateComparison:
+        """Repair this quarantined node with the snapshot of a healthy member, and compare."""
+        return self._call(lambda: self._replica.fetch_snapshot(timeout=timeout))
 
     def status(self) -> Status:
         """What this node knows now."""

@@ -12,7 +12,6 @@ from msgspec.structs import replace
 
 from ionian.service.replica.checks import check_number, check_seconds
 from ionian.service.replica.close_hooks import CloseHooks
-from ionian.service.replica.disk.log import Log
 from ionian.service.replica.errors import (
     NoDescriptor,
     NoSpace,
@@ -22,20 +21,21 @@ from ionian.service.replica.errors import (
     Stopped,
 )
 from ionian.service.replica.machine import class_schemas, entries, single_use, values
+from ionian.service.replica.machine.code_checksum import checksum_of_code
 from ionian.service.replica.machine.compared_state import METHOD, InitialState, compares_snapshot
 from ionian.service.replica.machine.long_work import Answer, Copy
 from ionian.service.replica.machine.sessions import StateMachine, version_of
 from ionian.service.replica.member import settings
 from ionian.service.replica.member.client_requests.reads import Kind
 from ionian.service.replica.member.divergence.marker_file import Markers
-from ionian.service.replica.member.divergence.recorder import Recorded, read_replay_check
 from ionian.service.replica.member.divergence.state_comparison import StateComparison
 from ionian.service.replica.member.node import origin
 from ionian.service.replica.member.node.driver import Driver
-from ionian.service.replica.member.node.startup import AtStart, open_log, open_markers
+from ionian.service.replica.member.node.startup import AtStart, open_log
 from ionian.service.replica.member.operations import membership, submit
 from ionian.service.replica.member.operations.backups import back_up, backup_path
 from ionian.service.replica.member.operations.client_port import ClientPort
+from ionian.service.replica.member.operations.closing import take_last_snapshot
 from ionian.service.replica.member.operations.compare_states import answer_visitor, compare_states
 from ionian.service.replica.member.operations.membership import RequestedChange
 from ionian.service.replica.member.settings import AnyPath, Options, Settings
@@ -94,7 +94,7 @@ class Replica[M: StateMachine]:
         The only member of a cluster also replays its log.
 
         Raises:
-            Diverged: That replay gives other results than the node had.
+            Diverged: It is the only voter, and other code has stored commands after its snapshot.
             DiskError: The folder is locked, damaged, or not this node's.
             Outdated: The folder's snapshot needs a later version of `apply`.
             ReplicaError: The port is taken, or a node that joins reaches no member.
@@ -115,16 +115,17 @@ class Replica[M: StateMachine]:
         examine = partial(InitialState.of, self._machine, self._codec)
         initial = await in_thread(partial(examine, "snapshot"))
         announced = await in_thread(partial(class_schemas.announce, self._codec.declared))
+        declared = self._codec.declared.forms
+        code = await in_thread(partial(checksum_of_code, self._machine, self._version, declared))
         visitors = Visitors(self._describe, lambda asked: answer_visitor(self._started(), asked))
         opened = ExitStack()
         try:
-            log = await open_log(self._settings, self._version, announced, opened)
-            markers = await in_thread(partial(open_markers, self._settings, log))
-            recorded = await in_thread(partial(self._begin_recording, log, markers, opened))
+            log, wait = await open_log(self._settings, self._version, code, announced, opened)
+            markers = await in_thread(partial(Markers.of, log))
             if not compares_snapshot(self._machine) and METHOD not in markers.slow_methods:
                 initial = await in_thread(partial(examine, METHOD))
             needs_base = await in_thread(partial(origin.needs_base, log.folder))
-            found = AtStart(markers, recorded, initial, needs_base)
+            found = AtStart(markers, wait, initial, needs_base)
             driver = Driver(self._machine, self._settings, log, found, opened, visitors)
             self._driver = driver
         except BaseException:
@@ -144,15 +145,11 @@ class Replica[M: StateMachine]:
                 raise driver.error from driver.error.__cause__
             raise
 
-    def _begin_recording(self, log: Log, markers: Markers, opened: ExitStack) -> Recorded:
-        replay = read_replay_check(log, self._settings.accept_replay, markers.is_suspect)
-        return Recorded.begin(log, replay, opened)
-
     def _describe(self) -> bytes:
         return json.encode(self.status())
 
     async def close(self) -> None:
-        """Finish pending calls, transfer leadership, and release the folder and the port."""
+        """Finish pending calls, transfer leadership, take a snapshot, and release all resources."""
         driver = self._driver
         if driver is None:
             self._is_closing = True
@@ -161,6 +158,7 @@ class Replica[M: StateMachine]:
             await self._close_hooks.run()
             self._is_closing = True
             await membership.leave(driver)
+            await take_last_snapshot(driver)
         finally:
             driver.stop()
             await driver.ended.wait()
@@ -295,6 +293,28 @@ class Replica[M: StateMachine]:
             failed = f"{type(self._machine).__name__}.snapshot() failed: {snapshots.failure!r}"
             raise ReplicaError(failed) from snapshots.failure
         return driver.log.snapshot_index
+
+    async def fetch_snapshot(self, *, timeout: float | None = None) -> StateComparison:
+        """Repair this quarantined node: give up its state for the snapshot of a healthy member.
+
+        That is the leader, if possible. Returns the comparison that follows. If this finds the
+        states equal, the quarantine ends soon afterwards.
+
+        Raises:
+            ValueError: The node is not quarantined.
+            OutcomeUnknown: No snapshot came in time. It may still come, and is then restored.
+        """
+        driver = self._running()
+        if not driver.quarantine.is_active:
+            raise ValueError(f"node {driver.id} is not quarantined, so it keeps its state")
+        deadline = driver.now() + self._seconds(timeout)
+        driver.fetcher.needed = driver.host.applied_index
+        driver.propose(entries.without_effect(driver.id))  # its own snapshot may be as recent
+        try:
+            await membership.until(driver, lambda: driver.fetcher.needed is None, deadline)
+            return await compare_states(driver, deadline, may_pause=False)
+        except NotApplied as error:
+            raise OutcomeUnknown(f"the state may still be replaced; {error}") from error.__cause__
 
     # --- The cluster
 

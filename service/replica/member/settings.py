@@ -106,7 +106,7 @@ class Settings:
     skip: Collection[str] = ()
     """The entries whose commands are not applied, as the error that they caused names them."""
     accept_replay: Collection[str] = field(default=(), kw_only=True)
-    """Accept one replay with other results, as the error that it caused names it."""
+    """Let new code replay the commands of the previous code, as the error names that change."""
     on_difference: OnDifference = "quarantine"
     """What happens to a node whose state differs from that of a majority."""
     raft_options: Mapping[str, Any] | None = None

@@ -37,7 +37,7 @@ class Status:
     error: str | None
     """What has stopped the node. While it runs: a disk that hangs, a last snapshot that failed,
     results on which no majority agrees, a state that really differs from the majority's, a
-    quarantine, or a quarantined leader that cannot hand over."""
+    quarantine, a quarantined leader that cannot hand over, or other code without a snapshot."""
     answer_age: dict[int, float | None] = field(default_factory=dict, compare=False)
     """The seconds since each other member last answered; None if it has not since this start."""
     sync_age: float = field(default=0, compare=False)

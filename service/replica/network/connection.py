@@ -106,19 +106,22 @@ class Connection(asyncio.BufferedProtocol):
         found, self._is_amid_frame = self._is_amid_frame, False
         return found
 
-    async def receive[F: Frame](self, kind: type[F], timeout: float | None) -> F:
-        """The next frame, which must be of this kind and arrive within the timeout."""
+    async def receive[F: Frame](self, kind: type[F], timeout: float | None, *others: type[F]) -> F:
+        """The next frame, which must be of one of these kinds and arrive within the timeout."""
         async with asyncio.timeout(timeout):
-            return await self.receive_slowly(kind, None)
+            return await self.receive_slowly(kind, None, *others)
 
-    async def receive_slowly[F: Frame](self, kind: type[F], silence: float | None) -> F:
-        """Wait for a frame of this kind, for as long as bytes keep arriving."""
+    async def receive_slowly[F: Frame](
+        self, kind: type[F], silence: float | None, *others: type[F]
+    ) -> F:
+        """Wait for such a frame, for as long as bytes keep arriving."""
         while (frame := self._next()) is None:
             async with asyncio.timeout(silence):
                 await self._wait()
-        if not isinstance(frame, kind):
-            raise BadPeer(f"expected a frame {kind.__name__}, got {type(frame).__name__}")
-        return frame
+        for each in (kind, *others):
+            if isinstance(frame, each):
+                return frame
+        raise BadPeer(f"expected a frame {kind.__name__}, got {type(frame).__name__}")
 
     async def serve(self, handle: Callable[[Frame], None]) -> None:
         """Pass on all further frames as they arrive. Raises the error that ends the connection."""

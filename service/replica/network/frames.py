@@ -176,6 +176,19 @@ class GiveTurn(_Frame, tag=14):
     """The leader lets the receiver take its snapshot."""
 
 
+class AskSnapshot(_Frame, tag=39):
+    """Asks for a snapshot at this index or a later one."""
+
+    index: _Number
+
+
+class GiveSnapshot(_Frame, tag=40):
+    """Precedes the parts of that snapshot."""
+
+    index: _Number
+    name: bytes
+
+
 class Description(_Frame, tag=15):
     """The sender's `Status` as JSON. It follows the handshake with a non-member."""
 
@@ -233,7 +246,7 @@ class Answer(_Frame, tag=36):
 
 type _Comparing = Report | Appeal | AskState | State | Hashed
 type _Operation = Change | TransferLeadership | LogLost | _Comparing | Inquiry | Receipt
-type _Snapshots = Part | Stored | AskTurn | GiveTurn
+type _Snapshots = Part | Stored | AskTurn | GiveTurn | AskSnapshot | GiveSnapshot
 type _Connecting = Handshake | Description | AskComparison | Compared | Ping | Pong
 type _Clients = Hello | Submit | Query | Cancel | Answer
 type _Own = _Connecting | _Snapshots | _Operation | _Clients

@@ -161,7 +161,10 @@ def test_a_restored_cluster_has_all_and_ends_its_leases(tmp_path):
             client.LeaseRevoke(ID=7)
             file.write_bytes(saved(client))
             client.Put(key=b"later", value=b"than each backup")
-        for _ in ("replaced", "deleted"):
+        node.kill()
+        assert "no longer that backup. To keep its data" in failure(cluster, node)
+        file.write_bytes(b"damaged")
+        for _ in ("damaged", "deleted"):
             node.kill()
             cluster.start(node)  # the flag is still there, and must not undo anything
             until(node.is_healthy)

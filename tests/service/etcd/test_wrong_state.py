@@ -1,6 +1,5 @@
 """A member whose data differs, or whose log replays otherwise, does not serve it unasked."""
 
-import re
 import sys
 
 import pytest
@@ -8,7 +7,6 @@ import pytest
 from benchmarks.serve.clusters import IONIAN, Cluster, until
 from tests.service.etcd.clients import Client, Watch, refusal
 from tests.service.etcd.test_operation import page, saved
-from tests.service.etcd.test_start import failure
 
 pytestmark = pytest.mark.slow
 
@@ -60,17 +58,3 @@ def test_a_member_that_differs_answers_only_serializable_reads_until_it_is_relea
         until(odd.is_healthy)
         with Client(odd.client) as client:
             assert client.Range(key=b"odd").kvs[0].value == b"wrong"
-
-
-def test_another_replay_needs_the_flag_that_its_error_names(tmp_path):
-    with Cluster(IONIAN, tmp_path, 1) as cluster:
-        (node,) = cluster.nodes
-        with Client(node.client) as client:
-            client.Put(key=b"odd")
-        node.kill()
-        cluster.program = with_bug("return 'EMPTY_KEY'")
-        (flag,) = re.findall(r"--accept-replay \S+$", failure(cluster, node))
-        cluster.start(node, *flag.split())
-        until(node.is_healthy)
-        with Client(node.client) as client:
-            assert not client.Range(key=b"odd").kvs

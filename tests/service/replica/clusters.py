@@ -5,10 +5,12 @@ import functools
 import inspect
 import time
 from contextlib import ExitStack
+from unittest.mock import patch
 
 import pytest
 
 from ionian import Replica
+from ionian.service.replica.member.snapshots.compaction import SnapshotMachine
 from ionian.service.replica.testing.ports import reserve_address
 
 PATIENCE = 120
@@ -32,6 +34,15 @@ class Journal:
 
     def restore(self, items):
         self.items = items
+
+
+class _AnyReplay(list):
+    def __contains__(self, _):
+        return True
+
+
+ANY_REPLAY = _AnyReplay()
+"""For `accept_replay`, in the tests of what happens after a replay under other code."""
 
 
 def items(journal):
@@ -128,7 +139,9 @@ def run(test, root, **arguments):
         await until(lambda: len(asyncio.all_tasks()) == 1)
         assert not unseen
 
-    asyncio.run(main())
+    # On a real clock, idle snapshots would come at any time. Tests in virtual time have them.
+    with patch.object(SnapshotMachine, "beat", lambda *_: None):
+        asyncio.run(main())
 
 
 def with_cluster(test):

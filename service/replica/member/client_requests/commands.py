@@ -2,7 +2,7 @@
 
 A command is first queued here. If it fails at that stage, it was not applied. It is then proposed
 in a batch, after which only its result tells what happened. A suspect result is held until the
-divergence check (`Comparison`) confirms it. A result may also wait for the `Recorder`.
+divergence check (`Comparison`) confirms it.
 """
 
 import asyncio
@@ -16,7 +16,6 @@ from ionian.service.replica.errors import NotApplied, OutcomeUnknown, Overloaded
 from ionian.service.replica.machine.entries import UNVERSIONED, Batch
 from ionian.service.replica.machine.sessions import Failure
 from ionian.service.replica.member.divergence.comparison import Comparison
-from ionian.service.replica.member.divergence.recorder import Recorder
 from ionian.service.replica.member.rolling_upgrades.compatibility import Readers, Undecided
 from ionian.service.replica.member.rolling_upgrades.versions import Versions
 from ionian.service.replica.system.current import system
@@ -48,13 +47,7 @@ class _Proposed(Struct):
 
 class _Held(Struct):
     results: list[object]
-    index: int
     doubted_index: int
-
-
-class _Unrecorded(Struct):
-    results: list[object]
-    awaited_index: int
 
 
 class Commands:
@@ -63,7 +56,6 @@ class Commands:
     def __init__(
         self,
         comparison: Comparison,
-        recorder: Recorder,
         versions: Versions,
         readers: Readers,
         node: int,
@@ -79,9 +71,7 @@ class Commands:
         """The number after that of the last applied batch."""
         self.held: dict[int, _Held] = {}
         """The results of applied batches, until the comparison releases them."""
-        self._unrecorded: dict[int, _Unrecorded] = {}
         self._comparison = comparison
-        self._recorder = recorder
         self._versions = versions
         self._readers = readers
         self._node = node
@@ -213,14 +203,12 @@ class Commands:
         self.next_to_apply = number + 1
         if number not in self._proposed:
             return
-        self._unrecorded.pop(number, None)  # a snapshot may answer a batch again
         self._comparison.notice_result()
-        index = self._recorder.replay.last_index
         doubted_index = self._comparison.doubted_index()
         if self._comparison.confirms(doubted_index) and not self.held:
-            self._record(number, results, index)
+            self._deliver(number, results)
         else:
-            self.held[number] = _Held(results, index, doubted_index)
+            self.held[number] = _Held(results, doubted_index)
 
     def release(self) -> None:
         """Deliver the held results that are confirmed by now, in their order."""
@@ -228,21 +216,7 @@ class Commands:
             if not self._comparison.confirms(held.doubted_index):
                 return
             del self.held[number]
-            self._record(number, held.results, held.index)
-
-    def _record(self, number: int, results: list[object], index: int) -> None:
-        awaited_index = self._recorder.request(index)
-        if self._unrecorded or awaited_index > self._recorder.written_index:
-            self._unrecorded[number] = _Unrecorded(results, awaited_index)
-        else:
-            self._deliver(number, results)
-
-    def deliver_recorded(self) -> None:
-        """Deliver the results whose checksums are written by now, in their order."""
-        for number, waiting in list(self._unrecorded.items()):
-            if waiting.awaited_index > self._recorder.written_index:
-                return
-            self._deliver(number, waiting.results)
+            self._deliver(number, held.results)
 
     def _deliver(self, number: int, results: list[object]) -> None:
         for call, result in zip(self._forget(number), results, strict=True):
@@ -256,7 +230,6 @@ class Commands:
     def _forget(self, number: int) -> list[_Call]:
         batch = self._proposed.pop(number)
         self.held.pop(number, None)
-        self._unrecorded.pop(number, None)
         self._proposed_commands -= len(batch.calls)
         self._proposed_bytes -= batch.size
         return batch.calls

@@ -8,6 +8,5 @@
 - `marker_file.py`: stores the *verdict*, the majority's digest from which this node has diverged.
 - `quarantine.py`: keeps a node out of service whose state differs.
 - `handover.py`: such a node passes its log on if it is elected, and gives up leadership.
-- `recorder.py`: stores the checksums of results, which the replay after a restart must repeat.
 - `slow_marker.py`: remembers across restarts that the object is slow to return its state.
 """

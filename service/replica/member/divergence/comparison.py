@@ -71,6 +71,8 @@ class Comparison:
         """Describes a disagreement that has lasted for an election timeout."""
         self.is_busy = True
         """Whether `proceed` may have work. A stream of commands gives it none."""
+        self.has_state = True
+        """False while the node waits for a snapshot. It then reports like a quarantined node."""
         self._node = node
         self._incarnation = life
         self._sessions = sessions
@@ -118,22 +120,6 @@ class Comparison:
         failures = self._sessions.failures
         return max(min(applied, self._replayed), failures[-1].index if failures else 0)
 
-    def undoubted_index(self, caught_up_at: int | None) -> int:
-        """Up to where this node's results count, although some may not be confirmed yet.
-
-        As in `doubted_index`, an exception must be confirmed first. So must the entries that were
-        committed before this start, since this node may have missed them under other code.
-        """
-        confirmed = max(self.tally.trusted, self.tally.unopposed)
-        if caught_up_at is None or confirmed < caught_up_at:
-            return confirmed
-        undoubted = self._sessions.digests.last.index
-        for failure in reversed(self._sessions.failures):
-            if failure.index <= confirmed:
-                break
-            undoubted = failure.index - 1
-        return undoubted
-
     def notice_result(self) -> None:
         """A command of this incarnation was applied.
 
@@ -158,6 +144,8 @@ class Comparison:
     def meet(self, roster: Roster) -> None:
         """A peer's handshake was accepted."""
         peer = roster.node
+        if roster.life >= self._incarnations[peer]:
+            self.tally.note_wait(peer, is_waiting=bool(roster.code.waiting))
         if roster.life > self._incarnations[peer]:
             self._incarnations[peer] = roster.life
             self._partners[peer] = _Partner()
@@ -330,7 +318,7 @@ class Comparison:
         partner.told = own.last.index
         partner.told_confirmed = tally.confirmed
         wanted = self._wanted if self._wanted > tally.trusted else 0
-        if self._quarantine.is_active:
+        if self._quarantine.is_active or not self.has_state:
             self._send(peer, _without_digests(self._incarnation, wanted))
             return
         report = (Appeal if appeals else Report)(

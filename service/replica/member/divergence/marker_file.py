@@ -42,11 +42,6 @@ class Markers:
             slow_methods=read_slow_methods(folder),
         )
 
-    @property
-    def is_suspect(self) -> bool:
-        """Whether the node has differed from others, and is not repaired yet."""
-        return self.verdict is not None or self.quarantined_at is not None
-
 
 def pending_verdict(log: Log) -> Mark | None:
     """The verdict that a starting node must check. Snapshots hold only confirmed states."""

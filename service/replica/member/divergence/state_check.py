@@ -105,7 +105,7 @@ class StateCheck:
         self.difference: StateComparison | None = None
         """The last difference, until its nodes agree again."""
         self.is_outvoted = False
-        """Whether that difference is real, and sets this node against a majority."""
+        """Whether that difference is real, and sets this node against the state that is kept."""
         self.compared_index: int | None = None
         """Where this node's state was last compared with another."""
         self.not_compared: str | None = None
@@ -113,6 +113,7 @@ class StateCheck:
         self.rounds: dict[int, Round] = {}
         self._node = node
         self._policy = settings.on_difference
+        self._is_strict = compared.method == METHOD
         self._timeout = settings.election_timeout
         self._peers = peers
         self._hooks = hooks
@@ -232,14 +233,25 @@ class StateCheck:
         return voters.is_quorum(witnesses) or witnesses == healthy  # as with two voters
 
     def _is_outvoted(self, each: Round) -> bool:
-        """Whether a majority has the same contents, which really differ from this node's."""
+        """Whether the contents that are kept really differ from this node's.
+
+        Those are a majority's. With `comparable_state`, one state is kept even without a majority:
+        that of the largest group of healthy voters, and on a tie that with the lowest id. The
+        leader's would not do. It may change between the nodes' conclusions, and all would yield.
+        """
         hashed = {node: answer for node, answer in each.answers.items() if not answer.problem}
         own = hashed.get(self._node.id)
         sides: dict[int, list[int]] = {}
         for node, answer in hashed.items():
             if own is not None and node not in each.quarantined and really_differs(own, answer):
                 sides.setdefault(answer.contents, []).append(node)
-        return any(map(self._node.voters.is_quorum, sides.values()))
+        voters = self._node.voters
+        if any(map(voters.is_quorum, sides.values())):
+            return True
+        if not (self._is_strict and hashed.keys() >= set(voters.nodes)):
+            return False
+        healthy = [hashed[node].contents for node in sorted(set(voters.nodes) - each.quarantined)]
+        return bool(healthy) and max(healthy, key=healthy.count) in sides
 
     def _forget_removed(self, difference: StateComparison) -> None:
         members = self._node.members.nodes

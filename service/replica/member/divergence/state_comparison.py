@@ -40,7 +40,10 @@ LETS_PASS = (
     "the type or length of its first result. To stop for every difference, give the object a "
     "method comparable_state(), or write comparable_state = snapshot in its class"
 )
-_OTHER_ORDER = f"this may be harmless, since they hold the same values, rearranged; {_TO_BE_SURE}"
+_OTHER_ORDER = (
+    "this may be harmless, since they hold the same values, rearranged, or with another constant "
+    f"of snapshot(); {_TO_BE_SURE}"
+)
 _OTHER_OUTLINE = (
     "this may be harmless, since it involves keys, tuples, serialized values such as pickles, or "
     f"a change of snapshot(); {_TO_BE_SURE}, or raise apply_version if this is an upgrade"

@@ -250,6 +250,7 @@ class _Work:
         else:
             summary = hasher.summary
             summary.add_serialized(self.compared.shape.encode())
+            summary.leave_out(self.compared.constants)
             if is_text:  # however short it is, it stands for the whole state
                 summary.add_serialized(hashed)
             answer.outline, answer.contents = summary.outline, summary.contents

@@ -15,6 +15,9 @@ vote for others, until a majority has its digest without counting the node itsel
 A quarantined node reports no digests (`spec/raft_family/quarantine.py`). If the other voters that
 run are a majority only with it, calls may see what all of those have: that is *unopposed*. It stays
 out of snapshots, since a snapshot would overrule a correct voter that is down now.
+
+A node that waits for a snapshot reports none either (`spec/raft_family/snapshot_wait.py`). But it
+would wait for that voter to return, so with its help, what all running voters have is trusted.
 """
 
 from bisect import bisect_left
@@ -23,7 +26,6 @@ from dataclasses import dataclass
 
 from ionian.impl.raft.quorum import Voters
 from ionian.service.replica.machine.digests import Digests, Mark
-from ionian.service.replica.machine.replay_check import Checksum
 from ionian.service.replica.network.frames import Appeal, Report
 
 _MAX_AHEAD = 1 << 16
@@ -61,8 +63,7 @@ class Tally:
     def __init__(self, node: int, own: Digests) -> None:
         self._id = node
         self._witnesses: dict[int, _PeerReports] = {}
-        self.dissents: list[Checksum] = []
-        """The checksums that peers have had where they first differ. The reader removes them."""
+        self._waiting: set[int] = set()
         self.begin(own)
 
     def begin(self, own: Digests) -> None:
@@ -91,6 +92,10 @@ class Tally:
     def meet(self, peer: int) -> None:
         """A peer has started, perhaps with other code. Discard its earlier reports."""
         self._witnesses.pop(peer, None)
+
+    def note_wait(self, peer: int, *, is_waiting: bool) -> None:
+        """A peer has said whether it waits for a snapshot."""
+        self._waiting = self._waiting | {peer} if is_waiting else self._waiting - {peer}
 
     def defer(self, peer: int) -> None:
         """If several peers overrule this node, name another one next."""
@@ -153,7 +158,9 @@ class Tally:
         by_all = min(reached[node] for node in running | {self._id})
         if voters.is_quorum(running | quarantined):
             self.unopposed = max(self.unopposed, by_all)
-        if running == others:  # as with two voters: nobody is left who could be overruled
+        waiting = quarantined & self._waiting
+        # With two voters, for example, nobody is left who could be overruled.
+        if running == others or (waiting and voters.is_quorum(running | waiting)):
             self.trusted = max(self.trusted, by_all)
 
     def is_undisputed(self, index: int) -> bool:
@@ -167,6 +174,11 @@ class Tally:
         """
         indexes = [w.differs_at for peer, w in self._witnesses.items() if peer in voters.nodes]
         return any(index is not None and index >= self.trusted for index in indexes)
+
+    def is_contested(self, members: Collection[int], after: int) -> bool:
+        """Whether a member has had other results since an index."""
+        indexes = [w.differs_at for peer, w in self._witnesses.items() if peer in members]
+        return any(index is not None and index > after for index in indexes)
 
     def can_hear_appeal(self, voters: Voters) -> bool:
         """Whether enough voters have reported since this node's start."""
@@ -212,8 +224,6 @@ class Tally:
             witness.differs_at = shared[bisect_left(shared, True, key=differs)]
             if witness.differs_at > shared[0]:
                 witness.matched = witness.differs_at - 1
-                checksum = theirs.checksum_at(witness.differs_at)
-                self.dissents.append(Checksum(witness.differs_at, checksum))
 
     def _overruled(self) -> Difference | None:
         for peer, witness in self._witnesses.items():

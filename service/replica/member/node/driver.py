@@ -6,7 +6,6 @@ write: that is the group commit. Any unexpected error stops the node, which then
 
 import asyncio
 import math
-from collections.abc import Callable
 from contextlib import ExitStack, closing, suppress
 from functools import partial
 from pathlib import Path
@@ -15,7 +14,16 @@ from msgspec import DecodeError
 
 from ionian.impl.host import RaftHost, events
 from ionian.impl.raft import LostLog, MessageError, ProposalRefused, Role, UsageError
-from ionian.impl.raft.messages import AppendEntries, AppendReply, Message, Proposal, ReadRequest
+from ionian.impl.raft.members import without_members
+from ionian.impl.raft.messages import (
+    AppendEntries,
+    AppendReply,
+    Message,
+    Proposal,
+    ReadRequest,
+    RequestVote,
+    TimeoutNow,
+)
 from ionian.service.replica.disk.log import Log
 from ionian.service.replica.disk.writer import Writer
 from ionian.service.replica.errors import (
@@ -29,11 +37,12 @@ from ionian.service.replica.errors import (
 )
 from ionian.service.replica.formats import THIRD
 from ionian.service.replica.machine.applier import Applier
-from ionian.service.replica.machine.entries import decode_batch
+from ionian.service.replica.machine.code_checksum import NO_USER_CODE
+from ionian.service.replica.machine.entries import decode_batch, has_commands
 from ionian.service.replica.machine.sessions import Sessions, StateMachine
 from ionian.service.replica.member.client_requests.commands import Commands
 from ionian.service.replica.member.client_requests.lost_proposals import LostProposals
-from ionian.service.replica.member.client_requests.reads import Reads
+from ionian.service.replica.member.client_requests.reads import Kind, Reads
 from ionian.service.replica.member.divergence.quarantine import Quarantine
 from ionian.service.replica.member.node.clock import keep_time
 from ionian.service.replica.member.node.inbox import Inbox
@@ -52,6 +61,7 @@ from ionian.service.replica.member.rolling_upgrades.removed_fields import check_
 from ionian.service.replica.member.rolling_upgrades.versions import Versions
 from ionian.service.replica.member.settings import LEASE_UNITS, Settings
 from ionian.service.replica.member.snapshots.compaction import Hooks, SnapshotMachine
+from ionian.service.replica.member.snapshots.fetching import Fetcher
 from ionian.service.replica.member.snapshots.staggering import Turn, Turns
 from ionian.service.replica.member.snapshots.transfers import Transfers
 from ionian.service.replica.network import frames
@@ -90,6 +100,10 @@ class Driver:
         self.ending: asyncio.Task[None] | None = None
         """None while the node runs."""
         self.ended = asyncio.Event()
+        self.wait = found.wait
+        """None unless the node has other code, and waits for a snapshot."""
+        self.takes_commands = True
+        """False once the node closes. Its last snapshot must cover all that it has stored."""
         self._opened = opened
         self._loop = asyncio.get_running_loop()
         self._is_awake = False
@@ -104,6 +118,7 @@ class Driver:
         self._prepare_object(machine, roster, found)
         self._prepare_host(roster)
         self._prepare_network(roster, visitors)
+        self._prepare_fetching()
         self._prepare_upgrades()
         self._prepare_checks(roster, found)
         self._prepare_calls(roster)
@@ -120,9 +135,8 @@ class Driver:
             self.tasks,
             self._quarantine_changed,
         )
-        replay = found.recorded.replay
         sessions = Sessions(
-            machine, self.id, roster.life, self._answer, markers.verdict, settings.skip, replay
+            machine, self.id, roster.life, self._answer, markers.verdict, settings.skip
         )
         sessions.reading.restored_at = system().uptime() - roster.seconds_since_restore
         self.applier = Applier(sessions, self.tasks, self.wake, settings.on_apply)
@@ -180,6 +194,7 @@ class Driver:
             dial=lambda peer: self.peers.dial_for_snapshot(peer),  # noqa: PLW0108  # made below
             report=self._happen,
             deliver=self._deliver,
+            fetched=self._fetched,
         )
         receive_snapshot = self._transfers.receive
         handlers = Handlers(
@@ -188,6 +203,20 @@ class Driver:
         self.peers: Peers = Peers(dialing, self.admission, self.tasks, handlers)
         self.peer_health = PeerHealth(self.node, self.peers, self._deliver_again)
         self._outbox = Outbox(self.peers, self._transfers)
+
+    def _prepare_fetching(self) -> None:
+        self.fetcher = Fetcher(
+            host=self.host,
+            log=self.log,
+            applier=self.applier,
+            snapshots=self.snapshot_machine,
+            transfers=self._transfers,
+            admission=self.admission,
+            problem=self.peer_health.problem,
+            send=self.send,
+            happen=self._happen,
+            needed=None if self.wait is None else self.wait.index,
+        )
 
     def _prepare_upgrades(self) -> None:
         node = self.node
@@ -204,7 +233,7 @@ class Driver:
             self.peer_health,
             self._readers,
             self.tasks,
-            self._propose,
+            self.propose,
             self.wake,
         )
 
@@ -219,16 +248,15 @@ class Driver:
             quarantine=self.quarantine,
             turn=self._turn,
             tasks=self.tasks,
-            propose=self._propose,
+            propose=self.propose,
             happen=self._happen,
             wake=self.wake,
             demand_snapshot=self.snapshot_machine.demand,
             repeat_reads=self._repeat_reads,
-            recorded=self._recorded,
         )
         self._guard = StateGuard(self.settings, roster.life, found, rest)
-        self._recorder = self._guard.recorder
         self.comparison = self._guard.comparison
+        self.comparison.has_state = self.wait is None
         self.state_check = self._guard.state_check
 
     def _prepare_calls(self, roster: Roster) -> None:
@@ -237,7 +265,7 @@ class Driver:
         election_timeout = self.settings.election_timeout
         limits = (self.settings.max_pending, election_timeout)
         self.commands = Commands(
-            self.comparison, self._recorder, self.versions, readers, self.id, roster.life, *limits
+            self.comparison, self.versions, readers, self.id, roster.life, *limits
         )
         self.reads = Reads(self.applier, self.comparison, roster, *limits)
         self._lost_proposals = LostProposals(
@@ -259,6 +287,7 @@ class Driver:
 
     async def start(self) -> None:
         """Restore the snapshot, connect to the peers, and start the clock."""
+        self._check_wait()
         self.wake()
         self.applier.then(self._is_opened.set)
         await self._is_opened.wait()
@@ -278,9 +307,13 @@ class Driver:
         self.tasks.spawn(
             keep_time(timeout, beat=self._beat, tick=self._tick, after_ticks=self._tick_parts)
         )
-        if self.node.members.nodes == (self.id,):
-            await self._guard.replay_ended.wait()
-            self.check_running()
+        if self.node.members.nodes == (self.id,) and not self.quarantine.hides_state():
+            await self.reads.add(lambda _: None, math.inf, Kind.STALE)  # it follows the replay
+
+    def _check_wait(self) -> None:
+        """A sole voter would have to lead, which a waiting node must not."""
+        if self.wait is not None and self.node.voters.nodes == (self.id,):
+            raise self.wait.error(self.log)
 
     async def _wait_for_objections(self) -> None:
         """Before a node leads alone, a cluster that has grown from it gets time to dial it."""
@@ -295,7 +328,6 @@ class Driver:
         self.error = error
         self.ending = self._loop.create_task(self._release())
         self._is_opened.set()
-        self._guard.replay_ended.set()
         if error is None:
             self._outbox.flush()
         else:
@@ -312,16 +344,15 @@ class Driver:
             self.peers.close()
             await self.quarantine.store()  # first, since a task may take long to end
             await self.tasks.close()
-            await self.writer.close(partial(self._close_files, self._recorder.take()))
+            await self.writer.close(self._close_files)
         finally:
             self.ended.set()
 
-    def _close_files(self, record_results: Callable[[], None]) -> None:
+    def _close_files(self) -> None:
         with self._opened, suppress(DiskError):  # the peers tell a lost verdict again
             self._guard.store_markers(has_failed=self.error is not None)
             if self.error is None:
                 self.log.trim()
-            record_results()
 
     def check_running(self) -> None:
         """Raise Stopped if the node has stopped."""
@@ -342,11 +373,18 @@ class Driver:
 
     def announced_trouble(self) -> str:
         """Why peers and clients must not count on this node; empty if they can."""
-        return self.trouble() or self._guard.problem()
+        return self.trouble() or self._wait_problem() or self._guard.problem()
 
     def explained_trouble(self) -> str:
         """The same with its remedy, for this node's own errors and status."""
-        return self.trouble() or self._guard.explained_problem()
+        return self.trouble() or self._wait_problem() or self._guard.explained_problem()
+
+    def _wait_problem(self) -> str:
+        return "" if self.wait is None else self.wait.problem()
+
+    def may_take_extra_snapshot(self) -> bool:
+        """Whether the node may take a snapshot when it closes or is idle."""
+        return self.wait is None and not (self._guard.is_contested() or self._defaults.is_waiting)
 
     def obstacle(self) -> str:
         """Why calls may get no answer."""
@@ -368,13 +406,17 @@ class Driver:
         if self.ending is not None:
             return
         try:
-            self._guard.tick(self.writer)
+            self._guard.tick()
         except Diverged as error:  # as the error of a task, it would stop the node one turn later
             self.stop(error)
 
     def _beat(self) -> None:
         self.peer_health.beat()
         self._guard.beat()
+        self._check_wait()
+        self.fetcher.beat([self.node.leader or self.id, *self.node.members.nodes])
+        if self.admission.roster.code.accepted != NO_USER_CODE and self.may_take_extra_snapshot():
+            self.snapshot_machine.beat(self.settings.election_timeout)
         trouble = self.trouble()
         if not trouble:  # else its turn expires
             self._turn.beat()
@@ -448,13 +490,23 @@ class Driver:
         if isinstance(frame, frames.LogLost) and peer == self.node.leader:
             lost = "lacks entries that this node had acknowledged, as an old copy would"
             self.stop(WrongFolder(f"{self.settings.folder} {lost}; {REPLACE_IT}"))
-        else:
+        elif not isinstance(frame, frames.AskSnapshot):
             self._inbox.receive(peer, frame)
+        elif not self.announced_trouble():
+            self.fetcher.answer(peer, frame)
+
+    def _fetched(self, given: frames.GiveSnapshot) -> None:
+        self.fetcher.receive(given)
+        self.wake()
 
     def _deliver(self, message: Message) -> None:
         is_behind = self.applier.queued_bytes > _MAX_UNAPPLIED and not self._defaults.is_waiting
         has_entries = type(message) is AppendEntries and message.entries.terms
         if is_behind and (has_entries or type(message) is Proposal):
+            return
+        if not self.takes_commands and _brings_commands(message):
+            return
+        if self.wait is not None and type(message) is TimeoutNow:
             return
         if self.peer_health.is_cut_off and type(message) is ReadRequest:  # its sender repeats it
             return
@@ -491,7 +543,8 @@ class Driver:
         if self.ending is None:
             self.comparison.connected(peer)
 
-    def _propose(self, entry: bytes) -> bool:
+    def propose(self, entry: bytes) -> bool:
+        """Propose an entry without commands. Returns False if that is not possible now."""
         with suppress(ProposalRefused):
             if self.reaches_leader():
                 self._happen(events.Propose(self.id, entry))
@@ -503,12 +556,6 @@ class Driver:
 
     def _confirms(self, index: int) -> bool:
         return self._guard.confirms_snapshot(index)
-
-    def _recorded(self) -> None:
-        if self.ending is None:
-            self.commands.deliver_recorded()
-            if self.commands.waiting:  # there may be room for them now
-                self.wake()
 
     def _answer(self, number: int, results: list[object]) -> None:
         self.commands.answer(number, results)
@@ -540,7 +587,10 @@ class Driver:
             if self._requests.trials:
                 self._requests.proceed()
             if self.host.writing is None:
-                self.snapshot_machine.proceed(self.host)
+                if self.fetcher.needed is not None:
+                    self._fetch()
+                if self.wait is None:
+                    self.snapshot_machine.proceed(self.host)
                 self._write()  # first alone: results must not wait for the disk of later commands
                 if self.reads.early is not None and not self.quarantine.hides_state():
                     self._notice_catching_up()
@@ -565,9 +615,20 @@ class Driver:
             if not isinstance(error, Exception):
                 raise
 
+    def _fetch(self) -> None:
+        fetcher = self.fetcher
+        if self.wait is None:
+            fetcher.adopt()
+        elif fetcher.adopt() or fetcher.has_outgrown_wait():
+            self.wait = None
+            self.comparison.has_state = True
+            self.applier.then(self.comparison.report_anew)
+            self.admission.update(self.admission.roster.after_wait())
+
     def _notice_catching_up(self) -> None:
         """Release stale reads once they cannot show less than in an earlier incarnation."""
-        if self.host.applied_index >= min(self._stored_at_start, self.node.log.last_index):
+        shown = min(self._stored_at_start, self.node.log.last_index)
+        if self.wait is None and self.host.applied_index >= shown:
             self.reads.catch_up()
 
     def _compare(self) -> None:
@@ -581,8 +642,6 @@ class Driver:
             self.reads.release()
         if tally.trusted > trusted and self.snapshot_machine.waits:
             self.wake()
-        if self._recorder.credit or tally.dissents or self._guard.is_replaying:
-            self._guard.record_results(self.writer)
 
     def _write(self) -> None:
         host = self.host
@@ -597,9 +656,7 @@ class Driver:
                 return
             self._send(self._handle(events.BeginWrite(self.id)))
             if host.must_sync():
-                if self._recorder.credit:  # a result must not wait for this sync
-                    self._recorder.proceed(self.writer)
-                self.writer.flush(self._recorder.take_along())
+                self.writer.flush()
             else:
                 self._finish_write()
 
@@ -612,8 +669,9 @@ class Driver:
         self._send(self._handle(events.FinishWrite(self.id)))
         if committed is not None:
             host.completed.clear()
-            for entry in committed.commands:
-                self.applier.add(entry)
+            if self.wait is None:
+                for entry in committed.commands:
+                    self.applier.add(entry)
         while host.answered:
             self.reads.confirm(host.answered.pop())
 
@@ -622,6 +680,8 @@ class Driver:
             self._recording.flush()
         if self.quarantine.is_active:
             messages = self._guard.without_snapshots(messages)
+        if self.wait is not None:
+            messages = [message for message in messages if type(message) is not RequestVote]
         if messages:
             self._outbox.send(messages)
 
@@ -632,14 +692,14 @@ class Driver:
             self._lost_proposals.proceed()
         if commands.waiting and not self._forwards and (refusal := self.refusal_to_forward()):
             commands.refuse_waiting(refusal)
-        has_commands = commands.waiting or commands.repeat_from is not None
-        if not (has_commands or reads.waiting or reads.must_repeat) or not self.reaches_leader():
+        must_propose = commands.waiting or commands.repeat_from is not None
+        if not (must_propose or reads.waiting or reads.must_repeat) or not self.reaches_leader():
             return
-        if self.quarantine.is_active:  # the calls stay queued, so they end as not applied
-            return
+        if self.quarantine.is_active or self.wait is not None:
+            return  # the calls stay queued, so they end as not applied
         with suppress(ProposalRefused):  # the calls stay due
             reads.ask(lambda context: self._handle(events.Read(self.id, context)))
-            if not self._lost_proposals.blocks:
+            if self.takes_commands and not self._lost_proposals.blocks:
                 commands.propose(
                     lambda entry: self._handle_or_queue(events.Propose(self.id, entry))
                 )
@@ -692,3 +752,9 @@ class Driver:
         logger.info("node %d: the leader of term %d is %s", self.id, term, leader or "unknown")
         if self.settings.on_leader_change is not None:
             self._loop.call_soon(self.settings.on_leader_change, leader)
+
+
+def _brings_commands(message: Message) -> bool:
+    if type(message) is AppendEntries:
+        return any(has_commands(without_members(entry)) for entry in message.entries.commands)
+    return type(message) is Proposal

@@ -1,13 +1,12 @@
 """The backup from which a cluster began.
 
-A command line may keep `from_backup`, while the next backup replaces that file. So a restart with
-the first path reads nothing. Any other path must hold the same backup, or else someone has meant to
-restore it. The file `raft-origin` keeps the first path, and the roster keeps the backup's hash.
+A restart may still have `from_backup`. If that file is another backup, someone may have meant to
+restore it, so the node refuses to start. Only the first path may be gone or unreadable. The file
+`raft-origin` keeps that path, and the roster keeps the backup's hash.
 """
 
 import hashlib
 import os
-from contextlib import suppress
 from pathlib import Path
 from typing import Protocol, runtime_checkable
 
@@ -15,7 +14,7 @@ from msgspec import Struct
 
 from ionian.service.replica.disk import markers, snapshots
 from ionian.service.replica.disk.files import Folder
-from ionian.service.replica.errors import DamagedFile, WrongFolder
+from ionian.service.replica.errors import DamagedFile, DiskError, WrongFolder
 from ionian.service.replica.member.settings import AnyPath
 
 NAME = "raft-origin"
@@ -25,6 +24,8 @@ class _Origin(Struct):
     paths: list[bytes] = []
     needs_base: bool = False
     """False if release 0.12.0 has restored the folder."""
+    reads_first_path: bool = False
+    """False up to release 0.13.0, whose users may have let the next backup replace that file."""
 
 
 @runtime_checkable
@@ -44,7 +45,7 @@ def hash_of(backup: AnyPath) -> str:
 
 def remember_restore(folder: Folder, backup: AnyPath) -> None:
     """Store durably that this release restores the folder, and from which path."""
-    markers.write(folder, NAME, _Origin(_spellings(backup), needs_base=True))
+    markers.write(folder, NAME, _Origin(_spellings(backup), needs_base=True, reads_first_path=True))
 
 
 def needs_base(folder: Folder) -> bool:
@@ -54,19 +55,23 @@ def needs_base(folder: Folder) -> bool:
 
 def check_backup(folder: Folder, origin: str, backup: AnyPath) -> None:
     """Raise WrongFolder if a restored folder gets another backup than its own."""
-    first = _read(folder).paths
+    stored = _read(folder)
     given = _spellings(backup)
-    if not first:  # release 0.12.0 has restored it, and its command line must still work
+    if not stored.paths:  # release 0.12.0 has restored it, and its command line must still work
         markers.write(folder, NAME, _Origin(given))
         return
-    if set(first) & set(given):
+    is_first_path = not set(stored.paths).isdisjoint(given)
+    if is_first_path and not stored.reads_first_path:
         return
-    with suppress(DamagedFile):
-        if hash_of(backup) == origin:
-            return
-    found = f"was restored from {os.fsdecode(first[0])}, and {os.fsdecode(given[0])} is not that"
-    fix = "To keep its data, start without from_backup. To restore that file, name a new folder"
-    raise WrongFolder(f"{folder.path} {found} backup. {fix}")
+    try:
+        is_accepted = hash_of(backup) == origin
+    except DiskError:
+        is_accepted = is_first_path
+    if not is_accepted:
+        first = f"was restored from {os.fsdecode(stored.paths[0])}"
+        found = f"{os.fsdecode(given[0])} is {'no longer' if is_first_path else 'not'} that backup"
+        fix = "To keep its data, start without from_backup. To restore that file, name a new folder"
+        raise WrongFolder(f"{folder.path} {first}, and {found}. {fix}")
 
 
 def _spellings(backup: AnyPath) -> list[bytes]:

@@ -21,9 +21,9 @@ from ionian.service.replica.member.divergence.quarantine import (
     read_quarantine,
     remove_quarantine,
 )
-from ionian.service.replica.member.divergence.recorder import Recorded
 from ionian.service.replica.member.node import origin
 from ionian.service.replica.member.settings import AnyPath, Settings
+from ionian.service.replica.member.snapshots.other_code import Wait
 from ionian.service.replica.network.frames import Handshake
 from ionian.service.replica.roster import LEVEL, Roster
 from ionian.service.replica.system.current import system
@@ -35,16 +35,18 @@ class AtStart:
     """What a start has found beside the log, in the folder and in the new object."""
 
     markers: Markers
-    recorded: Recorded
+    wait: Wait | None
     initial: InitialState
     needs_base: bool
     """Whether the folder was restored by a release that raises the counters."""
 
 
-async def open_log(settings: Settings, version: int, shapes: bytes, opened: ExitStack) -> Log:
+async def open_log(
+    settings: Settings, version: int, code: int, shapes: bytes, opened: ExitStack
+) -> tuple[Log, Wait | None]:
     """Lock and check the folder, and begin a new incarnation in it.
 
-    `opened` gets what must be closed.
+    `code` is the checksum of the user's code. `opened` gets what must be closed.
     """
     log = await in_thread(lambda: read_folder(Path(settings.folder), opened))
     roster = log.roster
@@ -53,28 +55,35 @@ async def open_log(settings: Settings, version: int, shapes: bytes, opened: Exit
         _check_owner(settings, log, roster)
         if backup is not None:
             await in_thread(partial(origin.check_backup, log.folder, roster.origin, backup))
-            _warn_of_ignored_backup(settings)
-        backup = None  # the file may be gone, or the next backup may have replaced it
+            _warn_of_backup(settings, "keeps its data, so from_backup is ignored")
+        backup = None  # the file may be gone
     else:  # it has promised nothing, so wrong arguments of a first start can still be corrected
         hashed = "" if backup is None else await in_thread(partial(origin.hash_of, backup))
         roster = _first_roster(settings, roster, hashed)
         if backup is not None:
             await in_thread(partial(origin.remember_restore, log.folder, backup))
+            _warn_of_backup(settings, "is restored with from_backup")
         if settings.join:
             roster = await _join(settings, roster)
     roster = roster.with_life(system().microseconds(), shapes)
     roster = roster.started_with(dict(settings.dialing.addresses))
-    renewed = replace(roster, version=version, level=LEVEL, lease=settings.lease)
+    roster = replace(roster.with_code(version, code), level=LEVEL, lease=settings.lease)
+    wait = await in_thread(partial(_decide_replay, settings, log, roster))
+    renewed = roster.after_wait() if wait is None else roster
     await in_thread(lambda: _begin_incarnation(backup, log, renewed))
-    return log
+    return log, wait
 
 
-def open_markers(settings: Settings, log: Log) -> Markers:
-    """Read the markers, after the release of a quarantine that the settings no longer ask for."""
+def _decide_replay(settings: Settings, log: Log, roster: Roster) -> Wait | None:
+    """None if the node may replay. This also ends a quarantine that the settings release."""
+    wait = Wait.of(log, roster, settings.accept_replay, settings.skip)
     if settings.on_difference in ("report", "ignore") and is_releasable(log.folder):
+        if wait is not None:  # a peer's snapshot would replace the state that is to be kept
+            raise wait.release_error(log)
         remove_quarantine(log.folder)
         logger.warning("node %d: is released from its quarantine with its own state", settings.id)
-    return Markers.of(log)
+    # A quarantined node serves nothing until its state equals that of healthy nodes.
+    return wait if read_quarantine(log.folder) is None else None
 
 
 def _has_data(log: Log) -> bool:
@@ -83,14 +92,9 @@ def _has_data(log: Log) -> bool:
     return has_met_a_peer or log.storage.hard_state().current_term > 0
 
 
-def _warn_of_ignored_backup(settings: Settings) -> None:
-    """This is for someone who has meant to restore a newer backup at the same path."""
-    logger.warning(
-        "node %d: %s was restored earlier and keeps its data, so from_backup is ignored; "
-        "to restore again, name a new folder",
-        settings.id,
-        settings.folder,
-    )
+def _warn_of_backup(settings: Settings, fact: str) -> None:
+    fix = "remove that option before the next start. To restore again, name a new folder"
+    logger.warning("node %d: %s %s; %s", settings.id, settings.folder, fact, fix)
 
 
 def read_folder(path: Path, opened: ExitStack) -> Log:
@@ -197,7 +201,8 @@ def _begin_incarnation(backup: AnyPath | None, log: Log, roster: Roster) -> None
     log.repair()
     needed = _snapshot_name(log)
     for name in log.folder.names():
-        if name != needed and (name.endswith(UNFINISHED) or snapshots.index_in(name)):
+        is_unused = name != needed and (name.endswith(UNFINISHED) or snapshots.index_in(name))
+        if is_unused or name == "raft-results":  # release 0.13.0 would trust its old checksums
             log.folder.remove(name)
     log.write(roster)
     log.sync()

@@ -1,7 +1,7 @@
 """Connects the checks that keep a node from serving a wrong state, and runs them in order.
 
-`Comparison` compares results with those of the peers, and `Recorder` with those before the restart.
-`StateCheck` compares whole states. The quarantine and the marker files keep what they have found.
+`Comparison` compares results with those of the peers, and `StateCheck` compares whole states. The
+quarantine and the marker files keep what they have found.
 """
 
 import asyncio
@@ -13,7 +13,6 @@ from ionian.impl.host import events
 from ionian.impl.raft import Raft
 from ionian.impl.raft.messages import InstallSnapshot, Message
 from ionian.service.replica.disk.log import Log
-from ionian.service.replica.disk.writer import Writer
 from ionian.service.replica.machine.applier import Applier
 from ionian.service.replica.machine.compared_state import ComparedState
 from ionian.service.replica.member.divergence import state_check
@@ -29,7 +28,6 @@ from ionian.service.replica.member.divergence.quarantine import (
     Quarantine,
     stuck_problem,
 )
-from ionian.service.replica.member.divergence.recorder import Recorder
 from ionian.service.replica.member.divergence.slow_marker import SlowMarker
 from ionian.service.replica.member.node.startup import AtStart
 from ionian.service.replica.member.peer_health import PeerHealth
@@ -58,8 +56,6 @@ class Surroundings:
     wake: Callable[[], None]
     demand_snapshot: Callable[[int], None]
     repeat_reads: Callable[[], None]
-    recorded: Callable[[], None]
-    """Called when the checksums of further results are written."""
 
 
 class StateGuard:
@@ -75,11 +71,6 @@ class StateGuard:
         self._quarantine = rest.quarantine
         self._handover = Handover(node, problem, rest.happen)
         self._slow_marker = SlowMarker(rest.log.folder, slow_methods, rest.tasks)
-        self.recorder = Recorder(found.recorded, self._undoubted_index, rest.recorded)
-        self.is_replaying = True
-        """Whether the replay has yet to repeat some recorded results."""
-        self.replay_ended = asyncio.Event()
-        """Set once it has repeated them all, or the node has stopped."""
         hooks = state_check.Hooks(
             rest.propose, problem, rest.wake, rest.turn, rest.quarantine, rest.demand_snapshot
         )
@@ -103,7 +94,15 @@ class StateGuard:
 
     def confirms_snapshot(self, index: int) -> bool:
         """Whether the state at an index may replace the log."""
-        return not self.is_replaying and self.comparison.confirms_snapshot(index)
+        return self.comparison.confirms_snapshot(index)
+
+    def is_contested(self) -> bool:
+        """Whether this node may be the wrong one. A replay can repair it while it has its log."""
+        rest = self._rest
+        is_outvoted = self.state_check.difference is not None and self.state_check.is_outvoted
+        members = rest.node.members.nodes
+        has_rival = self.comparison.tally.is_contested(members, rest.log.snapshot_index)
+        return self._quarantine.is_active or is_outvoted or has_rival
 
     def without_snapshots(self, messages: list[Message]) -> list[Message]:
         """The messages that a quarantined node may send."""
@@ -136,10 +135,9 @@ class StateGuard:
     def beat(self) -> None:
         """A heartbeat interval has passed."""
         self._handover.beat(self._quarantine.is_active)
-        self.recorder.beat(self._rest.log.snapshot_index)
         self._slow_marker.update(self.state_check.hasher.slow_methods())
 
-    def tick(self, writer: Writer) -> None:
+    def tick(self) -> None:
         """A tick has passed. Raises Diverged if the node must stop."""
         log = self._rest.log
         self.comparison.tick()
@@ -147,19 +145,6 @@ class StateGuard:
         compacted = log.storage.first_index() - 1  # it may not be durable yet
         if self.comparison.tally.is_undisputed(compacted):
             self._quarantine.proceed(log.snapshot_index)
-        self.recorder.tick(writer)
-
-    def record_results(self, writer: Writer) -> None:
-        """Entries were applied, or peers have reported their digests."""
-        replay = self.recorder.replay
-        dissents = self.comparison.tally.dissents
-        while dissents:
-            replay.note_dissent(dissents.pop())
-        self.recorder.proceed(writer)
-        if self.is_replaying and self._rest.applier.applied_index >= replay.last_index:
-            self.is_replaying = False
-            self.replay_ended.set()
-            self._rest.wake()  # a snapshot may wait for this
 
     def store_markers(self, *, has_failed: bool) -> None:
         """The node has stopped. This blocks, and raises DiskError."""
@@ -173,6 +158,3 @@ class StateGuard:
 
     def _acquit(self) -> None:
         self._rest.tasks.spawn(in_thread(partial(remove_verdict, self._rest.log.folder)))
-
-    def _undoubted_index(self) -> int:
-        return self.comparison.undoubted_index(self._rest.upgrade.caught_up_at)

@@ -4,6 +4,7 @@ from ionian.impl.raft import Raft
 from ionian.service.replica.member.divergence.comparison import Comparison
 from ionian.service.replica.member.divergence.quarantine import QUARANTINED
 from ionian.service.replica.member.peer_health import PeerHealth
+from ionian.service.replica.member.snapshots.other_code import WAITS
 from ionian.service.replica.network.peers import Peers
 
 
@@ -22,6 +23,9 @@ def explain_unavailability(
         problem = peer_health.problem(peer)
         if problem == QUARANTINED:
             facts.append(f"node {peer} is quarantined")
+        elif problem.startswith(WAITS):
+            facts.append(f"node {peer} waits for a snapshot")
+            trouble = trouble or f"at node {peer}, {problem}"
         elif problem:
             facts.append(f"cannot reach node {peer} ({problem})")
     if len(facts) < len(node.members.nodes) and not peers.is_dialed():

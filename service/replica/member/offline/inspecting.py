@@ -13,6 +13,7 @@ from ionian.service.replica.errors import DamagedFile, DiskError
 from ionian.service.replica.member.divergence.marker_file import pending_verdict
 from ionian.service.replica.member.divergence.quarantine import is_releasable, read_quarantine
 from ionian.service.replica.member.node.startup import check_files
+from ionian.service.replica.member.snapshots.other_code import ways_out
 
 _LOOKS = 5
 """A running node may change its files between two reads, so only a repeated error is damage."""
@@ -46,6 +47,8 @@ class Contents:
     """The index at which the node has diverged from others, until it is repaired."""
     is_releasable: bool = False
     """Whether that has quarantined it under the default policy."""
+    other_code: str = ""
+    """What to do, if the last start had other code, and has got no snapshot for it."""
 
 
 def inspect_folder(path: Path) -> Contents:
@@ -90,6 +93,8 @@ def _look(folder: Folder) -> Contents:
         verdict = pending_verdict(log)
         contents.diverged_at = read_quarantine(folder) if verdict is None else verdict.index
         contents.is_releasable = verdict is None and is_releasable(folder)
+        if log.roster is not None and log.roster.code.waiting:
+            contents.other_code = ways_out(log.roster)
     except DamagedFile as error:
         contents.damage.append(str(error))
     return contents

@@ -9,15 +9,16 @@ from ionian.service.replica.disk import snapshots
 from ionian.service.replica.disk.log import NAME, Log
 from ionian.service.replica.errors import DiskError, Diverged
 from ionian.service.replica.machine import single_use
+from ionian.service.replica.machine.code_checksum import checksum_of_code
 from ionian.service.replica.machine.entries import defaults_in
 from ionian.service.replica.machine.log_format import READING
 from ionian.service.replica.machine.sessions import Sessions, StateMachine
 from ionian.service.replica.member.divergence import marker_file, quarantine
 from ionian.service.replica.member.divergence.marker_file import Markers, repeated
-from ionian.service.replica.member.divergence.recorder import read_replay_check
 from ionian.service.replica.member.node.startup import read_folder
 from ionian.service.replica.member.operations.backups import Draft, backup_path
 from ionian.service.replica.member.settings import AnyPath, check_entry_names, check_methods
+from ionian.service.replica.member.snapshots.other_code import Wait
 
 _KEEP = "other folders may lack commands that it has acknowledged, so keep this one"
 
@@ -35,8 +36,8 @@ def salvage(
     The backup lacks commands that never reached this node, and may hold some whose outcome was
     unknown. The folder is not changed. Raises DiskError if it is locked, damaged or has no log.
     Raises Outdated if the object's version is too low, and Diverged if the node has diverged from
-    the majority and the object diverges again, or if the object gives other results than the node
-    had. It also raises Diverged if the node is quarantined; the object then holds that state.
+    the majority and the object diverges again, or if other code has stored commands after the
+    snapshot. It also raises Diverged if the node is quarantined; the object then holds that state.
     `skip` and `accept_replay` are as for a replica.
     """
     check_methods(machine)
@@ -53,8 +54,11 @@ def salvage(
         single_use.claim(machine)
         markers = Markers.of(log)
         verdict = markers.verdict
-        replay = read_replay_check(log, accept_replay, markers.is_suspect)
-        sessions = Sessions(machine, log.roster.node, 0, lambda *_: None, verdict, skip, replay)
+        sessions = Sessions(machine, log.roster.node, 0, lambda *_: None, verdict, skip)
+        code = checksum_of_code(machine, sessions.version, sessions.codec.declared.forms)
+        wait = Wait.of(log, log.roster.with_code(sessions.version, code), accept_replay, skip)
+        if wait is not None and markers.quarantined_at is None:
+            raise wait.error(log)
         opened.callback(READING.reset, READING.set(sessions.reading))
         entries = storage.entries(storage.first_index(), storage.last_index())
         _restore(sessions, log, entries.commands)

@@ -72,7 +72,7 @@ class ClientPort:
     def trouble(self) -> str:
         """Why a client should try another member; empty if it need not."""
         driver = self._driver
-        if driver.ending is not None:
+        if driver.ending is not None or not driver.takes_commands:
             return f"node {driver.id} is closed"
         if driver.reaches_leader() and driver.upgrade.lacks_defaults():
             return f"node {driver.id} has not yet read its defaults from the log"

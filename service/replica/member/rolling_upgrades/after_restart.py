@@ -56,7 +56,7 @@ class Upgrade:
         self._propose = propose
         self._wake = wake
         self._leader_commit: int | None = None
-        self.caught_up_at: int | None = None
+        self._caught_up_at: int | None = None
         """An index that includes all that was committed before this start."""
         self._checked_index = 0
         self._reported: set[str] = set()
@@ -87,7 +87,7 @@ class Upgrade:
             self._is_reading = True
             self._tasks.spawn(self._read_snapshot())
             return
-        index = self.caught_up_at = self.caught_up_at or self._index_if_caught_up()
+        index = self._caught_up_at = self._caught_up_at or self._index_if_caught_up()
         if index is None:
             return
         if self._applier.applied_index >= index and not is_waiting:

@@ -5,6 +5,8 @@ get the file, and the next start deletes it. So the state of a node that differs
 
 A quarantined node sends no snapshot, so it needs no confirmation. But it compacts one interval
 late: until then, a restart can still repair it, and it can pass its entries on.
+
+An idle node takes a snapshot, so that a kill leaves no command for other code to replay.
 """
 
 import asyncio
@@ -24,12 +26,15 @@ from ionian.service.replica.machine.applier import Applier, Steps
 from ionian.service.replica.machine.long_work import LongWork
 from ionian.service.replica.machine.lookahead import Unread
 from ionian.service.replica.machine.sessions import Sessions
+from ionian.service.replica.member.snapshots.other_code import last_command
 from ionian.service.replica.member.snapshots.staggering import Turn
 from ionian.service.replica.system.current import system
 from ionian.service.replica.tasks import Tasks, closed_in_thread, in_thread, logger
 
 _PAUSE = 0.2
 """Seconds before the next attempt, while the process has no free descriptor."""
+_REST_FACTOR = 100
+"""An idle snapshot begins at least so many times the last snapshot's duration after that began."""
 
 
 @dataclass(frozen=True)
@@ -76,6 +81,11 @@ class SnapshotMachine:
         """Why the last snapshot failed."""
         self.failed_index = 0
         self.compacted_at: float | None = None
+        self.needs_turn = True
+        self._seen_commands = self._seen_index = 0
+        self._idle_at = self._seconds = 0.0
+        self._timed_at = system().monotonic()
+        """When the last snapshot began, which took `_seconds`; at first, when the node started."""
         self._hooks = hooks
         self._turn = turn
         self._demanded = 0
@@ -100,6 +110,25 @@ class SnapshotMachine:
     def demand(self, index: int) -> None:
         """Take a snapshot at this index or a later one, however short the log is."""
         self._demanded = max(self._demanded, index)
+
+    def beat(self, patience: float) -> None:
+        """Demand a snapshot once no command has come for `patience` seconds."""
+        now = system().monotonic()
+        commands = self._applier.sessions.applied_commands
+        index = self._applier.applied_index
+        if commands != self._seen_commands:
+            self._seen_commands = commands
+            self._idle_at = now + patience
+        rest = _REST_FACTOR * max(self._seconds, self._applier.sessions.snapshot_seconds)
+        is_idle = now >= max(self._idle_at, self._timed_at + rest) and not self.is_taking
+        if is_idle and index != self._seen_index and not self._hooks.is_awaited(index):
+            self._seen_index = index
+            self.demand(min(last_command(self._log), index))
+
+    @property
+    def is_taking(self) -> bool:
+        """Whether a snapshot is being written."""
+        return self._taking is not None and not self._is_put_off
 
     @property
     def waits(self) -> bool:
@@ -171,7 +200,7 @@ class SnapshotMachine:
             return
         elif not is_due:
             self._turn.give_back()
-        elif self._turn.take():
+        elif not self.needs_turn or self._turn.take():
             self._began_at = self._applier.applied_bytes
             self._is_put_off = False
             self._taking = self._tasks.spawn(self._take_in_turn(host))
@@ -181,7 +210,7 @@ class SnapshotMachine:
             self._taken = None
         elif taken.lineage is not self._applier.sessions.digests.lineage:
             self._taken = None  # it has a digest that this node has given up
-        elif self._may_compact(taken.index, is_due):
+        elif not self._restores and self._may_compact(taken.index, is_due):
             self._hooks.happen(Compact(host.id, taken.index, self.snapshot()))
             self._log_began_at = taken.applied_bytes
             self._taken = None
@@ -197,8 +226,10 @@ class SnapshotMachine:
         return hooks.confirms(index) and (is_due or not hooks.is_awaited(index))
 
     async def _take_in_turn(self, host: RaftHost) -> None:
+        self._timed_at = system().monotonic()
         try:
             await self._take(host)
+            self._seconds = system().monotonic() - self._timed_at
         except NoDescriptor as error:
             if not isinstance(self.failure, NoDescriptor):
                 logger.warning("node %d: a snapshot is postponed: %s", host.id, error)

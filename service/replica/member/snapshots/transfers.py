@@ -14,7 +14,7 @@ from itertools import count
 from ionian.impl.host.events import ReportSnapshot
 from ionian.impl.raft import Snapshot
 from ionian.impl.raft.messages import InstallSnapshot
-from ionian.impl.runtime.message_frames import Offer, from_message, offered
+from ionian.impl.runtime.message_frames import MessageFrame, Offer, from_message, offered
 from ionian.service.replica.disk.log import Log
 from ionian.service.replica.disk.snapshots import (
     SnapshotReader,
@@ -25,7 +25,7 @@ from ionian.service.replica.disk.snapshots import (
 )
 from ionian.service.replica.errors import DamagedFile, NoDescriptor
 from ionian.service.replica.network.connection import BadPeer, Connection
-from ionian.service.replica.network.frames import Part, Stored
+from ionian.service.replica.network.frames import Frame, GiveSnapshot, Part, Stored
 from ionian.service.replica.tasks import Tasks, closed_in_thread, in_thread, logger
 
 
@@ -41,7 +41,11 @@ class Transfers:
         dial: Callable[[int], Awaitable[Connection]],
         report: Callable[[ReportSnapshot], None],
         deliver: Callable[[InstallSnapshot], None],
+        fetched: Callable[[GiveSnapshot], None],
     ) -> None:
+        self.receiving = 0
+        """The number of snapshots that are arriving."""
+        self._fetched = fetched
         self._id = node
         self._log = log
         self._tasks = tasks
@@ -57,7 +61,14 @@ class Transfers:
         earlier = self._sending.get(message.receiver)
         if earlier is not None:
             earlier.cancel()
-        self._sending[message.receiver] = self._tasks.spawn(self._attempt(message))
+        attempt = self._attempt(message.receiver, from_message(message), message.snapshot)
+        self._sending[message.receiver] = self._tasks.spawn(attempt)
+
+    def give(self, peer: int, snapshot: Snapshot) -> None:
+        """Begin a transfer that a peer has asked for, unless it is getting one already."""
+        if peer not in self._sending or self._sending[peer].done():
+            head = GiveSnapshot(snapshot.last_index, snapshot.state)
+            self._sending[peer] = self._tasks.spawn(self._attempt(peer, head, snapshot))
 
     def abort(self) -> None:
         """End the transfers that this node has begun."""
@@ -65,10 +76,9 @@ class Transfers:
             if sending.cancel():
                 self._report(ReportSnapshot(self._id, peer, delivered=False))
 
-    async def _attempt(self, message: InstallSnapshot) -> None:
-        peer = message.receiver
+    async def _attempt(self, peer: int, head: Frame, snapshot: Snapshot) -> None:
         try:
-            size = await self._send_file(message)
+            size = await self._send_file(peer, head, snapshot)
         except (OSError, NoDescriptor) as error:
             if peer not in self._failing:  # the leader tries again at each heartbeat
                 self._failing.add(peer)
@@ -80,11 +90,11 @@ class Transfers:
             logger.info("node %d: sent node %d a snapshot of %d bytes", self._id, peer, size)
             self._report(ReportSnapshot(self._id, peer, delivered=True))
 
-    async def _send_file(self, message: InstallSnapshot) -> int:
-        with closing(await self._dial(message.receiver)) as connection:
+    async def _send_file(self, peer: int, head: Frame, snapshot: Snapshot) -> int:
+        with closing(await self._dial(peer)) as connection:
             async with closed_in_thread() as opened:
-                reader = await in_thread(partial(self._open, message.snapshot, opened))
-                await self._stream(connection, message, reader)
+                reader = await in_thread(partial(self._open, snapshot, opened))
+                await self._stream(connection, head, reader)
         return reader.size
 
     def _open(self, snapshot: Snapshot, opened: ExitStack) -> SnapshotReader:
@@ -96,8 +106,8 @@ class Transfers:
             raise
         return opened.enter_context(closing(reader))
 
-    async def _stream(self, to: Connection, m: InstallSnapshot, reader: SnapshotReader) -> None:
-        to.send(from_message(m))
+    async def _stream(self, to: Connection, head: Frame, reader: SnapshotReader) -> None:
+        to.send(head)
         parts = iter(reader)
         for number in count():
             data = await in_thread(lambda: next(parts, b""))
@@ -108,19 +118,31 @@ class Transfers:
 
     async def receive(self, peer: int, connection: Connection) -> None:
         """Store a snapshot. Raft hears of it only when its file is whole and durable."""
-        message = offered(await connection.receive(Offer, self._patience), peer, self._id)
-        snapshot = message.snapshot
-        name = snapshot.state.decode("latin-1")
-        if index_in(name) != snapshot.last_index:
+        head: MessageFrame | GiveSnapshot
+        head = await connection.receive(Offer, self._patience, GiveSnapshot)
+        if isinstance(head, GiveSnapshot):
+            await self._receive_file(connection, head.index, head.name)
+            self._fetched(head)
+        else:
+            message = offered(head, peer, self._id)
+            snapshot = message.snapshot
+            await self._receive_file(connection, snapshot.last_index, snapshot.state)
+            self._deliver(message)
+        connection.send(Stored())
+
+    async def _receive_file(self, connection: Connection, index: int, state: bytes) -> None:
+        name = state.decode("latin-1")
+        if index_in(name) != index:
             raise BadPeer(f"a snapshot has the invalid name {name!a:.80}")
+        self.receiving += 1
         try:
             async with closed_in_thread() as opened:
                 writer = await in_thread(partial(writer_in, self._log.folder, name, opened))
                 await self._store(connection, writer)
         except NoDescriptor as error:
             raise ConnectionError(str(error)) from error
-        self._deliver(message)
-        connection.send(Stored())
+        finally:
+            self.receiving -= 1
 
     async def _store(self, connection: Connection, writer: SnapshotWriter) -> None:
         for number in count():

@@ -23,7 +23,7 @@ from ionian.service.replica.roster import Roster
 from ionian.service.replica.system.current import PRESENT, System
 from tests.service.replica.crashes.file_system import Image, ModelFiles
 
-ROSTER = Roster("", (1,), "", 1, 1, {1: "folder"}, {})
+ROSTER = Roster("", (1,), "", 1, 1, {1: "name"}, {})
 
 
 class State(NamedTuple):

@@ -135,7 +135,6 @@ async def test_a_replica_refuses_damage_and_changes_no_file(cluster):
     await until(lambda: replica.status().snapshot_index)
     await cluster.kill(1)
     whole = files_in(cluster.folder(1))
-    del whole["raft-results"]  # damage there only leaves a replay unchecked
     assert len(whole) == 2
     for name, data in whole.items():
         others = {other: whole[other] + bytes(9) for other in whole if other != name}

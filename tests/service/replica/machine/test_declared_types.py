@@ -14,7 +14,7 @@ from ionian import Outdated, Replica, assert_replicates, salvage
 from ionian.service.replica.errors import Unreadable
 from ionian.service.replica.machine import chunking
 from ionian.service.replica.machine.values import Codec
-from tests.service.replica.clusters import Journal, items, with_cluster
+from tests.service.replica.clusters import ANY_REPLAY, Journal, items, with_cluster
 
 
 class Urgency(enum.IntEnum):
@@ -242,7 +242,7 @@ async def test_a_cluster_replicates_them_from_its_first_majority_on(cluster):
     with pytest.raises(
         Outdated, match=r"the snapshot at index \d+ holds a value of the undeclared type"
     ):
-        salvage(Journal(), cluster.folder(3), cluster.root / "backup")
+        salvage(Journal(), cluster.folder(3), cluster.root / "backup", accept_replay=ANY_REPLAY)
 
 
 @with_cluster

@@ -6,10 +6,9 @@ import enum
 import pytest
 
 from ionian import Diverged
-from ionian.service.replica.disk import results
 from ionian.service.replica.machine.fingerprints import fingerprint
 from ionian.service.replica.machine.log_format import LogFormat
-from tests.service.replica.clusters import Journal, items
+from tests.service.replica.clusters import ANY_REPLAY, Journal, items
 from tests.service.replica.member.test_changing_classes import CHANGES, Old, journal_of, restart
 from tests.service.replica.worlds import in_virtual_time
 
@@ -69,7 +68,7 @@ async def test_another_state_still_stops_the_node(virtual):
 
 @in_virtual_time
 async def test_an_equal_state_excuses_no_result_that_the_others_compute_too(virtual):
-    await virtual.found()
+    await virtual.found(accept_replay=ANY_REPLAY)
     await virtual[1].submit("a")
     for n in (1, 2):
         await virtual[n].snapshot()
@@ -92,8 +91,7 @@ async def test_all_restart_with_other_results_from_different_snapshots(
         await virtual[n].snapshot()
     virtual.nodes._options["snapshot_bytes"] = snapshot_bytes
     virtual.kill(*ids)
-    for n in ids:  # as in the folders of 0.12.0
-        del virtual.node(n).computer.disk.names[results.NAME]
+    virtual.nodes._options["accept_replay"] = ANY_REPLAY
     for _ in range(2):
         await restart(virtual, returning("new"), *ids)
         await all_have(virtual, ids)

@@ -4,9 +4,9 @@ import asyncio
 
 import pytest
 
-from ionian import NotApplied, OutcomeUnknown
+from ionian import Diverged, NotApplied, OutcomeUnknown
 from ionian.service.replica.system.current import system
-from tests.service.replica.clusters import items
+from tests.service.replica.clusters import Journal, items
 from tests.service.replica.member.test_changing_classes import restart
 from tests.service.replica.member.test_kinds_of_difference import HARMLESS, showing
 from tests.service.replica.member.test_quarantine import Right, Wrong
@@ -130,14 +130,16 @@ async def test_it_seeds_no_member_even_if_the_transfer_has_begun(virtual):
     assert await virtual[4].read(items) == [2]
 
 
-@pytest.mark.parametrize("repair", ["command", "code"])
+@pytest.mark.parametrize("repair", ["command", "code", "fetch"])
 @in_virtual_time
 async def test_it_serves_again_once_the_states_agree_and_can_differ_again(virtual, repair):
     await differ(virtual, 3)
     if repair == "command":
         await virtual[1].submit("clear")
-    else:
+    elif repair == "code":
         await restart(virtual, Right, 3)
+    else:
+        assert (await virtual[3].fetch_snapshot()).answer == "equal"
     assert await virtual[3].read(items, timeout=15) == await virtual[1].read(items)
     assert virtual.status(3).error is None
     assert not [name for name in virtual.node(3).computer.disk.names if "quarantined" in name]
@@ -187,3 +189,99 @@ async def test_a_tie_or_a_difference_that_may_be_harmless_is_only_reported(virtu
     await compare(virtual, 1)
     assert virtual.status(1).difference.differs
     assert quarantined(virtual) == []
+
+
+def strict(*states):
+    """Each new object stores the next of these values with a command."""
+    values = iter(states)
+
+    class Strict(Journal):
+        def __init__(self):
+            super().__init__()
+            self.value = next(values)
+
+        def apply(self, _):
+            self.items.append(self.value)
+
+        comparable_state = Journal.snapshot
+
+    return Strict
+
+
+@pytest.mark.parametrize(
+    ("states", "out"), [("ab", [2]), ("abc", [2, 3]), ("abbc", [1, 4]), ("abcbc", [1, 3, 5])]
+)
+@in_virtual_time
+async def test_without_a_majority_one_comparable_state_is_kept(virtual, states, out):
+    await virtual.found(len(states), machine=strict(*states))
+    await virtual[1].transfer_leadership(len(states))
+    await virtual[1].submit(None)
+    await asyncio.sleep(2)  # the idle snapshots keep the wrong states
+    await compare(virtual, 1)
+    assert quarantined(virtual) == out
+    ids = range(1, len(states) + 1)
+    kept = states[min(set(ids) - set(out)) - 1]
+    for n in out:
+        assert (await virtual[n].fetch_snapshot()).groups[0].count(n) == 1
+    assert [await virtual[n].read(items, timeout=15) for n in ids] == [[kept]] * len(states)
+    virtual.kill(*out, power=True)
+    virtual.nodes._make = lambda _: strict(kept)()
+    await virtual.start(*out)
+    await compare(virtual, 1)
+    assert quarantined(virtual) == []
+    with pytest.raises(ValueError, match="not quarantined"):
+        await virtual[1].fetch_snapshot()
+
+
+@in_virtual_time
+async def test_a_voter_that_is_down_may_still_decide_a_tie(virtual):
+    await virtual.found(machine=strict(*"abbb"))
+    virtual.kill(3)
+    await virtual[1].submit(None)
+    await compare(virtual, 1)
+    assert quarantined(virtual) == []
+    virtual.cut(1)  # so node 3 gets no snapshot of node 1
+    await virtual.start(3)
+    await virtual[3].read(items)
+    virtual.network.heal()
+    await asyncio.sleep(3)
+    await compare(virtual, 2)
+    assert quarantined(virtual) == [1]
+
+
+@in_virtual_time
+async def test_a_release_with_other_code_does_not_replace_the_state_that_it_keeps(virtual):
+    await differ(virtual, 1, 2)
+    await virtual[1].submit(3)
+    await asyncio.sleep(3)
+    virtual.nodes._options["on_difference"] = "report"
+    virtual.node(3).excuse = (Diverged,)
+    await restart(virtual, Wrong, 3)
+    assert virtual.node(3).replica is None
+    await restart(virtual, Right, 3)
+    assert await virtual[3].read(items) == [2, 3]
+
+
+VERSIONED = """
+class Table(Journal):
+    RELEASE = __version__
+    def apply(self, row): self.items.append(row + BUG)
+    def snapshot(self): return {{"written_by": {}, "rows": self.items}}
+    def restore(self, saved): self.items = saved["rows"]
+"""
+
+
+@pytest.mark.parametrize("bug", [0, 1])
+@pytest.mark.parametrize("written", ["__version__", "self.RELEASE", "f'app {__version__}'"])
+@in_virtual_time
+async def test_a_version_string_quarantines_nobody_and_excuses_no_bug(virtual, written, bug):
+    def table(version, bug):
+        names = {"__name__": "app", "Journal": Journal, "__version__": version, "BUG": bug}
+        exec(VERSIONED.format(written), names)
+        return names["Table"]
+
+    await virtual.found(machine=table("1.9.0", 0))
+    await restart(virtual, table("1.10.0", bug), 3)
+    await virtual[1].submit(7)
+    await compare(virtual, 1)
+    assert quarantined(virtual) == ([3] if bug else [])

@@ -16,11 +16,10 @@ from ionian import (
     salvage,
 )
 from ionian.impl.host.events import Tick
-from ionian.service.replica.disk import results
 from ionian.service.replica.member.node.driver import Driver
 from ionian.service.replica.member.offline.inspecting import inspect_folder
 from ionian.service.replica.network.frames import Report
-from tests.service.replica.clusters import Journal, items, until, with_cluster
+from tests.service.replica.clusters import ANY_REPLAY, Journal, items, until, with_cluster
 
 
 class Raising(Journal):
@@ -159,6 +158,7 @@ async def test_a_snapshot_replaces_what_an_odd_node_holds_back(cluster, monkeypa
 @pytest.mark.slow
 @with_cluster
 async def test_the_odd_node_stops_again_until_its_code_is_fixed(cluster):
+    cluster.options["accept_replay"] = ANY_REPLAY
     await start_with(cluster, Miscounting)
     await cluster[1].submit("odd")
     await stops(cluster, 3)
@@ -167,7 +167,7 @@ async def test_the_odd_node_stops_again_until_its_code_is_fixed(cluster):
     with pytest.raises(Diverged, match=rf"{again}.*keep this one.*delete \S+diverged,"):
         salvage(Miscounting(), cluster.folder(3), file)
     assert not file.exists()
-    salvage(Journal(), cluster.folder(3), file)
+    salvage(Journal(), cluster.folder(3), file, accept_replay=ANY_REPLAY)
     restored = await cluster.start(5, members=None, join=False, from_backup=file)
     assert (await restored.read(items))[3:] == ["odd"]
     await cluster.kill(5)
@@ -185,6 +185,7 @@ async def test_the_odd_node_stops_again_until_its_code_is_fixed(cluster):
 @pytest.mark.parametrize("one_by_one", [False, True])
 @with_cluster
 async def test_a_verdict_is_lifted_when_the_others_have_rolled_back(cluster, one_by_one):
+    cluster.options["accept_replay"] = ANY_REPLAY
     await cluster.start(1, 2, machine=Miscounting)
     await cluster[1].submit("odd")
     await cluster.agreed()
@@ -223,8 +224,7 @@ async def test_a_replay_with_other_code_shows_even_after_all_have_restarted(clus
     for n in (1, 2):
         await cluster[n].snapshot()
     await cluster.kill(1, 2, 3)
-    (cluster.folder(3) / results.NAME).unlink()  # so only its peers can notice
-    odd = await cluster.start(3, machine=Miscounting)
+    odd = await cluster.start(3, machine=Miscounting, accept_replay=ANY_REPLAY)
     first = asyncio.create_task(odd.submit("first of this life"))
     await cluster.start(1, 2)
     with pytest.raises((OutcomeUnknown, Stopped)):
@@ -234,6 +234,7 @@ async def test_a_replay_with_other_code_shows_even_after_all_have_restarted(clus
 
 @with_cluster
 async def test_two_nodes_with_other_code_do_not_outvote_what_was_acknowledged(cluster):
+    cluster.options["accept_replay"] = ANY_REPLAY
     await start_with(cluster, Journal)
     await cluster[1].submit("odd")
     await cluster.agreed()
@@ -246,6 +247,7 @@ async def test_two_nodes_with_other_code_do_not_outvote_what_was_acknowledged(cl
 @pytest.mark.parametrize("size", [2, 3])
 @with_cluster
 async def test_all_stop_if_there_is_no_majority(cluster, size):
+    cluster.options["accept_replay"] = ANY_REPLAY
     members = {n: cluster.addresses[n] for n in range(1, size + 1)}
     for n in members:
         await cluster.start(n, members=members, machine=partial(Miscounting, -n))

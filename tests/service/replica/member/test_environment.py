@@ -28,7 +28,7 @@ async def test_a_requested_snapshot_fails_alone_on_a_full_disk(virtual):
         with pytest.raises(DiskError, match="No space left"):
             await virtual[1].snapshot()
     await asyncio.sleep(1)
-    assert sorted(disk.names) == ["raft-log", "raft-results"]
+    assert sorted(disk.names) == ["raft-log"]
     disk.recover()
     assert await virtual[1].submit("b") == 2
     await virtual[1].snapshot()

@@ -1,7 +1,8 @@
-"""Random kills, upgrades and restores under load, with default options.
+"""Random kills, closes, upgrades and restores under load, with default options.
 
 No acknowledged command may be lost, no fencing token repeated, and no node stopped or quarantined.
-The exception is a careless release, which must not serve, and from which all nodes must return.
+No node applies a command under two releases. A careless release would lose commands by that, so it
+must not serve until the nodes have snapshots.
 """
 
 import asyncio
@@ -15,13 +16,23 @@ import pytest
 from ionian import Copy, Diverged, NotApplied, OutcomeUnknown, ReplicaError
 from ionian.objects import Objects
 from ionian.service.replica.machine import counters
-from ionian.service.replica.machine.replay_check import ReplayCheck
-from ionian.service.replica.member.divergence import recorder
+from ionian.service.replica.member.snapshots.other_code import Wait
+from ionian.service.replica.system.current import system
 from tests.seeds import shifted
 from tests.service.replica.member.test_restores import restore, save, token
 from tests.service.replica.worlds import in_virtual_time
 
-EVENTS = ("kill", "kill_all", "add_field", "add_command", "careless_release", "restore")
+EVENTS = (
+    "kill",
+    "kill_all",
+    "add_field",
+    "add_command",
+    "upgrade_while_a_node_is_down",
+    "careless_release",
+    "restore",
+)
+applied_by = {}
+"""The versions that have applied each command at each node."""
 
 
 def release(fields, version, is_careless=False):
@@ -40,7 +51,10 @@ def release(fields, version, is_careless=False):
             if type(command) is tuple:
                 return super().apply(command)
             number, needed = command
-            if is_careless or needed > version:
+            applied_by.setdefault((system().computer.name, number), set()).add(version)
+            if is_careless:
+                return None
+            if needed > version:
                 raise ValueError("unknown command")
             self.rows.append(row(number))
             return [self.rows[-1], len(self.rows), needed]
@@ -75,6 +89,7 @@ class Lifetime:
 
     async def play(self):
         virtual = self.virtual
+        applied_by.clear()
         size = self.random.choice((2000, 1 << 20))
         await virtual.found(len(self.ids), release(0, 1), snapshot_bytes=size, timeout=20)
         for event in self.random.sample(2 * EVENTS, 2 * len(EVENTS)):
@@ -112,10 +127,17 @@ class Lifetime:
             numbers = await virtual[n].read(numbers_in)
             assert len(numbers) == len(set(numbers))
             assert self.acknowledged <= set(numbers), "a command is lost"
+        assert all(len(versions) == 1 for versions in applied_by.values()), "other code replays"
         assert not (await virtual[1].compare_states()).differs
         assert "quarantined" not in "".join(virtual.world.story)
 
-    async def restart(self, ids, machine=None):
+    async def close(self, n):
+        await asyncio.sleep(self.random.choice((0, 0, 0.05)))
+        await self.virtual.nodes.close(self.virtual.node(n))
+
+    async def restart(self, ids, machine=None, closes=False):
+        if closes:
+            await asyncio.gather(*map(self.close, ids))
         for n in ids:
             self.virtual.kill(n, power=self.random.random() < 0.5)
         await asyncio.sleep(self.random.uniform(0, 0.5))
@@ -123,12 +145,12 @@ class Lifetime:
         self.virtual.nodes._make = lambda _: machine()
         await self.virtual.start(*ids)
 
-    async def roll_out(self):
-        if self.random.random() < 0.3:
-            await self.restart(self.ids)
+    async def roll_out(self, is_other_code):
+        if len(self.ids) == 1 or self.random.random() < 0.3:
+            await self.restart(self.ids, closes=is_other_code)
             return
         for n in self.random.sample(self.ids, len(self.ids)):
-            await self.restart([n])
+            await self.restart([n], closes=self.random.random() < 0.3)
             await self.virtual[n].read(lambda _: None)
 
     # --- The events
@@ -141,24 +163,36 @@ class Lifetime:
 
     async def add_field(self):
         self.fields += 1
-        await self.roll_out()
+        await self.roll_out(is_other_code=False)
 
     async def add_command(self):
         self.version += 1
-        await self.roll_out()
+        await self.roll_out(is_other_code=True)
         for n in self.ids:
             await self.virtual[n].read(lambda _: None)
         self.version_of_all = self.version
+
+    async def upgrade_while_a_node_is_down(self):
+        """The leader has a good state, so that is enough."""
+        if len(self.ids) == 1:
+            return
+        leader = await self.virtual[1].wait_for_leader()
+        down, upgraded, *others = [n for n in self.ids if n != leader]
+        self.virtual.kill(down, *others[:1])
+        await asyncio.sleep(0.3)
+        self.version += 1
+        for n in (upgraded, down, *others, leader):
+            await self.restart([n])
+            await self.virtual[n].read(lambda _: None)
 
     async def careless_release(self):
         """It starts on all nodes while each still has a command in its log."""
         virtual = self.virtual
         await self.end_load()
-        await asyncio.sleep(1)
         while True:
             before = virtual.status(1).last_index
             await self.submit(1)
-            await asyncio.sleep(1)
+            await asyncio.sleep(0.3)
             if all(virtual.status(n).snapshot_index <= before for n in self.ids):
                 break
         virtual.kill(*self.ids)
@@ -172,6 +206,12 @@ class Lifetime:
         for node in virtual.nodes.members:
             node.excuse = ()
         await self.restart(self.ids)
+        for n in self.ids:
+            await virtual[n].read(lambda _: None)
+        careless = release(self.fields, self.version, is_careless=True)
+        await self.restart(self.ids, careless, closes=True)
+        await self.check()
+        await self.restart(self.ids, closes=True)
 
     async def restore(self):
         """The old cluster issues a token after the backup, and so does a first restore."""
@@ -195,14 +235,12 @@ async def play(virtual, seed):
     "seed",
     [pytest.param(n, marks=pytest.mark.slow if n < 2 else pytest.mark.long) for n in range(40)],
 )
-def test_nothing_is_lost_and_no_healthy_node_is_taken_out(seed, monkeypatch):
-    if seed % 3 == 0:  # as under a long stream of commands
-        monkeypatch.setattr(recorder, "_MAX_CREDIT", 0)
+def test_nothing_is_lost_and_no_healthy_node_is_taken_out(seed):
     play(seed=shifted(seed))
 
 
 BUGS = {
-    "the careless release serves": (ReplayCheck, "add", lambda *_: None),
+    "the careless release serves": (Wait, "of", lambda *_: None),
     "a token is repeated": (counters, "_raised", lambda _, counter: counter + 1000),
 }
 

@@ -176,26 +176,24 @@ async def test_a_backup_founds_a_new_cluster(cluster):
         await cluster.start(5, members=None, join=False, from_backup=backup)
 
 
-@pytest.mark.parametrize("fate", ["replaced", "damaged", "deleted"])
+@pytest.mark.parametrize("fate", ["damaged", "deleted"])
 @with_cluster
-async def test_a_restored_node_restarts_whatever_has_happened_to_the_backup(cluster, fate, caplog):
+async def test_a_restored_node_restarts_if_the_backup_is_unreadable(cluster, fate, caplog):
     backup = cluster.root / "backup"
     replica = await cluster.start(1, members=None, folder=cluster.folder("old"))
     await replica.submit("saved")
     await replica.backup(backup)
     await cluster.kill(1)
     replica = await cluster.start(1, members=None, from_backup=backup)
-    await replica.submit("in the next backup")
-    await replica.backup(backup)
     await replica.submit("in no backup")
     await cluster.kill(1)
     if fate == "damaged":
         backup.write_bytes(b"damaged")
-    elif fate == "deleted":
+    else:
         backup.unlink()
     assert "is ignored" not in caplog.text
     replica = await cluster.start(1, members=None, from_backup=backup)
-    assert await replica.read(items) == ["saved", "in the next backup", "in no backup"]
+    assert await replica.read(items) == ["saved", "in no backup"]
     assert "from_backup is ignored" in caplog.text
 
 

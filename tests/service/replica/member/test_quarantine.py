@@ -6,7 +6,7 @@ import pytest
 
 from ionian import Diverged, NotApplied, Replica, salvage
 from ionian.service.replica.member.offline.inspecting import inspect_folder
-from tests.service.replica.clusters import Journal, items, with_cluster
+from tests.service.replica.clusters import ANY_REPLAY, Journal, items, with_cluster
 from tests.service.replica.member.test_changing_classes import restart
 from tests.service.replica.worlds import in_virtual_time
 
@@ -255,7 +255,7 @@ async def test_a_stuck_leader_advises_a_learner_only_if_it_has_all_commands(virt
 
 @in_virtual_time
 async def test_it_outvotes_nobody(virtual):
-    await stop_node_3(virtual)
+    await stop_node_3(virtual, accept_replay=ANY_REPLAY)
     await restart(virtual, Wrong, 2, 3)
     await asyncio.sleep(15)
     assert (await virtual[1].compare_states()).groups == ((2, 3), (1,))
@@ -312,4 +312,4 @@ async def test_its_folder_gives_no_backup(cluster):
     assert "another node's folder" not in str(refused.value)
     assert (machine.items, backup.exists()) == ([200], False)
     (cluster.folder(3) / "quarantined").unlink()
-    salvage(Right(), cluster.folder(3), backup)
+    salvage(Wrong(), cluster.folder(3), backup)

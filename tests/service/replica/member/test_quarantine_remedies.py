@@ -6,7 +6,8 @@ from functools import partial
 import pytest
 
 from ionian import NotApplied, Replica
-from tests.service.replica.clusters import items
+from ionian.service.replica.member.snapshots.compaction import SnapshotMachine
+from tests.service.replica.clusters import ANY_REPLAY, items
 from tests.service.replica.member.test_changing_classes import restart
 from tests.service.replica.member.test_quarantine import (
     Right,
@@ -64,7 +65,7 @@ async def test_the_right_values_in_other_places_do_not_clear_it(virtual, right, 
 @pytest.mark.parametrize("remedy", ["comparable_state()", "replace this member"])
 @in_virtual_time
 async def test_each_remedy_helps_if_the_snapshot_lists_a_set(virtual, remedy):
-    await stop_node_3(virtual, has_snapshot=False)
+    await stop_node_3(virtual, has_snapshot=False, accept_replay=ANY_REPLAY)
     await virtual[1].submit(1)
     for n in (1, 2, 3):
         await restart(virtual, partial(Unordered, descending=n == 3), n)
@@ -89,7 +90,7 @@ async def test_each_remedy_helps_if_the_snapshot_lists_a_set(virtual, remedy):
 async def test_after_a_wrong_result_its_log_stays_short_until_it_is_replaced(
     virtual, node_2, restarts
 ):
-    await stop_node_3(virtual, snapshot_bytes=INTERVAL)
+    await stop_node_3(virtual, snapshot_bytes=INTERVAL, accept_replay=ANY_REPLAY)
     virtual.kill(2)
     await restart(virtual, Showing, 1, 3)
     await asyncio.sleep(3)
@@ -114,6 +115,19 @@ async def test_after_a_wrong_result_its_log_stays_short_until_it_is_replaced(
     await virtual[4].submit(1)
     assert await virtual[4].read(items) == [1]
     assert virtual.status(1).error is virtual.status(4).error is None
+
+
+@in_virtual_time
+async def test_a_fetched_snapshot_also_repairs_a_wrong_result(virtual):
+    await stop_node_3(virtual, accept_replay=ANY_REPLAY)
+    virtual.kill(2)
+    await restart(virtual, Showing, 1, 3)
+    await asyncio.sleep(3)
+    await virtual[1].remove_member(2)
+    await virtual[1].submit("show")
+    await assert_stays_out(virtual)
+    assert (await virtual[3].fetch_snapshot()).answer == "equal"
+    assert await virtual[3].submit("show", timeout=5) == [2]
 
 
 @in_virtual_time
@@ -146,8 +160,9 @@ async def test_it_leaves_while_commands_keep_its_log_long(virtual):
 
 
 @in_virtual_time
-async def test_if_a_result_stops_it_the_error_says_to_replace_it(virtual):
-    await stop_node_3(virtual)
+async def test_if_a_result_stops_it_the_error_says_to_replace_it(virtual, monkeypatch):
+    monkeypatch.setattr(SnapshotMachine, "beat", lambda *_: None)  # that snapshot would repair it
+    await stop_node_3(virtual, accept_replay=ANY_REPLAY)
     await restart(virtual, Showing, 1, 2)
     for _ in range(2):
         await restart(virtual, Showing, 3)

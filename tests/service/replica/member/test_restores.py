@@ -95,7 +95,7 @@ async def test_once_it_has_a_log_only_a_cluster_that_can_commit_stops_it(virtual
 
 
 @pytest.mark.needs("replicas")
-def test_a_restored_folder_takes_only_its_own_backup(tmp_path, monkeypatch):
+def test_a_restored_folder_takes_only_its_own_backup(tmp_path, monkeypatch, caplog):
     def read(backup):
         options = {"folder": tmp_path / "new", "from_backup": backup, "timeout": PATIENCE}
         with BlockingReplica(Journal(), **options) as replica:
@@ -113,8 +113,13 @@ def test_a_restored_folder_takes_only_its_own_backup(tmp_path, monkeypatch):
             read(other)
     assert files_in(tmp_path / "new") == before
     shutil.copy("tuesday", "monday")
+    with pytest.raises(WrongFolder, match=r"monday is no longer that backup\. To keep its data"):
+        read("monday")
+    assert files_in(tmp_path / "new") == before
+    Path("monday").write_text("no backup")
     monkeypatch.chdir(tmp_path / "old")
     assert read("monday") == read(tmp_path / "monday") == read(None) == ["monday"]
+    assert "is restored with from_backup; remove that option before the next start" in caplog.text
 
 
 async def token(virtual, n=1):

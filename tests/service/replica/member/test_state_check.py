@@ -14,7 +14,7 @@ from ionian.service.replica.member.divergence import slow_marker, state_check, s
 from ionian.service.replica.member.divergence.state_comparison import CHANGING, OTHER_LAYOUT, SLOW
 from ionian.service.replica.system.current import system
 from ionian.service.replica.testing.virtual.process import _Worker
-from tests.service.replica.clusters import Journal, items
+from tests.service.replica.clusters import ANY_REPLAY, Journal, items
 from tests.service.replica.machine.test_constructed_defaults import bank, roll_out
 from tests.service.replica.machine.test_defaults import ALL
 from tests.service.replica.member.test_changing_classes import Tagged, restart
@@ -200,7 +200,7 @@ async def test_other_code_with_the_same_fields_excuses_nothing(virtual):
         def apply(self, command):
             self.items.append(True)
 
-    await virtual.found(machine=Quiet)
+    await virtual.found(machine=Quiet, accept_replay=ANY_REPLAY)
     await virtual[1].submit("even")
     await restart(virtual, Negating, 3)
     found = await virtual[3].compare_states()
@@ -288,7 +288,7 @@ async def test_slow_states_are_compared_in_turns_and_less_often(virtual, slow):
 @in_virtual_time
 async def test_a_slow_snapshot_is_not_called_unasked_even_after_a_restart(virtual, slow):
     machine, periods = slow
-    await virtual.found(machine=machine)
+    await virtual.found(machine=machine, accept_replay=ANY_REPLAY)
     await virtual[1].submit("even")
     for n in ALL:
         await virtual[n].snapshot()
@@ -392,7 +392,8 @@ async def test_a_fast_method_is_called_in_place_of_a_slow_snapshot(virtual, slow
             return self.items
 
     await virtual.found(machine=WithMethod)
-    await virtual[3].snapshot()
+    for n in ALL:  # so each knows that it is too slow for an idle snapshot
+        await virtual[n].snapshot()
     slow[1].clear()
     await virtual[1].submit("odd")
     await asyncio.sleep(11)

@@ -5,7 +5,7 @@ import asyncio
 import pytest
 
 from ionian import BlockingReplica, NotApplied, Outdated, Replica, ReplicaError, salvage
-from tests.service.replica.clusters import PATIENCE, Journal, items, until, with_cluster
+from tests.service.replica.clusters import ANY_REPLAY, PATIENCE, Journal, items, until, with_cluster
 
 
 class Second(Journal):
@@ -67,7 +67,7 @@ async def test_an_older_node_stops_before_the_command_and_continues_after_its_up
     await cluster.agreed()
     await cluster.kill(3)
     older = Journal()
-    error = await cluster.failure(3, Outdated, machine=lambda: older)
+    error = await cluster.failure(3, Outdated, machine=lambda: older, accept_replay=ANY_REPLAY)
     assert error.startswith(f"index {cluster.index_of(1, 'new')} needs version 2 of apply")
     assert older.items == ["old"]
     with pytest.raises(Outdated):

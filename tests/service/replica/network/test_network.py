@@ -79,7 +79,7 @@ async def test_bad_bytes_close_their_connection_and_nothing_else(cluster):
         await answer_to(cluster.addresses[1], stream)
     assert await cluster[1].submit(1) == 1
     assert cluster[1].status().term == 1
-    assert {path.name for path in cluster.folder(1).iterdir()} == {"raft-log", "raft-results"}
+    assert {path.name for path in cluster.folder(1).iterdir()} == {"raft-log"}
 
 
 @pytest.mark.parametrize("with_tls", [False, True])

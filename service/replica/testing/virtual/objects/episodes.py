@@ -196,9 +196,9 @@ class _Episode:
         order = self._random.sample(nodes.members, len(nodes.members))
         for group in [*([node] for node in order), order]:
             for node in group:
-                if self._random.random() < 0.5 and node.replica is not None:
-                    await node.call(lambda replica: replica.snapshot())
-            await asyncio.gather(*map(nodes.close, group))
+                if self._random.random() < 0.5:
+                    await nodes.close(node)
+                nodes.kill(node)  # without the snapshot of a close, it replays its log
             if 2 * len(group) < len(order):
                 await asyncio.gather(*map(self._workers.order, self._places()))
             for node in group:
