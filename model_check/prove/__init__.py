@@ -62,8 +62,9 @@ Python API turn it on.
 **Same answer every time.** A query has the same names whenever it is built, and a solver of its
 own. So the answer does not depend on earlier queries or on the number of processes. Time limits are
 counted in Z3's own steps, 4 million for a second, so the machine's load does not matter either.
-Only the searches for finite models and for the lemma of an obligation that resists are limited by
-the clock. A finite model depends neither on the order of queries nor on the number of processes.
+The clock limits only the searches for finite models and for the lemma of an obligation that
+resists, and a query with more time than Z3 can count in steps. A finite model depends neither on
+the order of queries nor on the number of processes.
 
 `proof.py` runs a proof, and `result.py` has its verdict. `diagnosis.py` searches further after a
 failure. `for_a_check.py` runs the briefer proof of `ionian check`, and `saved_hints.py` lets that

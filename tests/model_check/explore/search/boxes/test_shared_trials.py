@@ -35,7 +35,8 @@ def test_random_protocols_share_only_equal_trials(seed, tmp_path):
     ]
     alone = [searched(protocol) for protocol in protocols]
     with sharing_trials():
-        shared = [searched(protocol) for protocol in protocols]
+        limits = ({}, {"max_boxes": 10**9}, {})
+        shared = [searched(each, **limit) for each, limit in zip(protocols, limits, strict=True)]
     assert [found[:2] for found in shared] == [found[:2] for found in alone]
     assert [has_run_a_trial for *_, has_run_a_trial in alone] == [True, True, True]
     assert [has_run_a_trial for *_, has_run_a_trial in shared] == [True, False, True]
