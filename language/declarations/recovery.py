@@ -34,7 +34,7 @@ class Recovery:
     request: str = ""
     """The action of a client. It happens once, and the goal counts only after it."""
     has_leader: str = ""
-    """A helper like `goal`. The request waits until it is true, and timers wait while it is."""
+    """A helper like `goal`. The request waits for a leader. Timers wait while another node is."""
     timers: tuple[str, ...] = ()
     """The actions that replace a leader. If they were always possible, they would hide bugs."""
     faults: tuple[str, ...] = ()

@@ -13,11 +13,11 @@ A false alarm is worse than a miss, so a start gets every chance:
 
 1. A depth-first search looks for the goal with one more element of each ordered sort.
 2. If it fails, it is repeated with the spec's spare elements of *every* sort but the nodes.
-3. If that fails too, CPython replays a run to the start in that larger scope. The search with
-   covering then lists all states that can follow, and the certificate checker confirms that none
-   is a recovery.
-4. The verdict is "never" only if these states have met no bound: no step leaves the scope, and they
-   are the same with one element less of each sort. Otherwise it is "not within" the spare elements.
+3. If that fails too, CPython replays a run to the start in that larger scope, and the search is
+   repeated from its end.
+4. The states that can follow have met no bound if no step leaves the scope, and if they are the
+   same with one element less of each sort. If the certificate checker also confirms them, the
+   verdict is "never". Otherwise it is "not within" the spare elements.
 
 Start at `check.py`.
 
@@ -28,6 +28,6 @@ Start at `check.py`.
 - `starts.py`: turns these states into starts, and into rows for any scope.
 - `search.py`, `kernel.py`: the depth-first search.
 - `crashed_nodes.py`: prevents a false alarm for a variant that models crashes itself.
-- `closure.py`: all states that can follow a stuck start, and their certificate.
+- `certificate.py`: confirms that a start never recovers.
 - `blocked_steps.py`: the steps that can never happen again, with the guards that refuse them.
 """

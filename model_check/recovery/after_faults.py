@@ -132,12 +132,12 @@ class AfterFaults:
     def _action(self, action: ir.Action) -> ir.Action:
         guards: list[ir.Expr] = []
         effects: list[ir.Statement] = []
+        participants = self.participants[action.name]
         if action.name in self.declared.timers and self._has_leader:
-            guards.append(negated(self._has_leader))
+            guards.append(negated(self._another_leads(self._has_leader, participants.named)))
         if action.name == self.declared.request:
             guards += [negated(self._has_requested), self._has_leader or TRUE]
             effects.append(ir.Store(variable=HAS_REQUESTED, keys=(), value=TRUE))
-        participants = self.participants[action.name]
         for node in participants.named:
             is_live = ir.Member(type=BOOL, element=node, set=self._live)
             guards.append(negated(is_live) if action.name in self.declared.faults else is_live)
@@ -146,6 +146,14 @@ class AfterFaults:
         body = self._among_live(action.body) if participants.polls else action.body
         first = (ir.Require(condition=guard) for guard in guards if guard is not TRUE)
         return replace(action, body=(*first, *body, *effects))
+
+    def _another_leads(self, has_leader: ir.Expr, nodes: tuple[ir.Expr, ...]) -> ir.Expr:
+        """The leader's own timer may fire: a variant may use it to give up on a follower."""
+        if not (isinstance(has_leader, ir.Call) and has_leader.arguments and nodes):
+            return has_leader
+        own = ir.SetExpr(type=self._live.type, elements=nodes)
+        others = ir.SetOperation(type=self._live.type, operator="-", left=self._live, right=own)
+        return all_of(has_leader, replace(has_leader, arguments=(others,)))
 
     def _guards_for(self, parameter: ir.Binder, participants: Participants) -> Iterator[ir.Expr]:
         match parameter.domain:

@@ -1,6 +1,5 @@
 """The steps that can never happen again after a stuck start, with the guards that refuse them."""
 
-import itertools
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
@@ -8,15 +7,11 @@ from ionian.language import ir
 from ionian.language.errors import LeavesScope
 from ionian.language.source import class_text
 from ionian.model_check.recovery.after_faults import LIVE, AfterFaults, lost_copy
-from ionian.model_check.recovery.closure import Closure
 from ionian.model_check.recovery.result import BlockedStep
 from ionian.model_check.shared.explaining.refusal import nearest_of, places_reached
 from ionian.model_check.shared.running.evaluation import outcome
 from ionian.model_check.shared.running.history import projected
 from ionian.spec.language import NotEnabled, State, Step
-
-_MAX_STATES = 40
-"""CPython tries the steps in so many of the states. Whether a step is blocked is known for all."""
 
 
 @dataclass(frozen=True)
@@ -26,19 +21,13 @@ class _Refused:
     failure: NotEnabled
 
 
-def never_enabled(closure: Closure) -> list[str]:
-    """The actions that no state enables, in the order of the spec."""
-    idle = (name for name, count in closure.outcome.coverage.items() if not count.enabled)
-    return [name for name in idle if name not in closure.outcome.left_scope]
-
-
 class Guards:
     """Finds the guards that refuse steps of live nodes, in a sample of the states."""
 
-    def __init__(self, closure: Closure, after_faults: AfterFaults) -> None:
+    def __init__(self, sample: Sequence[State], after_faults: AfterFaults) -> None:
         self.after_faults = after_faults
         self.protocol = after_faults.spec
-        self.states = list(itertools.islice(closure.sampled_states(), _MAX_STATES))
+        self.states = sample
 
     def blocked(self, names: Sequence[str]) -> tuple[BlockedStep, ...]:
         """Some actions that are never enabled, the most telling ones first.

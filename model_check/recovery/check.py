@@ -13,14 +13,14 @@ from ionian.model_check.explore.common import effort
 from ionian.model_check.explore.common.contract import NotCompilable, Options, Stopped, time_is_up
 from ionian.model_check.recovery import scopes
 from ionian.model_check.recovery.after_faults import AfterFaults
-from ionian.model_check.recovery.blocked_steps import Guards, never_enabled
-from ionian.model_check.recovery.closure import Closure
+from ionian.model_check.recovery.blocked_steps import Guards
+from ionian.model_check.recovery.certificate import is_certified
 from ionian.model_check.recovery.crashed_nodes import refuse_crashed_nodes
 from ionian.model_check.recovery.listing import EarlyStates, replayed, starts_in_boxes
 from ionian.model_check.recovery.result import STUCK, Alarm, Finding, RecoveryResult, Undecided
 from ionian.model_check.recovery.scopes import Live
-from ionian.model_check.recovery.search import RecoverySearch
-from ionian.model_check.recovery.starts import Starts, first_state, refuse_inner_maps
+from ionian.model_check.recovery.search import Following, RecoverySearch
+from ionian.model_check.recovery.starts import PackedStarts, Starts, first_state, refuse_inner_maps
 from ionian.model_check.shared.running.history import with_history
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.platforms.engine_lock import exclusive
@@ -130,11 +130,9 @@ class _Check:
     def _effort(self) -> AbstractContextManager[None]:
         return effort.only(() if self.seconds is None else (effort.limit(self.seconds),))
 
-    def _after_faults(self, spare: scopes.Spare) -> AfterFaults:
-        return AfterFaults(scopes.enlarged(self.protocol, spare), self.recovery)
-
     def _new_search(self, spare: scopes.Spare) -> RecoverySearch:
-        self.searches.append(RecoverySearch(self._after_faults(spare), self.limits))
+        after_faults = AfterFaults(scopes.enlarged(self.protocol, spare), self.recovery)
+        self.searches.append(RecoverySearch(after_faults, self.limits))
         return self.searches[-1]
 
     @functools.cached_property
@@ -220,13 +218,14 @@ class _Check:
     def _alarm(self, trace: Trace, live: Live) -> tuple[Finding, Alarm]:
         after_faults = self.far.after_faults
         refuse_crashed_nodes(after_faults, _end_of(trace, after_faults), live)
-        closure = self._closure(after_faults, trace, live)
-        is_exact = not self._meets_a_bound(closure, trace, live) and closure.is_certified()
+        start = _start_after(trace, live, self.far)
+        following = self.far.following(start)
+        is_exact = not self._meets_a_bound(following, trace, live) and is_certified(self.far, start)
         declared = self.recovery.declared
-        idle = [name for name in never_enabled(closure) if name not in declared.faults]
-        timers = [name for name in idle if name in declared.timers and closure.always_has_leader]
-        guards = Guards(closure, after_faults)
-        possible = [a for a in closure.actions if a not in (*idle, *declared.faults)]
+        idle = [name for name in following.never_enabled if name not in declared.faults]
+        timers = [name for name in idle if name in declared.timers and following.always_has_leader]
+        guards = Guards(following.sample, after_faults)
+        possible = [name for name in self.far.actions if name not in (*idle, *declared.faults)]
         blocked = guards.blocked([name for name in idle if name not in timers])
         hindered = guards.new_guards(possible)
         if not (hindered or blocked):
@@ -238,23 +237,25 @@ class _Check:
             goal=self.recovery.goal.name,
             waiting_timers=tuple(timers),
             spare=tuple(self.spare.items()),
-            following_states=len(closure),
+            following_states=following.states,
             blocked=blocked,
             hindered=hindered,
         )
         return Finding.NEVER if is_exact else Finding.NOT_WITHIN_BOUNDS, alarm
 
-    def _meets_a_bound(self, closure: Closure, trace: Trace, live: Live) -> bool:
-        if closure.outcome.left_scope:
-            return True
-        if not self.spare:
-            return False
-        smaller = self._after_faults({name: count - 1 for name, count in self.spare.items()})
-        return not closure.is_as_large_as(self._closure(smaller, trace, live))
+    def _meets_a_bound(self, following: Following, trace: Trace, live: Live) -> bool:
+        """A bound may also limit a parameter, as for ballots. A smaller scope then has less."""
+        if following.leaves_scope or not self.spare:
+            return following.leaves_scope
+        smaller = self._new_search({name: count - 1 for name, count in self.spare.items()})
+        there = smaller.following(_start_after(trace, live, smaller))
+        return (there.states, there.messages) != (following.states, following.messages)
 
-    def _closure(self, after_faults: AfterFaults, trace: Trace, live: Live) -> Closure:
-        start = Starts.of_state(_end_of(trace, after_faults), [live], after_faults)
-        return Closure(after_faults, start, self.limits)
+
+def _start_after(trace: Trace, live: Live, search: RecoverySearch) -> PackedStarts:
+    after_faults = search.after_faults
+    starts = Starts.of_state(_end_of(trace, after_faults), [live], after_faults)
+    return starts.packed(search.layout, after_faults)
 
 
 def _end_of(trace: Trace, after_faults: AfterFaults) -> State:

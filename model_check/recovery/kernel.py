@@ -15,11 +15,18 @@ from ionian.model_check.explore.native.compiling.kernel import (
     only_sends,
     same_states,
 )
-from ionian.model_check.explore.native.compiling.runtime import copy_words, home, tail_hash_of
+from ionian.model_check.explore.native.compiling.runtime import (
+    copy_words,
+    count_bits,
+    home,
+    tail_hash_of,
+)
 from ionian.model_check.explore.native.kernel_types import Array, Hash, Word
-from ionian.model_check.explore.native.records import Heap, array_of
+from ionian.model_check.explore.native.records import Heap, List, array_of, inline
 from ionian.model_check.explore.search.program.workspace import (
+    Rows,
     Workspace,
+    action_of,
     append_steps,
     parent_of,
     tail_at,
@@ -46,6 +53,17 @@ class Recoverer(Workspace):
     """A number for the current start, which no earlier one has had."""
     used_slots: Word
     expanded: Word
+    enabled: List[Word]
+    """The steps of each action so far."""
+    saturated: Word
+    """The expanded states that can send nothing new. No order of the search changes this count."""
+    messages: Word
+    """The messages of these states, in all."""
+    message_bits: List[Word]
+    """For each fixed word, the bits of the sets of messages."""
+    sample: Rows = inline()
+    """The first of these states."""
+    sampled: Word
 
 
 def find_leaders(
@@ -80,6 +98,20 @@ def push_start(worker: Recoverer, starts: Array[Word], start: Word, tail: Word) 
     worker.visitor += 1
 
 
+def note_saturated(worker: Recoverer, row: Array[Word], tail: Word) -> None:
+    """Count a state that can send nothing new, and keep it while the sample has room."""
+    worker.saturated += 1
+    worker.messages += tail
+    for j in range(FIXED_WORDS):
+        worker.messages += count_bits(row[j] & worker.message_bits[j])
+    sample = worker.sample
+    at = sample.starts[worker.sampled]
+    if worker.sampled + 1 < sample.row_room and at + FIXED_WORDS + tail <= sample.word_room:
+        copy_words(array_of(sample.words, sample.word_room), at, row, 0, FIXED_WORDS + tail)
+        worker.sampled += 1
+        sample.starts[worker.sampled] = at + FIXED_WORDS + tail
+
+
 def keep_useful(worker: Recoverer, row: Array[Word], tail: Word, first: Word) -> None:
     """Drop those successors from `first` on that equal their parent.
 
@@ -87,6 +119,8 @@ def keep_useful(worker: Recoverer, row: Array[Word], tail: Word, first: Word) ->
     """
     stack = worker.steps
     words = array_of(stack.words, stack.word_room)
+    for k in range(first, worker.notes.rows):
+        worker.enabled[action_of(stack.origins[k])] += 1
     kept = first
     end = stack.starts[first]
     for k in range(first, worker.notes.rows):
@@ -105,8 +139,10 @@ def keep_useful(worker: Recoverer, row: Array[Word], tail: Word, first: Word) ->
         stack.origins[kept] = stack.origins[k]
         kept += 1
         if sends:
-            break
+            worker.notes.rows = kept
+            return
     worker.notes.rows = kept
+    note_saturated(worker, row, tail)
 
 
 def search_stack(worker: Recoverer, table: Array[Word], row: Array[Word], limit: Word) -> Word:

@@ -1,6 +1,6 @@
 """Runs the depth-first search for recoveries, in one scope."""
 
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 import numpy as np
 
@@ -20,12 +20,25 @@ from ionian.model_check.recovery.after_faults import NOT_RECOVERED, AfterFaults,
 from ionian.model_check.recovery.result import Undecided
 from ionian.model_check.recovery.starts import PackedStarts
 from ionian.platforms.time_limit import poll
-from ionian.spec.language import Protocol
+from ionian.spec.language import Protocol, State
 
 _FIRST_SLOTS = 1 << 17
 _SLOTS_PER_STACK_ROW = 8
 _STATES_PER_CALL = 20_000
 """Compiled code notices neither Ctrl-C nor the end of its effort."""
+_SAMPLED_STATES = 40
+
+
+@dataclass(frozen=True)
+class Following:
+    """What can follow a stuck start. It counts only states that can send nothing new."""
+
+    states: int
+    messages: int
+    leaves_scope: bool
+    always_has_leader: bool
+    never_enabled: tuple[str, ...]
+    sample: tuple[State, ...]
 
 
 def options_for(derived: Protocol, after_faults: AfterFaults, limits: Options) -> Options:
@@ -57,19 +70,25 @@ class RecoverySearch(Engine):
         self.after_faults = after_faults
         self.expanded = 0
         self._price = price_of_state(derived, Options())
+        self._watches_leader = False
         self._allocate(_FIRST_SLOTS)
 
     def _allocate(self, slots: int) -> None:
         """Begin again with empty memory. That loses only shortcuts."""
         rows = slots // _SLOTS_PER_STACK_ROW
-        words = rows * (self.layout.fixed_words + 32)
+        row_words = self.layout.fixed_words + 32
+        words = rows * row_words
         memory.end_above(self.memory_limit, memory.held() + 8 * (kernel.ENTRY * slots + words))
         self._table: Words = np.zeros(kernel.ENTRY * slots, np.int64)
         self._row: Words = np.zeros(self.layout.fixed_words + rows, np.int64)
-        self._arena = Arena(words + 4 * rows)
-        self._worker = self.new_worker(self._arena, kernel.Recoverer)
-        self._arena.give_room(self._worker.steps, words, rows)
-        self._worker.seen[0] = 1
+        self._arena = Arena(words + 4 * rows + 2 * _SAMPLED_STATES * row_words)
+        self._worker = worker = self.new_worker(self._arena, kernel.Recoverer)
+        worker.seen[0] = int(not self._watches_leader)
+        worker.enabled = self._arena.new_list(len(self.actions))
+        worker.message_bits = self._arena.new_list(self.layout.fixed_words)
+        self._arena.view(worker.message_bits)[:] = self.layout.mask_of(self.program.reduction.sent)
+        self._arena.give_room(worker.sample, _SAMPLED_STATES * row_words, _SAMPLED_STATES + 1)
+        self._arena.give_room(worker.steps, words, rows)
 
     def have_leaders(self, starts: PackedStarts) -> np.typing.NDArray[np.bool_]:
         """For each start, whether a live node leads."""
@@ -101,14 +120,32 @@ class RecoverySearch(Engine):
                         raise Undecided("too many states can follow one start")
                 self._allocate(slots)
 
+    def following(self, start: PackedStarts) -> Following:
+        """Search from a single start, without the shortcuts. Raises Undecided if it recovers."""
+        self._watches_leader = True
+        self._allocate(len(self._table) // kernel.ENTRY)
+        if self.first_stuck(start, 0, 1) is None:
+            raise Undecided("a start seems stuck, but recovers if its run has a larger scope")
+        worker = self._worker
+        leaving = self.left_scope(self._arena.view(worker.evaluated))
+        idle = (name for k, name in enumerate(self.actions) if not worker.enabled[k])
+        return Following(
+            states=worker.saturated,
+            messages=worker.messages,
+            leaves_scope=bool(leaving),
+            always_has_leader=not worker.seen[0],
+            never_enabled=tuple(name for name in idle if name not in leaving),
+            sample=tuple(map(self.state_of, self._arena.rows(worker.sample, worker.sampled))),
+        )
+
     def _search(self, starts: PackedStarts, end: int) -> int:
         poll()
         end_after(self.options.max_time, 0)
         worker = self._worker
         worker.expanded = 0
-        memory = self._arena.words, worker.address, self._table, self._row
+        arrays = self._arena.words, worker.address, self._table, self._row
         with generating():
-            status: int = self.code.search_starts(*memory, *starts.arrays, end, _STATES_PER_CALL)
+            status: int = self.code.search_starts(*arrays, *starts.arrays, end, _STATES_PER_CALL)
         self.expanded += worker.expanded
         spend(self._price * worker.expanded)
         return status

@@ -137,6 +137,14 @@ def test_sizes_need_the_option_liveness(command):
     assert "RECOVERS with 1 node down; scope: 3 nodes" in text
 
 
+@pytest.mark.long
+@pytest.mark.parametrize("spec", ["paxos", "flexible-paxos"])
+def test_liveness_checks_the_named_spec_and_not_its_proof_or_parent(command, spec):
+    status, text = command(f"check {spec} --liveness --acceptors 2")
+    assert status == 0
+    assert f"{spec} --acceptors 2 --ballots 2 --values 2 RECOVERS" in text
+
+
 def test_each_switch_is_turned_on(command):
     status, text = command("check specs.py:StuckIfThrifty")
     assert status == 1

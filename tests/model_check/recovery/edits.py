@@ -41,7 +41,7 @@ class SilentFollower(Raft, variant=True):
 
 
 class NoHeartbeats(Raft, variant=True):
-    """never: each request has an entry, so a follower may not learn of the last commit."""
+    """fewer_faults: a follower learns of the last commit only from a request for a third node."""
 
     @action
     def append_entries(self, n: Node, peer: Node, last: Index) -> None:
@@ -152,6 +152,33 @@ class RefusesDuplicates(Raft, variant=True):
     def client_request(self, n: Node, v: Value) -> None:
         require(all(self.log[n][i].value != v for i in self.log[n].indices()))
         super().client_request(n, v)
+
+
+class AbortsByTimeout(Raft, variant=True):
+    """recovers: the leader's own timer ends a transfer of leadership."""
+
+    is_transferring: Volatile[Map[Node, bool]]
+
+    def init(self) -> None:
+        super().init()
+        self.is_transferring = {n: False for n in Node}
+
+    @action
+    def begin_transfer(self, n: Node) -> None:
+        require(self.role[n] == Role.LEADER)
+        self.is_transferring[n] = True
+
+    @action
+    def client_request(self, n: Node, v: Value) -> None:
+        require(not self.is_transferring[n])
+        super().client_request(n, v)
+
+    @action
+    def timeout(self, n: Node) -> None:
+        if self.is_transferring[n]:
+            self.is_transferring[n] = False
+        else:
+            super().timeout(n)
 
 
 class Session(Ordered):

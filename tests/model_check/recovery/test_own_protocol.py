@@ -8,7 +8,7 @@ import pytest
 from ionian import Channels, Map, Protocol, Recovery, Scope, Sort, State, action, require
 from ionian.model_check.explore.certify.checker.claim import Rejected
 from ionian.model_check.explore.common.effort import EFFORT_SPENT
-from ionian.model_check.recovery import closure, search
+from ionian.model_check.recovery import certificate, search
 from ionian.model_check.recovery.check import check_recovery
 from ionian.model_check.recovery.result import Finding
 from tests.model_check.recovery.primary import Node, Primary
@@ -117,7 +117,7 @@ def test_a_rejected_certificate_raises_no_alarm(monkeypatch):
     def reject(*_, **__):
         raise Rejected("it is malformed")
 
-    monkeypatch.setattr(closure.Checker, "run", reject)
+    monkeypatch.setattr(certificate.Checker, "run", reject)
     result = check_recovery(primary(node=3, sends_once=1))
     assert (result.finding, result.alarm) == (Finding.NOT_COVERED, None)
     assert "certificate is rejected" in result.reason
