@@ -201,47 +201,63 @@ class _Check:
         return self._alarm(*self._run_to(stuck, states))
 
     def _fewer_faults(self) -> tuple[Finding, Alarm] | None:
-        """The alarm if a quorum is stuck even in the initial state, but more nodes are not."""
-        initial = first_state(self.protocol)
-        stuck = self._first_stuck(Starts.of_state(initial, self.live_sets, self.own))
-        if stuck is None:
+        """The alarm if a quorum is stuck even in the initial state, but more nodes are not.
+
+        A new cluster has the whole scope to itself, so the first attempt decides.
+        """
+        near = self.near
+        no_steps = Trace(Origin.of(self.protocol), first_state(self.protocol))
+
+        def stuck_among(live_sets: list[Live]) -> Live | None:
+            starts = Starts.of_state(no_steps.initial, live_sets, self.own)
+            k = near.first_stuck(starts.packed(near.layout, near.after_faults), 0, len(starts))
+            return None if k is None else starts.live_in(k)
+
+        if (live := stuck_among(self.live_sets)) is None:
             return None
-        for max_down in reversed(range(len(self.nodes) - len(stuck.live))):
-            larger = scopes.live_sets(self.protocol, self.recovery.nodes, max_down)
-            if self._first_stuck(Starts.of_state(initial, larger, self.own)) is None:
-                _, alarm = self._alarm(Trace(Origin.of(self.protocol), initial), stuck.live)
+        for max_down in reversed(range(len(self.nodes) - len(live))):
+            if stuck_among(scopes.live_sets(self.protocol, self.recovery.nodes, max_down)) is None:
+                following = near.following(_start_after(no_steps, live, near))
+                alarm = self._described(no_steps, live, following, near)
                 owner = self.recovery.first_owner
                 parent = "" if owner is type(self.protocol) else owner.__name__
                 return Finding.FEWER_FAULTS, replace(alarm, max_down=max_down, parent=parent)
         return None
 
     def _alarm(self, trace: Trace, live: Live) -> tuple[Finding, Alarm]:
-        after_faults = self.far.after_faults
-        refuse_crashed_nodes(after_faults, _end_of(trace, after_faults), live)
-        start = _start_after(trace, live, self.far)
-        following = self.far.following(start)
-        is_exact = not self._meets_a_bound(following, trace, live) and is_certified(self.far, start)
+        far = self.far
+        refuse_crashed_nodes(far.after_faults, _end_of(trace, far.after_faults), live)
+        start = _start_after(trace, live, far)
+        following = far.following(start)
+        is_exact = not self._meets_a_bound(following, trace, live) and is_certified(far, start)
+        finding = Finding.NEVER if is_exact else Finding.NOT_WITHIN_BOUNDS
+        return finding, self._described(trace, live, following, far)
+
+    def _described(
+        self, trace: Trace, live: Live, following: Following, search: RecoverySearch
+    ) -> Alarm:
+        sizes = self.protocol.scope.sizes
+        spare = ((name, search.protocol.scope.sizes[name] - sizes[name]) for name in self.spare)
         declared = self.recovery.declared
         idle = [name for name in following.never_enabled if name not in declared.faults]
         timers = [name for name in idle if name in declared.timers and following.always_has_leader]
-        guards = Guards(following.sample, after_faults)
-        possible = [name for name in self.far.actions if name not in (*idle, *declared.faults)]
+        guards = Guards(following.sample, search.after_faults)
+        possible = [name for name in search.actions if name not in (*idle, *declared.faults)]
         blocked = guards.blocked([name for name in idle if name not in timers])
         hindered = guards.new_guards(possible)
         if not (hindered or blocked):
             hindered = guards.later_guards(possible)
-        alarm = Alarm(
+        return Alarm(
             trace=replace(trace, violates=STUCK),
             live=tuple(str(node) for k, node in enumerate(self.nodes) if k in live),
             down=tuple(str(node) for k, node in enumerate(self.nodes) if k not in live),
             goal=self.recovery.goal.name,
             waiting_timers=tuple(timers),
-            spare=tuple(self.spare.items()),
+            spare=tuple((name, count) for name, count in spare if count),
             following_states=following.states,
             blocked=blocked,
             hindered=hindered,
         )
-        return Finding.NEVER if is_exact else Finding.NOT_WITHIN_BOUNDS, alarm
 
     def _meets_a_bound(self, following: Following, trace: Trace, live: Live) -> bool:
         """A bound may also limit a parameter, as for ballots. A smaller scope then has less."""

@@ -1,7 +1,7 @@
 """Says why the cluster cannot recover after a run, in the terminal and on a page."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from rich.console import Console
 
@@ -16,7 +16,8 @@ from ionian.model_check.shared.running.itf import Json
 from ionian.model_check.shared.running.trace import Origin
 from ionian.model_check.shared.words.wording import counted, listed
 from ionian.report.shared.printing import put
-from ionian.report.shared.size_labels import size_label
+from ionian.report.shared.size_labels import scope_in_words
+from ionian.spec.language import Scope
 
 _MAX_GUARDS = 3
 
@@ -118,7 +119,7 @@ def headline(result: RecoveryResult) -> str:
 
 def bounds_in_words(origin: Origin, alarm: Alarm) -> str:
     """Such as "within 3 more ballots and 2 more values"."""
-    assert origin.protocol is not None
     most_first = sorted(alarm.spare, key=lambda spare: -spare[1])
-    more = (f"{count} more {size_label(origin.protocol, name)}" for name, count in most_first)
+    sizes = (replace(origin, scope=Scope(**{name: count})) for name, count in most_first)
+    more = (scope_in_words(size).replace(" ", " more ", 1) for size in sizes)
     return f"within {listed(more)}" if alarm.spare else "within this scope"
