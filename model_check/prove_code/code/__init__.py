@@ -25,7 +25,8 @@ The files:
 
 - `loaded_code.py` finds the imported functions, and swaps their bodies. `sources.py` reads them.
   `top_level.py` notices each edit outside them.
-- `rewriting.py`, `syntax.py` and `blocks.py` rewrite a body.
+- `rewriting.py`, `syntax.py` and `blocks.py` rewrite a body. Before that, `walrus.py` and
+  `cached_properties.py` lower these two forms to others that have a model.
 - `calls.py` models the built-in functions, and `iterable_calls.py` those that read an iterable.
   `per_node_calls.py` does so for any number of nodes.
   `library.py` has `copy`, `heapq`, `itertools` and `operator`.

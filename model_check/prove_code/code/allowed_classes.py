@@ -18,6 +18,8 @@ import typing
 from collections import Counter, deque
 from types import FunctionType, ModuleType
 
+from ionian.model_check.prove_code.values.writes import cached_names
+
 _METACLASSES = (type, abc.ABCMeta, enum.EnumType, type(typing.Protocol))
 _BASES = (object, abc.ABC, enum.Enum, enum.IntEnum, enum.StrEnum, typing.Generic, typing.Protocol)
 _TEXTS = {"__repr__", "__str__"}
@@ -66,6 +68,20 @@ def _returns_at_once(function: object) -> bool:
     return is_own(function) and not inspect.isgeneratorfunction(function)
 
 
+def is_frozen(cls: type) -> bool:
+    """Whether a class itself is a frozen dataclass. A plain subclass may set further attributes."""
+    options = vars(cls).get("__dataclass_params__")
+    return options is not None and bool(options.frozen)
+
+
+def _may_cache(cls: type, name: str) -> bool:
+    """Whether `cached_properties.py` covers a `cached_property` that a class has or inherits."""
+    member = inspect.getattr_static(cls, name)
+    if not is_frozen(cls) or not cls.__dictoffset__ or name in vars(cls)["__dataclass_fields__"]:
+        return False
+    return member.attrname == name and not is_special(name) and _returns_at_once(member.func)
+
+
 def factories_of(cls: type) -> list[object]:
     """The default factories of a dataclass."""
     fields = dataclasses.fields(cls) if dataclasses.is_dataclass(cls) else ()
@@ -94,6 +110,10 @@ def first_fault(cls: type) -> Fault | None:
         if factory not in (dataclasses.MISSING, *FACTORIES) and not _returns_at_once(factory):
             advice = "write `default_factory=lambda: ...`"
             return Fault(f"the default factory for `{field.name}`", advice, field.name)
+    for name in sorted(cached_names(cls)):
+        if not _may_cache(cls, name):
+            advice = "write `@property`, or make the class a frozen dataclass without slots"
+            return Fault(f"the `cached_property` `{name}`", advice, name)
     refused = [name for name, value in vars(cls).items() if not _may_hold(cls, name, value)]
     refused += [name for name in (*_ORDERS, *_EQUALITY, *_OF_SEQUENCES) if _misleads(cls, name)]
     for name in refused:

@@ -16,7 +16,6 @@ _BY_ADVICE = {
     "write a lambda": "partial methodcaller",
     "copy each container, as in `list(items)`": "deepcopy",
     "name the fields, as in `(ballot.round, ballot.proposer)`": "astuple asdict _asdict vars",
-    "write `@property`, or compute the value in the constructor": "cached_property",
     "call the function without its cache": "_lru_cache_wrapper",
     "choose the method with `match` or `isinstance`": "singledispatchmethod",
     "write a plain dict, with `get` or `setdefault`": "mappingproxy defaultdict OrderedDict",

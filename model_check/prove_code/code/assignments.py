@@ -11,12 +11,14 @@ import re
 import sys
 from collections import defaultdict
 from contextlib import suppress
+from dataclasses import MISSING
 from functools import lru_cache
 from pathlib import Path
 from types import CodeType, FunctionType
 from typing import NamedTuple
 
 from ionian.language.errors import short_path
+from ionian.model_check.prove_code.code.allowed_classes import is_own
 from ionian.model_check.prove_code.code.annotations import type_in
 from ionian.model_check.prove_code.code.syntax import assigned
 from ionian.type_hints import annotations_of
@@ -31,9 +33,32 @@ class Assignments(NamedTuple):
     """
 
     annotations: tuple[str, ...]
-    is_set_once: bool
-    only_counts: bool
-    """Whether each sets the field to a natural number, or adds one."""
+    counting: tuple[bool, ...]
+    """For each assignment, whether it sets the field to a natural number, or adds one."""
+
+    @property
+    def is_set_once(self) -> bool:
+        """Whether only one line assigns the field."""
+        return len(self.counting) == 1
+
+    @property
+    def only_counts(self) -> bool:
+        """Whether there is an assignment, and each one counts."""
+        return bool(self.counting) and all(self.counting)
+
+    def with_generated_init(self, cls: type, name: str, first: object) -> Assignments:
+        """With the assignment in the `__init__` of a dataclass, which has no source.
+
+        If the field's `first` value is its default, that counts as `self.name = default`.
+        """
+        field = getattr(cls, "__dataclass_fields__", {}).get(name)
+        if field is None or is_own(inspect.getattr_static(cls, "__init__")):
+            return self
+        has_default = field.default is not MISSING or field.default_factory is not MISSING
+        if not (field.init or has_default):
+            return self
+        counts = type(first) is type(field.default) is int and 0 <= field.default == first
+        return self._replace(counting=(*self.counting, counts))
 
 
 def assignments_to(field: str, package: str) -> Assignments:
@@ -45,8 +70,7 @@ def assignments_to(field: str, package: str) -> Assignments:
             counts_at[f"{module}:{place}"] = _counts(statement)
             if isinstance(statement, ast.AnnAssign):
                 annotations.append(ast.unparse(statement.annotation))
-    only_counts = bool(counts_at) and all(counts_at.values())
-    return Assignments(tuple(annotations), len(counts_at) == 1, only_counts)
+    return Assignments(tuple(annotations), tuple(sorted(counts_at.values())))
 
 
 def statements_that_set(field: str, package: str) -> list[tuple[str, ast.stmt]]:

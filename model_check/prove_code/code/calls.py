@@ -8,6 +8,7 @@ refused, because it could tell a symbolic value from a plain one, read a clock, 
 """
 
 import bisect
+import copy
 import dataclasses
 import functools
 import itertools
@@ -22,6 +23,7 @@ from typing import Any, cast, get_args
 from ionian.model_check.prove_code.code.allowed_classes import is_special
 from ionian.model_check.prove_code.code.alternatives import instead_of
 from ionian.model_check.prove_code.code.attributes import Trusted, attribute, looked_up
+from ionian.model_check.prove_code.code.cached_properties import before_forced_change
 from ionian.model_check.prove_code.code.iterable_calls import (
     NUMBERS,
     accumulate,
@@ -181,6 +183,8 @@ def changing(thing: object, name: str) -> Any:
 
 
 def _set_frozen(thing: object, name: str, value: object) -> None:
+    thing = resolve(thing)
+    before_forced_change(thing, name)
     object.__setattr__(changing(thing, name), name, value)
 
 
@@ -337,6 +341,14 @@ def models(callee: Callable[[Any], Any]) -> dict[int, Callable[..., Any]]:
             raise Undecided("`replace` without the value of an InitVar is not modelled")
         return callee(type(thing))(**kept | changes)
 
+    def replace_any(thing: Any, /, **changes: Any) -> Any:
+        thing = resolve(thing)
+        if isinstance(thing, tuple) and hasattr(thing, "_fields"):
+            return copy.replace(cast("Any", thing), **changes)  # it only copies the fields
+        if not dataclasses.is_dataclass(type(thing)):
+            raise Undecided("`copy.replace` is modelled only for a dataclass and a named tuple")
+        return replace(thing, **changes)
+
     def map_(function: Any, first: Iterable[Any], *more: Iterable[Any]) -> Stream:
         model = callee(function)
         if not more:
@@ -370,6 +382,7 @@ def models(callee: Callable[[Any], Any]) -> dict[int, Callable[..., Any]]:
         (super, super),
         (dict, with_per_node_containers(dict, _dict, callee)),
         (dataclasses.replace, replace),
+        (copy.replace, replace_any),
     ]
     table += [(vars(logging)[name], LOGGING[name]) for name in LOGGING.keys() & vars(logging)]
     return {id(plain): model for plain, model in table}

@@ -31,6 +31,7 @@ from ionian.model_check.prove_code.code.allowed_classes import FACTORIES, is_own
 from ionian.model_check.prove_code.code.alternatives import instead_of
 from ionian.model_check.prove_code.code.attributes import Trusted, attribute
 from ionian.model_check.prove_code.code.blocks import Block
+from ionian.model_check.prove_code.code.cached_properties import before_forced_change, constructing
 from ionian.model_check.prove_code.code.calls import changing
 from ionian.model_check.prove_code.code.comparisons import (
     before_equals,
@@ -421,6 +422,7 @@ def _initializer(method: Any) -> Callable[..., Any]:
         raise Undecided(f"calling `{method.__qualname__}` is not modelled")
     thing: Any = method.__self__
     for field in dataclasses.fields(thing):
+        before_forced_change(thing, field.name)
         now.path.writes.field(thing, field.name)
     return partial(_initialize, method.__func__, thing)
 
@@ -457,8 +459,9 @@ def _constructor(cls: Any) -> Callable[..., Any]:
         made = object.__new__(cls) if is_plain else cls.__new__(cls, *given, **named)
         now.path.writes.allow(made)
         has_init = is_plain or cls.__init__ is not object.__init__
-        if has_init and _initialize(cls.__init__, made, *given, **named) is not None:
-            raise TypeError("__init__() should return None")
+        with constructing(made):
+            if has_init and _initialize(cls.__init__, made, *given, **named) is not None:
+                raise TypeError("__init__() should return None")
         return made
 
     return calls.making(cls, construct)

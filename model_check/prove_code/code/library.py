@@ -27,7 +27,8 @@ from ionian.model_check.prove_code.values.records import is_record
 from ionian.model_check.prove_code.values.run import now
 from ionian.model_check.prove_code.values.signals import Undecided
 from ionian.model_check.prove_code.values.streams import Derived, Stream
-from ionian.model_check.prove_code.values.terms import KINDS, greatest
+from ionian.model_check.prove_code.values.terms import KINDS, greatest, least
+from ionian.model_check.prove_code.values.tuples import OpenTuple
 
 type Callee = Callable[[Any], Any]
 _OPERATORS = (
@@ -115,6 +116,29 @@ def _pairwise(callee: Callee, values: object) -> Stream:
     return Stream(Derived(pairs, stream))
 
 
+def _batched(callee: Callee, values: object, n: object, *, strict: object = False) -> Stream:
+    """Of a list of any length, each batch is a slice."""
+    size = resolve(n)
+    if type(size) is not int or type(strict) is not bool:
+        raise Undecided("`batched` is modelled only for a constant size", "write a `while` loop")
+    itertools.batched((), size, strict=strict)  # it raises for a wrong size
+    stream = callee(iter)(values)
+    if not stream.is_open():
+        return Stream(itertools.batched(stream, size, strict=strict))
+
+    def batches(columns: list[Items[object]]) -> Items[object]:
+        (items,) = columns
+        if strict and items.size % size != 0:
+            raise Undecided("the error of `batched` for an incomplete batch is not modelled")
+
+        def batch(i: int) -> OpenTuple:
+            return OpenTuple(items.part(i * size, least((i + 1) * size, items.size)))
+
+        return Items((items.size + size - 1) // size, batch)
+
+    return Stream(Derived(batches, stream))
+
+
 def _takewhile(callee: Callee, test: object, values: object) -> Stream:
     stream = callee(iter)(values)
     passes = callee(test)
@@ -155,11 +179,16 @@ def models(callee: Callee) -> dict[int, Callable[..., Any]]:
         copy.copy: partial(_copy, callee),
         heapq.nlargest: partial(_first_sorted, callee, True),
         heapq.nsmallest: partial(_first_sorted, callee, False),
+        itertools.batched: partial(_batched, callee),
         itertools.chain: partial(_chain, callee),
         itertools.pairwise: partial(_pairwise, callee),
         itertools.takewhile: partial(_takewhile, callee),
         operator.attrgetter: partial(_new_getter, operator.attrgetter),
         operator.itemgetter: partial(_new_getter, operator.itemgetter),
     }
-    keywords: dict[object, tuple[str]] = dict.fromkeys((heapq.nlargest, heapq.nsmallest), ("key",))
+    keywords: dict[object, tuple[str, ...]] = {
+        heapq.nlargest: ("key",),
+        heapq.nsmallest: ("key",),
+        itertools.batched: ("n", "strict"),
+    }
     return {id(f): with_keywords(model, keywords.get(f, ())) for f, model in table.items()}

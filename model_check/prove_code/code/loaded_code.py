@@ -24,6 +24,7 @@ from abc import ABCMeta
 from collections import defaultdict, deque
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, nullcontext, suppress
+from functools import cached_property
 from types import (
     BuiltinFunctionType,
     CodeType,
@@ -48,6 +49,7 @@ from ionian.model_check.prove_code.code.assignments import (
     type_of_parameter,
 )
 from ionian.model_check.prove_code.code.blocks import Marked
+from ionian.model_check.prove_code.code.cached_properties import as_properties
 from ionian.model_check.prove_code.code.identity import watching_identities
 from ionian.model_check.prove_code.code.imports import read_from_outside
 from ionian.model_check.prove_code.code.log_levels import any_levels, stored_levels
@@ -97,6 +99,8 @@ def _held_by(thing: Any) -> Iterable[object] | None:
     kind = type(thing)
     if kind is property:
         return thing.fget, thing.fset, thing.fdel
+    if kind is cached_property:
+        return [thing.func]
     if kind in (staticmethod, classmethod):
         return [thing.__func__]
     if kind is dict:
@@ -113,6 +117,16 @@ def _held_by(thing: Any) -> Iterable[object] | None:
         return []  # only type checkers know its value, so the code cannot depend on that
     origin = get_origin(thing)  # of a type such as `A | B`
     return (origin, *get_args(thing)) if origin else None
+
+
+def _visible_in(thing: object) -> list[object]:
+    """What code can read of any other object of Python's, such as a `partial` or a `NewType`.
+
+    The hooks refuse to call it or its methods, and to read a special attribute.
+    """
+    values = {name: getattr(thing, name, None) for name in dir(thing) if not is_special(name)}
+    parts = [pair for pair in values.items() if getattr(pair[1], "__self__", None) is not thing]
+    return [*parts] or [_ADDRESS.sub("", repr(thing))]
 
 
 def _declarations_of(cls: type, may_import: bool) -> str:
@@ -168,8 +182,6 @@ class Program(hooks.Program):
         """The digest of each function, by name. `.name` covers all functions with that name."""
         self.obstacle: Undecided | None = None
         """Why nothing can be proved about this code."""
-        self.is_transparent = True
-        """Whether the outline has the content of every constant. If not, no proof is reused."""
         self._names: dict[FunctionType, str] = {}
         self._mentions: dict[str, set[str]] = defaultdict(set)
         self._seen: dict[int, tuple[object, int]] = {}
@@ -279,8 +291,10 @@ class Program(hooks.Program):
         if not allowed_classes.may_be_constant(thing):
             reason = f"`{name}` holds a {kind.__name__}, which is not modelled"
             self._refuse(reason, instead_of(thing), _place_of(name))
-        self.is_transparent &= kind.__name__ in allowed_classes.WITHOUT_CONTENT
-        return [(name, getattr(thing, "name" if kind is logging.Logger else "func", None))]
+            return []
+        if kind.__name__ in allowed_classes.WITHOUT_CONTENT:
+            return [(name, thing.name if kind is logging.Logger else None)]
+        return [(name, part) for part in _visible_in(thing)]
 
     def _class(self, cls: type, name: str) -> list[tuple[str, object]]:
         self._classes.add(cls)
@@ -393,7 +407,11 @@ class Program(hooks.Program):
         try:
             for function in [*self._names, *self._rewritten]:
                 self._swap(function)
-            with watching_identities(self._classes), any_levels(self._levels):
+            with (
+                watching_identities(self._classes),
+                any_levels(self._levels),
+                as_properties(self._classes, hooks.callee),
+            ):
                 yield
         finally:
             hooks.program = before

@@ -19,6 +19,7 @@ from ionian.model_check.prove_code.code import hooks
 from ionian.model_check.prove_code.code.blocks import Definition, Marked, mark_blocks
 from ionian.model_check.prove_code.code.rewriting import Rewriter
 from ionian.model_check.prove_code.code.syntax import HOOKS
+from ionian.model_check.prove_code.code.walrus import lower_walruses
 from ionian.model_check.prove_code.values.signals import Undecided
 
 
@@ -73,6 +74,8 @@ class Source:
         pickled = pickle.dumps(self._definition(code))  # much faster than deepcopy
         node = pickle.loads(pickled)
         kept = pickle.loads(pickled)
+        lower_walruses(node)
+        lower_walruses(kept)
         mark_blocks(node, name)
         source = Marked(name, self._file, kept, mark_blocks(kept, name))
         return Rewritten(self._compiled(node, code, name), source)

@@ -12,5 +12,6 @@ excluded by mistake escapes this check.
 - `exclusions.py`: how a scope names such code, and which blocks that covers.
 - `switches.py`: the code that cannot run while a feature is off.
 - `errors.py`: the code that only raises or describes an error.
+- `guarded_loops.py`: the loops that a guard skips only when they have no iteration.
 - `names.py`: where the code defines and uses each name. `flows.py`: where values go from there.
 """

@@ -56,7 +56,10 @@ _CHANGES = {
 _CONTAINERS = ("collections.deque", "deque", "dict", "list", "set", "sorted")
 _NEW_VALUES = (ast.Constant, ast.List, ast.Set, ast.Dict, ast.ListComp, ast.SetComp, ast.DictComp)
 _JUMPS = (ast.Return, ast.Break, ast.Continue, ast.Yield)
-_MARKS = {"abstractmethod", "classmethod", "final", "override", "property", "staticmethod"}
+_MARKS = {
+    "abstractmethod", "cached_property", "classmethod", "final", "override", "property",
+    "staticmethod",
+}  # fmt: skip
 """The decorators that add no code to a call."""
 _NEVER = "assert_never"
 
@@ -227,6 +230,7 @@ class Errors:
         """What Python runs for a property or an operator, however its class has defined it."""
         members = [vars(cls).get(name) for cls in self._classes]
         called = [each.fget for each in members if isinstance(each, property)]
+        called += [each.func for each in members if isinstance(each, cached_property)]
         called += members if name.endswith("__") and name not in (*CONSTRUCTORS, "__call__") else []
         full = {f"{f.__module__}:{f.__qualname__}" for f in called if type(f) is FunctionType}
         found = [each for each in self._names.functions if full and each.name.rstrip("'") in full]

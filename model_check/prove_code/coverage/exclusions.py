@@ -20,6 +20,7 @@ from ionian.model_check.prove_code.code.blocks import (
     mark_of,
 )
 from ionian.model_check.prove_code.coverage.errors import Errors
+from ionian.model_check.prove_code.coverage.guarded_loops import guarded_loops
 from ionian.model_check.prove_code.coverage.names import (
     Names,
     is_a_property,
@@ -94,8 +95,10 @@ def unreached_in(
     for function in names.functions:
         code = {b: piece for b, piece in function.pieces.items() if piece.kind not in OUTCOMES}
         is_only_tested = any(block in tested and block not in reached for block in code)
+        idle: set[ast.AST] = set(guarded_loops(function.tree, names))
         for block, piece in (function.pieces if is_only_tested else code).items():
-            if block not in reached and block not in tested:
+            is_idle = not is_only_tested and idle.issuperset(piece.nodes)
+            if block not in reached and block not in tested and not is_idle:
                 exclusion = "" if is_only_tested else owners.of(piece.nodes)
                 unreached.append(Unreached(function, piece, exclusion, is_only_tested))
     return unreached

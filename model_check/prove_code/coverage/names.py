@@ -48,7 +48,8 @@ def _indirect_name_in(node: ast.AST) -> str:
 
 def is_a_property(function: Definition) -> bool:
     """Whether reading its name calls it."""
-    return "property" in map(name_in, getattr(function, "decorator_list", ()))
+    decorators = map(name_in, getattr(function, "decorator_list", ()))
+    return not {"property", "cached_property"}.isdisjoint(decorators)
 
 
 def module_of(function: Marked) -> str:

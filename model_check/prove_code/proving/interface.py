@@ -27,6 +27,7 @@ import sys
 from annotationlib import Format, call_evaluate_function
 from collections.abc import Callable, Iterator
 from contextlib import suppress
+from functools import cached_property
 from pathlib import Path
 from types import FunctionType, NoneType, UnionType
 from typing import Any, NewType, TypeAliasType, Union, get_args, get_origin
@@ -85,6 +86,8 @@ def _members_of(name: str, cls: type) -> Iterator[tuple[str, object]]:
             yield f"{name}.{key}", value.fget
             if value.fset or value.fdel:
                 yield f"{name}.{key}=", value.fset or value.fdel
+        elif isinstance(value, cached_property):
+            yield f"{name}.{key}", value.func
         elif callable(value):
             yield from _with_keywords(f"{name}.{key}", value)
 

@@ -54,7 +54,7 @@ def prove_all(
     program = Program(target.package)
     names = _names_in(program)  # now, because the user may edit the files while the proof runs
     cache = Cache(program, target, settings.seed, names.functions if names else ())
-    may_reuse = names is not None and program.is_transparent and not settings.fresh
+    may_reuse = names is not None and not settings.fresh
     due = []
     for obligation in selected:
         kept = cache.find(obligation) if may_reuse else None
@@ -73,8 +73,7 @@ def prove_all(
         while due := due or _reopen_for_lost_blocks(proof):
             with closing(_outcomes(load, program, proof, due, note)) as outcomes:
                 for outcome in outcomes:
-                    if program.is_transparent:
-                        cache.keep(outcome)
+                    cache.keep(outcome)
                     proof.outcomes.append(outcome)
                     progress(proof)
                     if outcome.counterexample is not None:

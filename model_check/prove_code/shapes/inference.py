@@ -182,20 +182,19 @@ def _assignments_in(cls: type, name: str) -> Assignments:
 
 def guessed_shape(cls: type, name: str, first: Any, ids: Sequence[int]) -> Shape:
     """The shape of a field that no table lists, given its first value."""
-    written = _assignments_in(cls, name)
+    written = _assignments_in(cls, name).with_generated_init(cls, name, first)
     kind = float if isinstance(first, Ratio | Quantity | Real) else type_of(first)
     if kind in (Counter, defaultdict):
         return AnyCounts(kind)
     if _is_a_record_of_zeros(first):
         return Counters(kind, {each: _shape_of_a_counter(kind, each) for each in fields_of(first)})
-    is_in_a_dataclass = name in getattr(cls, "__dataclass_fields__", ())  # no source sets it first
     seen = class_seen_in(cls, name) if first is None else None
     is_set_once = written.is_set_once and not seen and not is_known_to_change(label_of(cls, name))
-    if is_set_once and kind not in _CONTAINERS and not is_in_a_dataclass:
+    if is_set_once and kind not in _CONTAINERS:
         return CONSTANT
     if type(first) is float:
         return Deadline(first, FLOAT)
-    if kind is int and written.only_counts and not is_in_a_dataclass:
+    if kind is int and written.only_counts:
         return AtLeast(0)
     try:
         if kind is dict and first and all(_is_a_counter(k, v) for k, (_, v) in entries_of(first)):

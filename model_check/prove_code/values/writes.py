@@ -13,7 +13,7 @@ Two more checks use the same hook. Both tell older objects from newer ones by a 
 from collections.abc import Callable, Collection, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, is_dataclass
-from functools import cache
+from functools import cache, cached_property
 from types import MemberDescriptorType
 from typing import TYPE_CHECKING, NamedTuple, cast
 
@@ -27,14 +27,24 @@ UNSET = object()
 
 
 def fields_of(thing: object) -> dict[str, object]:
-    """The attributes that an object holds."""
+    """The attributes that an object holds, without the values that it has cached."""
     cls: type = type(thing)
     found = {name: getattr(thing, name) for name in slots_of(cls) if hasattr(thing, name)}
     if isinstance(thing, BaseException):
         built_in = [n for n in dir(cls) if type(getattr(cls, n)) is MemberDescriptorType]
         names = ["args", "characters_written", *built_in]  # `filename` is not among the `args`
         found |= {n: getattr(thing, n) for n in names if n[0] != "_" and hasattr(thing, n)}
-    return found | getattr(thing, "__dict__", {})
+    found |= getattr(thing, "__dict__", {})
+    for name in cached_names(cls):
+        found.pop(name, None)
+    return found
+
+
+@cache
+def cached_names(cls: type) -> frozenset[str]:
+    """The names that a class has for a `cached_property` (`code/cached_properties.py`)."""
+    members = {name: each for base in reversed(cls.__mro__) for name, each in vars(base).items()}
+    return frozenset(name for name, each in members.items() if type(each) is cached_property)
 
 
 @cache

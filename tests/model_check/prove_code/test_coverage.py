@@ -400,3 +400,28 @@ def test_a_field_has_the_type_of_its_parameter(line, tmp_path):
     text = f"class Seen:\n    def __init__(self, last: bytes | None): {line}\n"
     with imported(f"{text}def forget(other): other.last = 0", tmp_path) as module:
         assert guessed_shape(module.Seen, "last", None, ()).fits(b"x")
+
+
+LOOP = "for x in {}: assert x"
+EACH = f"NONE = []\ndef each(xs):\n    {LOOP.format('xs')}"
+
+
+@pytest.mark.parametrize(
+    ("add", "more", "is_proved"),
+    [
+        (f"if NONE:\n    {LOOP.format('NONE')}", "NONE = []", True),
+        (f"if NONE:\n    {LOOP.format('NONE.items()')}", "NONE = {}", True),
+        ("each([1])\nif NONE: each(NONE)", EACH, True),
+        ("f([])", f"def f(xs):\n    if not xs: return\n    {LOOP.format('xs')}", True),
+        (f"if NONE:\n    for x in NONE: {HARM}", "NONE = []", False),
+        (f"if NONE:\n    {LOOP.format('self.items')}", "NONE = []", False),
+        (f"if NONE:\n    {LOOP.format('NONE')}\n    {HARM}", "NONE = []", False),
+        ("each([1])\nif NONE: each(self.items)", EACH, False),
+        ("each([1])\nif NONE: each(NONE)", f"{EACH}\n    xs.clear()", False),
+    ],
+)
+def test_a_guard_around_an_empty_loop_is_no_unreached_code(prove, add, more, is_proved):
+    proof = prove(add, more)
+    assert (proof.verdict, bool(proof.gaps)) == (
+        ("proved", False) if is_proved else ("inconclusive", True)
+    )

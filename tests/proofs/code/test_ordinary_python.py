@@ -39,7 +39,43 @@ MISSING = f"""    def _missing(self):
             if a not in self._accepted:
                 yield a
 $"""
+BACKOFF = """@dataclass(slots=True)
+class Backoff:
+    ticks: int
+    random: Callable[[int], int]
+    refusals: int = 0
+
+    def next_pause(self) -> int:
+        pause = 1 + self.random(self.ticks << min(self.refusals, _MAX_DOUBLINGS))
+        self.refusals += 1
+        return pause
+$"""
+CACHED = """    @cached_property
+    def _voters(self):
+        return frozenset(self.acceptors)
+$"""
 REFACTORS = {
+    "a dataclass as a helper": (
+        "Nack", ("self._backoff.next_pause()", "self._backoff.next_pause(); self._outbox = []"),
+        ("proposer", "class Proposer(", BACKOFF),
+        ("proposer", "self._random = random",
+         "self._backoff = Backoff(config.backoff_ticks, random)"),
+        ("proposer", "self._refusals = 0", "pass"),
+        ("proposer", "self._refusals += 1", "pass"),
+        ("proposer", "longest = self.config.backoff_ticks << min(self._refusals,", "# "),
+        ("proposer", "1 + self._random(longest)", "self._backoff.next_pause()"),
+    ),
+    "a walrus in a comprehension": (
+        "Promise", ("is not None]", "is not None and vote.ballot.round > 1]"),
+        ("proposer", "[p.highest_vote for p", "[vote for p"),
+        ("proposer", "if p.highest_vote is not None]", "if (vote := p.highest_vote) is not None]"),
+    ),
+    "a cached property": (
+        "learner", ("(self.acceptors)", "(self.proposers)"),
+        ("config", "from dataclasses import", "from functools import cached_property\n$"),
+        ("config", POST_INIT, CACHED),
+        ("learner", "config.acceptors", "config._voters"),
+    ),
     "imports for type checkers": (
         "Prepare", ("import Ballot, Proposal", "import Proposal as Ballot, Proposal"),
         ("messages", "from ionian.impl.paxos.ballot import Ballot, Proposal",
