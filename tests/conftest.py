@@ -15,7 +15,7 @@ from pkgutil import resolve_name
 from types import ModuleType
 
 import pytest
-from hypothesis import settings
+from hypothesis import given, settings, strategies
 
 from ionian.model_check.explore.search.walks import time_share
 from ionian.model_check.shared.loading import spec_modules
@@ -147,6 +147,8 @@ def pytest_terminal_summary(terminalreporter, config):
 
 def pytest_collection_finish():
     """Each check of a user's Raft ends with a search for garbage. It need not visit the modules."""
+    # Hypothesis warns if it finds no holder of its generator, and no search finds a frozen one.
+    given(strategies.none())(lambda _: None)()
     gc.freeze()
 
 

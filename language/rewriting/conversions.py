@@ -7,6 +7,7 @@ content of its value, and every line keeps its number. A function that needs non
 """
 
 import ast
+import inspect
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from types import CodeType, FunctionType
@@ -83,6 +84,8 @@ def forget_outdated_edits(function: FunctionType, names: Mapping[str, object]) -
 def install(function: FunctionType, tree: ast.FunctionDef, edits: Edits) -> None:
     """Make a function run with some edits, beside those that it has for other classes."""
     known = _compiled(function)
+    if known.written.co_flags & inspect.CO_GENERATOR:
+        return  # the cross-check refuses its `yield`, which an edit may remove
     for site, edit in edits.items():
         _refuse_two_meanings(known, site, edit)
         if isinstance(edit, Conversion):

@@ -1,12 +1,12 @@
 """The checks of `StorageContract` for damage, failing disks and wrong folders, and its settings."""
 
 import os
-import signal
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager
 from functools import partial
 from itertools import pairwise
+from multiprocessing.connection import Connection
 from pathlib import Path
 from unittest import SkipTest
 
@@ -19,6 +19,7 @@ from ionian.conformance.raft.storage_tests.random_writes import (
     state,
 )
 from ionian.impl.raft import Entries, HardState
+from ionian.platforms.children import Child, StartMethod
 
 _FLIPS = 40
 """The number of bit flips in each file of each run."""
@@ -141,15 +142,21 @@ class FaultChecks(ABC):
         self._needs("locks")
         if not hasattr(os, "fork"):
             raise SkipTest("this Python cannot fork a second process")
-        with self._new_run(0) as run, self._opened(run.folder):
-            child = os.fork()
-            if child == 0:
-                try:
-                    signal.alarm(60)
-                    os._exit(0 if _raises(partial(self.open, run.folder)) else 1)
-                finally:
-                    os._exit(1)
-            assert os.waitpid(child, 0)[1] == 0, "a second process was not refused"
+        with self._new_run(0) as run:
+
+            def open_again(pipe: Connection) -> None:
+                pipe.recv()
+                pipe.send(_raises(partial(self.open, run.folder)))
+
+            # It starts first, so it inherits neither the storage's files nor its threads' locks.
+            child = Child(open_again, StartMethod.FORK)
+            try:
+                with self._opened(run.folder):
+                    child.pipe.send("opened")
+                    is_refused = child.pipe.poll(60) and child.pipe.recv()
+            finally:
+                child.stop()
+            assert is_refused, "a second process was not refused"
 
     def test_compaction_frees_space(self) -> None:
         """The folder does not grow with the entries that are gone."""

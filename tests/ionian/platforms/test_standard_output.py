@@ -30,14 +30,15 @@ class Failing(io.RawIOBase):
 @pytest.fixture
 def failing(monkeypatch):
     """Lets a stream fail with some code."""
-    files = []
+    streams = {}  # one that nothing holds would be flushed while it still fails
 
     def install(name, code):
-        files.append(Failing(code))
-        monkeypatch.setattr(sys, name, io.TextIOWrapper(io.BufferedWriter(files[-1]), "utf-8"))
+        file = Failing(code)
+        streams[file] = io.TextIOWrapper(io.BufferedWriter(file), "utf-8")
+        monkeypatch.setattr(sys, name, streams[file])
 
     yield install
-    for file in files:
+    for file in streams:
         file.code = 0
 
 

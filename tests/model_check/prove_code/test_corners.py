@@ -229,6 +229,7 @@ def module_of(program, folder):
     return imported(f"{HEAD}\n{outside}\n{function}", folder)
 
 
+@pytest.mark.filterwarnings("ignore:'return' in a 'finally' block")  # some are about that
 @pytest.mark.parametrize("program", EQUAL)
 def test_a_program_has_the_result_of_cpython(program, tmp_path):
     with module_of(program, tmp_path) as module:

@@ -70,6 +70,7 @@ def test_a_program_has_the_result_of_cpython(program, tmp_path):
         assert on_paths(module.run, ARGUMENTS, joins=True) == [in_cpython(module.run, ARGUMENTS)]
 
 
+@pytest.mark.filterwarnings("ignore:'return' in a 'finally' block")  # some are about that
 @pytest.mark.parametrize("program", REFUSED)
 def test_a_program_is_refused(program, tmp_path):
     with module_of(program, tmp_path) as module, suppress(Undecided):

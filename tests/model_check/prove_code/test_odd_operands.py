@@ -63,6 +63,7 @@ def path():
         yield found
 
 
+@pytest.mark.filterwarnings("ignore:'return' in a 'finally' block")  # some are about that
 @pytest.mark.parametrize("program", REFUSED)
 def test_a_program_is_refused(program, tmp_path):
     with module_of(program, tmp_path) as module:

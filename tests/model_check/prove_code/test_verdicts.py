@@ -230,6 +230,7 @@ LEFT_OPEN = {
 
 
 @pytest.mark.inside
+@pytest.mark.filterwarnings("ignore:'return' in a 'finally' block")  # some are about that
 @pytest.mark.parametrize(("add", "reason"), LEFT_OPEN.values(), ids=LEFT_OPEN)
 def test_python_without_a_model_is_inconclusive(prove, add, reason):
     proof = prove(add=add + "\nreturn" * ("= True" in add))

@@ -240,6 +240,7 @@ def test_each_fault_quotes_the_present_source():
     assert [old for file, old, _ in edits if old not in (ROOT / file).read_text("utf-8")] == []
 
 
+@pytest.mark.filterwarnings("ignore:'return' in a 'finally' block")  # some are about that
 def test_all_rewrites_compose():
     texts = set()
     for case in map(drawn, range(200)):
