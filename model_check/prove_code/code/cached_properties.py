@@ -62,6 +62,15 @@ def as_properties(classes: Iterable[type], callee: Callee) -> Iterator[None]:
             setattr(cls, name, member)
 
 
+def getter_of(member: object) -> object:
+    """The function of a `property` or a `cached_property`, also during a proof. Else None."""
+    if isinstance(member, property) and isinstance(member.fget, _Getter):
+        member = member.fget.original
+    if isinstance(member, cached_property):
+        return member.func
+    return member.fget if isinstance(member, property) else None
+
+
 @contextmanager
 def constructing(thing: object) -> Iterator[None]:
     """Encloses the constructor of an object."""
@@ -89,11 +98,11 @@ class _Getter(Trusted):
     """As a property's function, it also runs for an object that holds a cached value."""
 
     def __init__(self, original: cached_property[object], callee: Callee) -> None:
-        self._original = original
+        self.original = original
         self._callee = callee
 
     def __call__(self, thing: Any) -> object:
-        original = self._original
+        original = self.original
         if not now.is_symbolic:
             return original.__get__(thing)
         name = f"the `cached_property` {original.func.__qualname__}"

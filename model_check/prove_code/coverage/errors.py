@@ -19,6 +19,7 @@ from types import FunctionType, MappingProxyType
 
 from ionian.model_check.prove_code.code.allowed_classes import factories_of, is_own, is_python
 from ionian.model_check.prove_code.code.blocks import Definition, Mark
+from ionian.model_check.prove_code.code.cached_properties import getter_of
 from ionian.model_check.prove_code.code.strings import LOGGING
 from ionian.model_check.prove_code.code.syntax import has
 from ionian.model_check.prove_code.coverage.flows import final_uses
@@ -229,8 +230,7 @@ class Errors:
     def run_by(self, name: str) -> list[Definition]:
         """What Python runs for a property or an operator, however its class has defined it."""
         members = [vars(cls).get(name) for cls in self._classes]
-        called = [each.fget for each in members if isinstance(each, property)]
-        called += [each.func for each in members if isinstance(each, cached_property)]
+        called = [*map(getter_of, members)]
         called += members if name.endswith("__") and name not in (*CONSTRUCTORS, "__call__") else []
         full = {f"{f.__module__}:{f.__qualname__}" for f in called if type(f) is FunctionType}
         found = [each for each in self._names.functions if full and each.name.rstrip("'") in full]

@@ -41,6 +41,7 @@ from ionian.model_check.prove_code.code.allowed_classes import (
 )
 from ionian.model_check.prove_code.code.annotations import type_in
 from ionian.model_check.prove_code.code.blocks import Marked
+from ionian.model_check.prove_code.code.cached_properties import getter_of
 from ionian.model_check.prove_code.code.identity import is_watcher
 from ionian.model_check.prove_code.code.loaded_code import Program
 from ionian.model_check.prove_code.coverage.errors import Errors
@@ -82,12 +83,10 @@ def _members_of(name: str, cls: type) -> Iterator[tuple[str, object]]:
         is_public = is_own(value) if is_special(key) else not key.startswith("_")
         if not is_public or key in _NO_CALLS or is_watcher(member):
             continue
-        if isinstance(value, property):
-            yield f"{name}.{key}", value.fget
-            if value.fset or value.fdel:
+        if isinstance(value, property | cached_property):
+            yield f"{name}.{key}", getter_of(value)
+            if isinstance(value, property) and (value.fset or value.fdel):
                 yield f"{name}.{key}=", value.fset or value.fdel
-        elif isinstance(value, cached_property):
-            yield f"{name}.{key}", value.func
         elif callable(value):
             yield from _with_keywords(f"{name}.{key}", value)
 

@@ -65,6 +65,11 @@ REFACTORS = {
         ("proposer", "longest = self.config.backoff_ticks << min(self._refusals,", "# "),
         ("proposer", "1 + self._random(longest)", "self._backoff.next_pause()"),
     ),
+    "a public cached property": (
+        "interface", ("return frozenset", "self.acceptors.pop(); return frozenset"),
+        ("config", "from dataclasses import", "from functools import cached_property\n$"),
+        ("config", POST_INIT, CACHED.replace("_voters", "voters")),
+    ),
     "a walrus in a comprehension": (
         "Promise", ("is not None]", "is not None and vote.ballot.round > 1]"),
         ("proposer", "[p.highest_vote for p", "[vote for p"),
