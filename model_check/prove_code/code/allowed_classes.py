@@ -110,7 +110,7 @@ def first_fault(cls: type) -> Fault | None:
         if factory not in (dataclasses.MISSING, *FACTORIES) and not _returns_at_once(factory):
             advice = "write `default_factory=lambda: ...`"
             return Fault(f"the default factory for `{field.name}`", advice, field.name)
-    for name in sorted(cached_names(cls)):
+    for name in sorted(cached_names(cls)):  # type: ignore[arg-type]  # classes are hashable
         if not _may_cache(cls, name):
             advice = "write `@property`, or make the class a frozen dataclass without slots"
             return Fault(f"the `cached_property` `{name}`", advice, name)

@@ -87,10 +87,11 @@ def _finish(things: list[object]) -> None:
 
 def before_forced_change(thing: object, name: str) -> None:
     """The code is about to set a field although its object may be frozen."""
-    if not _lowered or not is_frozen(type(thing)):
+    cls: type = type(thing)
+    if not _lowered or not is_frozen(cls):
         return
-    if name in cached_names(type(thing)) or not any(thing is each for each in _unfinished):
-        reason = f"{type(thing).__name__}.{name} changes, so a `cached_property` may be outdated"
+    if name in cached_names(cls) or not any(thing is each for each in _unfinished):
+        reason = f"{cls.__name__}.{name} changes, so a `cached_property` may be outdated"
         raise Undecided(reason, _INSTEAD)
 
 
