@@ -142,6 +142,7 @@ ROWS = (
         "commands of 1 MB, a node down, 5 % loss",
         Network(loss=0.05),
         _small_with(1_000_000, 1000),
+        duration_ms=30_000,
         is_one_down=True,
     ),
     Row(

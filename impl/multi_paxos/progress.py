@@ -9,7 +9,7 @@ never drain. So, like TCP, a leader acts on two signs of a loss:
 - **Silence.** The follower has not voted for a while. Its link may just be slow, so the leader
   repeats a single Accept, and waits twice as long before the next one.
 
-Both signs can be wrong again and again, so `backoff.py` limits the copies of large commands.
+Both signs can be wrong again and again, so `budget.py` limits the bytes of all copies.
 
 A wrong guess costs a copy or some time. Safety does not depend on it.
 """
@@ -18,6 +18,7 @@ from bisect import bisect_right
 from operator import attrgetter
 from typing import NamedTuple
 
+from ionian.impl.multi_paxos.budget import Budget
 from ionian.impl.multi_paxos.config import Config
 
 
@@ -45,6 +46,7 @@ class Progress:
         "_config",
         "_timeout",
         "batch",
+        "budget",
         "copies",
         "repeated_at",
         "voted_at",
@@ -54,6 +56,7 @@ class Progress:
     def __init__(self, config: Config) -> None:
         self._config = config
         self._timeout = config.heartbeat_ticks
+        self.budget = Budget(config)
         self.voted_at = 0
         self.voted_slot = 0
         """The highest slot of its votes since `repeated_at`. Earlier open runs have a copy."""
@@ -71,13 +74,14 @@ class Progress:
         del self.copies[:count]
         return first_slots
 
-    def times_out(self, sent_at: int, now: int) -> bool:
-        """Whether the follower has been silent for too long. If so, the timeout doubles."""
-        if now - max(sent_at, self.voted_at) < self._timeout:
-            return False
+    def is_silent(self, sent_at: int, now: int) -> bool:
+        """Whether the follower has not voted for too long, since a message was sent."""
+        return now - max(sent_at, self.voted_at) >= self._timeout
+
+    def double_timeout(self) -> None:
+        """Silence has caused a copy."""
         # On a link that needs even longer for one message, the follower starts an election.
         self._timeout = min(2 * self._timeout, self._config.election_ticks)
-        return True
 
     def reset_timeout(self) -> None:
         """No Accept is overdue. A vote is not enough: a slow link stays slow."""

@@ -126,22 +126,28 @@ def overtaken(n, voters):
 
 @pytest.mark.parametrize(
     ("size", "ticks"),
-    [(400_000, [0, 2, 10, 14, 20, 28]), (1_000_000, [0, 2, 10, 20]), (4_000_000, [0, 10, 20])],
+    [
+        (400_000, [*range(0, 30, 2)]),
+        (1_000_000, [0, 2, 4, 6, 9, 17, 27]),
+        (8_000_000, [0, 9, 19, 29]),
+    ],
 )
-def test_a_large_run_is_repeated_at_growing_intervals_until_it_is_chosen(size, ticks):
+def test_a_large_run_is_repeated_at_each_heartbeat_while_the_budget_lasts(size, ticks):
     n = with_a_large_slot(size)
     assert [tick for tick in range(30) for slot in overtaken(n, [3]) if slot == 1] == ticks
 
 
-@pytest.mark.parametrize("size", [2**18 + 1, 520_000, 700_000, 2**20, 2**20 + 1])
-@pytest.mark.parametrize("max_batch_bytes", [2**16, 2**20, 2**26])
-def test_a_large_run_is_repeated_at_most_twice_in_an_election_timeout(size, max_batch_bytes):
-    n = leader(check_quorum=False, max_batch_bytes=max_batch_bytes)
-    n.propose(bytes(size))
-    done(n)
-    copies = [overtaken(n, [3]).count(1) for _ in range(2 * n.config.election_ticks)]
-    assert 1 <= sum(copies[: n.config.election_ticks]) <= 2
-    assert sum(copies[n.config.election_ticks :]) >= 1
+@pytest.mark.parametrize("size", [10_000, 100_000, 250_000])
+def test_the_copies_of_all_runs_together_keep_to_the_budget(size):
+    n, copies, ticks = leader(check_quorum=False), 0, 40
+    large = set()
+    for _ in range(ticks):
+        for _ in range(10):
+            large.add(n.propose(bytes(size)))
+            done(n)
+        copies += sum(slot in large for slot in overtaken(n, [3]))
+    budget = len(large) * size / 4 + (3 + ticks / n.config.election_ticks) * 2**20
+    assert 0.8 * budget < copies * size <= budget + size
 
 
 def test_the_copies_for_one_follower_do_not_delay_those_for_another():
@@ -157,7 +163,7 @@ def test_a_small_run_is_repeated_at_each_sign_of_a_loss():
 
 def test_a_large_run_waits_also_if_its_follower_is_silent():
     n = with_a_large_slot(4_000_000)
-    assert [tick for tick in range(1, 30) if ticked(n)] == [2, 12, 22]
+    assert [tick for tick in range(1, 30) if ticked(n)] == [2, 12, 24]
 
 
 def test_a_large_run_that_is_chosen_meanwhile_keeps_its_intervals():
@@ -168,7 +174,7 @@ def test_a_large_run_that_is_chosen_meanwhile_keeps_its_intervals():
     for tick in range(1, 30):
         n.step(Behind(FIRST, 3, 1, 0))
         copies += [tick] * overtaken(n, [2, 3]).count(1)
-    assert copies == [11, 21]
+    assert copies == [10, 20]
 
 
 def up_to_date():
