@@ -20,7 +20,9 @@ from ionian.impl.raft.messages import AppendEntries, InstallSnapshot
 class EarlyBatches:
     """The batches that one node could not store yet. A restart needs a new one.
 
-    It holds at most `max_inflight` batches, with `max_inflight` times `max_batch_bytes` together.
+    It holds at most `max_inflight` batches. Together they have at most that many times
+    `max_batch_bytes`, or `max_uncommitted_bytes` if that is more: a batch may be one larger
+    command, and the leader's window must still fit.
     """
 
     def __init__(self, node: Raft) -> None:
@@ -67,7 +69,7 @@ class EarlyBatches:
             total -= size(replaced.entries.commands)
         elif len(self._held) >= config.max_inflight:
             return
-        if total > config.max_inflight * config.max_batch_bytes:
+        if total > max(config.max_inflight * config.max_batch_bytes, config.max_uncommitted_bytes):
             return
         if replaced is None:
             heappush(self._indexes, m.prev_log_index)

@@ -8,6 +8,8 @@ from ionian.impl.host import EarlyBatches, RaftHost, events
 from ionian.impl.raft import Config, Entries, MemoryStorage, Raft, Snapshot
 from ionian.impl.raft.messages import AppendEntries, InstallSnapshot
 
+NARROW = {"max_inflight": 4, "max_batch_bytes": 1, "max_uncommitted_bytes": 4}
+
 
 def batch(index, term=1, sender=2):
     entries = Entries(index, [term], [b"%d" % index])
@@ -36,12 +38,17 @@ def test_at_most_max_inflight_batches_are_held():
 )
 def test_the_held_commands_have_at_most_the_bytes_of_a_full_pipeline(indexes, stored):
     messages = map(batch, [*range(1, 10), *indexes, 10])
-    assert last_index_after(messages, max_inflight=4, max_batch_bytes=1) == stored
+    assert last_index_after(messages, **NARROW) == stored
+
+
+def test_a_window_of_commands_that_are_larger_than_a_batch_is_held():
+    messages = map(batch, [*range(1, 10), 11, 12, 13, 14, 10])
+    assert last_index_after(messages, max_inflight=4, max_batch_bytes=1) == 14
 
 
 def test_handed_over_batches_make_room_in_bytes():
     messages = map(batch, [*range(1, 10), 11, 12, 10, 14, 15, 13])
-    assert last_index_after(messages, max_inflight=4, max_batch_bytes=1) == 15
+    assert last_index_after(messages, **NARROW) == 15
 
 
 @pytest.mark.parametrize(
