@@ -28,6 +28,7 @@ from ionian.conformance.scenarios.first_attempt import (
 )
 from ionian.conformance.scenarios.freedoms import FREEDOMS_OF_LOGS
 from ionian.conformance.scenarios.random_runs.situations import SITUATIONS
+from ionian.conformance.scenarios.recovery.bounded_calls import long_log_is_read_in_batches
 from ionian.conformance.scenarios.recovery.disturbances import DISTURBANCES
 from ionian.conformance.scenarios.resource_use import BRISK, ELECTION_TICKS, demand_bounded_memory
 from ionian.conformance.scenarios.runs import Runs, with_settings
@@ -397,6 +398,7 @@ SCENARIOS = {
         late_lease_vote,
         *FREEDOMS_OF_LOGS,
         timeouts_are_even,
+        long_log_is_read_in_batches,
     ),
     5: (far_behind, new_leader_opens_too_many_slots),
 }

@@ -18,7 +18,7 @@ The promises, by what they cover:
 - which requests a node accepts, forwards or answers alone: `backpressure`, `forward-proposals`,
   `lease-reads`
 - what a caller may read from a machine of Paxos: `public-fields`
-- what a node reads from its storage: `storage-reads`
+- what a node reads from its storage or its log: `storage-reads`, `bounded-calls`
 - what a node keeps besides its log: `bounded-memory`
 """
 

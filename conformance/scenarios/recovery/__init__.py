@@ -20,5 +20,5 @@ the spec.
 - `disturbances.py` has the runs.
 - `load.py` has the clients, and applies the bounds.
 - `links.py` lets time pass, and counts what is sent.
-- `storage_reads.py` counts what is read.
+- `storage_reads.py` counts what is read, and `bounded_calls.py` bounds it for each call.
 """

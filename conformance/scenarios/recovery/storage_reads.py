@@ -10,11 +10,15 @@ class CountingStorage(MemoryStorage):
 
     bytes_read = 0
     snapshots_read = 0
+    largest_read = 0
+    """In bytes."""
 
     def entries(self, *arguments: int, **options: int) -> Entries:
         """Count the bytes of the commands. A changed core may pass further arguments."""
         found = super().entries(*arguments, **options)
-        self.bytes_read += sum(map(len, found.commands))
+        size = sum(map(len, found.commands))
+        self.bytes_read += size
+        self.largest_read = max(self.largest_read, size)
         return found
 
     def snapshot(self) -> Snapshot | None:

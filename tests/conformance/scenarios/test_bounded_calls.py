@@ -1,0 +1,39 @@
+"""The refinement tests find a call that reads a long log at once."""
+
+import pytest
+
+from ionian.conformance.campaign import IMPLEMENTATIONS
+from ionian.conformance.scenarios.recovery.bounded_calls import (
+    long_log_cluster,
+    long_log_is_read_in_batches,
+    use_a_long_log,
+)
+from ionian.impl import multi_paxos
+from ionian.impl.multi_paxos import leadership
+from tests.conformance.mutants.source_edits import edit
+
+pytestmark = pytest.mark.inside
+
+
+@pytest.mark.parametrize("core", ["multi_paxos"])
+def test_each_node_applies_the_long_log_within_the_bound(core):
+    runs = IMPLEMENTATIONS[core]
+    assert long_log_is_read_in_batches in runs.scenarios[3]
+    cluster, commands = long_log_cluster(runs.cluster(3))
+    use_a_long_log(cluster, commands)
+    applied = [len(host.machine.commands) for host in cluster.hosts.values()]
+    assert applied == [len(commands) + 1] * 3
+
+
+@pytest.mark.parametrize(
+    ("function", "old", "new"),
+    [
+        (leadership.chosen_batch, "first_slot - 1 + _MAX_CAUGHT_UP", "log.last_slot"),
+        (multi_paxos.Node._to_apply, "self._handed_index + _MAX_COMMITTED", "self.commit_index"),
+        (multi_paxos.Node._stand, "self.commit_index + 1", "1"),
+    ],
+)
+def test_a_call_of_multi_paxos_that_reads_the_whole_log_is_found(function, old, new, monkeypatch):
+    edit(monkeypatch, function, old, new)
+    failure = IMPLEMENTATIONS["multi_paxos"].scenario(long_log_is_read_in_batches, 3).failure
+    assert failure.check.name == "bounded-calls"
