@@ -13,9 +13,9 @@ from benchmarks import recovery_comparison
 from benchmarks.page import UNDER_STRESS, BenchmarkError, publish, table
 from ionian.conformance.multi_paxos import MultiPaxosCluster
 from ionian.conformance.oracles.liveness_adapter import leader_of
+from ionian.conformance.oracles.timed_network import TimedNetwork
 from ionian.conformance.raft import RaftCluster
 from ionian.conformance.scenarios.cluster import ScriptedCluster, hurried
-from ionian.conformance.scenarios.recovery.links import LimitedLinks
 from ionian.conformance.scenarios.recovery.storage_reads import count_reads
 
 _PAGE = """\
@@ -53,7 +53,7 @@ class _Simulation:
         self.follower = self.cluster.others(self.leader)[0]
         delay = _DELAY_MS / _TICK_MS
         steps = _TICK_MS // _STEP_MS
-        self.links = LimitedLinks(self.cluster, Random(seed), _CAPACITY, delay, steps)
+        self.links = TimedNetwork(self.cluster, Random(seed), _CAPACITY, delay, steps)
         self.accepted = 0
         self.wait(200)
 

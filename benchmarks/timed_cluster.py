@@ -14,7 +14,7 @@ from random import Random
 from types import ModuleType
 from typing import Any, NamedTuple
 
-from ionian.conformance.scenarios.contract import commands_in
+from ionian.conformance.oracles.commands import commands_in
 
 type Release = Callable[[str], ModuleType]
 """Imports a module of that release, such as `ionian.impl.host`."""

@@ -17,6 +17,7 @@ tests check it.
 (`permanent_faults.py`). A cluster that then does not serve its clients is stuck.
 `liveness_adapter.py` connects `impl/liveness_oracle` to the hosts and links of `driven_cluster.py`.
 `steady_load/` demands more without faults: an answer to every request, without a retry.
+`timed_network.py` lets time pass for it, and for `scenarios/recovery/`.
 
 **Kinds of checks** (`checks.py`). Each check has a name, and is one of safety, of liveness or of a
 promise. `promises.py` lets a run continue after a broken promise, and `long_wait.py` tells a slow

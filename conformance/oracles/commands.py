@@ -28,6 +28,11 @@ COMMITTED_ONCE = safety(
 )
 
 
+def commands_in(message: Any) -> Sequence[bytes]:
+    """The commands that a message carries."""
+    return getattr(getattr(message, "entries", message), "commands", ())
+
+
 class CommandCounts:
     """The commands of one run. `forwarding` is the class of the messages that forward them."""
 

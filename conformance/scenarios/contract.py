@@ -13,7 +13,6 @@ from collections.abc import Sequence
 from copy import deepcopy
 from functools import partial
 from itertools import product
-from typing import Any
 
 from ionian.conformance.oracles.checks import (
     Check,
@@ -22,6 +21,7 @@ from ionian.conformance.oracles.checks import (
     safety,
     time_bound,
 )
+from ionian.conformance.oracles.commands import commands_in
 from ionian.conformance.oracles.liveness import Stuck, World, leadership
 from ionian.conformance.oracles.long_wait import SERVICE
 from ionian.conformance.oracles.steady_load.requests import Command
@@ -330,11 +330,6 @@ def demand_recovery(c: ScriptedCluster, other: ScriptedCluster, world: World, ru
         other.recover(world)
     except Stuck as stuck:
         c.demand(False, str(stuck), rule if stuck.rule is SERVICE else stuck.rule)
-
-
-def commands_in(message: Any) -> Sequence[bytes]:
-    """The commands that a message carries."""
-    return getattr(getattr(message, "entries", message), "commands", ())
 
 
 def demand_backpressure(c: ScriptedCluster, setting: str) -> int:

@@ -36,5 +36,4 @@ The files:
 
 - `clients.py` submits the requests, and applies the rule.
 - `requests.py` says when a request is complete, and how long that may take.
-- `network.py` lets time pass.
 """

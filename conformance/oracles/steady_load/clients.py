@@ -2,16 +2,18 @@
 
 from collections.abc import Callable, Iterator
 from functools import partial
+from math import inf
 from random import Random
 
 from ionian.conformance.oracles.checks import (
     promise,
 )
+from ionian.conformance.oracles.driven_cluster import DrivenCluster
 from ionian.conformance.oracles.liveness_adapter import RunAdapter
 from ionian.conformance.oracles.long_wait import LongWait, fail_promise
 from ionian.conformance.oracles.permanent_faults import World
-from ionian.conformance.oracles.steady_load.network import TimedNetwork
 from ionian.conformance.oracles.steady_load.requests import Change, Command, Read, Request, Transfer
+from ionian.conformance.oracles.timed_network import TimedNetwork
 from ionian.impl.liveness_oracle.adapter import Leadership
 from ionian.impl.liveness_oracle.membership_changes import draw_members
 from ionian.impl.liveness_oracle.oracle import Stuck
@@ -36,9 +38,20 @@ STABLE_LEADER = promise(
     "A leader that a quorum hears is not deposed.",
     of=("raft", "multi-paxos", "your-raft"),
 )
+_SLOW_WRITE = 2
+"""A slow disk takes a tick for the write under way, and one for the next."""
 _NO_REFUSALS = promise(
     "no-refusals", "A stable cluster refuses a request only at a documented limit."
 )
+
+
+def _network_of(cluster: DrivenCluster, world: World, random: Random) -> TimedNetwork:
+    """It loses nothing and keeps each link's order, but its messages take whole ticks."""
+    delays = {link: random.randint(1, world.delay) for link in cluster.links}
+    network = TimedNetwork(cluster, random, inf, delays, steps=1, is_ordered=True)
+    network.sync = 1
+    network.slow_disks = [] if world.slow_disk is None else [world.slow_disk]
+    return network
 
 
 class SteadyLoad:
@@ -47,9 +60,14 @@ class SteadyLoad:
     def __init__(self, adapter: RunAdapter, leads: Leadership, world: World, seed: int) -> None:
         self._adapter, self._cluster, self._kinds = adapter, adapter.cluster, world.requests
         self._random = Random(f"load of {seed}")
-        self._network = TimedNetwork(self._cluster, world, self._random)
+        self._network = _network_of(self._cluster, world, self._random)
+        self._up = [n for n, host in self._cluster.hosts.items() if host.node is not None]
+        heartbeat: int = self._cluster.hosts[leads.node].config.heartbeat_ticks
+        self._round_trip = 2 * world.delay + _SLOW_WRITE * bool(world.slow_disk) + heartbeat
+        """In ticks. It includes a heartbeat, because a node may send its news only with that."""
+        self._now = 0
         self._leads = leads
-        self._members = {*adapter.members(leads.node).nodes}.intersection(self._network.up)
+        self._members = {*adapter.members(leads.node).nodes}.intersection(self._up)
         """The members that are up, and that no open change adds or removes."""
         self._rates = {kind: self._random.choice([0.2, 1]) for kind in KINDS[:2]}
         self._open: list[Request] = []
@@ -65,8 +83,7 @@ class SteadyLoad:
 
     def run(self) -> None:
         """Raise Stuck if a request is late, or if one is refused without a documented reason."""
-        network = self._network
-        if self._adapter.promise.election_ticks <= _SHORTEST_TIMEOUT * network.round_trip:
+        if self._adapter.promise.election_ticks <= _SHORTEST_TIMEOUT * self._round_trip:
             return
         for _ in range(self._random.randint(6, 20)):
             if not self._tick([*self._requests(), *self._operations()]):
@@ -81,7 +98,7 @@ class SteadyLoad:
     def _requests(self) -> Iterator[Callable[[], None]]:
         """The commands and reads of one tick. Each kind arrives at one member at least."""
         random = self._random
-        members = sorted({*self._adapter.members(self._leads.node).nodes} & {*self._network.up})
+        members = sorted({*self._adapter.members(self._leads.node).nodes} & {*self._up})
         for kind, submit in (("commands", self._propose), ("reads", self._read)):
             if kind in self._kinds:
                 rate = self._rates[kind] * _CLIENTS / max(_CLIENTS, len(members))
@@ -94,7 +111,7 @@ class SteadyLoad:
         """What an operator asks for in one tick: at most one transfer and one change at a time."""
         promise, random = self._adapter.promise, self._random
         open_kinds = {*map(type, self._open)}
-        can_catch_up = promise.election_ticks > (2 + self._queue) * self._network.round_trip
+        can_catch_up = promise.election_ticks > (2 + self._queue) * self._round_trip
         can_transfer = promise.transfers and can_catch_up and Transfer not in open_kinds
         can_change = promise.changes and Change not in open_kinds
         if "transfers" in self._kinds and can_transfer and random.random() < 0.15:
@@ -116,31 +133,31 @@ class SteadyLoad:
         commands = [c.command_of(c.requests + number) for number in range(1, count + 1)]
         c.refusal = None
         c.propose_batch(n, count) if commands[1:] else c.propose(n)
-        request = Command(n, adapter.term_at(n), self._network.now, commands, is_forwarded)
+        request = Command(n, adapter.term_at(n), self._now, commands, is_forwarded)
         self._note(request, c.refusal is None)
 
     def _read(self, n: int) -> None:
         context = self._cluster.next_context(n)
-        request = Read(n, self._adapter.term_at(n), self._network.now, context)
+        request = Read(n, self._adapter.term_at(n), self._now, context)
         self._note(request, self._cluster.read(n))
 
     def _transfer(self) -> None:
         term, leader = self._leads
-        others = {*self._adapter.members(leader).voters} & {*self._network.up} - {leader}
+        others = {*self._adapter.members(leader).voters} & {*self._up} - {leader}
         if others and self._cluster.role(leader) == "leader" and not self._hands_over():
             target = self._random.choice(sorted(others))
             self._adapter.transfer(leader, target)
             self._ending.add(term)
-            self._note(Transfer(leader, term, self._network.now, target), True)
+            self._note(Transfer(leader, term, self._now, target), True)
 
     def _change(self) -> None:
         adapter, (term, leader) = self._adapter, self._leads
         # A former member with a later term would depose the leader that adds it.
-        nodes = [n for n in self._network.up if not adapter.is_ahead(n, leader)]
+        nodes = [n for n in self._up if not adapter.is_ahead(n, leader)]
         goal = draw_members(self._random, nodes, present := adapter.members(leader))
         is_possible = goal != present and {*goal.nodes} <= {*nodes}
         if is_possible and self._cluster.role(leader) == "leader":
-            change = Change(leader, term, self._network.now, goal, adapter.log_length(leader))
+            change = Change(leader, term, self._now, goal, adapter.log_length(leader))
             self._note(change, is_accepted := adapter.change(leader, goal))
             if is_accepted:
                 self._members &= {*goal.nodes}
@@ -165,7 +182,7 @@ class SteadyLoad:
         return term in self._ending
 
     def _may_refuse(self, request: Request) -> bool:
-        is_moving = self._hands_over() or self._network.now < self._steady_from
+        is_moving = self._hands_over() or self._now < self._steady_from
         is_full = isinstance(request, Command) and self._adapter.may_overload()
         return is_moving or is_full or request.node not in self._members
 
@@ -192,14 +209,17 @@ class SteadyLoad:
             return request.accepted
         is_awaited = any(isinstance(other, Transfer) for other in self._open)
         if is_awaited or (self._hands_over() and not isinstance(request, Change)):
-            return self._network.now  # the transfer or the change has a bound of its own
+            return self._now  # the transfer or the change has a bound of its own
         return max(request.accepted, self._steady_from)
 
     # --- Checking
 
     def _tick(self, requests: list[Callable[[], None]]) -> bool:
         """Let a tick pass. Returns whether the cluster is still stable."""
-        self._network.tick(requests)
+        if (early := self._random.choice(self._up)) not in self._network.slow_disks:
+            requests = [*requests, partial(self._cluster.work, early)]
+        self._network.step(requests)
+        self._now += 1
         if not self._follow_leader():
             return False
         transfers = [r for r in self._open if isinstance(r, Transfer)]
@@ -208,14 +228,14 @@ class SteadyLoad:
         return all(r in self._open or r.term != self._leads.term for r in transfers)
 
     def _follow_leader(self) -> bool:
-        adapter, network, leads = self._adapter, self._network, self._adapter.leadership()
+        adapter, leads = self._adapter, self._adapter.leadership()
         if self._hands_over():
             if leads is not None and leads.term != self._leads.term:
                 self._leads = leads
-                wait = adapter.lease_wait() * len(adapter.nodes) / len(network.up)
-                self._steady_from = network.now + _FOLLOWING * network.round_trip + round(wait)
+                wait = adapter.lease_wait() * len(adapter.nodes) / len(self._up)
+                self._steady_from = self._now + _FOLLOWING * self._round_trip + round(wait)
         elif leads != self._leads:
-            if not adapter.promise.bears_cuts and len(self._members) < len(network.up):
+            if not adapter.promise.bears_cuts and len(self._members) < len(self._up):
                 return False  # a node that has missed its removal may start an election
             stuck = self._stuck(f"no message was lost, but n{self._leads.node} was deposed")
             fail_promise(self._cluster, STABLE_LEADER, stuck)
@@ -228,18 +248,18 @@ class SteadyLoad:
             if isinstance(request, Change):
                 self._members = {*request.goal.nodes}
             return False
-        network, bound = self._network, self._bound(request)
+        bound = self._bound(request)
         if self._may_lose(request):
-            return network.now - request.accepted < 2 * network.round_trip
-        if network.now - self._start(request) <= bound * network.round_trip:
+            return self._now - request.accepted < 2 * self._round_trip
+        if self._now - self._start(request) <= bound * self._round_trip:
             return True
         if request in self._overdue:
             self._overdue[request].tick()
             return True
-        ago = counted(network.now - request.accepted, "tick")
+        ago = counted(self._now - request.accepted, "tick")
         late = self._stuck(
             f"n{request.node} accepted {request} {ago} ago, but {missing}. While no message is "
-            f"lost, that takes at most {bound} round trips of {network.round_trip} ticks"
+            f"lost, that takes at most {bound} round trips of {self._round_trip} ticks"
         )
         late.accepted_at = self._positions[request]
         if isinstance(request, Transfer):  # a leader gives it up, so waiting cannot help

@@ -1,8 +1,9 @@
 """The traffic and memory that only Raft has. See `conformance/scenarios/resource_use.py`."""
 
 from ionian.conformance.oracles.checks import promise
+from ionian.conformance.oracles.commands import commands_in
 from ionian.conformance.raft.cluster import RaftCluster
-from ionian.conformance.scenarios.contract import commands_in, stabilized
+from ionian.conformance.scenarios.contract import stabilized
 from ionian.conformance.scenarios.resource_use import (
     BRISK,
     ELECTION_TICKS,

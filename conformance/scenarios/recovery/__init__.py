@@ -18,7 +18,6 @@ so, a run has thousands of events. It therefore uses a second cluster, which is 
 the spec.
 
 - `disturbances.py` has the runs.
-- `load.py` has the clients, and applies the bounds.
-- `links.py` lets time pass, and counts what is sent.
+- `load.py` has the clients, and applies the bounds. `oracles/timed_network.py` has the links.
 - `storage_reads.py` counts what is read, and `bounded_calls.py` bounds it for each call.
 """

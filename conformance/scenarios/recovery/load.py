@@ -11,8 +11,8 @@ from typing import cast
 from ionian.conformance.oracles.checks import promise, safety
 from ionian.conformance.oracles.liveness_adapter import leadership
 from ionian.conformance.oracles.steady_load.requests import Request
+from ionian.conformance.oracles.timed_network import TimedNetwork
 from ionian.conformance.scenarios.cluster import ScriptedCluster
-from ionian.conformance.scenarios.recovery.links import LimitedLinks
 from ionian.conformance.scenarios.recovery.storage_reads import CountingStorage, count_reads
 from ionian.impl.host import LogHost
 from ionian.impl.liveness_oracle.adapter import Leadership
@@ -64,7 +64,7 @@ class Load:
         self.leader = self.cluster.elect_among(checked.ids)
         """The latest one."""
         self._capacity = self.draw(250, 500, 1000)
-        self.links = LimitedLinks(self.cluster, random, self._capacity, self.draw(1, 0.5), steps=2)
+        self.links = TimedNetwork(self.cluster, random, self._capacity, self.draw(1, 0.5), steps=2)
         self._commands_in_a_tick = self.draw(2, 1)
         self._command_bytes = self._capacity // (3 * self._commands_in_a_tick)
         self._sizes: Iterator[list[int]] | None = None
@@ -217,7 +217,7 @@ class Load:
         return [n for n, host in self.cluster.hosts.items() if host.node is not None]
 
     def _round_trip(self) -> float:
-        return 2 * (self.links.delay + self.links.jitter + self.links.sync)
+        return 2 * (max(self.links.delays.values()) + self.links.jitter + self.links.sync)
 
     def _terms_led(self, n: int) -> int:
         return sum(leads.node == n for leads in self._leaderships)

@@ -8,11 +8,11 @@ import pytest
 from ionian.conformance.campaign import IMPLEMENTATIONS
 from ionian.conformance.multi_paxos import MultiPaxosCluster
 from ionian.conformance.oracles.promises import promises_of
+from ionian.conformance.oracles.timed_network import TimedNetwork
 from ionian.conformance.oracles.violation import ContractViolation
 from ionian.conformance.raft import RaftCluster
 from ionian.conformance.scenarios.cluster import hurried
 from ionian.conformance.scenarios.recovery.disturbances import burst_under_load
-from ionian.conformance.scenarios.recovery.links import LimitedLinks
 from tests.conformance.mutants.backlog_mutants import WASTEFUL
 from tests.conformance.mutants.injection import Replacement
 from tests.seeds import shifted
@@ -29,7 +29,7 @@ RUNS = [
 def test_a_message_waits_for_the_bytes_before_it():
     c = MultiPaxosCluster(2, max_batch_bytes=100)
     leader = c.elect_among(c.ids)
-    links = LimitedLinks(c, Random(0), capacity=100, delay=1, steps=1)
+    links = TimedNetwork(c, Random(0), capacity=100, delay=1, steps=1)
     for letter in (b"a", b"b", b"c"):
         c.propose(leader, letter * 100)
     applied = []
@@ -56,7 +56,7 @@ def test_raft_commits_promptly_on_a_fast_link_that_shuffles_small_batches():
         with hurried():
             c = RaftCluster(3, seed, max_batch_bytes=4)
         leader = c.elect_among(c.ids)
-        links = LimitedLinks(c, Random(seed), capacity=inf, delay=1, steps=100)
+        links = TimedNetwork(c, Random(seed), capacity=inf, delay=1, steps=100)
         links.jitter = 0.5
         waits.append(longest_wait(c, leader, links, rate=10))
     assert sum(waits) / len(waits) < 15
@@ -69,7 +69,7 @@ def test_multi_paxos_does_not_stall_on_a_lossy_link_while_a_node_is_down():
             c = MultiPaxosCluster(3, seed)
         leader = c.elect_among(c.ids)
         c.crash(c.others(leader)[0])
-        links = LimitedLinks(c, Random(seed), capacity=inf, delay=1, steps=4)
+        links = TimedNetwork(c, Random(seed), capacity=inf, delay=1, steps=4)
         links.loss = 0.2
         waits.append(longest_wait(c, leader, links, rate=4))
     assert sum(waits) / len(waits) < 15
