@@ -47,6 +47,7 @@ class Progress:
         "_timeout",
         "batch",
         "budget",
+        "caught_up_at",
         "copies",
         "repeated_at",
         "voted_at",
@@ -66,6 +67,8 @@ class Progress:
         """The runs that were repeated because of a later vote, oldest first."""
         self.batch: Batch | None = None
         """The last batch of chosen commands, until a vote shows that it has arrived."""
+        self.caught_up_at = 0
+        """When the last batch was sent."""
 
     def take_copies_before(self, slot: int) -> list[int]:
         """Drop the copies that were sent before a slot was proposed. Returns their first slots."""

@@ -13,6 +13,7 @@ from ionian.conformance.oracles.checks import (
     safety,
     time_bound,
 )
+from ionian.conformance.oracles.commands import commands_in
 from ionian.conformance.oracles.liveness import World, leadership
 from ionian.conformance.raft.cluster import RaftCluster
 from ionian.conformance.raft.refinement.rules.peer_state import OWN_COPY
@@ -20,7 +21,6 @@ from ionian.conformance.raft.scripted_runs.failing_calls import storage_or_clock
 from ionian.conformance.scenarios.contract import CONTRACT_RUNS as OF_LOGS
 from ionian.conformance.scenarios.contract import (
     LONG,
-    commands_in,
     demand_any_commands,
     demand_backpressure,
     demand_deaf_leader_is_replaced,

@@ -115,10 +115,10 @@ def test_generated_runs_are_compared():
 
 
 def test_the_old_code_has_its_own_quorums():
-    behaviour, runs = compared("paxos", ("if n in present) > total", "if n in present) > 0"))
+    behaviour, runs = compared("paxos", ("if n in present) > total", "if n in present) > 4"))
     cluster = runs.cluster(3, quorums=Weighted((1, 1, 1)))
     cluster.propose(1)
-    cluster.talk([1])
+    cluster.talk([1, 2])
     assert behaviour.differing == 1
 
 

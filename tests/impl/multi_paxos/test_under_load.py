@@ -177,6 +177,20 @@ def test_a_large_run_that_is_chosen_meanwhile_keeps_its_intervals():
     assert copies == [10, 20]
 
 
+def test_copies_of_an_open_run_do_not_starve_a_follower_that_lacks_chosen_ones():
+    n = with_a_large_slot(8_000_000)
+    vote(n, 1, voter=2)
+    n.propose(bytes(8_000_000))
+    done(n)
+    assert 2 in ticked(n) + ticked(n)
+    copies = []
+    for _ in range(30):
+        copies += ticked(n)
+        n.step(Behind(FIRST, 3, 1, 0))
+        copies += sent(n)
+    assert copies.count(1) >= 3
+
+
 def up_to_date():
     return node(2, stored(FIRST, Run(FIRST, 1, [b"x"] * 4), commit_index=3), **ONE_BY_ONE)
 
