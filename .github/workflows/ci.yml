@@ -5,7 +5,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - uses: actions/setup-python@v6
         with:
           python-version: | # the last one is the default; .ci/newest-python finds the other
@@ -15,7 +15,7 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 26
-      - run: sudo --preserve-env=PATH CI_REPORTS=build/reports .ci/run
+      - run: sudo env "PATH=$PATH" CI_REPORTS=build/reports .ci/run
       - uses: actions/upload-artifact@v7
         if: always()
         with:
@@ -26,7 +26,7 @@ jobs:
     runs-on: macos-latest
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - uses: actions/setup-python@v6
         with:
           python-version-file: .python-version
@@ -39,10 +39,12 @@ jobs:
       run:
         shell: powershell # 5.1, which every Windows has
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - uses: actions/setup-python@v6
         with:
           python-version-file: .python-version
+      # `py` would take the runner's newest Python.
+      - run: Add-Content $env:GITHUB_ENV "PY_PYTHON=$(Get-Content .python-version)"
       - run: py -m venv .venv; .venv\Scripts\pip install -q --prefer-binary -e .; .venv\Scripts\ionian check raft
       - run: py -m venv .venv; .venv\Scripts\pip install -q --prefer-binary -e ".[test]"; .venv\Scripts\pytest
   # The newest Python has other stubs, and gets newer packages.
@@ -50,7 +52,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
       - uses: actions/setup-python@v6
         with:
           python-version: "3.x"

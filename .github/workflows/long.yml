@@ -12,12 +12,14 @@ jobs:
     env:
       IONIAN_SEED: ${{ github.run_number }} # new seeds in each run, and the same in a repeated one
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
       - uses: actions/setup-python@v6
         with:
           python-version-file: .python-version
-      - run: python3 -m venv .venv && .venv/bin/pip install -q --prefer-binary -e '.[test]'
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       # The last lines of its output are the commands that repeat the failures.
-      - run: .ci/long --minutes 300
+      - run: sudo env "PATH=$PATH" "IONIAN_SEED=$IONIAN_SEED" .ci/nightly --minutes 280

@@ -257,7 +257,8 @@ class Requests(RuleBasedStateMachine):
         del self.watchers[watcher]
         self.exchange(cancel_request={"watch_id": watcher})
         starts = [request["start_revision"] for request in self.watchers.values()]
-        if max(starts, default=0) <= self.pair.revision:  # else only etcd 3.4.23 would answer
+        # Without a watcher, or with one of a future revision, only etcd 3.4.23 would answer.
+        if starts and max(starts) <= self.pair.revision:
             self.exchange(progress_request={})
 
     def compare_events(self):
@@ -551,4 +552,12 @@ def test_the_gateway(pair):
 
     for path, fields in GATEWAY_CALLS:
         theirs, ours = (post(node, path, fields) for node in pair.nodes)
-        assert ours == theirs, path
+        is_newer_error = theirs[0] >= 400 and "error" not in theirs[1][0]
+        assert (as_in_a_newer_gateway(*ours) if is_newer_error else ours) == theirs, path
+
+
+def as_in_a_newer_gateway(status, bodies):
+    """In Debian's etcd 3.5, errors lack the field `error`, and never have status 412."""
+    (body,) = bodies
+    assert body.pop("error") == body["message"]
+    return 400 if status == 412 else status, [body]

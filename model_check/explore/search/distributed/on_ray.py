@@ -196,6 +196,11 @@ def _connect(processors: int) -> None:
     )
     try:
         ray.init(log_to_driver=False, logging_level="ERROR", **here)
+    except ray.exceptions.AuthenticationError:
+        raise IonianError(
+            f"Ray at {address or 'this machine'} needs its token; copy ~/.ray/auth_token from its "
+            "first machine. If it was started with RAY_AUTH_MODE=disabled, set that here too"
+        ) from None
     except (ConnectionError, RuntimeError, ValueError) as error:
         raise IonianError(
             f"cannot use Ray at {address or 'this machine'}; check RAY_ADDRESS. Ray says: "

@@ -3,6 +3,7 @@
 import os
 import random
 import re
+import shutil
 import signal
 import subprocess
 import sys
@@ -264,7 +265,9 @@ def ionian(command: str, address: str, folder: Path) -> str:
     """Run a command of the manual, in a process of its own."""
     words = [sys.executable, "-m", *command.split()]
     settings = os.environ | {"RAY_ADDRESS": address}
-    return subprocess.check_output(words, cwd=folder, env=settings, text=True, timeout=900)
+    return subprocess.check_output(
+        words, cwd=folder, env=settings, stderr=subprocess.STDOUT, text=True, timeout=900
+    )
 
 
 def test_timing_a_command_of_the_manual_starts_ray(tmp_path: Path) -> None:
@@ -276,21 +279,43 @@ def test_timing_a_command_of_the_manual_starts_ray(tmp_path: Path) -> None:
 
 
 def test_timing_the_cluster_of_the_manual(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    """With `--block`, each `ray start` stays a child of the test, which can so end it."""
+    """Each machine has a home of its own. With `--block`, each `ray start` stays a child."""
     pytest.importorskip("ray", reason="needs pip install -e '.[ray]'")
-    # An earlier search in this process has set it, to keep its own Ray on one machine.
-    monkeypatch.delenv("RAY_ENABLE_WINDOWS_OR_OSX_CLUSTER", raising=False)
-    text = section("how-to/check-a-large-scope.md", "Many machines").replace("FIRST", "127.0.0.1")
+    # An earlier search in this process has set some of these, to keep its own Ray on one machine.
+    for name in ("ENABLE_WINDOWS_OR_OSX_CLUSTER", "AUTH_MODE", "AUTH_TOKEN", "AUTH_TOKEN_PATH"):
+        monkeypatch.delenv(f"RAY_{name}", raising=False)
+    text = section("how-to/check-a-large-scope.md", "Many machines").replace("FIRST", "127.0.0.2")
     (address,) = re.findall(r"`RAY_ADDRESS=([\d.:]+)`", text)
-    head, other = re.findall(r"`ray (start [^`]*)`", text)
-    ray = Path(sys.executable).with_name("ray")
-    small = ["--block", "--num-cpus=1", f"--object-store-memory={100 << 20}"]
-    settings = os.environ | {"PYTHONUNBUFFERED": "1"}
+    (token,) = re.findall(r"Copy its `~/(\S+)`", text)
+    generate, head, other = re.findall(r"`ray ([^`]*)`", text)
+    first, second, laptop = (tmp_path / name for name in ("first", "second", "laptop"))
+
+    def on(home: Path, words: str) -> subprocess.Popen[str]:
+        home.mkdir(exist_ok=True)
+        ray = Path(sys.executable).with_name("ray")
+        settings = os.environ | {"HOME": str(home), "PYTHONUNBUFFERED": "1"}
+        command = ["timeout", "1200", ray, *words.split()]
+        return subprocess.Popen(command, env=settings, stdout=subprocess.PIPE, text=True)
+
+    def copy_token(home: Path) -> None:
+        (home / token).parent.mkdir(parents=True, exist_ok=True)
+        shutil.copy(first / token, home / token)
+
+    on(first, generate).communicate()
+    copy_token(second)
+    small = f"--block --num-cpus=1 --object-store-memory={100 << 20}"
     with ExitStack() as running:
-        for words in (head, other):
-            command = [ray, *words.split(), *small]
-            node = subprocess.Popen(command, env=settings, stdout=subprocess.PIPE, text=True)
-            running.enter_context(node)
+        # Ray would replace 127.0.0.1 by the address of the machine's default route.
+        for home, words in (
+            (first, f"{head} --node-ip-address=127.0.0.2 --include-dashboard=false"),
+            (second, f"{other} --node-ip-address=127.0.0.3"),
+        ):
+            node = running.enter_context(on(home, f"{words} {small}"))
             running.callback(node.terminate)
             assert any("Ray runtime started" in line for line in node.stdout)
+        monkeypatch.setenv("HOME", str(laptop))
+        with pytest.raises(subprocess.CalledProcessError) as refused:
+            ionian("ionian check paxos --on ray", address, tmp_path)
+        assert f"needs its token; copy ~/{token}" in " ".join(refused.value.output.split())
+        copy_token(laptop)
         assert "185,369 states" in ionian("ionian check paxos --on ray", address, tmp_path)
