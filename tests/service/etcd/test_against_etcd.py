@@ -154,6 +154,7 @@ class Requests(RuleBasedStateMachine):
         self.pair = pair
         self.streams = [Stream(client) for client in pair.clients]
         self.watchers = {}
+        self.has_compacted_watcher = False
         for lease in some.LEASES:
             pair.call("LeaseRevoke", ID=lease)
         pair.call("DeleteRange", **EVERYTHING)
@@ -245,6 +246,7 @@ class Requests(RuleBasedStateMachine):
         if 0 < start < self.pair.compacted:
             assert self.answer().compact_revision
             self.pair.seen["a compacted watch"] += 1
+            self.has_compacted_watcher = True
         else:
             self.watchers[created.watch_id] = request | {"start_revision": start}
 
@@ -256,10 +258,18 @@ class Requests(RuleBasedStateMachine):
         watcher = sorted(self.watchers)[choice % len(self.watchers)]
         del self.watchers[watcher]
         self.exchange(cancel_request={"watch_id": watcher})
-        starts = [request["start_revision"] for request in self.watchers.values()]
-        # Without a watcher, or with one of a future revision, only etcd 3.4.23 would answer.
-        if starts and max(starts) <= self.pair.revision:
+        if self.all_are_in_sync():
+            self.pair.seen["progress"] += 1
             self.exchange(progress_request={})
+
+    def all_are_in_sync(self):
+        """Otherwise, only etcd 3.4.23 answers a request for progress.
+
+        Later releases need a watcher, and each must have caught up, which its last event shows.
+        One that a compaction has ended never does.
+        """
+        has_events = (set(each.get("filters", ())) != {0, 1} for each in self.watchers.values())
+        return bool(self.watchers) and all(has_events) and not self.has_compacted_watcher
 
     def compare_events(self):
         """Give each watcher one more event, and compare all up to that one."""
@@ -316,6 +326,7 @@ def test_many_random_requests(pair):
     compare(pair, 500)
     for words in (
         "a compacted watch",
+        "progress",
         "has been compacted",
         "future revision",
         "lease not found",
@@ -339,6 +350,17 @@ def test_what_few_random_requests_may_miss(pair):
     finally:
         requests.teardown()
     assert pair.seen["a compacted watch"] == pair.seen["etcdserver: key not found"] == 1
+
+
+def test_a_request_for_progress(pair):
+    requests = Requests(pair)
+    try:
+        for key in (b"a", b"b"):
+            requests.watch({"key": key}, None)
+        requests.cancel(0)
+    finally:
+        requests.teardown()
+    assert pair.seen["progress"] == 1
 
 
 def test_limits_and_rare_errors(pair):
