@@ -13,14 +13,14 @@ because CPython evaluates specs in one context. After an edit of the spec, a new
 them (`versions.py`, `sources.py`).
 
 The pages work without a script. The one that they have adds keys, updates a search, shows a step
-without reloading the page, and lets each tab return to its last state.
+without reloading the page, asks for dead ends, and lets each tab return to its last state.
 
 Also in this folder:
 
 - `server.py`, `site.py`: the socket, and the routes.
 - `templates.py`, `pages/`, `wording.py`: templates, style and words.
 - `view.py`, `cluster.py`: the page of a state, and what a node shows.
-- `steps.py`, `refusals.py`: which steps are possible, and why others are not.
+- `steps.py`, `refusals.py`, `guard_sentences.py`: which steps are possible, and why others are not.
 - `game/`: the levels.
 - `behaviours.py`, `recorded.py`: the run of an address, and branching off a recorded run.
 - `notices.py`: what a page says if an address does not fit the spec or the settings.

@@ -26,6 +26,7 @@ from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.running import itf
 from ionian.model_check.shared.running.evaluation import DEADLOCK
 from ionian.model_check.shared.running.trace import Trace
+from ionian.model_check.shared.words.wording import counted
 from ionian.model_check.traces.validate import check_trace
 from ionian.protocols import read_quorums
 from ionian.report.counterexamples.page import write_page, write_recording
@@ -158,7 +159,8 @@ def save_run(
         if address.path or address.recorded != behaviours.end.recorded:
             events = run.events[: address.recorded]
             own = address.length - len(events)
-            subject = f"{len(events)} recorded steps, then {own} steps of the spec"
+            first = counted(len(events), "recorded step")
+            subject = f"{first}, then {counted(own, 'step')} of the spec"
             run = Recording("SAVED", subject, trace, events, run.names)
         return write_recording(run) if kind == "html" else run.to_itf()
     trace = replace(trace, violates=_broken_property(behaviours.checker(address), trace, level))

@@ -6,22 +6,26 @@ rules, all are named.
 The reader tries a step as its caption says it, such as "ballot 1 proposes v2". An argument that the
 caption leaves out, such as the quorum, is not the reader's choice. So such a step is refused only
 if it is refused for all those arguments, and the reason is that of the choice that comes nearest.
+
+Each step that the reader could have tried gets a reason. A step that no state allows, such as the
+delivery of a message to another node than its receiver, is none of those.
 """
 
 import ast
 import re
+import traceback
 from collections import defaultdict
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass
+from typing import Any
 
-from ionian.explorer.wording import caption_of, plain, words
+from ionian.explorer.guard_sentences import missing_member, must
+from ionian.explorer.wording import brief, caption_of, plain, words
 from ionian.language import ir
 from ionian.language.errors import ForbiddenByRule, shown_place
 from ionian.language.source import comment_above
-from ionian.language.values import show
 from ionian.model_check.shared.explaining.columns import Columns
-from ionian.model_check.shared.explaining.focus import Focus
 from ionian.model_check.shared.explaining.refusal import (
     Refusal,
     false_helpers,
@@ -29,7 +33,7 @@ from ionian.model_check.shared.explaining.refusal import (
     refusal,
 )
 from ionian.model_check.shared.explaining.rule_notes import false_values
-from ionian.model_check.shared.explaining.source_parts import evaluate
+from ionian.model_check.shared.explaining.source_parts import parts_of
 from ionian.model_check.shared.explaining.stopping_rules import (
     Attempt,
     Removal,
@@ -41,6 +45,11 @@ from ionian.model_check.shared.explaining.stopping_rules import (
 from ionian.spec.language import NotEnabled, Protocol, SpecError, State, Step
 
 _SECTION = re.compile(r" ?\(([^()]*(?:[Ss]ection|Figure)[^()]*)\)")
+_CAPTION_PART = re.compile(r"\{([^{}]*)\}")
+_MAX_LISTED = 8
+"""Of the further steps of one action in one column, which guards without a rule stop."""
+
+type _Choice = tuple[tuple[str, Any], ...]
 
 
 @dataclass(frozen=True)
@@ -84,6 +93,13 @@ class Failed:
     step: Step
     tried: Attempt
 
+    @property
+    def guard(self) -> tuple[int, ...]:
+        """The lines of the calls that have led to the refusal."""
+        error = self.tried.outcome
+        calls = () if isinstance(error, State) else traceback.walk_tb(error.__traceback__)
+        return tuple(line for _, line in calls)
+
 
 @dataclass(frozen=True)
 class _Stopped:
@@ -103,26 +119,92 @@ class Refusals:
         self._act = act
         self._offered: dict[int | None, set[str | State]] = defaultdict(set)
         self._failed: dict[int | None, list[Failed]] = defaultdict(list)
+        self._explained: set[tuple[int | None, _Choice]] = set()
+        """The reader's choices that are offered, or have a reason."""
+        parts = " ".join(_CAPTION_PART.findall(act.caption))
+        self._named = set(re.findall(r"(?<![\w.])\w+", parts))
+        """The names that the caption reads."""
 
     def note_possible(self, step: Step, after: State) -> None:
         """Note a step that the page offers."""
-        self._offered[self._columns.acting(step)].add(self._as_seen(step, after))
+        column = self._columns.acting(step)
+        self._offered[column].add(self._as_seen(step, after))
+        self._explained.add((column, self._choice(step)))
 
     def add(self, failed: Failed) -> None:
         """Note a step that it does not offer."""
         self._failed[self._columns.acting(failed.step)].append(failed)
 
     def explained(self) -> Iterator[Impossible]:
-        """The steps that rules stop, and a reason for each column that has no step at all."""
+        """The reasons, column by column. One that has no step at all gets at least one."""
         for column, failures in self._failed.items():
-            stopped = [self._by_rules(each, column) for each in self._stopped(column)]
-            yield from stopped
-            yield from self._idle(column, {each.what for each in stopped})
-            is_enabled = any(isinstance(each.tried.outcome, State) for each in failures)
-            if not (stopped or is_enabled or self._offered[column]):
+            found = [self._by_rules(each, column) for each in self._stopped(column)]
+            found += self._idle(column, {each.what for each in found})
+            enabled = [each for each in failures if isinstance(each.tried.outcome, State)]
+            self._explained |= {(column, self._choice(each.step)) for each in (*found, *enabled)}
+            is_only_one = not (found or enabled or self._offered[column])
+            found += self._by_guards(column, {each.what for each in found}, is_only_one)
+            if is_only_one and not found:
                 step = self._nearest(failures).step
                 reason = obstacle(self._protocol, self._state, step)
-                yield Impossible(words(self._act.name), step, column, (reason,))
+                found.append(Impossible(words(self._act.name), step, column, (reason,)))
+            yield from found
+
+    def _choice(self, step: Step) -> _Choice:
+        """The arguments that the caption shows. Without a caption, the reader chooses all."""
+        if not self._act.caption:
+            return step.arguments
+        return tuple(argument for argument in step.arguments if argument[0] in self._named)
+
+    def _by_guards(
+        self, column: int | None, listed: set[str], is_only_one: bool
+    ) -> Iterator[Impossible]:
+        """The reader's other choices. `is_only_one` says that the column has no further entry."""
+        groups = self._unexplained(column)
+        if is_only_one and self._needs_the_next_state and len(groups) == 1:
+            return  # the action's name says it all
+        count = 0
+        for group in groups:
+            step = group[0].step
+            title = self._title(step, others=len(group) - 1)
+            if title in listed or title in self._offered[column]:
+                continue
+            protocol, found = _last_refusal(self._protocol, self._state, step)
+            if found is not None and _fails_in_any_state(found):
+                continue
+            reason = _no_effect(self._act) if found is None else _in_words(protocol, found)
+            listed.add(title)
+            count += 1
+            if count > _MAX_LISTED:
+                yield Impossible(f"{title}, and perhaps further steps", step, column, (reason,))
+                return
+            yield Impossible(title, step, column, (reason,))
+
+    def _unexplained(self, column: int | None) -> list[list[Failed]]:
+        """The nearest step of each choice. Without captions, those of one guard form a group."""
+        choices: dict[_Choice, list[Failed]] = defaultdict(list)
+        for failed in self._failed[column]:
+            if (column, choice := self._choice(failed.step)) not in self._explained:
+                choices[choice].append(failed)
+        groups: dict[object, list[Failed]] = defaultdict(list)
+        for choice, failures in choices.items():
+            nearest = self._nearest(failures)
+            groups[nearest.guard if self._needs_the_next_state else choice].append(nearest)
+        return list(groups.values())
+
+    @property
+    def _needs_the_next_state(self) -> bool:
+        """Whether the caption reads `self`. A refused step then has none."""
+        return "self" in self._named
+
+    def _title(self, step: Step, others: int) -> str:
+        """What to call a refused step, and so many others that fail alike."""
+        if not self._needs_the_next_state:
+            with suppress(SpecError):  # a caption may rely on a guard
+                return caption_of(self._columns, step, self._state, self._state)
+        shown = ", ".join(f"{name}={brief(value)}" for name, value in self._choice(step))
+        title = f"{words(self._act.name)} ({shown})" if shown else words(self._act.name)
+        return f"{title}, and {others} more" if others else title
 
     def _as_seen(self, step: Step, after: State) -> str | State:
         """What tells steps apart for the reader: the caption, or without one, the effect."""
@@ -200,6 +282,13 @@ def reasons_against(columns: Columns, state: State, step: Step) -> tuple[Reason,
 
 def obstacle(protocol: Protocol, state: State, step: Step) -> Reason:
     """What stops a step that no removal of rules makes possible. A rule's guard may fail first."""
+    protocol, found = _last_refusal(protocol, state, step)
+    act = protocol.ir.action(step.action)
+    return _no_effect(act) if found is None else _in_words(protocol, found)
+
+
+def _last_refusal(protocol: Protocol, state: State, step: Step) -> tuple[Protocol, Refusal | None]:
+    """The protocol without the rules that refuse a step, and what refuses the step there."""
     tried = attempt(protocol, state, step)
     with suppress(SpecError):  # the rule's guard may protect the next one
         while isinstance(tried.outcome, ForbiddenByRule):
@@ -207,8 +296,22 @@ def obstacle(protocol: Protocol, state: State, step: Step) -> Reason:
             tried = attempt(fewer, state, step)
             protocol = fewer
     if isinstance(tried.outcome, State):
-        return _no_effect(protocol.ir.action(step.action))
-    return _in_words(protocol, refusal(protocol, state, step))
+        return protocol, None
+    return protocol, refusal(protocol, state, step)
+
+
+def _fails_in_any_state(found: Refusal) -> bool:
+    """Whether the guard that fails reads only the step's arguments, and constants."""
+    focus = found.focus
+    if focus is None or focus.given or focus.decisions or focus.bound:
+        return False
+    arguments = dict(found.step.arguments)
+    names = {node.id for node in parts_of(focus.node) if isinstance(node, ast.Name)}
+    return all(
+        isinstance(value := focus.names.get(name), type)
+        or (name in arguments and value == arguments[name])
+        for name in names
+    )
 
 
 def _no_effect(act: ir.Action, rule: str = "") -> Reason:
@@ -221,7 +324,9 @@ def _in_words(protocol: Protocol, found: Refusal, rule: str = "") -> Reason:
     denied, values = false_values(found.step, found)
     comment = ""
     if found.focus is not None:
-        why = f"It is false that {denied}." if denied else _must(found.focus)
+        missing = "" if denied else missing_member(found.focus)
+        why = f"It is false that {denied}." if denied else missing or must(found.focus)
+        values = [] if missing else values
         comment = " ".join(comment_above(found.focus.file, found.focus.node.lineno))
     elif "scope" in dict(found.values):
         sizes = ", ".join(f"{name} {size}" for name, size in protocol.scope.sizes.items())
@@ -239,33 +344,3 @@ def _in_words(protocol: Protocol, found: Refusal, rule: str = "") -> Reason:
         section=section[1] if section else "",
         rule=rule,
     )
-
-
-_MUST = {
-    ast.Eq: "must be",
-    ast.NotEq: "must not be",
-    ast.Lt: "must be less than",
-    ast.LtE: "must be at most",
-    ast.Gt: "must be more than",
-    ast.GtE: "must be at least",
-}
-
-
-def _must(focus: Focus) -> str:
-    """Put a false condition into words, if no helper has any.
-
-    `self.role[n] == Role.LEADER` becomes "The role must be leader."
-    """
-    match focus.node:
-        case ast.Compare(
-            left=ast.Subscript(value=ast.Attribute(value=ast.Name(id=owner), attr=name))
-            | ast.Attribute(value=ast.Name(id=owner), attr=name),
-            ops=[operator],
-            comparators=[right],
-        ) if owner in focus.states and type(operator) in _MUST and not focus.is_negated:
-            return (
-                f"The {words(name)} {_MUST[type(operator)]} "
-                f"{plain(show(evaluate(right, focus.names)))}."
-            )
-        case _:
-            return f"Needs: {focus.failure.replace('self.', '')}."

@@ -11,10 +11,12 @@ from dataclasses import dataclass, replace
 from enum import Enum
 from functools import partial
 from multiprocessing.connection import Connection
+from typing import Any
 
 from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.game.levels import Level
+from ionian.explorer.game.lookahead import goal_search
 from ionian.explorer.sources import Sources
 from ionian.language.element_names import distinct_names
 from ionian.language.unedited import is_unedited
@@ -49,6 +51,7 @@ class Ending(Enum):
 
     FOUND = "A run was found"
     RULED_OUT = "No counterexample was found"
+    DEAD_END = "The task cannot be done from here"
     UNDECIDED = "The search has no answer"
     FAILED = "The search has failed"
     CANCELLED = "The search was cancelled"
@@ -147,6 +150,12 @@ def missing_sizes(protocol: Protocol) -> dict[str, int]:
     return {name: size for name, size in sizes.items() if size > protocol.scope.sizes.get(name, 0)}
 
 
+def first_aims(protocol: Protocol) -> tuple[str, ...]:
+    """The properties that a search tries to break first, although another may break sooner."""
+    known = None if missing_sizes(protocol) else known_search(protocol)
+    return tuple(known.properties or ()) if known else ()
+
+
 @dataclass(frozen=True)
 class _Checker:
     """Runs the checks of one search, sends their figures, and ends them all by one deadline."""
@@ -207,22 +216,34 @@ def _search(
 def _to_a_violation(behaviours: Behaviours, address: Address, checker: _Checker) -> Ended:
     result = _checked(behaviours, address, None, checker)
     if result.trace is None:
-        return _without_a_run(result, checker, "No safety property can break from here.")
+        return _without_a_run(result, checker, Ending.RULED_OUT)
     return _found(behaviours, address, result.trace)
 
 
 def _to_the_goal(
     behaviours: Behaviours, address: Address, level: Level, checker: _Checker
 ) -> Ended:
-    run = behaviours.trace(address).until(address.at)
-    if not (level.finish and level.finish.has_begun(run.states[-1])):
+    """The search for the level's property is quicker. But only its witness rules a win out."""
+    protocol = behaviours.protocol(address)
+    start = run = behaviours.trace(address).until(address.at)
+    if level.breaks and not (level.finish and level.finish.has_begun(run.states[-1])):
         result = _checked(behaviours, address, (level.breaks,), checker)
-        if result.trace is None:
-            return _without_a_run(result, checker, "The task cannot be done from here.")
-        run = result.trace
-    if won := play_on(behaviours.protocol(address), run, level):
+        if result.trace is None and (result.stopped or not level.witness):
+            return _without_a_run(result, checker, Ending.DEAD_END)
+        run = result.trace or run
+    if won := play_on(protocol, run, level):
         return _found(behaviours, address, won)
+    result = checker.run(partial(goal_search(protocol, level, start), **_share_of_the_machine()))
+    if result.trace is None:
+        return _without_a_run(result, checker, Ending.DEAD_END)
+    if level.goal(result.trace.states[-1]):
+        return _found(behaviours, address, result.trace)
     return Ended(Ending.UNDECIDED, "The checker has found no way to do the task from here.")
+
+
+def _share_of_the_machine() -> dict[str, Any]:
+    memory = int(usable_memory() * _SHARE_OF_MEMORY)
+    return {"workers": default_workers(max_memory=memory), "max_memory": memory}
 
 
 def _checked(
@@ -235,15 +256,13 @@ def _checked(
     """
     protocol = behaviours.protocol(address)
     has_start = bool(address.at or address.start)
-    memory = int(usable_memory() * _SHARE_OF_MEMORY)
     search = partial(
         check,
         start=behaviours.trace(address).until(address.at) if has_start else None,
-        workers=default_workers(max_memory=memory),
-        max_memory=memory,
         properties=properties,
         rule_evidence=False,
         needs_witnesses=False,
+        **_share_of_the_machine(),
     )
     known = None if missing_sizes(protocol) else known_search(protocol)
     if known and (known.constraints or known.actions or known.cover):
@@ -281,7 +300,7 @@ def play_on(protocol: Protocol, trace: Trace, level: Level) -> Trace | None:
     return None
 
 
-def _without_a_run(result: Result, checker: _Checker, conclusion: str) -> Ended:
+def _without_a_run(result: Result, checker: _Checker, ending: Ending) -> Ended:
     if result.stopped:
         cause = "it has reached its time limit" if checker.is_late else result.stopped
         advice = "It has ruled nothing out. Choose smaller sizes, or search from a later step."
@@ -291,9 +310,8 @@ def _without_a_run(result: Result, checker: _Checker, conclusion: str) -> Ended:
     # With reductions, the checker's count is not that of the states which the pages show.
     is_reduced = result.eager or result.symmetry
     states = "states" if is_reduced else counted(result.distinct_states, "state")
-    return Ended(
-        Ending.RULED_OUT, f"{conclusion} The checker has covered all {states} that can follow."
-    )
+    conclusion = "No safety property can break from here. " if ending is Ending.RULED_OUT else ""
+    return Ended(ending, f"{conclusion}The checker has covered all {states} that can follow.")
 
 
 def _found(behaviours: Behaviours, address: Address, run: Trace) -> Ended:

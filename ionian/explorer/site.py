@@ -1,13 +1,14 @@
 """The pages of one version of the spec."""
 
 import traceback
+from collections.abc import Callable
 from dataclasses import dataclass, replace
 from urllib.parse import urlencode
 
 from starlette.applications import Starlette
 from starlette.datastructures import Headers, QueryParams, UploadFile
 from starlette.requests import Request
-from starlette.responses import RedirectResponse, Response
+from starlette.responses import PlainTextResponse, RedirectResponse, Response
 from starlette.routing import Route
 from starlette.types import Message
 
@@ -20,6 +21,8 @@ from ionian.explorer.address import (
 )
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.files import TOO_LARGE, Opened, is_small_enough, open_file, save_run
+from ionian.explorer.game.levels import Level
+from ionian.explorer.game.lookahead import Outlook
 from ionian.explorer.game.play import Game, Task
 from ionian.explorer.graph import graph_view
 from ionian.explorer.history import history_view
@@ -27,7 +30,7 @@ from ionian.explorer.lemmas import Lemmas
 from ionian.explorer.notices import captions, notices
 from ionian.explorer.recorded import RecordedBehaviours
 from ionian.explorer.rules import RuleCards
-from ionian.explorer.search import Ending, Search, missing_sizes
+from ionian.explorer.search import Ending, Search, first_aims, missing_sizes
 from ionian.explorer.searches import Searches
 from ionian.explorer.sources import Sources
 from ionian.explorer.stored_runs import Runs, StoredRun
@@ -110,6 +113,7 @@ class Site:
                 for page, answer in pages.items()
             ),
             Route("/", self.beginning),
+            Route(f"{places[1]}/outlook", self.outlook, methods=["POST"]),
             Route(f"{self.home}/play", self.first_level),
             Route(f"{self.home}/lemmas", self.all_lemmas),
             Route(f"{self.home}/rules", self.all_rules),
@@ -144,6 +148,7 @@ class Site:
     def close(self) -> None:
         """End the searches."""
         self.searches.close()
+        self.game.lookahead.close()
 
     # --- The states of the protocol and of the levels
 
@@ -187,9 +192,26 @@ class Site:
         broken = [truth for truth in truths if truth and truth.explanation]
         contents |= proof_view(self.lemmas, run.behaviours, run.address, broken)
         contents["notices"] = list(notices(run.behaviours, run.given, run.address))
+        if run.task:
+            contents["outlook"] = self._outlook(run, self.game.lookahead.known)
+        else:
+            contents["aims"] = first_aims(run.behaviours.protocol(run.address))
         if run.address.file in self.uploads:
             contents["of_file"] = self._runs_of(run.address.file)
         return self.page("level.html" if run.task else "explore.html", here=run.here, **contents)
+
+    async def outlook(self, request: Request) -> Response:
+        """Whether the task of a level can still be done, for the page's script."""
+        run = self._run(request, request.query_params)
+        return PlainTextResponse(self._outlook(run, self.game.lookahead.ask))
+
+    @staticmethod
+    def _outlook(run: _Run, answer: Callable[[Level, Address], Outlook]) -> Outlook:
+        assert run.task is not None, "the path names a level"
+        free = run.task.without_the_rule(run.behaviours, run.address.cut(run.address.at))
+        if free.left_out or not run.task.includes(free):
+            return Outlook.NOT_RULED_OUT
+        return answer(run.task.level, free)
 
     async def graph(self, request: Request) -> Response:
         """The states that follow a state."""
@@ -226,9 +248,11 @@ class Site:
         fields = request.query_params
         is_new = request.method == "POST" and "id" not in fields
         run = self._run(request, fields) if is_new else self._run_of(request)
+        if is_new and run.task:
+            run = replace(run, address=run.task.without_the_rule(run.behaviours, run.address))
         protocol = run.behaviours.protocol(run.address)
         if is_new:
-            level = run.task.level if run.task and run.task.rule else None
+            level = run.task.level if run.task else None
             name = self.searches.add(Search(protocol, run.address, level, self.sources))
             query = urlencode({"id": name, "of": run.address.query()})
             return RedirectResponse(f"{request.url.path}?{query}", 303)
@@ -246,6 +270,7 @@ class Site:
             here=run.here,
             address=run.address,
             search=search,
+            task=run.task,
             id=fields.get("id", ""),
             quorums=quorum_texts(protocol),
             larger=missing_sizes(protocol) if is_ruled_out else {},

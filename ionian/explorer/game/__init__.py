@@ -4,6 +4,7 @@ Each asks the player to do something, and most ask for what a rule of the protoc
 
 - `levels.py`: the story, the task and the set-up of each level.
 - `goals.py`: each task as a condition. A run wins once it has reached a state that satisfies it.
-- `dead_ends.py`: states from which a task can no longer be done.
+- `lookahead.py`: asks the checker whether a task can still be done.
+- `dead_ends.py`: the reasons for some common dead ends, in words.
 - `play.py`: a level as a page.
 """

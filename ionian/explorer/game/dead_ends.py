@@ -1,7 +1,7 @@
 """Why the task of a level cannot be done from a state any more, even without the level's rule.
 
-Each function returns the reason, or nothing. A reason is always true, but some dead ends have none.
-So the page also offers to begin again at any time.
+Each function returns the reason, or nothing. A test compares each reason with the checker. Add no
+further ones: `lookahead.py` finds the other dead ends.
 """
 
 from ionian.explorer.game.goals import (
@@ -63,7 +63,7 @@ def no_majority(state: State) -> str:
 
 def no_leader(state: State) -> str:
     """For the first commit."""
-    return "" if state.role[N1] == Role.LEADER else _FOLLOWS_FOR_GOOD
+    return _FOLLOWS_FOR_GOOD if state.role[N1] == Role.FOLLOWER else ""
 
 
 def no_rival_in_term_1(state: State) -> str:
@@ -73,13 +73,7 @@ def no_rival_in_term_1(state: State) -> str:
 
 def no_rival_in_term_2(state: State) -> str:
     """For two winners, if old votes count."""
-    contenders = _contenders(state, 2)
-    if len(contenders) < 2:
-        return _needs_two_candidates(2)
-    has_a_vote = {reply.candidate for reply in state.vote_replies if reply.vote_granted}
-    if sum(node in has_a_vote or _may_get_a_vote(state, node, 2) for node in contenders) < 2:
-        return "Only one candidate can get a second vote: all nodes have voted in term 2."
-    return ""
+    return "" if len(_contenders(state, 2)) > 1 else _needs_two_candidates(2)
 
 
 def _needs_two_candidates(term: int) -> str:
@@ -120,7 +114,7 @@ def no_heartbeat_for_v1(state: State) -> str:
 def no_figure_8(state: State) -> str:
     """For the commit and the loss of v1."""
     if "v2" not in values_of(state, N2):
-        return "n1 has replaced v2 in the log of n2, so no node can overwrite v1."
+        return "v2 is gone from the log of n2, so no node can overwrite v1."
     if not _may_win(state, N2, 4):
         return _cannot_win(4)
     if not v1_was_committed(state):

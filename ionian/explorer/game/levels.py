@@ -40,7 +40,9 @@ class Level:
         learned: What the player has seen at the end.
         hint: One way to do it.
         rule: The rule that makes the task impossible; empty if it is possible.
-        breaks: A property of the spec that each win breaks. "Show me how" searches for that.
+        breaks: A property of the spec that a win breaks. "Show me how" searches for that.
+        witness: A condition in the spec language that is true in each state with the `goal`. If
+            the checker finds no run to it, the task cannot be done. The default is `not breaks`.
         finish: What "Show me how" adds, and the player may have to do after that violation.
         start: The captions of the steps that have already happened.
         dead_end: See `dead_ends.py`.
@@ -56,6 +58,7 @@ class Level:
     hint: str = ""
     rule: str = ""
     breaks: str = ""
+    witness: str = ""
     finish: Finish | None = None
     start: tuple[str, ...] = ()
     dead_end: Callable[[State], str] = dead_ends.never
@@ -112,6 +115,7 @@ _RAFT = (
         "each message had to arrive.",
         hint="Choose “n1 starts an election” below. "
         "Deliver its message to another node, deliver the answer, and let n1 win.",
+        witness="any(self.role[n] == Role.LEADER for n in Node)",
         dead_end=dead_ends.no_majority,
     ),
     Level(
@@ -130,6 +134,7 @@ _RAFT = (
         hint="The client sends v1 to n1. Then n1 sends v1 to another node, and hears that it has "
         "arrived.",
         start=_elected("n1", "n2", 1),
+        witness="any(self.commit_index[won.node] > 0 for won in self.leaders)",
         dead_end=dead_ends.no_leader,
     ),
     Level(
@@ -201,6 +206,13 @@ _RAFT = (
         "A leader of an earlier term finds no majority any more. If it committed alone, "
         "its clients would lose the value.",
         rule="commit needs a majority",
+        witness="""any(
+            old.term < new.term
+            and self.commit_index[old.node] > 0
+            and all(self.log[new.node][i].value != self.log[old.node][1].value
+                    for i in self.log[new.node].indices())
+            for old in self.leaders for new in self.leaders
+        )""",
         finish=Finish(("client_request", "advance_commit")),
         start=_TWO_LEADERS,
         dead_end=dead_ends.nothing_of_its_own,
@@ -250,6 +262,12 @@ _RAFT = (
         hint="Let n1 commit v1. Then make n2, which does not have v1, the leader of term 4.",
         rule="commit only entries of the current term",
         breaks="leader_completeness",
+        # The property may never break: n2 can restart before n1 commits.
+        witness="""any(
+            all(self.log[n][k].value != self.committed[i].value
+                for n in Node for k in self.log[n].indices())
+            for i in self.committed.indices()
+        )""",
         dead_end=dead_ends.no_figure_8,
         start=(
             *_elected("n1", "n2", 1),
@@ -369,6 +387,14 @@ _PAXOS = (
         "leader is left alone. So real leaders wait for a random time before they try again.",
         hint="After each proposal, let the next ballot get two promises.",
         start=_V1_IS_PROPOSED,
+        witness="""not any(self.chosen_in(b, v) for b in Ballot for v in Value) and all(
+            any(m.ballot == b for m in self.accepts) and any(
+                all(not self.below(self.max_bal[a], b) and self.max_bal[a] != b
+                    and not any(m.acceptor == a and m.ballot == b for m in self.accepteds)
+                    for a in q)
+                for q in quorums(Acceptor))
+            for b in Ballot if b < 3
+        )""",
         dead_end=dead_ends.duel_is_over,
     ),
 )

@@ -1,11 +1,12 @@
 """A level as a page: where it starts, and whether the player has done it."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cache, cached_property
 
 from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.game.levels import LEVELS, Level
+from ionian.explorer.game.lookahead import Lookahead
 from ionian.explorer.steps import RuleEffect, steps_from
 from ionian.language.values import rule_id
 from ionian.model_check.shared.explaining.columns import Columns
@@ -38,6 +39,10 @@ class Task:
             and set(address.without) <= {self.rule}
             and address.path[: self.start.length] == self.start.path
         )
+
+    def without_the_rule(self, behaviours: Behaviours, address: Address) -> Address:
+        """The same steps after "Remove this rule", as far as they are possible."""
+        return behaviours.fitted(replace(address, without=(self.rule,) if self.rule else ()))
 
 
 @dataclass(frozen=True)
@@ -74,6 +79,7 @@ class Game:
         is_shipped = self._spec.__module__.startswith("ionian.spec.")
         self.levels = LEVELS.get(protocol.ir.name, ()) if is_shipped else ()
         self.task = cache(self._task)
+        self.lookahead = Lookahead(self._spec)
 
     @cached_property
     def behaviours(self) -> Behaviours:

@@ -1,8 +1,20 @@
-// The pages work without this. It adds the arrow keys, shows a step without reloading the page, updates a search, and remembers the state of each tab.
+// The pages work without this. It adds the arrow keys, shows a step without reloading the page, updates a search, asks for dead ends, and remembers the state of each tab.
+
+/** Each press waits for the page of the one before, whose links it needs. */
+let turn = Promise.resolve(), waiting = 0;
+function inTurn(work) {
+  waiting += 1;
+  turn = turn.then(work).catch(reportError).finally(() => (waiting -= 1));
+}
+
 addEventListener("keydown", (event) => {
   const to = { ArrowLeft: "prev", ArrowRight: "next" }[event.key];
   if (!to || event.ctrlKey || event.metaKey || event.altKey || event.target.matches("input, select, textarea, .canvas")) return;
-  document.querySelector(`a[rel=${to}]`)?.click();
+  if (event.repeat && waiting) return; // or the page would move on after the key is released
+  inTurn(() => {
+    const link = document.querySelector(`a[rel=${to}]`);
+    return link && follow(link);
+  });
 });
 
 /** The page at an address; null if the server does not answer. */
@@ -68,6 +80,7 @@ async function show(query) {
   if (location.search !== query) history.pushState(null, "", query);
   document.title = page.title;
   const wasDone = document.querySelector(".done");
+  for (const why of page.querySelectorAll(".refused")) why.open = Boolean(document.getElementById(why.id)?.open);
   patch(document.querySelector("main"), page.querySelector("main"));
   // A link that stays may lead elsewhere now, and what was typed belongs to the old state.
   document.querySelector("main :focus")?.blur();
@@ -78,18 +91,40 @@ async function show(query) {
   const hasNews = document.querySelector(".violated, .level .note, .notice, .message") || (!wasDone && document.querySelector(".done"));
   scrollTo(0, hasNews ? 0 : top);
   scrollToChosen();
+  lookAhead();
 }
 
-addEventListener("click", async (event) => {
+let nextLook;
+
+/** Ask the checker whether a level can still be done, until it answers or the player moves on. */
+function lookAhead() {
+  clearTimeout(nextLook);
+  const address = () => document.querySelector("[data-outlook]")?.dataset.outlook, asked = address();
+  if (!asked) return;
+  nextLook = setTimeout(async () => {
+    const outlook = await fetch(asked, { method: "POST" }).then((answer) => answer.text(), () => "");
+    if (address() !== asked) return;
+    if (outlook === "pending") lookAhead();
+    if (outlook === "dead end") inTurn(() => address() === asked && show(location.search));
+  }, 400);
+}
+lookAhead();
+
+async function follow(link) {
+  const again = link.matches(".step") ? `#${link.closest("section").id} :is(.step, summary)` : link.rel ? `a[rel=${link.rel}]` : "[aria-current]:is(.row, .box)";
+  const byKeyboard = link.matches(":focus-visible");
+  await show(new URL(link.getAttribute("href"), location.href).search);
+  if (byKeyboard) (document.querySelector(".done a.button") ?? document.querySelector(again))?.focus({ preventScroll: true });
+}
+
+addEventListener("click", (event) => {
   // The first half of a double click has changed the page, so the second would hit something else.
   if (event.detail > 1 && event.target.closest("main :is(a, button)")) return event.preventDefault();
   const link = event.target.closest(".step, .row, .box, .moves a");
   if (!link || event.ctrlKey || event.metaKey || event.shiftKey || event.altKey) return;
   event.preventDefault();
-  const again = link.matches(".step") ? `#${link.closest("section").id} :is(.step, summary)` : link.rel ? `a[rel=${link.rel}]` : "[aria-current]:is(.row, .box)";
-  const byKeyboard = link.matches(":focus-visible");
-  await show(new URL(link.getAttribute("href"), location.href).search);
-  if (byKeyboard) (document.querySelector(".done a.button") ?? document.querySelector(again))?.focus({ preventScroll: true });
+  const shown = follow(link);
+  inTurn(() => shown);
 });
 addEventListener("popstate", () => location.search !== wanted && show(location.search));
 scrollToChosen();

@@ -178,3 +178,18 @@ def test_a_step_shows_within_100_ms(raft: str, page: Any) -> None:
         times.append(1000 * (spent() - before))
     print(f"median {statistics.median(times):.0f} ms, at most {max(times):.0f} ms")  # noqa: T201  # shown with -s
     assert statistics.quantiles(times, n=20)[-1] < 100
+
+
+@pytest.mark.slow
+def test_quick_presses_all_count_and_leave_the_reasons_open(raft: str, page: Any) -> None:
+    page.goto(f"{raft}/Raft?path=a0b1c0d0&at=1")
+    page.locator(".refused summary", has_text="n3: ").click()
+    page.evaluate(
+        """() => {
+            for (let i = 0; i < 3; i++)
+                document.body.dispatchEvent(
+                    new KeyboardEvent("keydown", { key: "ArrowRight", bubbles: true }));
+        }"""
+    )
+    page.get_by_role("status").get_by_text("Step 4").wait_for()
+    assert page.locator(".refused[open] summary").inner_text().startswith("n3: ")

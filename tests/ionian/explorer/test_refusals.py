@@ -121,3 +121,35 @@ def test_a_restart_that_changes_nothing_is_not_stopped_by_the_rule():
 def test_a_guard_that_asks_for_its_rule_still_stops_a_step(load_spec):
     refused = refused_at(load_spec(GATE).Gate(Scope(node=1)), "a0")["go(n=n1)"]
     assert (refused.rules, refused.changes_nothing) == (("ask first",), False)
+
+
+def test_a_late_prepare_is_explained_beside_a_possible_one():
+    for path in ("a0a1a2b1", "a0a1b1"):
+        (reason,) = refused_at(Paxos(), path)["a1 promises ballot 0"].reasons
+        assert reason.why == "It is false that the promise, if any, is below 0."
+
+
+def test_a_missing_promise_is_named():
+    (reason,) = refused_at(Paxos(), "a0b0")["ballot 0 proposes v1"].reasons
+    assert (reason.why, reason.values) == ("None of the promises has acceptor a2 and ballot 0.", "")
+
+
+def test_a_message_to_another_node_is_no_step_that_the_reader_could_try():
+    refused = refused_at(Raft(), "a0b1c0d0")
+    assert "n2 → n1 vote granted, term 1" in refused
+    assert not {"n1 → n1 RequestVote, term 1", "n2 → n3 vote granted, term 1"} & refused.keys()
+
+
+def test_each_step_of_paxos_is_offered_or_explained():
+    protocol = Paxos()
+    columns = Columns(protocol)
+    chance = random.Random(shifted(0))
+    state = protocol.initial_states()[0]
+    for _ in range(12):
+        possible, impossible = steps_from(protocol, columns, state)
+        shown = {each.caption for each in possible} | {each.what for each in impossible}
+        for act in protocol.ir.actions:
+            for step in protocol.choices(act, state):
+                if protocol.attempt(state, step) is None:
+                    assert caption_of(columns, step, state, state) in shown
+        state = protocol.step(state, chance.choice(possible).step)

@@ -49,7 +49,7 @@ def test_along_a_random_walk_all_steps_are_offered_or_refused(name: str) -> None
         forbidden = {(found.step.action, found.column) for found in impossible}
         assert refused <= forbidden
         plain = [found for found in impossible if not found.rules and not found.changes_nothing]
-        assert {(found.step.action, found.column) for found in plain} <= refused
+        assert all(protocol.attempt(state, found.step) is None for found in plain)
         assert all(found.reasons for found in impossible)
         assert all(reason.why and reason.place for found in impossible for reason in found.reasons)
         assert len(draw_cluster(protocol, columns, state).nodes) == len(columns.names)
