@@ -25,6 +25,7 @@ from benchmarks.serve.clusters import ETCD, IONIAN, Cluster, fetch, until
 from tests.service.etcd import strategies as some
 from tests.service.etcd import wire
 from tests.service.etcd.clients import EVERYTHING, Client, Watch, etcdctl, needs_etcd
+from tests.service.etcd.later_releases import in_any_release
 
 pytestmark = [needs_etcd, pytest.mark.slow]
 
@@ -574,12 +575,4 @@ def test_the_gateway(pair):
 
     for path, fields in GATEWAY_CALLS:
         theirs, ours = (post(node, path, fields) for node in pair.nodes)
-        is_newer_error = theirs[0] >= 400 and "error" not in theirs[1][0]
-        assert (as_in_a_newer_gateway(*ours) if is_newer_error else ours) == theirs, path
-
-
-def as_in_a_newer_gateway(status, bodies):
-    """In Debian's etcd 3.5, errors lack the field `error`, and never have status 412."""
-    (body,) = bodies
-    assert body.pop("error") == body["message"]
-    return 400 if status == 412 else status, [body]
+        assert in_any_release(*ours) == in_any_release(*theirs), path

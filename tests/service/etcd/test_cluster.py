@@ -56,7 +56,7 @@ def test_etcdctl(cluster):
     assert "attached keys([c])" in etcdctl(at, "lease", "timetolive", lease, "--keys")
     assert "TTL(1000)" in etcdctl(at, "lease", "keep-alive", lease, "--once")
     etcdctl(at, "lease", "revoke", lease)
-    assert etcdctl(at, "del", "a", "z") == "2\n"
+    assert etcdctl(at, "del", "a", "z").splitlines()[-1] == "2"  # 3.5 first warns of the range
     etcdctl(at, "compact", "5")
     assert "has been compacted" in etcdctl(at, "watch", "a", "--rev=2", status=5)
     assert etcdctl(at, "endpoint", "health").count("is healthy") == 3

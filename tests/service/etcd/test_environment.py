@@ -114,6 +114,7 @@ def test_etcds_own_defaults_give_one_warning_and_its_protections_are_refused():
     (warning,) = check(defaults, supported)
     assert warning.count("ETCD_") > 40
     others = defaults.keys() - set(supported)
+    others -= {"ETCD_SELF_SIGNED_CERT_VALIDITY"}  # of 3.5; it matters only with AUTO_TLS
     protections = list(filter(re.compile("CRL|TLS|CERT|CIPHER|WHITELIST|WAL_").search, others))
     assert len(protections) >= 10
     for name in protections:
