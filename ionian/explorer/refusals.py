@@ -141,7 +141,8 @@ class Refusals:
             found = [self._by_rules(each, column) for each in self._stopped(column)]
             found += self._idle(column, {each.what for each in found})
             enabled = [each for each in failures if isinstance(each.tried.outcome, State)]
-            self._explained |= {(column, self._choice(each.step)) for each in (*found, *enabled)}
+            steps = [each.step for each in found] + [each.step for each in enabled]
+            self._explained |= {(column, self._choice(step)) for step in steps}
             is_only_one = not (found or enabled or self._offered[column])
             found += self._by_guards(column, {each.what for each in found}, is_only_one)
             if is_only_one and not found:

@@ -22,6 +22,7 @@ from ionian.model_check.checking.check import check
 from ionian.model_check.explore.confirm.result import Result
 from ionian.model_check.shared.loading.conditions import Condition, claims_for, with_claims
 from ionian.model_check.shared.running.derived import instance_like
+from ionian.model_check.shared.running.evaluation import successors
 from ionian.model_check.shared.running.trace import Trace
 from ionian.platforms.children import Child, StartMethod
 from ionian.spec.language import IonianError, Protocol
@@ -57,7 +58,9 @@ def outlook_of(protocol: Protocol, level: Level, run: Trace, seconds: float) -> 
     """The checker's answer for the end of a run."""
     search = goal_search(protocol, level, run)
     result = search(eager=True, max_time=seconds, times_preparation=False)
-    return Outlook.DEAD_END if result.verdict == "holds" else Outlook.NOT_RULED_OUT
+    # A search that can take no step gets no passing verdict, but it is complete.
+    is_stuck = result.trace is None and not any(successors(protocol, run.states[-1]))
+    return Outlook.DEAD_END if result.verdict == "holds" or is_stuck else Outlook.NOT_RULED_OUT
 
 
 class _Question(NamedTuple):

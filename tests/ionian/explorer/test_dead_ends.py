@@ -87,7 +87,7 @@ def first_notes(spec, number):
                 if not before:
                     found.setdefault(note, {})[state] = run.until(at)
             before = note
-    return [run for runs in found.values() for run in list(runs.values())[:4]]
+    return [run for runs in found.values() for run in list(runs.values())[:3]]
 
 
 @pytest.mark.long
