@@ -59,7 +59,8 @@ def outlook_of(protocol: Protocol, level: Level, run: Trace, seconds: float) -> 
     search = goal_search(protocol, level, run)
     result = search(eager=True, max_time=seconds, times_preparation=False)
     # A search that can take no step gets no passing verdict, but it is complete.
-    is_stuck = result.trace is None and not any(successors(protocol, run.states[-1]))
+    state = run.states[-1]
+    is_stuck = result.trace is None and all(to == state for _, to in successors(protocol, state))
     return Outlook.DEAD_END if result.verdict == "holds" or is_stuck else Outlook.NOT_RULED_OUT
 
 

@@ -91,7 +91,7 @@ def test_a_page_changed_in_place_equals_the_page_of_its_link(raft: str, page: An
     page.goto(f"{raft}/Raft?without=vote-once-per-term")
     chance = random.Random(1)
     for number in range(16):
-        page.evaluate("document.querySelector('.refused').open = true")
+        page.evaluate("document.querySelector('.truths details').open = true")
         page.locator("[type=number][name=node]").fill("7")
         links = page.locator("a.row" if number % 5 == 4 else "a.step").all()
         with page.expect_navigation():
