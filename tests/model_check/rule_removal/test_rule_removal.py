@@ -10,9 +10,9 @@ from pathlib import Path
 
 import pytest
 
+from ionian.checks import rule_removal as removals
 from ionian.cli.main import run
 from ionian.model_check.checking.check import check
-from ionian.model_check.rule_removal import removals
 from ionian.model_check.rule_removal.experiments import (
     EXPERIMENTS,
     Experiment,
