@@ -84,6 +84,9 @@ class User:
         file = min(Path().glob(pattern))
         file.write_bytes(file.read_bytes()[:-2])
 
+    def remove(self, file):
+        Path(file).unlink()
+
     def delete(self, folder):
         shutil.rmtree(folder)
 
