@@ -136,8 +136,8 @@ def leaves(request: pb.TxnRequest) -> Iterator[pb.RequestOp]:
 
 def may_return_records(operation: pb.RequestOp) -> bool:
     """Whether the size of an operation's response depends on the store."""
-    wants_earlier = operation.request_put.prev_kv or operation.request_delete_range.prev_kv
-    return wants_earlier or operation.HasField("request_range")
+    kind = str(operation.WhichOneof("request"))
+    return kind == "request_range" or getattr(operation, kind).prev_kv
 
 
 def has_put(request: pb.TxnRequest) -> bool:

@@ -134,6 +134,8 @@ class Member:
         self.is_quarantined = asyncio.Event()
         self._disk = DiskSpace(folder)
         self._awaited = awaited
+        self._bounded_version = commands.BOUNDED_VERSION
+        """Once the log has this version, no older member gets further, so plain entries will do."""
         self._calls = count(secrets.randbits(62))
         """From a random start, so that no other member and no earlier process has used them."""
         self._cluster_id = hashed(cluster)
@@ -175,7 +177,7 @@ class Member:
         call = next(self._calls)
         place = self._awaited[call] = []
         try:
-            result = await self._apply(commands.Bounded(call, write), commands.BOUNDED_VERSION)
+            result = await self._apply(commands.Bounded(call, write), self._bounded_version)
         except NotApplied as error:
             if not isinstance(error.__cause__, MissingVersion):
                 raise
@@ -204,6 +206,7 @@ class Member:
         while True:
             with suppress(ReplicaError):
                 await self._apply(repeatable, commands.BOUNDED_VERSION)
+                self._bounded_version = 1
                 return
             await asyncio.sleep(self.limits.election_timeout)
 

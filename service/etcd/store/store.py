@@ -10,7 +10,6 @@ from ionian.service.etcd.api import messages as pb
 from ionian.service.etcd.api.checks import has_put
 from ionian.service.etcd.api.errors import Error, EtcdError
 from ionian.service.etcd.api.long_responses import MAX_RECORD_BYTES, Response, completed
-from ionian.service.etcd.api.schema import Message
 from ionian.service.etcd.store import commands, ranges, transaction
 from ionian.service.etcd.store.commands import Command, Describe
 from ionian.service.etcd.store.incremental import copying_effort, paced, sorted_in_runs
@@ -92,46 +91,37 @@ class Store:
             raise SystemExit(f"{found} ({error})") from None
         if type(command) is commands.Put:  # most commands are, and none is long
             return self._write(pb.PutRequest.FromString(command.request))
-        match command:
-            case commands.Bounded():
-                request = _request_in(command.write)
-                work = partial(self._write_bounded, request, command.call)
-            case commands.Txn() | commands.DeleteRange():
-                request = _request_in(command)
-                work = partial(self._write, request)
-            case _:
-                return paced(self._effort(command), partial(self._result, command))
+        if type(command) is commands.Bounded:
+            request = _request_in(command.write)
+            work = partial(self._write, request, command.call)
+        elif type(command) is commands.Txn or type(command) is commands.DeleteRange:
+            request = _request_in(command)
+            work = partial(self._write, request)
+        else:
+            return paced(self._effort(command), partial(self._result, command))
         return paced(transaction.effort(self.keyspace, request), work)
 
-    def _write(self, request: Request) -> Result:
-        """The result is the whole response, since earlier releases have its checksum."""
-        changes = Transaction(self.keyspace, self.leases)
+    def _write(self, request: Request, call: int | None = None) -> Result:
+        """`call` is that of a `Bounded`."""
+        if self.alarms and _needs_space(request):
+            return Error.NO_SPACE.name
+        if call is None:
+            changes = Transaction(self.keyspace, self.leases)
+        else:
+            place = self.awaited.get(call)
+            changes = Transaction(self.keyspace, self.leases, MAX_RECORD_BYTES, place is not None)
         try:
-            response = self._run(changes, request)
+            response = changes.run(request)
         except EtcdError as refused:
             return refused.error.name
         if not changes.size:
             return response.SerializeToString()
-        whole = completed(response, changes.lists, changes.size)
-        return whole if isinstance(whole, bytes) else b"".join(whole.pieces())
-
-    def _write_bounded(self, request: Request, call: int) -> Result:
-        place = self.awaited.get(call)
-        changes = Transaction(self.keyspace, self.leases, MAX_RECORD_BYTES, place is not None)
-        try:
-            response = self._run(changes, request)
-        except EtcdError as refused:
-            return refused.error.name
-        if not changes.size:
-            return response.SerializeToString()
+        if call is None:  # earlier releases have the checksum of the whole response
+            whole = completed(response, changes.lists, changes.size)
+            return whole if isinstance(whole, bytes) else b"".join(whole.pieces())
         if place is not None:
             place.append(completed(response, changes.lists, changes.size))
         return changes.size
-
-    def _run(self, changes: Transaction, request: Request) -> Message:
-        if self.alarms and _needs_space(request):
-            raise EtcdError(Error.NO_SPACE)
-        return changes.run(request)
 
     def _effort(self, command: Command) -> int:
         match command:
