@@ -93,6 +93,8 @@ class Store:
             return self._write(pb.PutRequest.FromString(command.request))
         if type(command) is commands.Bounded:
             request = _request_in(command.write)
+            if type(request) is pb.PutRequest:
+                return self._write(request, command.call)
             work = partial(self._write, request, command.call)
         elif type(command) is commands.Txn or type(command) is commands.DeleteRange:
             request = _request_in(command)
