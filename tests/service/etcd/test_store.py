@@ -3,6 +3,7 @@
 import sys
 from itertools import count
 from random import Random
+from zlib import crc32
 
 import pytest
 from msgspec import msgpack
@@ -297,3 +298,27 @@ def test_stored_commands_and_snapshots_keep_opening():
 def test_a_command_of_a_later_release_stops_the_member():
     with pytest.raises(SystemExit, match="later release"):
         Store().apply(msgpack.encode([99]))
+
+
+def test_old_commands_keep_the_results_of_0_13_0():
+    """Members of that release compare the checksums of these bytes."""
+    everything = {"key": b"\0", "range_end": b"\0"}
+    deletion = everything | {"prev_kv": True}
+    inner = [{"request_range": everything | {"limit": 2}}, {"request_txn": {}}]
+    operations = [
+        {"request_put": {"key": b"a", "ignore_value": True, "prev_kv": True}},
+        {"request_txn": {"success": inner}},
+        {"request_range": everything | {"keys_only": True, "sort_order": "DESCEND"}},
+        {"request_delete_range": {"key": b"b", "prev_kv": True}},
+        {"request_range": {"key": b"b"}},
+    ]
+    store = Store()
+    checksum = 0
+    for size in (3, 700_000):
+        for command in (
+            *[put(key, value=key * size, prev_kv=True) for key in KEYS * 2],
+            commands.Txn(pb.TxnRequest(success=operations).SerializeToString()),
+            commands.DeleteRange(pb.DeleteRangeRequest(**deletion).SerializeToString()),
+        ):
+            checksum = crc32(apply(store, command), checksum)
+    assert checksum == 3887222275
