@@ -247,8 +247,9 @@ async def test_a_declared_copy_is_passed_on_as_it_is(virtual):
     assert await client.read("") == await client.wait_for("") == ["row"]
 
 
+@pytest.mark.parametrize("delay", [0, 1], ids=["before its round is confirmed", "afterwards"])
 @in_virtual_time
-async def test_a_long_copy_for_a_waiter_ends_before_the_next_command(virtual):
+async def test_a_long_copy_for_a_waiter_ends_before_the_next_command(virtual, delay):
     def fill(shelf):
         shelf.rows += [[[number]] for number in range(3000)]
 
@@ -257,10 +258,12 @@ async def test_a_long_copy_for_a_waiter_ends_before_the_next_command(virtual):
             shelf.rows.pop().clear()
 
     await found_with(virtual, fill, empty, size=3)
-    waiting = virtual[2].wait_for(lambda shelf: shelf.rows[1:])
-    await asyncio.sleep(1)
-    await asyncio.gather(virtual[1].submit(0), virtual[1].submit(1))
-    assert await waiting == [[[number]] for number in range(3000)]
+    for n in (1, 2, 3) * 2:
+        waiting = virtual[n].wait_for(lambda shelf: shelf.rows[1:])
+        if delay:
+            await asyncio.sleep(delay)
+        await asyncio.gather(virtual[n].submit(0), virtual[n].submit(1))
+        assert await waiting == [[[number]] for number in range(3000)]
 
 
 @pytest.mark.parametrize(

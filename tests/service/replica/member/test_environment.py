@@ -102,7 +102,8 @@ def test_an_earlier_snapshot_that_does_not_fit_does_not_fail_a_later_one(tmp_pat
         demand(self, index)
         is_demanded.set()
 
-    with BlockingReplica(Value(), folder=tmp_path, snapshot_bytes=50_000) as replica:
+    options = {"snapshot_bytes": 50_000, "election_timeout": 20}  # no idle snapshot may help
+    with BlockingReplica(Value(), folder=tmp_path, **options) as replica:
         monkeypatch.setattr(Files, "free_bytes", free_bytes)
         monkeypatch.setattr(SnapshotMachine, "demand", demand)
         replica.submit(bytes(100_000))
