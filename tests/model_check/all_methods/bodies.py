@@ -13,6 +13,7 @@ from tests.model_check.all_methods.body_forms import (
     HIDING,
     LEAVES,
     ONLY_IN_IONIAN,
+    PATTERN_FORMS,
 )
 from tests.model_check.all_methods.drafts import definitions
 from tests.model_check.all_methods.expressions import Names, value
@@ -36,12 +37,17 @@ GENERAL = Grammar(
     [(word, form) for word in AS_LINE for form in (*LEAVES[word], *FORMS[word])],
     bodies_of_a_seed=50,
 )
-FURTHER = Grammar(
-    "further",
-    {word: forms + FURTHER_FORMS.get(word, []) for word, forms in FORMS.items()},
-    [(word, form) for word, forms in FURTHER_FORMS.items() for form in forms],
-    bodies_of_a_seed=5,
-)
+
+
+def _extended(name, more, bodies_of_a_seed):
+    """A grammar that has further forms, and focuses on them."""
+    forms = {word: general + more.get(word, []) for word, general in FORMS.items()}
+    focused = [(word, form) for word in more for form in more[word]]
+    return Grammar(name, forms, focused, bodies_of_a_seed)
+
+
+FURTHER = _extended("further", FURTHER_FORMS, bodies_of_a_seed=5)
+PATTERNS = _extended("patterns", PATTERN_FORMS, bodies_of_a_seed=4)
 
 _DECLARED = re.compile(r"Stamp\(|same\(|store\(|self\.(some|sets|votes|logs?)(\[\w+\])* = ")
 """Where a declared type may convert a list that a later line reads."""
@@ -108,6 +114,10 @@ MEMBERS = [
 MODULE = """
 import copy, dataclasses, itertools, math
 from itertools import combinations, permutations
+from typing import assert_never, override
+type Same[T] = T
+type Log[T] = Seq[Index, Same[T]]
+type Nodes = Set[Node]
 Limit = 1
 Bounds = (Term(1), Term(2))
 Shuffled = (Term(2), Term(0), Term(1))
@@ -187,6 +197,8 @@ def random_body(seed, grammar):
         inner = expander.expanded("PURE\nif TEST: return TERM\nreturn t", 2)
         inner = indent("\n".join([*_starts(inner), inner]), "    ")
         methods += f"def helper(self, n: Node, p: Node) -> Term:\n{inner}\n"
+    if "self.own" in lines:
+        methods += "@override\ndef own(self, n: Node) -> Term: return self.x[n]\n"
     converts_list = re.search(r"= \(|list\(|tuple\(|\[\w+ for", lines) and _DECLARED.search(lines)
     differs = converts_list or expander.words & ONLY_IN_IONIAN
     return Body(methods, _spec(chance, methods), is_plain_python=not differs)

@@ -10,7 +10,7 @@ from ionian.language.scope_bounds.running import UNDEFINED
 from ionian.model_check.as_written.comparison import Comparison
 from ionian.model_check.as_written.program import Program
 from tests.language.parsing.idiom_specs import as_written, plain, variables
-from tests.model_check.all_methods.bodies import FURTHER, GENERAL, random_body
+from tests.model_check.all_methods.bodies import FURTHER, GENERAL, PATTERNS, random_body
 from tests.model_check.all_methods.parser_rewrites import applied_rewrites
 from tests.model_check.bounded.agreement import agree_folded
 from tests.model_check.explore.native.differential import random_state
@@ -18,11 +18,13 @@ from tests.spec_files import load
 
 BODIES = "bodies"
 _STATES, _FOLDED_STATES = 12, 2
-_ONLY_UNDEFINED_IN_IONIAN = re.compile("has no element|is below 0|beyond the| tie, ")
-"""The manual says so of a negative element, a key or a range beyond the scope, and a tie."""
+_ONLY_UNDEFINED_IN_IONIAN = re.compile("has no element|is below 0|beyond the| tie, |no case of")
+"""The manual says so of a negative element, a key or a range beyond the scope, a tie, and a `match`
+that lacks a case.
+"""
 
 
-def compare_bodies(seed, folder, tally, grammars=(GENERAL, FURTHER)):
+def compare_bodies(seed, folder, tally, grammars=(GENERAL, FURTHER, PATTERNS)):
     for grammar in grammars:
         count = grammar.bodies_of_a_seed
         for number in range(seed * count, (seed + 1) * count):

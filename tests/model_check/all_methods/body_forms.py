@@ -157,8 +157,9 @@ LEAVES = {
     ],
     "FROZEN": ["Set(SET)", "frozenset({NODE})", "Set()"],
     "DECLARING": ["q: Seq[Index, Term] = LOG", "s: Set[Node] = SET", "t: Term = NUMBER"],
+    "ALIASED": ["q: Log[Term] = LOG", "s: Nodes = SET", "t: Same[Term] = NUMBER"],
 }
-ONLY_IN_IONIAN = {"POSITION", "SEQ", "FROZEN", "DECLARING"}
+ONLY_IN_IONIAN = {"POSITION", "SEQ", "FROZEN", "DECLARING", "ALIASED"}
 
 FORMS = {
     "TERM": [
@@ -427,6 +428,36 @@ FURTHER_FORMS = {
     ],
 }
 """These forms have seeds of their own. An addition to `FORMS` changes every body."""
+
+PATTERN_FORMS = {
+    "TERM": ["copy.replace(Stamp(TERM), round=TERM).round", "self.own(NODE)"],
+    "PURE": [
+        "ALIASED\nPURE",
+        "match self.pair[NODE]:\n case (0, d) | (d, 1): t = d\n case (*_, u):\n  PURE",
+        "match TERM, MAYBE:\n case _, None: c = NUMBER\n case A, b if «TERM» ORDER b: t = A",
+        "match t, u:\n case u, t:\n  PURE",
+        "match MAYBE:\n case None: d = TERM\n case Term() as d: pass\nt = d",
+        "match TEST, TERM:\n case True, 0 | 1 as d: u = d\n case False, _:\n  PURE",
+        "match Stamp(TERM, TERM):\n case Stamp(0, t): pass\n case Stamp(round=A) if «TEST»: u = A",
+        "for z in self.stamps:\n match z:\n  case Stamp(d, 1) if d > TERM: c += 1",
+        "def h(A: Term) -> Term:\n match A, TEST:\n  case 0, _: return 1\n  "
+        "case b, True: return b\nt = h(TERM)",
+        "def h(b: Term) -> Term:\n match b:\n  case 0 | 1: return TERM\n assert_never(b)\n"
+        "t = h(TERM)",
+        "if TEST: t = TERM\nelif TEST: u = TERM\nelse: assert_never(t)",
+        "if TEST: assert_never(t)\nPURE",
+    ],
+    "LINE": [
+        "match Stamp(TERM, nodes=SET):\n case Stamp(nodes=s):\n  LINE\n  LOCAL.CHANGE",
+        "match STORED, KEPT:\n case r, q:\n  LINE",
+        "match KEPT.pop():\n case 0: return\n case t:\n  LINE",
+        "match self.net.receive(NODE), TERM:\n case (A, 1) if «TEST»:\n  TARGET = A",
+        "match BEST(self.stamps, key=lambda z: z.term, default=None):\n case Stamp(t):\n  LINE",
+        "match TERM:\n case 0: return\n case 1 if TEST: return\nassert_never(t)",
+        "match TERM:\n case 0 | 1:\n  LINE\n case other: assert_never(other)",
+    ],
+}
+"""Patterns, `assert_never`, `copy.replace`, aliases and `@override`, with seeds of their own."""
 
 AS_LINE = {
     "TERM": "t = @",

@@ -15,7 +15,7 @@ from ionian import language
 _FOLDER = Path(language.__file__).parent
 _MAKERS = {"expression", "assignment", "union_of", "_joined", "ast.copy_location"}
 _EDITORS = ("parser.replace", "parser.convert", "edits.setdefault")
-_OF_IDIOMS = {"rewrites.py", "statements.py", "accumulators.py"}
+_OF_IDIOMS = {"rewrites.py", "statements.py", "accumulators.py", "matches.py", "patterns.py"}
 _DISPATCHING = {"_of_language", "_statement", "meaning_of", "_rewritten", "_accumulated", "_filled"}
 """Each `case` of these functions reads a form of its own."""
 
