@@ -38,7 +38,7 @@ class ClaimLost(ReplicaError):
 
 
 class Diverged(ReplicaError):
-    """A command had another outcome here than on other nodes or before a restart, so it stopped."""
+    """The node differs from other nodes, or would have to replay commands under other code."""
 
 
 class Outdated(ReplicaError):

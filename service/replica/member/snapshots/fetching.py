@@ -17,6 +17,9 @@ from ionian.service.replica.member.snapshots.transfers import Transfers
 from ionian.service.replica.network.admission import Admission
 from ionian.service.replica.network.frames import AskSnapshot, Frame, GiveSnapshot
 
+_REQUESTS_PER_PEER = 30
+"""One goes out with each heartbeat. Then the next peer is asked: this one's disk may be full."""
+
 
 @dataclass(kw_only=True)
 class Fetcher:
@@ -34,17 +37,19 @@ class Fetcher:
     needed: int | None = None
     """The least index of the snapshot that this node wants; None if it wants none."""
     _given: GiveSnapshot | None = None
+    _requests: int = 0
 
     def beat(self, peers: list[int]) -> None:
-        """Ask the first of these peers that can answer, unless a snapshot is on its way."""
+        """Ask those peers in turn that can answer, unless a snapshot is on its way."""
         if self.needed is None or self._given is not None or self.transfers.receiving:
             return
-        for peer in peers:
-            roster = self.admission.met.get(peer)
-            # Release 0.13.0 does not know the request, and names no code.
-            if roster is not None and roster.code.accepted and not self.problem(peer):
-                self.send(peer, AskSnapshot(max(self.needed, self.log.storage.first_index())))
-                return
+        # Release 0.13.0 does not know the request, and names no code.
+        known = {peer for peer, roster in self.admission.met.items() if roster.code.accepted}
+        able = [peer for peer in dict.fromkeys(peers) if peer in known and not self.problem(peer)]
+        if able:
+            peer = able[self._requests // _REQUESTS_PER_PEER % len(able)]
+            self._requests += 1
+            self.send(peer, AskSnapshot(max(self.needed, self.log.storage.first_index())))
 
     def answer(self, peer: int, request: AskSnapshot) -> None:
         """At a healthy node: send a snapshot, or take one. The peer asks again."""
@@ -52,10 +57,10 @@ class Fetcher:
         if request.index > self.host.applied_index:
             return
         snapshot = self.log.storage.snapshot()
-        if snapshot is None or snapshot.last_index < request.index:
-            self.snapshots.demand(request.index)
-        else:
+        if snapshot is not None and snapshot.last_index >= request.index:
             self.transfers.give(peer, snapshot)
+        elif self.snapshots.failed_index < request.index:  # else each request would fail again
+            self.snapshots.demand(request.index)
 
     def receive(self, given: GiveSnapshot) -> None:
         """A peer's file is durable here."""
@@ -87,6 +92,7 @@ class Fetcher:
     def _continue_from_snapshot(self) -> None:
         """The applier restores the log's snapshot next. Give it the entries after that."""
         self.needed = self._given = None
+        self._requests = 0
         storage = self.log.storage
         for entry in storage.entries(storage.first_index(), self.host.applied_index).commands:
             self.applier.add(without_members(entry))

@@ -197,6 +197,15 @@ async def test_one_peer_with_a_good_state_is_enough(virtual):
     assert await virtual[3].read(rows, timeout=5) == {1}
 
 
+@in_virtual_time
+async def test_another_peer_is_asked_if_the_leaders_snapshot_fails(virtual):
+    await upgrade_node_3(virtual)
+    failures = []
+    virtual.node(1).store.snapshot = lambda: failures.append(None) or 1 / 0
+    assert await virtual[3].read(rows, timeout=8) == {1}
+    assert 1 <= len(failures) <= 4
+
+
 def slow_down_transfers(monkeypatch, seconds):
     """Returns the list of the transfers that have begun."""
     begun = []
