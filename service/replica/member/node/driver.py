@@ -627,8 +627,9 @@ class Driver:
 
     def _notice_catching_up(self) -> None:
         """Release stale reads once they cannot show less than in an earlier incarnation."""
-        shown = min(self._stored_at_start, self.node.log.last_index)
-        if self.wait is None and self.host.applied_index >= shown:
+        if self.wait is not None:
+            return
+        if self.host.applied_index >= min(self._stored_at_start, self.node.log.last_index):
             self.reads.catch_up()
 
     def _compare(self) -> None:
