@@ -2,9 +2,11 @@
 
 Applying:
 
+- `state_machine.py`: what the user's object must provide.
 - `applier.py`: schedules commands, reads and snapshots without blocking the event loop.
 - `long_work.py`: commands, queries and snapshots that continue in a thread.
 - `sessions.py`, `clients.py`: apply each command of a replica or a client exactly once.
+- `results.py`: what a caller gets, and what a session keeps of it.
 - `copies.py`: copies results and answers for their callers.
 - `counters.py`: raises fencing tokens and revisions after a restore.
 - `single_use.py`: rejects an object that a replica has already used.
@@ -13,6 +15,7 @@ Encoding:
 
 - `entries.py`: log entries. `log_format.py`: tracks which format the log uses.
 - `values.py`: commands, results and states. `chunking.py`: splits a large state into parts.
+- `snapshot_format.py`: the contents of a snapshot.
 - `columns.py`: encodes many dataclasses at once.
 - `declared_types.py`: the user's classes. `records.py`: dataclasses. `time_zones.py`: times.
 

@@ -12,8 +12,9 @@ from zlib import crc32
 from ionian.service.replica.machine import chunking
 from ionian.service.replica.machine.defaults import key_of
 from ionian.service.replica.machine.long_work import state_of
-from ionian.service.replica.machine.sessions import Sessions, StateMachine
+from ionian.service.replica.machine.sessions import Sessions
 from ionian.service.replica.machine.snapshot_code import checksum_of_snapshot, strings_of_snapshot
+from ionian.service.replica.machine.state_machine import StateMachine
 from ionian.service.replica.machine.values import Codec
 from ionian.service.replica.system.current import system
 

@@ -4,8 +4,6 @@ A replica numbers its batches of commands, and proposes each until it sees it ap
 batch of a replica's latest incarnation is applied. So there is one session for each node, and none
 has to expire. A session keeps the results that its node may still wait for: that node may skip the
 entries, and get a snapshot instead.
-
-A snapshot has the same form as in the oldest folders until an entry with a version was applied.
 """
 
 from collections import deque
@@ -13,65 +11,47 @@ from collections.abc import Callable, Collection, Generator, Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import partial
-from itertools import chain
-from typing import Any, Protocol
+from typing import Any
 
 from ionian.service.replica.errors import (
     CommandFailed,
     Outdated,
-    ReplicaError,
-    ResultLost,
     Unreadable,
 )
-from ionian.service.replica.formats import SECOND, SECOND_ENTRY, SECOND_SNAPSHOT
-from ionian.service.replica.machine import chunking, clients, counters, entries, outcomes, values
+from ionian.service.replica.formats import SECOND, SECOND_ENTRY
+from ionian.service.replica.machine import (
+    chunking,
+    clients,
+    counters,
+    entries,
+    outcomes,
+    snapshot_format,
+    values,
+)
 from ionian.service.replica.machine.clients import Clients, Ticket
 from ionian.service.replica.machine.copies import copied, waited_for
 from ionian.service.replica.machine.default_overrides import Overrides
-from ionian.service.replica.machine.defaults import allowing_losses, check_losses, for_backup
+from ionian.service.replica.machine.defaults import for_backup
 from ionian.service.replica.machine.digests import Digests, Mark
 from ionian.service.replica.machine.entries import UNVERSIONED, Batch, decode_batch
 from ionian.service.replica.machine.log_format import LogFormat
 from ionian.service.replica.machine.long_work import Copy, LongWork, state_of
 from ionian.service.replica.machine.named_outcomes import Baseline
+from ionian.service.replica.machine.results import (
+    MAX_KEPT_RESULT,
+    Failure,
+    detached,
+    from_kept,
+    to_kept,
+)
+from ionian.service.replica.machine.snapshot_format import Parts
+from ionian.service.replica.machine.state_machine import StateMachine, version_of
 from ionian.service.replica.system.current import system
 
-MAX_KEPT_RESULT = 4096
-"""The size in bytes of the largest result that snapshots include."""
 _WHOLE_NUMBERS = frozenset({type(None), bool, int})
 _SKIPPED = "the command was not applied, since the option skip names its entry"
 _MARK = 0
 """No node has this id. A snapshot has its digest there, unless it is from 0.2.0."""
-
-
-class StateMachine(Protocol):
-    """An object that can be replicated. No two of its methods ever run at the same time.
-
-    It may have an attribute `apply_version`: the highest version of commands that it can run.
-    `replicated_types` names the classes in its commands and snapshots that are not plain values.
-    A method `query` answers the questions of clients. A method `comparable_state` returns what the
-    nodes compare in place of their snapshots.
-    """
-
-    def apply(self, command: Any, /) -> Any:
-        """Execute a command, and return its result. Use no clock, randomness, file or network."""
-
-    def snapshot(self) -> Any:
-        """The whole state, or a `Copy` of it. This runs in a thread, and must have no effects."""
-
-    def restore(self, state: Any, /) -> object:
-        """Replace the whole state by a snapshot. This runs in another thread."""
-
-
-def version_of(machine: object) -> int:
-    """The version that an object declares; else 1. Raises ValueError."""
-    version = getattr(machine, "apply_version", 1)
-    if callable(version):  # a method for a command that is named "version"
-        return 1
-    if type(version) is not int or not 0 < version < 2**63:
-        name = f"{type(machine).__name__}.apply_version"
-        raise ValueError(f"{name} must be a positive integer; got {version!r}")
-    return version
 
 
 @dataclass(frozen=True, slots=True)
@@ -83,21 +63,11 @@ class Raised:
 
 
 @dataclass(slots=True)
-class Failure:
-    """In place of a result: the error for the caller."""
-
-    error: ReplicaError
-
-
-@dataclass(slots=True)
 class _Session:
     life: int
     next: int
     kept: dict[int, list[object]]
-    """Results by batch: bytes are an encoded result, a string is an exception, the rest is plain.
-
-    Empty bytes mean that the result was not kept. A list means that a client's session is unknown.
-    """
+    """The results by batch, in the forms of `results.py`."""
 
 
 @dataclass(slots=True)
@@ -119,18 +89,6 @@ class _Done:
 
 class _Skipped(Exception):
     pass
-
-
-@dataclass(frozen=True)
-class Parts:
-    """A snapshot, which is encoded while it is read."""
-
-    parts: Iterator[bytes]
-    is_copy: bool
-    """Whether the state is a copy. If not, the object is locked until the last part is read."""
-
-    def __iter__(self) -> Iterator[bytes]:
-        return self.parts
 
 
 class Sessions:
@@ -175,7 +133,7 @@ class Sessions:
         self._clients = Clients()
 
     def apply_entry(self, entry: bytes) -> Iterator[LongWork[object] | None]:
-        """Apply the next entry of the log. Raises Outdated before it, or Diverged after it."""
+        """Apply the next entry of the log. Raises Outdated before it."""
         if not entry:
             self._record(0)
             return iter(())
@@ -251,7 +209,7 @@ class Sessions:
                     kept.append(result)
                     forms.append(result)
                 elif not self._note_result(result, index, is_own, done):
-                    results[-1] = yield from _detached(result)
+                    results[-1] = yield from detached(result)
             if ticket is not None:
                 self._clients.keep(ticket, kept[-1])
             yield None
@@ -313,7 +271,8 @@ class Sessions:
         """Whether a client's command must be applied. If not, this notes its answer."""
         known = self._clients.answer(ticket)
         if known is not None:
-            done.add(self._result(known.kept), known.kept, ["client"])
+            result = from_kept(known.kept, self.reading.defaults.for_copies)
+            done.add(result, known.kept, ["client"])
         return known is None
 
     def _note_result(self, result: object, index: int, is_own: bool, done: _Done) -> bool:
@@ -323,7 +282,7 @@ class Sessions:
             return True
         is_private = type(result) is Copy or type(result) in values.SCALARS
         result = state_of(result)
-        data = _kept(result, self.codec)
+        data = to_kept(result, self.codec)
         try:
             form = self.reading.form_of(result, index)
         except Unreadable as error:
@@ -409,29 +368,30 @@ class Sessions:
         finally:
             self.snapshot_seconds = system().monotonic() - began
 
-    def _parts(self, sessions: object, of_clients: Clients, baseline: Baseline) -> Parts:
+    def _parts(self, sessions: dict[int, Any], of_clients: Clients, baseline: Baseline) -> Parts:
         snapshot = self.timed_snapshot()
-        whole = [sessions, state_of(snapshot)]
-        head = [SECOND_SNAPSHOT] if self.reading.format == SECOND else []
-        if head or self.version_in_use != UNVERSIONED:
-            whole += [self.version_in_use, of_clients.snapshot()]
-        if head:
-            whole.append(baseline)
-        return Parts(chain(head, chunking.split(whole, self.codec)), type(snapshot) is Copy)
+        contents = snapshot_format.Contents(
+            sessions,
+            state_of(snapshot),
+            self.version_in_use,
+            of_clients.snapshot(),
+            baseline if self.reading.format == SECOND else None,
+        )
+        return Parts(snapshot_format.encode(contents, self.codec), type(snapshot) is Copy)
 
     def restore(self, snapshot: Iterable[bytes], index: int = 0) -> None:
         """Restore the state and the sessions from the parts of the snapshot at an index."""
         place = f"the snapshot at index {index}"
         try:
-            sessions, state, *rest = self._decode(iter(snapshot))
+            contents = snapshot_format.decode(snapshot, self.codec)
         except Unreadable as error:
             raise self._outdated(place, error) from None
         self._clients = Clients()
-        if rest:
-            self._use(rest[0], place)
-        if len(rest) > 1:
-            self._clients.restore(rest[1])
-        self.reading.restore(rest[2] if len(rest) > 2 else None)
+        self._use(contents.version, place)
+        if contents.clients is not None:
+            self._clients.restore(contents.clients)
+        self.reading.restore(contents.baseline)
+        sessions = contents.sessions
         mark = Mark(*sessions.pop(_MARK, (index, index, 0)))
         if mark.index != index:  # release 0.2.0 has carried it over from an older snapshot
             mark = Mark(index, index, 0)
@@ -439,22 +399,13 @@ class Sessions:
         defaults = self.reading.defaults
         self._restored_with = defaults.first(self.reading.named_forms.baseline)
         try:
-            Overrides(defaults, self._restored_with).call(self.machine.restore, state)
+            Overrides(defaults, self._restored_with).call(self.machine.restore, contents.state)
         except Unreadable as error:
             raise self._outdated(place, error) from None
         except Exception as error:
             error.add_note(f"restore raised this for {place}")
             raise
         self.digests = Digests(mark.origin, index, [mark.digest])
-
-    def _decode(self, parts: Iterator[bytes]) -> Any:
-        """The list in a snapshot. In format 2, its last item is the baseline."""
-        if (head := next(parts)) != SECOND_SNAPSHOT:
-            return chunking.join(chain([head], parts), self.codec)
-        with allowing_losses() as marks:
-            *rest, baseline = chunking.join(parts, self.codec)
-        check_losses(baseline, self.codec.declared)
-        return [*rest, baseline | marks]
 
     def has_restored_too_early(self) -> bool:
         """Whether the log has recorded other defaults than the last `restore` ran with.
@@ -469,12 +420,8 @@ class Sessions:
 
     def baseline_in(self, snapshot: Iterable[bytes], index: int) -> Baseline:
         """The baseline of a snapshot. This changes nothing, and raises Outdated like `restore`."""
-        body = iter(snapshot)
-        if next(body) != SECOND_SNAPSHOT:
-            return {}
         try:
-            with allowing_losses():
-                return dict(chunking.join(body, self.reading.defaults.for_copies)[-1])
+            return snapshot_format.baseline_in(snapshot, self.reading.defaults.for_copies)
         except Unreadable as error:
             raise self._outdated(f"the snapshot at index {index}", error) from None
 
@@ -482,30 +429,9 @@ class Sessions:
         """Answer the batches that were applied within the restored snapshot."""
         session = self._sessions.get(self._node)
         if session is not None and session.life == self._incarnation:
+            codec = self.reading.defaults.for_copies
             for number, kept in session.kept.items():
-                self._answer(number, [self._result(item) for item in kept])
-
-    def _result(self, kept: object) -> object:
-        if isinstance(kept, str):
-            return Failure(CommandFailed(kept))
-        if isinstance(kept, list):
-            return Failure(clients.Expired("the cluster has forgotten the client's session"))
-        if kept == b"":
-            why = "this node caught up from a snapshot, which holds only small and plain results"
-            return Failure(ResultLost(f"the command was applied, but {why}"))
-        try:
-            return (
-                self.reading.defaults.for_copies.decode(kept) if isinstance(kept, bytes) else kept
-            )
-        except Unreadable as error:
-            return Failure(ResultLost(f"the command was applied, but its result holds {error}"))
-
-
-def _detached(result: object) -> Generator[LongWork[object], None, object]:
-    try:
-        return (yield from waited_for(copied(result)))
-    except TypeError as refusal:
-        return Failure(ResultLost(f"the command was applied, but {refusal}"))
+                self._answer(number, [from_kept(item, codec) for item in kept])
 
 
 def _described(error: Exception) -> str:
@@ -513,10 +439,3 @@ def _described(error: Exception) -> str:
         return f"{error!a:.1000}"
     except Exception:  # it would stop every node, again at each start
         return type(error).__name__
-
-
-def _kept(result: object, codec: values.Codec) -> bytes:
-    try:
-        return codec.encode(result) if chunking.is_small(result, MAX_KEPT_RESULT, codec) else b""
-    except TypeError, ValueError, AttributeError:
-        return b""

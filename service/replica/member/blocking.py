@@ -7,7 +7,7 @@ from typing import Any, Self, Unpack
 from ionian.service.replica.errors import Stopped
 from ionian.service.replica.loop_thread import LoopThread
 from ionian.service.replica.machine.long_work import Answer, Copy
-from ionian.service.replica.machine.sessions import StateMachine
+from ionian.service.replica.machine.state_machine import StateMachine
 from ionian.service.replica.member.divergence.state_comparison import StateComparison
 from ionian.service.replica.member.replica import Replica
 from ionian.service.replica.member.settings import AnyPath, Options

@@ -24,7 +24,7 @@ from ionian.service.replica.machine import class_schemas, entries, single_use, v
 from ionian.service.replica.machine.code_checksum import checksum_of_code
 from ionian.service.replica.machine.compared_state import METHOD, InitialState, compares_snapshot
 from ionian.service.replica.machine.long_work import Answer, Copy
-from ionian.service.replica.machine.sessions import StateMachine, version_of
+from ionian.service.replica.machine.state_machine import StateMachine, version_of
 from ionian.service.replica.member import settings
 from ionian.service.replica.member.client_requests.reads import Kind
 from ionian.service.replica.member.divergence.marker_file import Markers

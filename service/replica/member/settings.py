@@ -14,7 +14,7 @@ from ionian.impl.raft import Config, ConfigError
 from ionian.impl.raft.log import MAX_BATCH_ENTRIES
 from ionian.service.replica.checks import check_number, check_seconds
 from ionian.service.replica.machine.compared_state import METHOD, method_of
-from ionian.service.replica.machine.sessions import version_of
+from ionian.service.replica.machine.state_machine import version_of
 from ionian.service.replica.machine.values import codec_of
 from ionian.service.replica.network.certificates import TLS
 from ionian.service.replica.network.connection import MAX_FRAME

@@ -11,7 +11,7 @@ from types import FrameType
 from typing import Any
 
 from ionian.service.replica.machine import long_work, values
-from ionian.service.replica.machine.sessions import StateMachine
+from ionian.service.replica.machine.state_machine import StateMachine
 
 type View = Callable[[Any], object]
 type Seen = dict[str, object]

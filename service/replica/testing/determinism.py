@@ -15,7 +15,7 @@ from random import Random
 from ionian.platforms.engine_lock import exclusive
 from ionian.service.replica.checks import check_number
 from ionian.service.replica.machine import chunking, values
-from ionian.service.replica.machine.sessions import StateMachine
+from ionian.service.replica.machine.state_machine import StateMachine
 from ionian.service.replica.member.settings import check_function, check_methods
 from ionian.service.replica.testing import other_process
 from ionian.service.replica.testing.comparing import (

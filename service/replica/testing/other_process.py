@@ -12,7 +12,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from ionian.service.replica.machine import values
-from ionian.service.replica.machine.sessions import StateMachine
+from ionian.service.replica.machine.state_machine import StateMachine
 from ionian.service.replica.testing.comparing import Seen, View, step
 
 _IS_CHILD = "IONIAN_OTHER_PROCESS"

@@ -14,7 +14,7 @@ from msgspec import Struct
 
 from ionian.service.replica.errors import NotApplied, OutcomeUnknown, Overloaded, ReplicaError
 from ionian.service.replica.machine.entries import UNVERSIONED, Batch
-from ionian.service.replica.machine.sessions import Failure
+from ionian.service.replica.machine.results import Failure
 from ionian.service.replica.member.divergence.comparison import Comparison
 from ionian.service.replica.member.rolling_upgrades.compatibility import Readers, Undecided
 from ionian.service.replica.member.rolling_upgrades.versions import Versions

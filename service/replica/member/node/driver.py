@@ -39,7 +39,8 @@ from ionian.service.replica.formats import THIRD
 from ionian.service.replica.machine.applier import Applier
 from ionian.service.replica.machine.code_checksum import NO_USER_CODE
 from ionian.service.replica.machine.entries import decode_batch, has_commands
-from ionian.service.replica.machine.sessions import Sessions, StateMachine
+from ionian.service.replica.machine.sessions import Sessions
+from ionian.service.replica.machine.state_machine import StateMachine
 from ionian.service.replica.member.client_requests.commands import Commands
 from ionian.service.replica.member.client_requests.lost_proposals import LostProposals
 from ionian.service.replica.member.client_requests.reads import Kind, Reads

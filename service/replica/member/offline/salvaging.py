@@ -12,7 +12,8 @@ from ionian.service.replica.machine import single_use
 from ionian.service.replica.machine.code_checksum import checksum_of_code
 from ionian.service.replica.machine.entries import defaults_in
 from ionian.service.replica.machine.log_format import READING
-from ionian.service.replica.machine.sessions import Sessions, StateMachine
+from ionian.service.replica.machine.sessions import Sessions
+from ionian.service.replica.machine.state_machine import StateMachine
 from ionian.service.replica.member.divergence import marker_file, quarantine
 from ionian.service.replica.member.divergence.marker_file import Markers, repeated
 from ionian.service.replica.member.node.startup import read_folder
