@@ -4,11 +4,11 @@ Each trial has a fork of this process, so a mutant that is found costs a fractio
 """
 
 import gc
-import multiprocessing
 import resource
 import signal
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
+from functools import partial
 from itertools import count
 from multiprocessing.connection import Connection
 from types import FunctionType
@@ -21,6 +21,7 @@ from benchmarks.page import BenchmarkError
 from ionian.conformance.campaign import MIX
 from ionian.conformance.scenarios.outcome import Outcome
 from ionian.conformance.scenarios.runs import Planned, Runs
+from ionian.platforms.children import Child, StartMethod, wait_for
 
 ENDLESS = "does not end"
 SECONDS_FOR_A_RUN = 4
@@ -104,19 +105,17 @@ def trial(
     """Make some runs with the mutant in the place of `function`. None if it survives them."""
     if not chosen:
         return None
-    context = multiprocessing.get_context("fork")
-    reader, writer = context.Pipe(duplex=False)
-    child = context.Process(target=_try_here, args=(runs, mutant, function, chosen, writer))
-    child.start()
-    writer.close()
+    child = Child(partial(_try_here, runs, mutant, function, chosen), StartMethod.FORK)
     finding: Finding | None = None
     try:
         while True:
-            finding = reader.recv()
+            finding = child.pipe.recv()
     except EOFError:
-        child.join()
-    if child.exitcode not in (0, -signal.SIGPROF):
-        raise BenchmarkError(f"the trial of {mutant.name} has ended with status {child.exitcode}")
+        wait_for(child.process)
+    child.pipe.close()
+    status = child.process.exitcode
+    if status not in (0, -signal.SIGPROF):
+        raise BenchmarkError(f"the trial of {mutant.name} has ended with status {status}")
     return finding
 
 

@@ -171,15 +171,18 @@ class _Rewriter:
         headings = [part for case in line.cases for part in (case.pattern, case.guard) if part]
         rebound = set[str]().union(*map(bound_in, headings))
 
+        is_stable = not changes_state(line.subject)
+
         def kept_or_named(value: ast.expr, is_tested: bool) -> ast.expr:
-            # A variable stays in place where it can, so that a later test for None applies to it.
-            is_plain = isinstance(value, ast.Name) or (is_tested and _is_path(value))
-            if is_plain and rebound.isdisjoint(names_in(value)):
+            # A variable stays in place, so that reports show it, and a test for None applies to it.
+            stays = is_stable and _is_path(value) and rebound.isdisjoint(names_in(value))
+            if stays and (is_tested or isinstance(value, ast.Name)):
                 return value
+            # Python evaluates the whole subject, even a part that no pattern tests.
             at = ast.copy_location(ast.Pass(), value)
             name = self._new_name()
             named.append(assignment(_target(name, at), value))
-            return expression(at, name)
+            return value if stays else expression(at, name)
 
         match line.subject:
             case ast.Tuple(values) if not any(isinstance(v, ast.Starred) for v in values):

@@ -64,6 +64,8 @@ BODIES = CALLING | {
     "whole": "match self.vote:\n case Vote(kind=Kind.ASK) as v: self.votes = {v}",
     "rest": "match self.maybe, self.t:\n case None, _: pass\n case a, _: self.u = a",
     "narrowed": "match self.vote:\n case Vote(): self.votes = {self.vote}",
+    "narrowed in a tuple": "match self.vote, self.t:\n case Vote(), 1: self.votes = {self.vote}",
+    "read before a pop": "match self.log[-1], self.log.pop():\n case Vote(a), _: self.u = a",
     "whole tuple": "match self.t, self.u:\n case (1, _) as both: self.held = both",
     "pop": "match self.log.pop():\n case Vote(0): pass\n case Vote(a): self.u = a",
     "tie": "match max(self.votes, key=lambda v: v.term, default=None):\n"
