@@ -3,12 +3,14 @@
 import random
 import time
 from contextlib import closing
+from unittest.mock import Mock
 
 import pytest
 
 from ionian.explorer.game.goals import DUEL, N1, N2, beyond, chosen, values_of
 from ionian.explorer.game.lookahead import Outlook, goal_search, outlook_of
 from ionian.explorer.game.play import standing
+from ionian.explorer.search import MAX_SECONDS, _Checker, _to_the_goal
 from ionian.explorer.site import Site
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft, Role
@@ -120,6 +122,26 @@ def test_the_witness_of_a_level_is_true_at_its_goal_and_not_at_its_start(spec, n
 def test_no_note_contradicts_the_cards(number, captions):
     task, address = played(Raft, number, captions)
     assert standing(task, GAMES[Raft].behaviours, address).dead_end == ""
+
+
+@pytest.mark.long
+def test_show_me_how_finds_a_win_that_breaks_no_property():
+    """n2 sends v2 and restarts before n1 commits, so no leader ever lacks a committed entry."""
+    captions = (
+        *SOLUTIONS[9][:3],
+        *SOLUTIONS[9][4:10],
+        "n2 → n3 AppendEntries, term 4: no entries",
+        "n3 → n2 refuses AppendEntries",
+        "n2 sends AppendEntries: v2",
+        "n2 restarts",
+    )
+    task, address = played(Raft, 10, captions)
+    behaviours = GAMES[Raft].behaviours
+    assert standing(task, behaviours, address).dead_end == ""
+    checker = _Checker(Mock(), time.monotonic() + MAX_SECONDS)
+    won = behaviours.trace(_to_the_goal(behaviours, address, task.level, checker).found)
+    assert task.level.goal(won.states[-1])
+    assert behaviours.checker(address).violation(won, task.level.breaks) is None
 
 
 def test_the_page_promises_nothing_until_the_checker_has_answered():

@@ -203,4 +203,5 @@ def test_a_removed_rule_is_not_blamed_for_a_refusal(load_spec) -> None:
     start = protocol.initial_states()[0]
     state = protocol.attempt(start, protocol.choices(protocol.ir.action("wake"), start)[1])
     _, impossible = steps_from(protocol, Columns(protocol), state)
-    assert [each.reasons[0].why for each in impossible if each.what == "go"] == ["Needs: ready[n]."]
+    reasons = {each.what: each.reasons[0].why for each in impossible}
+    assert reasons["go(n=n1)"] == "Needs: ready[n]."
