@@ -20,7 +20,9 @@ from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.own_raft.limits import limits_refused
 from ionian.conformance.own_raft.output import NodeOutput, Transcript
 from ionian.conformance.paxos.cluster import PaxosCluster
+from ionian.conformance.scenarios.cluster import create_hosts
 from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
+from ionian.impl import paxos
 from ionian.impl.host import Host, events
 from ionian.impl.paxos import Accept, Accepted, Ballot, Message, Phase, Prepare, Promise, Proposal
 from ionian.language.errors import nearest_or
@@ -132,7 +134,8 @@ class PaxosLabCluster(LabCluster, PaxosCluster):
         return "ionian.impl.your_paxos"
 
     def _make_hosts(self, nodes: int, seed: int, settings: Mapping[str, Any]) -> Mapping[int, Host]:
-        return super()._make_hosts(nodes, seed, {})
+        # `package` names no module that could be imported.
+        return create_hosts(self.simulated, paxos, self.protocol, nodes, seed, {})
 
     def _handle(self, event: events.Event) -> None:
         n, host = event.host, self.hosts[event.host]
