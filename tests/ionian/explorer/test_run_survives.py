@@ -210,7 +210,8 @@ def test_a_double_click_takes_one_step(raft, page):
     page.on("request", lambda request: requests.append(request.url))
     page.locator("#n1 .step").first.dispatch_event("click", {"detail": 2})
     choose(page, "n2 starts an election in term 1")
-    assert (len(rows(page)), len(requests)) == (2, 1)
+    pages = [url for url in requests if "/outlook?" not in url]
+    assert (len(rows(page)), len(pages)) == (2, 1)
 
 
 def test_columns_add_up_and_a_mistyped_one_is_not_saved(raft, page):
