@@ -8,7 +8,7 @@
 - A temporal property is violated only by a loop that closes and is fair (`lassos.py`).
 """
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, replace
 from functools import cache, lru_cache, partial
 
@@ -21,7 +21,7 @@ from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.running.lassos import why_no_loop
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.verdicts import verdict
-from ionian.spec.language import IonianError, Protocol, State
+from ionian.spec.language import IonianError, Protocol, SpecError, State
 
 _KEPT_VALUES = 1 << 16
 """Enough for all properties along the explorer's longest run, so one more step costs one step."""
@@ -82,6 +82,19 @@ class RunChecker:
             return found
         lemma = next(self._violations(run, [p for p in checked if p.topic]), None)
         return [lemma] if lemma else []
+
+    def false_after(self, run: Trace, known: Collection[str] = ()) -> list[str]:
+        """The safety properties that the end of a run violates, apart from the known ones."""
+        found, errors = [], []
+        for name in (p.name for p in self.protocol.ir.safety_properties if p.name not in known):
+            try:
+                if self._is_false_after(run, name, len(run.steps)):
+                    found.append(name)
+            except SpecError as error:
+                errors.append(error)
+        if errors and not (found or known):  # one property may rely on another to be defined
+            raise errors[0]
+        return found
 
     def liveness_violations(self, run: Trace) -> list[RunViolation]:
         """The temporal properties that the loop of a run violates."""

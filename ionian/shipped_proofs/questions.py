@@ -1,5 +1,6 @@
 """Answers a question in each state of a run. It may use the helpers and history of the proof."""
 
+import ast
 import itertools
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -63,16 +64,34 @@ def values_along(run: Trace, expression: str) -> list[Any]:
     """
     if not isinstance(run, Trace) or run.origin.protocol is None:
         raise IonianError("`values_along` needs a run, such as the `trace` of a violated check")
+    return _values_from(0, run, expression)
+
+
+def value_at_end(run: Trace, expression: str) -> Any:
+    """The last of `values_along`."""
+    return _values_from(len(run.steps), run, expression)[0]
+
+
+def compared_in(expression: str) -> list[str]:
+    """The operands of the comparisons in an expression, which tell why it is false."""
+    tree = ast.parse(" ".join(expression.split()), mode="eval")
+    comparisons = (node for node in ast.walk(tree) if isinstance(node, ast.Compare))
+    operands = (operand for node in comparisons for operand in (node.left, *node.comparators))
+    return list(dict.fromkeys(map(ast.unparse, operands)))
+
+
+def _values_from(first: int, run: Trace, expression: str) -> list[Any]:
+    assert run.origin.protocol is not None
     parsed = _parsed(type(run.origin.protocol), expression)
     _check_recorded(parsed, run)
     taken = run if parsed.owner is type(run.origin.protocol) else _in_proof(parsed, run)
     evaluator = _Evaluator(parsed.question, taken)
     try:
-        found = [evaluator.values(state) for state in taken.states]
+        found = [evaluator.values(state) for state in taken.states[first:]]
     except Unbounded as error:
         raise QuestionError(parsed.question.text, f"{error}; name the one that you mean") from None
     lost = Undefined("the proof cannot follow the run this far")
-    return found + [lost] * (len(run.states) - len(found))
+    return found + [lost] * (len(run.states) - first - len(found))
 
 
 def _check_recorded(parsed: _Parsed, run: Trace) -> None:

@@ -62,6 +62,7 @@ class QuestionError(IonianError):
     def __init__(self, text: str, problem: str) -> None:
         shown = text if len(text) <= 60 else f"{text[:57]}..."
         super().__init__(f"cannot show `{shown}`: {problem}")
+        self.problem = problem
 
 
 @dataclass(frozen=True)

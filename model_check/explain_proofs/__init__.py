@@ -4,7 +4,8 @@ Nothing here runs a solver or depends on a protocol. The arguments for Raft and 
 `proofs/*/properties/`.
 
 - `property_record.py`: a property's argument, and the scenarios that break it.
-- `stored_runs.py`: replays a scenario in CPython.
+- `stored_runs.py`: replays a scenario in CPython. `step_patterns.py` reads its steps, and those of
+  users' scenarios.
 - `broken_lemmas.py`: the order in which lemmas become false along any run.
 - `property_summary.py`: combines these for the terminal, the explorer and `markdown.py`.
 - `names.py`: resolves a name. `definitions.py` explains helpers, variables and actions.

@@ -26,7 +26,7 @@ class Claim:
 
 @dataclass(frozen=True)
 class Phase:
-    """Some steps of a run, and what happens in them. A unique prefix of a step is enough."""
+    """Some steps of a run, and what happens in them. They are written as for `play`."""
 
     says: str
     steps: tuple[str, ...]

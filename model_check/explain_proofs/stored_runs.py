@@ -1,33 +1,49 @@
 """Replays steps that are stored as strings. A stored run is valid only while the spec allows it."""
 
 import pkgutil
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from contextlib import suppress
 
+from ionian.language.execution.action_arguments import initial_choices
 from ionian.model_check.explain_proofs.property_record import Scenario
-from ionian.model_check.shared.running.evaluation import outcome
+from ionian.model_check.explain_proofs.step_patterns import StepError, StepPattern, parse_step
+from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
-from ionian.spec.language import Protocol, SpecError, State, Step
+from ionian.spec.language import NotEnabled, Protocol, SpecError, State, Step
 
 
 def take(protocol: Protocol, texts: Iterable[str], initial: State | None = None) -> Trace:
-    """The run from an initial state, while each string is a prefix of exactly one enabled step."""
+    """The run from an initial state, while each string fits exactly one enabled step."""
     if initial is None:
         initial = protocol.initial_states()[0]
     steps: list[tuple[Step, State]] = []
-    for text in texts:
-        found = list(_matching(protocol, steps[-1][1] if steps else initial, text))
-        if len(found) != 1:
-            break
-        steps += found
+    with suppress(StepError):  # the spec has changed
+        for text in texts:
+            state = steps[-1][1] if steps else initial
+            fitting = offered(protocol, state, parse_step(protocol, text))
+            tried = ((step, after(protocol, state, step)) for step in fitting)
+            found = [(step, reached) for step, reached in tried if reached is not None]
+            if len(found) != 1:
+                break
+            steps += found
     return Trace(Origin.of(protocol), initial, tuple(steps))
 
 
-def _matching(protocol: Protocol, state: State, text: str) -> Iterator[tuple[Step, State]]:
-    actions = [action for action in protocol.ir.actions if text.startswith(f"{action.name}(")]
-    for step in (step for action in actions for step in protocol.choices(action, state)):
-        if str(step).startswith(text) and (reached := after(protocol, state, step)) is not None:
-            yield step, reached
+def offered(protocol: Protocol, state: State, pattern: StepPattern) -> list[Step]:
+    """The steps that fit a pattern, enabled or not."""
+    with guarded(protocol, f"a parameter of `{pattern.action.name}`", state):
+        return [step for step in protocol.choices(pattern.action, state) if pattern.fits(step)]
+
+
+def initial_steps(protocol: Protocol) -> dict[Step, State]:
+    """Each call of `init` that its guards allow, with its state."""
+    init, found = protocol.ir.init, {}
+    names = [binder.name for binder in init.parameters]
+    for arguments in initial_choices(init, protocol.context):
+        step = Step(init.name, tuple(zip(names, arguments, strict=True)))
+        with guarded(protocol, init.name, None), suppress(NotEnabled):
+            found[step] = protocol.initial_state(*arguments)
+    return found
 
 
 def after(protocol: Protocol, state: State, step: Step) -> State | None:

@@ -113,11 +113,11 @@ _MEMBERSHIP = {
 # --- Reads
 
 _THREE = Scope(node=3, term=2, index=2, value=1)
-_FIRST_ENTRY = ("elect(n=n1, t=1, q={n1, n2})", "append(n=n1", "copy(n=n2, t=1)")
+_FIRST_ENTRY = ("elect(n=n1, t=1, q={n1, n2})", "append(n=n1)", "copy(n=n2, t=1)")
 _SECOND_ENTRY = _phase(
     "n2 wins term 2, and copies a new entry to n3",
     "elect(n=n2, t=2, q={n2, n3})",
-    "append(n=n2",
+    "append(n=n2)",
     "copy(n=n3, t=2)",
 )
 
@@ -129,8 +129,8 @@ _READS = {
             _phase("n1 wins term 1, and commits an entry", *_FIRST_ENTRY, "commit(n=n1, t=1, i=1)"),
             _SECOND_ENTRY,
             _phase("n2 commits it, and tells the client", "commit(n=n2, t=2, i=2)"),
-            _phase("the client's read arrives at n1", "begin_read(n=n1"),
-            _phase("n1 answers without entry 2", "answer("),
+            _phase("the client's read arrives at n1", "begin_read(n=n1)"),
+            _phase("n1 answers without entry 2", "answer"),
         ),
         without=("a read needs a majority",),
         watched=("no_stale_read",),
@@ -148,7 +148,7 @@ _READS = {
             _SECOND_ENTRY,
             _phase("n2's wait ends, but n1's slow clock keeps the lease", "end_wait(t=2)"),
             _phase("n2 commits its entry", "commit(n=n2, t=2, i=2)"),
-            _phase("n1 answers a read without entry 2", "read_by_lease(n=n1"),
+            _phase("n1 answers a read without entry 2", "read_by_lease(n=n1)"),
         ),
         without=("clock drift is bounded",),
         watched=("a_lease_stops_later_commits", "no_stale_read"),

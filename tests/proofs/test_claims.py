@@ -150,25 +150,25 @@ def test_a_formula_does_not_follow_from_too_few_lemmas():
 
 def elected(node, term, voters):
     for voter in voters:
-        yield f"handle_request_vote(n={voter}, m=RequestVote(term={term}, candidate={node}"
-        yield f"handle_vote_reply(n={node}, m=VoteReply(term={term}, voter={voter}"
+        yield f"handle_request_vote(n={voter}, m.term={term}, m.candidate={node})"
+        yield f"handle_vote_reply(n={node}, m.term={term}, m.voter={voter})"
     yield f"become_leader(n={node})"
 
 
 def test_with_five_nodes_a_log_without_a_committed_entry_can_win():
     """As in Figure 8 (e): n2 has only the old entry, and n5 has a later one instead."""
-    request = "m=AppendEntries(term=3, leader=n1, prev_log_index="
-    reply = "handle_append_reply(n=n1, m=AppendReply(term=3, follower="
+    request = "m.term=3, m.prev_log_index="
+    reply = "handle_append_reply(n=n1, m.term=3, m.follower="
     steps = [
-        *("timeout(n=n1)", *elected("n1", 1, ("n2", "n5")), "client_request(n=n1"),
-        *("append_entries(n=n1, peer=n2, last=1)", "handle_append_entries(n=n2"),
-        *("timeout(n=n5)", *elected("n5", 2, ("n3", "n4")), "client_request(n=n5"),
+        *("timeout(n=n1)", *elected("n1", 1, ("n2", "n5")), "client_request(n=n1)"),
+        *("append_entries(n=n1, peer=n2, last=1)", "handle_append_entries(n=n2)"),
+        *("timeout(n=n5)", *elected("n5", 2, ("n3", "n4")), "client_request(n=n5)"),
         *("restart(n=n1)", "timeout(n=n1)", "timeout(n=n1)", *elected("n1", 3, ("n3", "n4"))),
-        *("client_request(n=n1", "append_entries(n=n1, peer=n3, last=1)"),
-        *(f"handle_append_entries(n=n3, {request}1", f"{reply}n3, success=False"),
+        *("client_request(n=n1)", "append_entries(n=n1, peer=n3, last=1)"),
+        *(f"handle_append_entries(n=n3, {request}1)", f"{reply}n3, m.success=False)"),
         "append_entries(n=n1, peer=n3, last=2)",
-        *(f"handle_append_entries(n=n3, {request}0", f"{reply}n3, success=True"),
-        *(f"handle_append_entries(n=n4, {request}0", f"{reply}n4, success=True"),
+        *(f"handle_append_entries(n=n3, {request}0)", f"{reply}n3, m.success=True)"),
+        *(f"handle_append_entries(n=n4, {request}0)", f"{reply}n4, m.success=True)"),
         "advance_commit(n=n1, i=2)",
     ]
     cluster = with_comments("raft")(Scope(node=5, term=3, index=2, value=1))

@@ -61,7 +61,9 @@ NEED_NO_LOCK = {
     "the checker of histories uses no spec and no solver": "ionian.model_check.histories.",
     "these only declare or draw something": (
         "ionian.conformance.mappings. ionian.strategies.cluster_runs. "
-        "ionian.model_check.explore.common.contract.Save. ionian.conformance.own_raft.node."
+        "ionian.model_check.explore.common.contract.Save. ionian.conformance.own_raft.node. "
+        "ionian.report.assertions.scenarios.expect. ionian.report.assertions.scenarios.refuses. "
+        "ionian.report.assertions.scenarios.violates."
     ),
     "only a cluster calls it": "ionian.conformance.own_raft.harness.node.AsyncNode.",
 }

@@ -18,6 +18,7 @@ from ionian.model_check.shared.running.trace import Origin, first_invalid_step
 from ionian.model_check.shared.verdicts.verdict import confirm
 from ionian.model_check.shared.words.wording import counted
 from ionian.protocols import read_trace
+from ionian.report.counterexamples.as_test import as_test
 from ionian.report.counterexamples.counterexample import (
     print_explanation,
     print_images,
@@ -43,7 +44,12 @@ from ionian.spec.language import Protocol
 @show_option
 @broken_lemmas_option
 @html_option
-def replay(file: str, full: bool, broken_lemmas: bool | None, html_file: Path | None) -> int:
+@click.option(
+    "--as-test", "prints_test", is_flag=True, help="Print only a test that plays the run."
+)
+def replay(
+    file: str, full: bool, broken_lemmas: bool | None, html_file: Path | None, prints_test: bool
+) -> int:
     """Check a saved counterexample step by step, and show it.
 
     FILE is a counterexample that `--itf` has written. For a trace of a Raft, use
@@ -57,6 +63,9 @@ def replay(file: str, full: bool, broken_lemmas: bool | None, html_file: Path | 
     out = console()
     if wrong := first_invalid_step(protocol, trace):
         return _refuse(out, f"{file}: {wrong}")
+    if prints_test:
+        click.echo(as_test(protocol, trace))
+        return 0
     checker = RunChecker(protocol)
     found = checker.violation(trace, trace.violates)
     no_loop = checker.why_no_loop(trace)

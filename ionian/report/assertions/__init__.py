@@ -1,6 +1,7 @@
 """Assertions for users' tests. They fail with the report of the command.
 
 - `specs.py`: `assert_holds`.
+- `scenarios.py`: `play`, with `expect`, `refuses` and `violates`.
 - `proofs.py`: `prove`, `assert_proved`, `assert_liveness` and `prove_impl`.
 - `code_proof_result.py`: the result of `prove_impl`.
 - `own_raft.py`: `assert_conforms`.

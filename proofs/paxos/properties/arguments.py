@@ -15,12 +15,12 @@ _SCOPE = Scope(acceptor=3, ballot=2, value=2)
 
 
 def _promise(ballot: int, *acceptors: str) -> tuple[str, ...]:
-    answers = (f"phase_1b(a={a}, m=Prepare(ballot={ballot}" for a in acceptors)
+    answers = (f"phase_1b(a={a}, m.ballot={ballot})" for a in acceptors)
     return (f"phase_1a(b={ballot})", *answers)
 
 
 def _vote(ballot: int, *acceptors: str) -> tuple[str, ...]:
-    return tuple(f"phase_2b(a={a}, m=Accept(ballot={ballot}" for a in acceptors)
+    return tuple(f"phase_2b(a={a}, m.ballot={ballot})" for a in acceptors)
 
 
 _FIRST_PROMISES = Phase("a1, a2 promise ballot 0", _promise(0, "a1", "a2"))
@@ -29,9 +29,9 @@ IGNORED_REPORT = Scenario(
     _SCOPE,
     (
         _FIRST_PROMISES,
-        Phase("ballot 0 chooses v1", ("phase_2a(b=0, v=v1", *_vote(0, "a1", "a2"))),
+        Phase("ballot 0 chooses v1", ("phase_2a(b=0, v=v1)", *_vote(0, "a1", "a2"))),
         Phase("a2, a3 promise ballot 1; a2 reports v1", _promise(1, "a2", "a3")),
-        Phase("ballot 1 proposes v2", ("phase_2a(b=1, v=v2",)),
+        Phase("ballot 1 proposes v2", ("phase_2a(b=1, v=v2)",)),
         Phase("ballot 1 chooses v2", _vote(1, "a2", "a3")),
     ),
     without=rules.ADOPT_THE_VALUE.name,
@@ -41,11 +41,11 @@ LOWER_VOTE = Scenario(
     _SCOPE.replace(ballot=3),
     (
         _FIRST_PROMISES,
-        Phase("ballot 0 proposes v1; only a1 votes", ("phase_2a(b=0, v=v1", *_vote(0, "a1"))),
+        Phase("ballot 0 proposes v1; only a1 votes", ("phase_2a(b=0, v=v1)", *_vote(0, "a1"))),
         Phase("a2, a3 promise ballot 1, and report no vote", _promise(1, "a2", "a3")),
-        Phase("ballot 1 chooses v2", ("phase_2a(b=1, v=v2", *_vote(1, "a2", "a3"))),
+        Phase("ballot 1 chooses v2", ("phase_2a(b=1, v=v2)", *_vote(1, "a2", "a3"))),
         Phase("a1, a2 promise ballot 2; they report v1@0 and v2@1", _promise(2, "a1", "a2")),
-        Phase("ballot 2 proposes v1, the lower vote", ("phase_2a(b=2, v=v1",)),
+        Phase("ballot 2 proposes v1, the lower vote", ("phase_2a(b=2, v=v1)",)),
         Phase("ballot 2 chooses v1", _vote(2, "a1", "a2")),
     ),
     without=rules.ADOPT_THE_VALUE.name,

@@ -7,9 +7,9 @@ _SCOPE = Scope(node=3, term=4, index=2, value=1)
 
 _BEGINNING = (
     Phase("n1 wins term 1 with n2's vote", ("elect(n=n1, t=1, q={n1, n2})",)),
-    Phase("(a) n1 appends an entry", ("append(n=n1",)),
+    Phase("(a) n1 appends an entry", ("append(n=n1)",)),
     Phase("n2 wins term 2 with n3's vote", ("elect(n=n2, t=2, q={n2, n3})",)),
-    Phase("(b) n2 appends another entry", ("append(n=n2",)),
+    Phase("(b) n2 appends another entry", ("append(n=n2)",)),
     Phase("n1 wins term 3 with n3's vote", ("elect(n=n1, t=3, q={n1, n3})",)),
     Phase("(c) n3 copies n1's old entry", ("copy(n=n3, t=3)",)),
 )
@@ -28,7 +28,7 @@ BY_NAME = {
         _SCOPE,
         (
             Phase("as above", tuple(step for phase in _BEGINNING for step in phase.steps)),
-            Phase("n1 appends an entry of its own term", ("append(n=n1",)),
+            Phase("n1 appends an entry of its own term", ("append(n=n1)",)),
             Phase("(e) n3 copies both entries", ("copy(n=n3, t=3)",)),
             Phase("n1 commits both", ("commit(n=n1, t=3, i=2)",)),
         ),

@@ -12,11 +12,11 @@ def _times_out(node: str) -> Steps:
 
 
 def _votes(voter: str, node: str, term: int) -> Steps:
-    return (f"handle_request_vote(n={voter}, m=RequestVote(term={term}, candidate={node}",)
+    return (f"handle_request_vote(n={voter}, m.term={term}, m.candidate={node})",)
 
 
 def _wins(node: str, term: int) -> Steps:
-    return (f"handle_vote_reply(n={node}, m=VoteReply(term={term}", f"become_leader(n={node})")
+    return (f"handle_vote_reply(n={node}, m.term={term})", f"become_leader(n={node})")
 
 
 def _elected(node: str, term: int, voter: str = "n3") -> Steps:
@@ -32,13 +32,13 @@ def _sends(node: str, peer: str, term: int, *, after: int, last: int) -> Steps:
 
 
 def _gets(node: str, leader: str, term: int, after: int, rest: str = "") -> Steps:
-    message = f"AppendEntries(term={term}, leader={leader}, prev_log_index={after}{rest}"
-    return (f"handle_append_entries(n={node}, m={message}",)
+    message = f"AppendEntries(term={term}, leader={leader}, prev_log_index={after}{rest})"
+    return (f"handle_append_entries(n={node}, m={message})",)
 
 
 def _hears(node: str, term: int, *, success: bool = True) -> Steps:
-    reply = f"AppendReply(term={term}, follower=n3, success={success}"
-    return (f"handle_append_reply(n={node}, m={reply}",)
+    reply = f"AppendReply(term={term}, follower=n3, success={success})"
+    return (f"handle_append_reply(n={node}, m={reply})",)
 
 
 def _commits(node: str, term: int) -> Steps:
@@ -160,7 +160,7 @@ BLIND_COMMIT = Scenario(
             "n2's heartbeat makes n1 commit its old entry",
             (
                 "append_entries(n=n2, peer=n1, last=0)",
-                *_gets("n1", "n2", 2, after=0, rest=", prev_log_term=0, entries=[after"),
+                *_gets("n1", "n2", 2, after=0, rest=", entries.last=0"),
             ),
         ),
     ),
