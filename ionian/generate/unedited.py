@@ -5,6 +5,7 @@ accident. `python -m ionian.generate` first searches the default scope of each e
 alone, this module declares that the texts are safe.
 """
 
+import ast
 import json
 
 import click
@@ -12,6 +13,7 @@ import click
 from ionian.checks.rule_removal import SECONDS_WITH_ALL_RULES
 from ionian.folders import folder_of
 from ionian.generate.clone import require_clone
+from ionian.language.introspection.own_code import FUNCTIONS, function_digest
 from ionian.language.unedited import RECORD, digest_of, is_unedited
 from ionian.model_check.checking.check import check
 from ionian.model_check.explore.common import effort
@@ -24,6 +26,19 @@ _WITHOUT_SPECS = ("ionian.spec.language", "ionian.spec.rules", "ionian.proofs.co
 
 def digests() -> dict[str, str]:
     """The digest of each module, by its name."""
+    return {module: digest_of(text) for module, text in _texts().items()}
+
+
+def function_digests() -> dict[str, str]:
+    """The digests of each module's functions."""
+    found = {}
+    for module, text in _texts().items():
+        trees = (node for node in ast.walk(ast.parse(text)) if isinstance(node, ast.FunctionDef))
+        found[module] = " ".join(function_digest(text, tree) for tree in trees)
+    return found
+
+
+def _texts() -> dict[str, str]:
     found = {}
     for name in ("spec", "proofs"):
         folder = folder_of(name)
@@ -32,7 +47,7 @@ def digests() -> dict[str, str]:
             module = ".".join(("ionian", name, *parts)).removesuffix(".__init__")
             text = file.read_text(encoding="utf-8")
             if text and not module.startswith(_WITHOUT_SPECS):
-                found[module] = digest_of(text)
+                found[module] = text
     return found
 
 
@@ -54,9 +69,10 @@ def renew_if_safe() -> None:
 
 
 def main() -> None:
-    """Write the record."""
+    """Write the records."""
     require_clone()
-    RECORD.write_text(json.dumps(digests(), indent=1, sort_keys=True) + "\n", encoding="utf-8")
+    for file, found in ((RECORD, digests()), (FUNCTIONS, function_digests())):
+        file.write_text(json.dumps(found, indent=1, sort_keys=True) + "\n", encoding="utf-8")
 
 
 if __name__ == "__main__":

@@ -33,6 +33,7 @@ from ionian.model_check.prove.counterexamples.false_lemmas import (
     find_deep_run,
     has_a_false_lemma,
 )
+from ionian.model_check.prove.hints.order import in_order
 from ionian.model_check.prove.hints.proof_hints import read_hints, with_supports
 from ionian.model_check.prove.hints.related_lemmas import related_lemmas
 from ionian.model_check.prove.preparation.optional_parts import (
@@ -44,7 +45,6 @@ from ionian.model_check.prove.preparation.optional_parts import (
 from ionian.model_check.prove.preparation.provable import check_provable, warn_of_sorted_lists
 from ionian.model_check.prove.preparation.untranslatable import refuse_untranslatable
 from ionian.model_check.prove.proof_obligations.arithmetic import arithmetic_of
-from ionian.model_check.prove.proof_obligations.definedness import DEFINED
 from ionian.model_check.prove.proof_obligations.obligations import (
     LEMMAS_ARE_DEFINED,
     Obligation,
@@ -181,10 +181,13 @@ def _discharged(
     wanted = list(level)
     found: dict[Obligation, Discharge] = {}
     unfinished: dict[Obligation, None] = {}
+    begun = set[Obligation]()
     stopped, repeated = "", 0
 
     def show_running() -> None:
-        watcher.running([*islice(unfinished, max(jobs, 1))])  # a free worker takes the first one
+        running = [*islice(unfinished, max(jobs, 1))]  # a free worker takes the first one
+        begun.update(running)
+        watcher.running(running)
 
     def postpone(obligation: Obligation) -> None:
         unfinished[obligation] = unfinished.pop(obligation)
@@ -208,7 +211,7 @@ def _discharged(
 
     while level and not stopped:
         try:
-            unfinished = dict.fromkeys(_defined_first(_longest_first(level, task.hints)))
+            unfinished = dict.fromkeys(in_order(proof.protocol, level, task.hints))
             show_running()
             with suppress(_WrongLemmaError):
                 discharge_all(task, [*unfinished], jobs, note, postpone)
@@ -222,7 +225,10 @@ def _discharged(
             found.pop(obligation, None)
     if task.caching is not Caching.OFF:
         trim()
-    outcomes = tuple(found.get(o) or Discharge(o, "not tried") for o in wanted)
+    reasons = dict.fromkeys(begun, stopped)
+    outcomes = tuple(
+        found.get(o) or Discharge(o, "not tried", reason=reasons.get(o, "")) for o in wanted
+    )
     return replace(proof, outcomes=outcomes, seconds=time.perf_counter() - began, stopped=stopped)
 
 
@@ -331,18 +337,3 @@ def _next_level(
     assumed.update(arithmetic_of(protocol))
     lemmas = [o for o in obligations_of(protocol) if o.lemma in assumed and o not in found]
     return lemmas or definedness_of(protocol, wanted)
-
-
-def _defined_first(obligations: Sequence[Obligation]) -> list[Obligation]:
-    """Z3 may spend all its time on a formula that reads a missing entry, and explain nothing."""
-    return sorted(obligations, key=lambda o: (o != LEMMAS_ARE_DEFINED, o.lemma != DEFINED))
-
-
-def _longest_first(
-    obligations: Sequence[Obligation], hints: Mapping[Obligation, Discharge]
-) -> list[Obligation]:
-    """The obligations by their earlier duration, the longest first.
-
-    So no process is left alone with a long one. Those of unknown duration come before all others.
-    """
-    return sorted(obligations, key=lambda o: -hints[o].seconds if o in hints else float("-inf"))

@@ -10,6 +10,7 @@ import pytest
 from ionian.folders import folder_of
 from ionian.generate import unedited as generator
 from ionian.language import unedited
+from ionian.language.introspection import own_code
 from ionian.language.unedited import RECORD, is_unedited
 
 SPECS = folder_of("spec")
@@ -18,6 +19,18 @@ SPECS = folder_of("spec")
 def test_the_record_is_up_to_date():
     recorded = json.loads(RECORD.read_bytes())
     assert recorded == generator.digests(), "run `python -m ionian.generate`"
+    recorded = json.loads(own_code.FUNCTIONS.read_bytes())
+    assert recorded == generator.function_digests(), "run `python -m ionian.generate`"
+
+
+def test_of_a_shipped_file_only_the_edited_functions_are_the_users(load_spec, monkeypatch):
+    text = (SPECS / "paxos.py").read_text().replace("or promised <= b", "or b >= promised")
+    spec = load_spec(text).Paxos
+    assert len(own_code.own_functions(spec)) > 15
+    monkeypatch.setattr(own_code, "is_shipped", lambda _: True)
+    own = own_code.own_functions(spec)
+    assert [each.tree.name for each in own] == ["at_most"]
+    assert [a.name for a in spec.ir.actions if own_code.has_part_of(a, own)] == ["phase_2b"]
 
 
 @pytest.mark.parametrize("line_end", ["\n", "\r\n"])

@@ -304,6 +304,9 @@ def print_open(out: Console, proof: Proof) -> str:
         put(
             out, f"open: {number(len(tried) - _LISTED)} more (--stats shows all)", 0, style="yellow"
         )
+    if proof.stopped:
+        _print_unfinished(out, proof)
+    _print_uses(out, proof, tried[:_LISTED])
     _print_searched(out, proof, [found.obligation for found in tried[:_LISTED]])
     for found in tried:
         if found.counterexample is not None:
@@ -326,6 +329,28 @@ def print_open(out: Console, proof: Proof) -> str:
             put(out, summary_of(stated[name].doc), 2)
         return _run_without(proof.protocol, proof.without)
     return ""
+
+
+def _print_uses(out: Console, proof: Proof, tried: Sequence[Discharge]) -> None:
+    """Z3 often decides at once with just the right lemmas, and the user may know them."""
+    lemmas = {each.name: each for each in proof.protocol.ir.properties if each.topic}
+    undecided = (f for f in tried if f.result == "unknown" and not lacked_memory(f.reason))
+    begun = (f for f in proof.open if f.result == "not tried" and f.reason)
+    names = (f.obligation.lemma for f in (*undecided, *begun))
+    if lemma := next((lemmas[name] for name in names if name in lemmas), None):
+        decorator = f'@lemma("{lemma.topic}", uses=(...))'
+        put(out, f"if you know which lemmas {lemma.name} needs, name them: {decorator}", 0)
+
+
+def _print_unfinished(out: Console, proof: Proof) -> None:
+    """Name what an interrupt has left open. Those that the solver has begun may be the hard ones."""
+    unfinished = [found for found in proof.open if found.result == "not tried"]
+    for lead, was_begun in (("open, no answer yet", True), ("open, not tried", False)):
+        labels = [f.obligation.label for f in unfinished if bool(f.reason) == was_begun]
+        if len(labels) > _LISTED:
+            labels[_LISTED:] = [f"{number(len(labels) - _LISTED)} more (--stats shows all)"]
+        if labels:
+            put(out, f"{lead}: {', '.join(labels)}", 0, style="yellow")
 
 
 def _print_searched(out: Console, proof: Proof, obligations: list[Obligation]) -> None:

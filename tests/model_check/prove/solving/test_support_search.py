@@ -116,4 +116,5 @@ def test_an_open_obligation_says_what_was_tried(lock, monkeypatch):
     assert result.verdict == "inconclusive"
     tried = "tried: no other lemma, all lemmas, and 1 choice that small models suggest"
     assert f"{tried}, such as needed" in " ".join(result.report.split())
+    assert "if you know which lemmas exclusion needs, name them: @lemma(" in result.report
     assert result.to_json()["obligations"][0]["tried_supports"] == [["exclusion", "needed"]]
