@@ -11,6 +11,7 @@ build a request for it. So they cannot disagree.
 - `searches.py`: the searches of one scope, of the spec's list, and with each switch on.
 - `proof.py`: runs the proof beside the searches, and caches its outcome.
 - `recovery.py`: when a check also asks whether the cluster can always recover.
+- `liveness.py`: tests a variant with the liveness theorems of its parent.
 - `required_proofs.py`: the properties whose proof a spec must not lose.
 - `questions.py`: reads a check as the answer to `--witness` or `--invariant`; also `reach`.
 - `rule_removal.py`: the verdict of `break`.

@@ -149,6 +149,13 @@ def with_inherited(load: Load, dropped: Collection[str] = ()) -> type[Protocol]:
         elif not has_lemmas(spec) and is_proof_of(spec, PreVoteProof):
             # Loaded by its path, that file has a second class with the same steps.
             return joined_class(spec, (PreVoteProof,), {})
+    return joined_with(spec, proof, dropped)
+
+
+def joined_with(
+    spec: type[Protocol], proof: type[Protocol], dropped: Collection[str] = (), **more: object
+) -> type[Protocol]:
+    """One class with a variant's steps and a shipped proof. Raises SpecError if they do not fit."""
     _refuse_clashes(spec, proof)
     idle = (name for name in _only_for(proof, spec.dropped_refinements) if not hasattr(spec, name))
     settings = {
@@ -159,6 +166,7 @@ def with_inherited(load: Load, dropped: Collection[str] = ()) -> type[Protocol]:
         "leaves_out": spec.leaves_out,
         "theorems": (*(t for t in proof.theorems if t not in spec.theorems), *spec.theorems),
         "order": spec.order or _order(spec, proof),
+        **more,
     }
     try:
         joined = joined_class(spec, (spec, proof), settings)

@@ -46,10 +46,13 @@ from ionian.model_check.shared.verdicts.spec_caveats import class_caveats, remov
 from ionian.model_check.shared.verdicts.verdict import BaseResult, EngineError, as_json
 from ionian.model_check.shared.words.caveats import Caveat, naming, not_covered
 from ionian.platforms.engine_lock import exclusive
+from ionian.platforms.shell import joined
 from ionian.spec.language import Protocol, State
 
 MAX_STATES = 10_000
 _SAMPLED_RUNS = 200
+_FIRST_RUNS = 40
+"""Of each theorem in each scope that is sampled before the search."""
 
 
 @dataclass
@@ -69,6 +72,9 @@ class Checked(BaseResult):
     seconds: float = 0.0
     left_scope: set[str] = field(default_factory=set)
     """The actions of which a step would leave the scope."""
+    sampled: list[Origin] = field(default_factory=list)
+    """The other scopes, in which sampled runs have refuted no theorem."""
+    notes: tuple[Caveat, ...] = ()
 
     @property
     def lasso(self) -> Lasso | None:
@@ -86,8 +92,10 @@ class Checked(BaseResult):
     def caveats(self) -> tuple[Caveat, ...]:
         """All that the verdict does not cover."""
         protocol, spec = self.protocol, type(self.protocol)
-        caveats = [*removed_rules(spec, protocol.without), *switches_off(protocol)]
+        caveats = [*removed_rules(spec, protocol.without), *switches_off(protocol), *self.notes]
         if self.lasso is None:
+            what = "sampled runs refute no theorem, which does not rule out a violation"
+            caveats += naming("skipped", what, (joined(o.arguments()[1:]) for o in self.sampled))
             caveats += [*caveats_of(self._grounds()), *class_caveats(spec, protocol.ir)]
             unchecked = unchecked_runs(protocol.ir, self.left_scope)
             caveats += (replace(caveat, routine=True) for caveat in unchecked)
@@ -118,6 +126,7 @@ class Checked(BaseResult):
             "verdict": self.verdict,
             "theorems": as_json(self.theorems),
             "fair_runs": as_json(self.found),
+            "sampled_scopes": [dict(origin.scope.sizes) for origin in self.sampled],
             "states": self.states,
             "complete": self.is_complete,
             "caveats": as_json(self.caveats),
@@ -128,16 +137,26 @@ class Checked(BaseResult):
 @exclusive
 def check_theorems(
     protocol: Protocol,
-    names: Sequence[str] = (),
+    theorems: Sequence[Theorem] = (),
     max_states: int = MAX_STATES,
     show: Callable[[str], None] = lambda _: None,
+    *,
+    sampled: Sequence[Protocol] = (),
 ) -> Checked:
-    """Test the named theorems of a protocol, or all, at its scope."""
+    """Test some theorems of a protocol, or all, at its scope. First, sample some other scopes."""
     began, spec = time.perf_counter(), type(protocol)
-    result = Checked(protocol, selected(spec, names))
+    result = Checked(protocol, list(theorems or selected(spec)))
     for theorem in result.theorems:
         refuse_foreign_parts(spec.ir, theorem)
     try:
+        for other in sampled:
+            for theorem in result.theorems:
+                show(f"sampling fair runs of {theorem.name}")
+                if (runs := sample_fair_runs([other], theorem, _FIRST_RUNS)).lasso:
+                    seconds = time.perf_counter() - began
+                    return Checked(other, [theorem], {theorem.name: runs}, seconds=seconds)
+            result.sampled += [Origin.of(other)] * (other.scope != protocol.scope)
+        show("exploring the scope")
         graph = _graph_of(protocol, result.theorems, max_states)
         result.states, result.is_complete = len(graph.states), len(graph.edges) == len(graph.states)
         edges = itertools.chain.from_iterable(graph.edges)

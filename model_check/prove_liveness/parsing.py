@@ -1,6 +1,6 @@
 """Reads the theorems of a class, with their assumptions and stages, from its marked methods."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 from ionian.language import ir
@@ -46,9 +46,18 @@ def statements_of(spec: type[Protocol]) -> dict[str, Theorem]:
     return {name: reader.statement(name) for name in reader.stated}
 
 
-def selected(spec: type[Protocol], names: Sequence[str] = ()) -> list[Theorem]:
+def fairness_of_class(spec: type[Protocol]) -> list[Assumption]:
+    """What `weakly_fair` and `strongly_fair` of a class assume."""
+    return list(_Reader(spec).fairness_of_class())
+
+
+def selected(
+    spec: type[Protocol],
+    names: Sequence[str] = (),
+    read: Callable[[type[Protocol]], dict[str, Theorem]] = theorems_of,
+) -> list[Theorem]:
     """The named theorems, or all. Raises SpecError if there are none."""
-    known = theorems_of(spec)
+    known = read(spec)
     if not known:
         raise spec.ir.place.error(
             f"{spec.ir.name} has no liveness theorem; "
@@ -80,7 +89,7 @@ class _Reader:
         fair = list(self._assumptions(mark.weakly_fair, stated))
         fair += [replace(a, strong=True) for a in self._assumptions(mark.strongly_fair, stated)]
         if mark.weakly_fair is None and mark.strongly_fair is None:
-            fair = list(self._fairness_of_class())
+            fair = list(self.fairness_of_class())
         never = tuple(self._assumptions(mark.never, stated))
         start = _side(stated, "the start", stated.premise or ir.Const(type=BOOL, value=True))
         return Theorem(stated, never, tuple(fair), start, _side(stated, "the goal", stated.body))
@@ -152,7 +161,7 @@ class _Reader:
 
     # --- Assumptions
 
-    def _fairness_of_class(self) -> Iterator[Assumption]:
+    def fairness_of_class(self) -> Iterator[Assumption]:
         for entry in read_entries(self.spec):
             parts = [Steps(p.action, p.parameters) for p in entry.parts if p.action in self.actions]
             if parts:
@@ -160,15 +169,25 @@ class _Reader:
 
     def _assumptions(self, methods: object, stated: ir.Property) -> Iterator[Assumption]:
         for method in _several(methods):
+            if self._is_dropped(method):
+                continue
             name = self._name(method, stated.place)
             mark = self._argument(name)
             if isinstance(mark, StepsMark):
+                if self._is_dropped(mark.action):
+                    continue
                 yield Assumption(name, (self._steps(name, mark, stated.parameters),))
             elif name in self.actions:
                 yield Assumption(name, (Steps(name),))
             else:
                 found = f"`{stated.name}` assumes something about `{name}`, which has no steps"
                 raise stated.place.error(f"{found}; name an action, or a method with @steps_of")
+
+    def _is_dropped(self, action: object) -> bool:
+        """An action that a variant lacks is never possible, so it needs no assumption."""
+        name = getattr(action, "__name__", "")
+        is_declared = any(each.name == name for each in self.reading.whole.actions)
+        return name not in self.actions and (is_declared or name in self.spec.dropped_actions)
 
     def _steps(self, name: str, mark: StepsMark, given: Binders) -> Steps:
         place = self.reading.methods[name].place

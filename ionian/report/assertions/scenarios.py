@@ -129,7 +129,7 @@ class _Player:
         self.run = replace(run, loop=None)
         self.broken: list[str] = []
 
-    def follow(self, line: Line) -> None:
+    def follow(self, line: object) -> None:
         __tracebackhide__ = True
         match line:
             case str():

@@ -343,7 +343,7 @@ def _print_uses(out: Console, proof: Proof, tried: Sequence[Discharge]) -> None:
 
 
 def _print_unfinished(out: Console, proof: Proof) -> None:
-    """Name what an interrupt has left open. Those that the solver has begun may be the hard ones."""
+    """Name what an interrupt has left open. What the solver has begun may be hard."""
     unfinished = [found for found in proof.open if found.result == "not tried"]
     for lead, was_begun in (("open, no answer yet", True), ("open, not tried", False)):
         labels = [f.obligation.label for f in unfinished if bool(f.reason) == was_begun]

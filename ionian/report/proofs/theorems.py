@@ -78,7 +78,8 @@ def print_checked(out: Console, result: Checked, full: bool = False) -> None:
     """Print the report of `ionian check --liveness`."""
     print_origin(out, Origin.of(result.protocol))
     states = f"{'' if result.is_complete else 'at least '}{counted(result.states, 'state')}"
-    put(out, f"{states}, searched by CPython in {duration(result.seconds)}", 0, style="dim")
+    work = f"{states}, searched" if result.states else "fair runs, sampled"
+    put(out, f"{work} by CPython in {duration(result.seconds)}", 0, style="dim")
     meaning = "the theorems are true in all fair runs of this scope"
     how = "start states always lead to" if result.is_complete else "sampled runs reach"
     for theorem, found in zip(result.theorems, result.found.values(), strict=False):
