@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 from contextlib import contextmanager, nullcontext
+from dataclasses import replace
 
 from ionian.checks.findings import Findings
 from ionian.checks.listener import Listener
@@ -10,8 +11,9 @@ from ionian.checks.recovery import planned_starts
 from ionian.checks.request import CheckRequest
 from ionian.checks.result import CheckResult, results_of
 from ionian.checks.searches import Searches
+from ionian.model_check.checking.branches.search import missed_branches
 from ionian.model_check.checking.check import search_for_witnesses
-from ionian.model_check.checking.default_check import DefaultCheckResult
+from ionian.model_check.checking.default_check import MAX_SECONDS, DefaultCheckResult
 from ionian.model_check.checking.further_walks import FurtherWalks
 from ionian.model_check.checking.vacuity import Demands, objections_to
 from ionian.model_check.explore.common.contract import Stopped, ending_in_order
@@ -21,6 +23,8 @@ from ionian.platforms.interrupts import report
 from ionian.spec.language import Protocol
 
 _PROVING = "proving the spec for any size"
+_SECONDS_FOR_BRANCHES = 3.0
+"""The nominal seconds of all searches for branches. With --strict, the status depends on them."""
 
 
 @exclusive
@@ -39,7 +43,19 @@ def check_spec(request: CheckRequest, listener: Listener | None = None) -> Check
         searches = results_of(found.searched)
         with listener.stage():
             found.shortfalls = tuple(objections_to(searches, search_for_witnesses, demands))
+        if request.looks_for_branches and found.conclusion():
+            _find_missed_branches(found, listener)
     return found.conclusion()
+
+
+def _find_missed_branches(found: Findings, listener: Listener) -> None:
+    request, passed = found.request, [each for each in found.searches if each]
+    seconds = MAX_SECONDS if request.strict else _SECONDS_FOR_BRANCHES
+    try:
+        with listener.stage():
+            found.missed_branches = tuple(missed_branches(passed, request.options, seconds))
+    except KeyboardInterrupt:
+        found.searched = replace(found.searched, stopped="interrupted")
 
 
 def _without_sizes(request: CheckRequest, listener: Listener) -> Findings:

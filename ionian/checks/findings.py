@@ -12,6 +12,7 @@ from dataclasses import dataclass, field, replace
 from ionian.checks.recovery import recovery_caveats
 from ionian.checks.request import CheckRequest
 from ionian.checks.result import CheckResult, Searched, results_of
+from ionian.model_check.checking.branches.search import MissedBranch
 from ionian.model_check.checking.default_check import DefaultCheckResult
 from ionian.model_check.checking.further_walks import Walked
 from ionian.model_check.checking.proof_outcome import ProofOutcome
@@ -35,6 +36,7 @@ CONTRADICTION = (
     "because CPython has replayed it; please report this bug of Ionian"
 )
 _STRICTER = Caveat("never_reached", "an assertion allows nothing unreached", effect="not_green")
+_SHOWN_BRANCHES = 4
 
 
 @dataclass(kw_only=True)
@@ -50,6 +52,7 @@ class Findings:
     found_by_walks: Result | None = None
     recovery: list[RecoveryResult] = field(default_factory=list)
     shortfalls: tuple[Caveat, ...] = ()
+    missed_branches: tuple[MissedBranch, ...] = ()
     stage: str = ""
     """The latest stage after the listed scopes, in words."""
     stopped: str = ""
@@ -113,6 +116,7 @@ class Findings:
             walked=tuple(self.walked),
             recovery=tuple(self.recovery),
             shortfalls=self.shortfalls,
+            missed_branches=self.missed_branches,
             unreached=unreached,
         )
 
@@ -153,7 +157,19 @@ class Findings:
         found += self._unfinished()
         if unreached and obstacle(found) is None:
             found.append(_STRICTER)
-        return [*found, *recovery_caveats(request, self.recovery)]
+        return [*found, *self._of_branches(), *recovery_caveats(request, self.recovery)]
+
+    def _of_branches(self) -> Iterator[Caveat]:
+        missed = sorted(self.missed_branches, key=lambda each: not each.never)
+        if self.request.strict and (count := sum(each.never for each in missed)):
+            never = f"{counted(count, 'branch', 'branches')} never ran"
+            yield Caveat(
+                "never_reached", f"{never}, which --strict does not allow", (), "", "not_green"
+            )
+        yield from (Caveat("never_reached", str(each)) for each in missed[:_SHOWN_BRANCHES])
+        if others := missed[_SHOWN_BRANCHES:]:
+            places = dict.fromkeys(f"{each.file}:{each.line}" for each in others)
+            yield Caveat("never_reached", "further branches that were not seen", tuple(places))
 
     def _unfinished(self) -> Iterator[Caveat]:
         is_proved = self.proof is not None and self.proof.is_proved

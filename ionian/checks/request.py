@@ -69,6 +69,14 @@ class CheckRequest:
         """Whether the spec's further scopes, its proof and the walks are left out."""
         return not self.thorough and (self.has_sizes or bool(self.of_one_search))
 
+    @property
+    def looks_for_branches(self) -> bool:
+        """A question is about something else, and a bounded search is meant to miss some runs."""
+        options = self.options
+        is_bounded = options.constraints or options.max_depth is not None
+        is_special = {*self.of_one_search} - {"--quorums"}
+        return not (self.claims or self.only_safety or is_bounded or is_special)
+
     @cached_property
     def options(self) -> Options:
         """What the proof and the walks obey too. Raises IonianError for a wrong name."""

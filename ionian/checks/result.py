@@ -4,6 +4,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from ionian.checks.request import CheckRequest
+from ionian.model_check.checking.branches.search import MissedBranch
 from ionian.model_check.checking.default_check import DefaultCheckResult
 from ionian.model_check.checking.further_walks import Walked
 from ionian.model_check.checking.proof_outcome import ProofOutcome
@@ -43,6 +44,8 @@ class CheckResult(BaseResult):
     """One result for each scope of starts, up to the first alarm. Empty if that was skipped."""
     shortfalls: tuple[Caveat, ...]
     """What the searches should have reached, and did not."""
+    missed_branches: tuple[MissedBranch, ...]
+    """The branches and guards of the user's own code that did not run."""
     unreached: tuple[str, ...]
     """For an assertion: the witnesses and actions that it has not allowed to be missed."""
 
@@ -107,6 +110,7 @@ class CheckResult(BaseResult):
             "lost_proofs": self.lost,
             "walked_scopes": self.walked,
             "recovery": self.recovery or None,
+            "missed_branches": self.missed_branches,
             "scope_warnings": [],
             **self._of_scopes(described),
         }

@@ -18,6 +18,7 @@ second. The abstract protocol's own actions decide that, and nothing else is ass
 - `further_walks.py`: random walks in larger scopes, if a property is not proved.
 - `vacuity.py`: the checks and scopes that reach too little to mean much.
 - `lost_witnesses.py`: the witnesses that only a spec's parent reaches.
+- `branches/`: the branches of a user's code that never ran.
 - `small_defaults.py`: what the default scopes of two shipped specs cannot show.
 - `witness_runs.py`: real runs to the witnesses, after a search by rounds.
 - `rule_evidence.py`: which rules a passing check tests, each shown by a run.

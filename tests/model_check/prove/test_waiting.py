@@ -24,8 +24,10 @@ from ionian import *
 from ionian.spec.paxos import *
 
 class Mine(Paxos, variant=True):
-    def at_most(self, promised: Option[Ballot], b: Ballot) -> bool:
-        return promised == b
+    @action
+    def phase_2b(self, a: Acceptor, m: Accept) -> None:
+        require(self.max_bal[a] == m.ballot)
+        super().phase_2b(a, m)
 
     @lemma("mine")
     def votes_are_promised(self) -> bool:

@@ -1,0 +1,6 @@
+"""Finds the branches and guards of a user's own code that a passing check has never run.
+
+- `conditions.py`: lists them.
+- `probes.py`: a copy of the spec that notes when one runs, or that fails there.
+- `search.py`: cheap runs first, and then the model checker for the rest.
+"""

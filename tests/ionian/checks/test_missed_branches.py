@@ -1,0 +1,126 @@
+"""A passing check names the branches of the user's code that did not run."""
+
+import random
+
+import pytest
+
+from ionian import check
+from ionian.checks import check_spec
+from ionian.model_check.checking.branches import search
+from ionian.model_check.checking.branches.conditions import branches_of
+from ionian.model_check.checking.branches.probes import Probes
+from ionian.model_check.explore.common.contract import Options
+from ionian.model_check.shared.running.width_search import WidthSearch
+from ionian.spec.paxos import Paxos
+from ionian.spec.raft import Raft
+
+COUNTER = """
+from ionian import *
+
+class Count(Ordered): pass
+
+class Counter(Protocol):
+    default_scope = Scope(count=3)
+    fast: Switch
+    x: Count
+    y: Count
+    was_top: History[bool]
+
+    def init(self) -> None:
+        self.x = Count(0)
+        self.y = Count(0)
+        self.was_top = False
+
+    def may_follow(self, c: Count) -> bool:
+        return c >= 3 or self.y < self.x or not in_force("follow")
+
+    @action
+    def lead(self) -> None:
+        if not in_force("follow"):
+            if self.x == 1:
+                self.y = Count(0)
+        self.x = self.x + 1
+        if self.x == 2:
+            self.was_top = True
+
+    @action
+    def follow(self, c: Count) -> None:
+        require(self.may_follow(c))
+        self.y = self.y + 1 if self.y < self.x else self.y
+
+    @action
+    def reset(self) -> None:
+        require(self.y == 2)
+        self.x = Count(0)
+        self.y = Count(0)
+
+    @invariant
+    def behind(self) -> bool:
+        return self.y <= self.x or self.x > 7
+"""
+NEVER = [("c >= 3", True), ("self.y < self.x", False)]
+
+
+def listed(found):
+    return [(each["condition"], each["outcome"]) for each in found["missed_branches"]]
+
+
+@pytest.fixture
+def no_cheap_runs(monkeypatch):
+    monkeypatch.setattr(search, "_cheap_runs", lambda *_: ())
+    monkeypatch.setattr(search, "_PREPARATION", 0)
+
+
+def test_a_branch_that_never_ran_is_named_and_fails_only_a_strict_check(ionian_check):
+    status, text, found = ionian_check(COUNTER)
+    assert (status, listed(found)) == (0, NEVER)
+    assert ".py:19: c >= 3 was never true in these scopes" in text
+    status, text, _ = ionian_check(COUNTER, "--strict")
+    assert (status, "2 branches never ran, which --strict does not allow" in text) == (3, True)
+
+
+@pytest.mark.usefixtures("no_cheap_runs")
+def test_the_search_finds_what_the_cheap_runs_miss(ionian_check):
+    _, _, found = ionian_check(COUNTER, "--counts", "3")
+    assert listed(found) == NEVER
+    assert all(each["never"] for each in found["missed_branches"])
+
+
+def test_without_an_exhaustive_search_a_branch_is_only_not_seen(ionian_check, monkeypatch):
+    monkeypatch.setattr(check_spec, "MAX_SECONDS", 0.1)
+    status, text, found = ionian_check(COUNTER, "--strict")
+    assert (status, listed(found)) == (0, NEVER)
+    assert "c >= 3 was not seen to be true" in text
+
+
+def test_an_unedited_spec_has_no_branches_to_look_for():
+    assert branches_of([Paxos()]) == branches_of([Raft()]) == []
+
+
+def random_condition(dice, depth=2):
+    if depth and dice.random() < 0.6:
+        a, b = (random_condition(dice, depth - 1) for _ in range(2))
+        return dice.choice([f"({a} or {b})", f"{a} and {b}", f"{a} or {b}", f"not ({a})"])
+    x, y, z = dice.choices(["self.x", "self.y", "c"], k=3)
+    number = dice.randrange(4)
+    return dice.choice([f"{x} < {y}", f"{x} == {number}", f"{x} <= {y} < {z}", f"{x} in (1, {y})"])
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("no_cheap_runs")
+@pytest.mark.parametrize(
+    "seed", [0, 1, *(pytest.param(n, marks=pytest.mark.long) for n in range(2, 12))]
+)
+def test_the_compiled_search_agrees_with_probes_in_all_states(load_spec, seed):
+    dice = random.Random(seed)
+    text = COUNTER.replace("c >= 3", random_condition(dice))
+    text = text.replace("if self.y < self.x else", f"if {random_condition(dice)} else")
+    protocol = load_spec(text.replace("self.x > 7", "True")).Counter()
+    probes = Probes(branches_of([protocol]))
+    everywhere = WidthSearch(probes.watching(protocol))
+    while everywhere.waiting:
+        list(everywhere.expand(everywhere.best()))
+    missed = search.missed_branches([check(protocol, deadlock=False)], Options(), 100)
+    expected = sorted((each.place.line, each.text, each.outcome) for each in probes.unseen)
+    assert sorted((each.line, each.condition, each.outcome) for each in missed) == expected
+    assert all(each.never for each in missed)
