@@ -153,7 +153,7 @@ def with_inherited(load: Load, dropped: Collection[str] = ()) -> type[Protocol]:
 
 
 def joined_with(
-    spec: type[Protocol], proof: type[Protocol], dropped: Collection[str] = (), **more: object
+    spec: type[Protocol], proof: type[Protocol], dropped: Collection[str] = ()
 ) -> type[Protocol]:
     """One class with a variant's steps and a shipped proof. Raises SpecError if they do not fit."""
     _refuse_clashes(spec, proof)
@@ -166,7 +166,6 @@ def joined_with(
         "leaves_out": spec.leaves_out,
         "theorems": (*(t for t in proof.theorems if t not in spec.theorems), *spec.theorems),
         "order": spec.order or _order(spec, proof),
-        **more,
     }
     try:
         joined = joined_class(spec, (spec, proof), settings)
@@ -179,6 +178,17 @@ def joined_with(
     if lost := set(proof.theorems) & set(joined.theorems) - known:
         joined.theorems = tuple(name for name in joined.theorems if name not in lost)
     return joined
+
+
+def with_idle_pre_vote(spec: type[Protocol]) -> type[Protocol]:
+    """Raft's liveness theorems need the names of PreVote, but must not turn it on in a variant."""
+    from ionian.spec.raft_family.pre_vote import RaftWithPreVote  # noqa: PLC0415  # slow to parse
+
+    if issubclass(spec, RaftWithPreVote):
+        return spec
+    _refuse_clashes(spec, RaftWithPreVote)
+    settings = {"is_variant": True, "dropped_switches": (*spec.dropped_switches, "pre_vote")}
+    return joined_class(spec, (spec, RaftWithPreVote), settings)
 
 
 def with_all_lemmas(spec: type[Protocol]) -> type[Protocol]:

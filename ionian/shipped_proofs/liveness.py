@@ -69,12 +69,10 @@ def inherited_theorems(spec: type[Protocol]) -> InheritedTheorems | None:
     if is_joined or issubclass(proof, spec):
         joined = spec if is_joined else proof
     else:
-        from ionian.shipped_proofs.inherited import joined_with  # noqa: PLC0415  # imports Z3
+        from ionian.shipped_proofs import inherited  # noqa: PLC0415  # imports Z3
 
-        # The theorems about Raft come with PreVote, which must not become a part of the variant.
-        foreign = dict(proof.ir.switches).keys() - dict(spec.ir.switches).keys()
-        off = {*spec.dropped_switches, *foreign.intersection(["pre_vote"])}
-        joined = joined_with(spec, proof, dropped_switches=tuple(sorted(off)))
+        base = inherited.with_idle_pre_vote(spec) if name == "raft" else spec
+        joined = inherited.joined_with(base, proof)
     known = {action.name for action in proof.ir.actions}
     sizes = {sort: size for sort, size in proof().scope.sizes.items() if sort in spec.scope_names()}
     return InheritedTheorems(

@@ -62,8 +62,9 @@ from ionian import *
 from ionian.spec.raft import *
 from ionian.spec.raft_family.pre_vote import RaftWithPreVote
 
-class Deaf(RaftWithPreVote, variant=True):
-    dropped_actions = ("refuse_pre_vote",)
+class Loyal(RaftWithPreVote, variant=True):
+    def pre_voters(self, n: Node) -> Set[Node]:
+        return Set({p for p in super().pre_voters(n) if p == n or self.voted_for[p] is None})
 
 class Plain(Raft, variant=True):
     dropped_actions = ("restart",)
@@ -108,7 +109,7 @@ def test_theorems_that_do_not_fit_are_no_pass(check):
 
 
 def test_a_deadlock_of_pre_vote_needs_a_second_term(check):
-    status, text = check("raft_variants.py:Deaf")
+    status, text = check("raft_variants.py:Loyal")
     assert (status, "VIOLATED recovery" in text) == (1, True)
     assert json.loads(Path("result.json").read_text())["scope"]["term"] >= 2
 

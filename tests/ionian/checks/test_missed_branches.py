@@ -1,6 +1,7 @@
 """A passing check names the branches of the user's code that did not run."""
 
 import random
+from pathlib import Path
 
 import pytest
 
@@ -74,7 +75,9 @@ def no_cheap_runs(monkeypatch):
 def test_a_branch_that_never_ran_is_named_and_fails_only_a_strict_check(ionian_check):
     status, text, found = ionian_check(COUNTER)
     assert (status, listed(found)) == (0, NEVER)
-    assert ".py:19: c >= 3 was never true in these scopes" in text
+    assert "c >= 3 was never true in these scopes" in text
+    line = found["missed_branches"][0]["line"]
+    assert "c >= 3" in Path(found["missed_branches"][0]["file"]).read_text().split("\n")[line - 1]
     status, text, _ = ionian_check(COUNTER, "--strict")
     assert (status, "2 branches never ran, which --strict does not allow" in text) == (3, True)
 
