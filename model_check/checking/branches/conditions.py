@@ -14,6 +14,7 @@ from ionian.language.introspection.functions import Definition
 from ionian.language.introspection.own_code import has_part_of, own_functions
 from ionian.language.rewriting.conversions import Site
 from ionian.language.values import rule_id
+from ionian.model_check.shared.explaining.source_parts import text_of
 from ionian.spec.language import Protocol
 
 
@@ -105,8 +106,9 @@ class _Reader:
     def _branch(
         self, test: ast.expr, outcome: bool, root: ast.expr, path: tuple[Operand, ...]
     ) -> Branch:
-        text = ast.unparse(test)
-        return Branch(self._place(test), text, outcome, Site.of(test), self._place(root), path)
+        place = self._place(test)
+        text = text_of(test, place.file)
+        return Branch(place, text, outcome, Site.of(test), self._place(root), path)
 
     def _ends_the_method(self, node: ast.AST) -> bool:
         match node:
