@@ -333,13 +333,14 @@ def print_open(out: Console, proof: Proof) -> str:
 
 def _print_uses(out: Console, proof: Proof, tried: Sequence[Discharge]) -> None:
     """Z3 often decides at once with just the right lemmas, and the user may know them."""
-    lemmas = {each.name: each for each in proof.protocol.ir.properties if each.topic}
+    lemmas = {each.name: each for each in proof.protocol.ir.of_kind("invariant")}
     undecided = (f for f in tried if f.result == "unknown" and not lacked_memory(f.reason))
     begun = (f for f in proof.open if f.result == "not tried" and f.reason)
     names = (f.obligation.lemma for f in (*undecided, *begun))
-    if lemma := next((lemmas[name] for name in names if name in lemmas), None):
-        decorator = f'@lemma("{lemma.topic}", uses=(...))'
-        put(out, f"if you know which lemmas {lemma.name} needs, name them: {decorator}", 0)
+    lemma = next((lemmas[name] for name in names if name in lemmas), None)
+    if lemma and any(each.topic and each is not lemma for each in lemmas.values()):
+        decorator = f'@lemma("{lemma.topic or "topic"}", uses=(...))'
+        put(out, f"if you know which lemmas {lemma.name} needs, state it with {decorator}", 0)
 
 
 def _print_unfinished(out: Console, proof: Proof) -> None:

@@ -116,5 +116,6 @@ def test_an_open_obligation_says_what_was_tried(lock, monkeypatch):
     assert result.verdict == "inconclusive"
     tried = "tried: no other lemma, all lemmas, and 1 choice that small models suggest"
     assert f"{tried}, such as needed" in " ".join(result.report.split())
-    assert "if you know which lemmas exclusion needs, name them: @lemma(" in result.report
+    advice = 'which lemmas exclusion needs, state it with @lemma("topic", uses=(...))'
+    assert advice in " ".join(result.report.split())
     assert result.to_json()["obligations"][0]["tried_supports"] == [["exclusion", "needed"]]
