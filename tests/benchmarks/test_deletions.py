@@ -144,7 +144,7 @@ def loaded_mutants(core):
         ("multi_paxos", "Node.tick: self._reads.tick()"),
         ("multi_paxos", "Leadership.count: del self._pending[commit + 1]"),
         ("multi_paxos", "ignores: self._requests[m.sender] += 1"),
-        ("multi_paxos", "batch = Batch(last_slot, self._now, self._next_slot)"),
+        ("multi_paxos", "batch = Batch(run.last_slot, self._now, self._next_slot)"),
         ("multi_paxos", "Node.advance: and done.lease_vote.ballot == self._leadership.ballot"),
         ("multi_paxos", "Node.advance: and done.max_bal == self._candidacy.ballot"),
         ("multi_paxos", "Node._lease_request: self._follow(m)"),
