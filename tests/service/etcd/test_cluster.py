@@ -203,7 +203,9 @@ def test_a_member_moves(cluster):
     cluster.nodes.pop()
     assert "updated in" in etcdctl(staying.client, *update, f"--peer-urls=http://{moving.peer}")
     for node in cluster.nodes:
-        until(lambda node=node: moving.peer in etcdctl(node.client, "member", "list"))
+        # The list of etcdctl 3.5 is linearizable, but no leader reaches the moved member yet.
+        with Client(node.client) as client:
+            until(lambda client=client: moving.peer in str(client.MemberList()))
     moving.kill()
     third.kill()  # so the moved member is needed for a majority
     cluster.start(moving)  # its --initial-cluster still has the old URL
