@@ -9,7 +9,8 @@ have these keys. So may the field's `metadata`, which takes precedence:
   With none at all, it keeps the default.
 - `below`: the name of an earlier option. A drawn value is lowered until it is below that one.
 - `feature`: only runs with this feature draw the option, because it needs more than a setting.
-  Raft has "members" and "leases", Multi-Paxos "leases" and "quorums", and Paxos "quorums".
+  Raft has "members", "leases" and "operators", Multi-Paxos "leases" and "quorums", and Paxos
+  "quorums".
 - `least`, `is_share`: the values for which the code is proved: all from a number on, or in [0, 1).
 """
 

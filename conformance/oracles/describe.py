@@ -38,6 +38,8 @@ def describe_event(event: events.Event, *, short: bool = False) -> str:
             return f"{node} receives {len(commands):,} commands from a client"
         case events.Read(context=context):
             return f"{node} receives the read {context!r} from a client"
+        case events.Campaign():
+            return f"{node} is told to start an election"
         case events.Transfer(target=target):
             return f"{node} starts to transfer leadership to n{target}"
         case events.ChangeMembers(voters=voters, learners=learners):
@@ -56,6 +58,8 @@ def describe_event(event: events.Event, *, short: bool = False) -> str:
         case events.Crash(surviving=surviving):
             kept = f"keeps the first {surviving} of" if surviving else "loses"
             return f"{node} crashes and {kept} its unsynced writes"
+        case events.Resume():
+            return f"{node} restarts from its disk, with its state machine"
         case events.Restart():
             return f"{node} restarts from its disk"
         case _:

@@ -90,14 +90,17 @@ class RaftCluster(LogCluster):
         self._clocks = Clocks(self.hosts, self._config.max_drift)
         self._early_batches: dict[int, EarlyBatches] | None = None
         """For each running node, from `hold_early_batches` on."""
+        self._states_on_disk: set[int] = set()
 
     def _handle(self, event: events.Event) -> None:
+        if type(event) is events.Restart and event.host in self._states_on_disk:
+            event = events.Resume(event.host)
         if self._config.lease_ticks:
             if type(event) is events.Tick:
                 self._clocks.advance(1 / len(self.hosts))
             event.now = self._clocks.readings[event.host]
         super()._handle(event)
-        if self._early_batches is not None and type(event) is events.Restart:
+        if self._early_batches is not None and isinstance(event, events.Restart):
             self._early_batches.pop(event.host, None)
 
     def hold_early_batches(self) -> None:
@@ -167,6 +170,22 @@ class RaftCluster(LogCluster):
                 self._accepts(request)
             except UsageError as error:
                 self._observe(auxiliary_events.Refusal(n, request, error))
+
+    def campaign_now(self, n: int) -> None:
+        """The host tells its node to start an election."""
+        if self.hosts[n].node is not None:
+            self._note("campaign_now", n)
+            try:
+                self._handle(events.Campaign(n))
+            except UsageError as error:
+                self._observe(auxiliary_events.Refusal(n, events.Campaign(n), error))
+
+    def keep_state(self, n: int) -> None:
+        """From now on, the host's state machine survives each crash (requirement 10)."""
+        if self.hosts[n].node is not None:
+            self._note("keep_state", n)
+            self._states_on_disk.add(n)
+            self._observe(auxiliary_events.StateOnDisk(n))
 
     def compact_late(self, n: int) -> None:
         """The host compacts with a snapshot that it took some entries ago."""
@@ -403,6 +422,7 @@ class RaftAdapter(RunAdapter):
         """Whether the windows and the batches are large enough for steady writes."""
         config = self.config
         least_bytes = min(config.max_batch_bytes, config.max_uncommitted_bytes)
+        least_bytes = min(least_bytes, config.max_inflight_bytes or least_bytes)
         return config.max_inflight >= _ROOM and least_bytes >= _ROOM * _COMMAND_BYTES
 
     def may_overload(self) -> bool:

@@ -10,6 +10,7 @@ from ionian.conformance.oracles.liveness import World
 from ionian.conformance.raft.actions.diverging_logs import DivergingLogs
 from ionian.conformance.raft.actions.interrupted_changes import interrupt_changes
 from ionian.conformance.raft.actions.one_way_losses import one_way_losses
+from ionian.conformance.raft.actions.operator_calls import operator_calls
 from ionian.conformance.raft.actions.overlaps import overlap
 from ionian.conformance.raft.actions.pending_work import PendingRaftWork
 from ionian.conformance.raft.actions.situations import (
@@ -32,6 +33,7 @@ from ionian.conformance.raft.scripted_runs.membership_changes import (
     successor_of_a_removed_leader_crashes,
 )
 from ionian.conformance.raft.scripted_runs.needed_candidates import NEEDED_CANDIDATES
+from ionian.conformance.raft.scripted_runs.operator_calls import OPERATOR_CALLS
 from ionian.conformance.raft.scripted_runs.resource_use import RESOURCE_USE
 from ionian.conformance.raft.scripted_runs.stale_state import STALE_STATE, clocks_begin_below_zero
 from ionian.conformance.scenarios import quick_runs
@@ -267,6 +269,7 @@ SCENARIOS = {
         *FREEDOMS_OF_LOGS,
         timeouts_are_even,
         clocks_begin_below_zero,
+        *OPERATOR_CALLS,
     ),
     5: (
         read_in_a_minority,
@@ -320,6 +323,7 @@ RUNS = Runs(
     disturbances=(*DISTURBANCES, compaction_under_load),
     pending_work=PendingRaftWork,
     pending_runs=8,
+    operator_calls=operator_calls,
     log_driver=RaftLogDriver,
     varies_data=True,
     quick_runs=quick_runs.RAFT,

@@ -17,7 +17,7 @@ from ionian.impl.simulation.cluster import CONFIGS
 from ionian.type_hints import signature_of
 
 VARIED_BY_HOSTS = {
-    "Raft": ("config", "storage", "random", "tracer", "clock"),
+    "Raft": ("config", "storage", "random", "tracer", "clock", "applied"),
     "Node": ("config", "random", "storage", "applied", "clock"),
     "Proposer": ("config", "random", "state"),
     "Acceptor": ("config", "state"),

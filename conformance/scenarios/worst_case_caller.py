@@ -18,7 +18,7 @@ Multi-Paxos may then have an old commit index, beside a state machine that has s
 It is also false while it has no vote, as a container is.
 """
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from copy import copy
 from dataclasses import dataclass
@@ -245,12 +245,19 @@ class LaxRaftCaller(LaxLogCaller, RaftHost):
 
     def restart(self) -> None:
         """Start from a storage that lacks its snapshot at one call after the other."""
+        self._start(super().restart)
+
+    def resume(self) -> None:
+        """The same, with the old state machine."""
+        self._start(super().resume)
+
+    def _start(self, start: Callable[[], None]) -> None:
         for calls_until_lack in count(self.chance.choice([0, 0, 1, 2])):
             self.shown = LaxStorage(self.disk.storage)
             self.shown.calls_until_lack = calls_until_lack
             try:
                 with _showing(self.disk, self.shown):
-                    return super().restart()
+                    return start()
             except Exception as error:
                 # The class may be that of another revision.
                 if not self.shown.has_lacked or type(error).__name__ != StorageError.__name__:

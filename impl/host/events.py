@@ -52,6 +52,11 @@ class Read(Event):
 
 
 @dataclass(slots=True)
+class Campaign(Event):
+    """The host has told its node to start an election now."""
+
+
+@dataclass(slots=True)
 class Transfer(Event):
     """The host starts a leadership transfer."""
 

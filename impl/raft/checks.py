@@ -8,7 +8,7 @@ from annotationlib import Format, type_repr
 from collections.abc import Callable
 from dataclasses import fields
 from operator import countOf
-from typing import get_args, get_type_hints
+from typing import TypeAliasType, get_args, get_type_hints
 
 from ionian.impl.raft.entries import Entries
 from ionian.impl.raft.errors import MessageError
@@ -205,6 +205,8 @@ def _rule_for(kind: type, name: str) -> _Validator:
     # A linter may let only type checkers import these two.
     known = {"Entries": Entries, "Snapshot": Snapshot}
     declared = get_type_hints(kind, localns=known, format=Format.FORWARDREF)[name]
+    while isinstance(declared, TypeAliasType) and declared not in _BY_TYPE:
+        declared = declared.__value__
     if declared not in _BY_TYPE:
         raise TypeError(
             f"impl/raft/checks.py: nothing checks {kind.__name__}.{name}; declare it as int, "

@@ -25,7 +25,7 @@ CONFIGS: Final[Mapping[str, type]] = {
     "paxos": paxos.Config,
 }
 FEATURES: Final[Mapping[str, tuple[str, ...]]] = {
-    "raft": ("members", "leases"),
+    "raft": ("members", "leases", "operators"),
     "multi-paxos": ("leases", "quorums"),
     "paxos": ("quorums",),
 }

@@ -2,6 +2,7 @@
 targets is so.
 """
 
+import os
 import shutil
 import subprocess
 import sys
@@ -15,8 +16,21 @@ from benchmarks.cores import CORES, Cluster, Core, Rates
 from benchmarks.histories import Checked
 from benchmarks.implementation import Found, render, targets
 from benchmarks.page import BenchmarkError, publish
+from ionian.folders import FOLDERS
 
 EACH_CORE = pytest.mark.parametrize("core", CORES.values(), ids=CORES)
+WHERE_IS_THE_CORE = "import ionian.impl.raft.core as core; print(core.__file__)"
+CLUSTER_RUNS = """
+from hypothesis import given, settings, strategies as st
+from ionian.strategies import cluster_runs
+
+@settings(deadline=None, derandomize=True, database=None, max_examples=20)
+@given(cluster_runs(st.sampled_from([b"a", b"b"]), nodes=3))
+def test(run):
+    assert run.check()
+
+test()
+"""
 
 
 @EACH_CORE
@@ -133,26 +147,53 @@ def test_what_fails_is_told_and_ends_with_status_1(monkeypatch: Any, capsys: Any
     assert "- the Raft core: it broke" in capsys.readouterr().out
 
 
-@pytest.mark.slow
+@pytest.fixture(scope="module")
+def compiled_tree(tmp_path_factory):
+    """Ionian with the compiled core."""
+    if compiled.missing():
+        pytest.skip(compiled.missing())
+    tree = tmp_path_factory.mktemp("compiled")
+    compiled.build(tree)
+    for name in {*FOLDERS, "ionian"} - {"impl"}:
+        without = shutil.ignore_patterns("__pycache__", *(FOLDERS if name == "ionian" else ()))
+        shutil.copytree(compiled.ROOT / name, tree / name, ignore=without, dirs_exist_ok=True)
+    assert python_in(tree, "-c", WHERE_IS_THE_CORE).strip().endswith((".so", ".pyd"))
+    return tree
+
+
+def python_in(tree, *arguments):
+    environment = os.environ | {"PYTHONPATH": str(tree)}
+    command = [sys.executable, *arguments]
+    done = subprocess.run(
+        command, cwd=tree, env=environment, capture_output=True, text=True, check=False
+    )
+    assert done.returncode == 0, done.stdout + done.stderr
+    return done.stdout
+
+
+@pytest.mark.long
+def test_the_compiled_core_passes_the_refinement_tests(compiled_tree):
+    command = ["-m", "ionian", "refine", "impl", "raft", "--quick", "--workers", "1"]
+    assert "CONFORMS" in python_in(compiled_tree, *command)
+    python_in(compiled_tree, "-c", CLUSTER_RUNS)
+
+
+@pytest.mark.long
 @pytest.mark.inside
-@pytest.mark.skipif(bool(compiled.missing()), reason=compiled.missing())
-@pytest.mark.parametrize("level", ["0", pytest.param("3", marks=pytest.mark.long)])
-def test_the_compiled_core_passes_the_tests_of_the_core(level, tmp_path, monkeypatch):
+def test_the_compiled_core_passes_the_tests_of_the_core(compiled_tree):
     """Except where the manual says that it differs, with a TypeError."""
-    monkeypatch.setenv("MYPYC_OPT_LEVEL", level)  # the C compiler's optimizer takes a minute
-    compiled.build(tmp_path)
     folder = Path("tests", "impl", "raft")
     shutil.copytree(
         compiled.ROOT / folder,
-        tmp_path / folder,
+        compiled_tree / folder,
         ignore=shutil.ignore_patterns("__pycache__", "test_hostile.py"),
     )
     shutil.copytree(
         compiled.ROOT / "tests/impl/host",
-        tmp_path / "tests/impl/host",
+        compiled_tree / "tests/impl/host",
         ignore=shutil.ignore_patterns("test_writes_in_flight.py"),  # it tests storages elsewhere
     )
-    (tmp_path / "pytest.ini").write_text(
+    (compiled_tree / "pytest.ini").write_text(
         "[pytest]\npythonpath = .\naddopts = --import-mode=importlib\n", encoding="utf-8"
     )
     with_wrong_types = [
@@ -169,16 +210,5 @@ def test_the_compiled_core_passes_the_tests_of_the_core(level, tmp_path, monkeyp
         "raft/test_entries.py::test_a_callers_own_encoding_is_used",
     ]
     left_out = [*with_wrong_types, *with_subclasses_or_copies]
-    command = [sys.executable, "-m", "pytest", "-q", "-n0", "--disable-warnings", "tests"]
-    command += [f"--deselect=tests/impl/{test}" for test in left_out]
-    done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
-    assert done.returncode == 0, done.stdout
-    where = subprocess.run(
-        [sys.executable, "-c", "import ionian.impl.raft.core as c; print(c.__file__)"],
-        cwd=tmp_path,
-        capture_output=True,
-        text=True,
-        check=True,
-    )
-    assert where.stdout.strip().endswith(".so")
-    assert compiled.rates(tmp_path, 100, 1).one_by_one[0] > 0
+    deselected = [f"--deselect=tests/impl/{test}" for test in left_out]
+    python_in(compiled_tree, "-m", "pytest", "-q", "-n0", "--disable-warnings", "tests", *deselected)

@@ -39,6 +39,10 @@ refused(raft.check_append_reply, raft.AppendReply(1, 1, 2, True, 0, 0, 0, 0, 0))
 refused(raft.check_any, raft.Nudge(1, 1, 2, 0))
 refused(multi.check, multi.Commit(Ballot(1, 1), 1, 2, 0))
 """
+CHECKS_A_FLAG = """
+from ionian.impl.{0} import messages, {1} as module
+print(dict(module._RULES[messages.{2}])["urgent"](1))
+"""
 
 
 def test_a_trace_has_the_new_fields_and_messages_and_is_valid(tmp_path):
@@ -69,6 +73,16 @@ def test_the_fast_checks_refuse_a_wrong_value_of_a_new_field(tmp_path):
     copy.add_class("Nudge", "extra: int")
     copy.add_fields("Commit", "extra: int = 0", file="multi_paxos/messages.py")
     assert copy.output_of(REFUSED).splitlines() == ["MessageError True"] * 4
+
+
+@pytest.mark.parametrize("core", ["raft", "paxos", "multi_paxos"])
+def test_an_alias_gets_the_check_of_its_type(core, tmp_path):
+    copy = ChangedCopy(tmp_path)
+    kind = "ReadReply" if core == "raft" else "Nack"
+    aliases = "type Flag = bool", "type Urgency = Flag"
+    copy.add_fields(kind, *aliases, "urgent: Urgency = False", file=f"{core}/messages.py")
+    module = "checks" if core == "raft" else "messages"
+    assert "neither True nor False" in copy.output_of(CHECKS_A_FLAG.format(core, module, kind))
 
 
 @pytest.mark.parametrize("core", ["raft", "paxos", "multi_paxos"])

@@ -71,8 +71,8 @@ class RaftLogDriver(Leaders, Reads):
         count = random.choice([1, 1, 2, 3, 5, 100])
         match kind:
             case "read":
-                read_ahead = random.choice([None, None, 0, 1, 3])
-                self.read_entries(back, count, random.choice(_BYTE_LIMITS), read_ahead)
+                wanted = random.choice([count, count, count, count, 100])
+                self.read_entries(back, wanted, random.choice(_BYTE_LIMITS))
                 self._ask_any(random, back, count)
             case "read_again":
                 reads_back = random.choice([0, 0, 0, 1, 2])

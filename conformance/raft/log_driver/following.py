@@ -42,6 +42,8 @@ class FollowedNode(LogDriver, RaftCluster):
         self._held = self._empty
         """The log of node 1, with its compacted entries."""
         self._end = self._held.last_index, self._held.last_term
+        self._cuts: set[int] = set()
+        """Each index from which a conflict has deleted entries of node 1."""
         self._requests: list[Request] = []
         """By `read_round`, which a reply repeats."""
         self._offered: set[int] = set()
@@ -101,7 +103,10 @@ class FollowedNode(LogDriver, RaftCluster):
             commands = [b""] * (view.last_index - own.last_index - len(proposed)) + proposed
             own.entries += [Entry(view.current_term, command) for command in commands]
         if (view.last_index, view.last_term) != self._end:
+            before = self._held
             self._held = self._lists.get(view.last_term, self._empty).up_to(view.last_index)
+            if (kept := before.agrees_up_to(self._held)) < before.last_index:
+                self._cuts.add(kept + 1)
             self._end = self._held.last_index, self._held.last_term
         if (view.last_index, view.last_term) != self._end:
             end = f"entry {view.last_index} of term {view.last_term}"

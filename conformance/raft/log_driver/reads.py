@@ -1,7 +1,6 @@
 """The operations that read the log of node 1, and compare its answers with `plain_log.py`."""
 
 from collections.abc import Callable
-from contextlib import suppress
 from functools import cache
 from typing import Any, NamedTuple
 
@@ -9,7 +8,7 @@ from ionian.conformance.oracles.checks import promise
 from ionian.conformance.raft.log_driver.following import FollowedNode, entries_text
 from ionian.conformance.raft.log_driver.peer_messages import NODE, PEER
 from ionian.conformance.raft.plain_log import NotAsked, PlainLog
-from ionian.impl.raft import Entries, HardState
+from ionian.impl.raft import HardState
 from ionian.platforms.engine_lock import exclusive_methods
 from ionian.type_hints import signature_of
 
@@ -30,8 +29,6 @@ class _Read(NamedTuple):
     first: int
     last: int
     max_bytes: int
-    read_ahead: int | None
-    """A further argument of the shipped log."""
 
 
 class _Question(NamedTuple):
@@ -59,16 +56,13 @@ class Reads(FollowedNode):
         if name == "MAX_BATCH_ENTRIES":
             self._max_entries = value
 
-    def read_entries(
-        self, back: int, count: int, max_bytes: int, read_ahead: int | None = None
-    ) -> None:
+    def read_entries(self, back: int, count: int, max_bytes: int) -> None:
         """Read some entries. The first one is this far before the end of the log."""
         first = max(self._held.last_index - back, self._node().log.first_index())
         if first <= self._held.last_index:
-            guess = () if read_ahead is None else (read_ahead,)
-            self._note("read_entries", back, count, max_bytes, *guess)
+            self._note("read_entries", back, count, max_bytes)
             last = min(first + count - 1, self._held.last_index)
-            self._past_reads.append(_Read(first, last, max_bytes, read_ahead))
+            self._past_reads.append(_Read(first, last, max_bytes))
             self._read(self._past_reads[-1])
 
     def read_again(self, reads_back: int) -> None:
@@ -80,14 +74,9 @@ class Reads(FollowedNode):
                 self._read(read)
 
     def _read(self, read: _Read) -> None:
-        first, last, max_bytes, read_ahead = read
+        first, last, max_bytes = read
         self.description = f"the test reads {entries_text(first, last)} from the log of n1"
-        log = self._node().log
-        entries: Callable[..., Entries] = log.entries
-        if read_ahead is not None and _has_read_ahead(getattr(type(log), "entries", None)):
-            found = entries(first, last, max_bytes, read_ahead=read_ahead)
-        else:
-            found = entries(first, last, max_bytes)
+        found = self._node().log.entries(first, last, max_bytes)
         limit = "..." if max_bytes == NO_LIMIT else max_bytes
         call = f"n1's log.entries({first}, {last}, {limit}) returns"
         if found.first_index != first or not first <= found.last_index <= last:
@@ -96,7 +85,11 @@ class Reads(FollowedNode):
         self._watch(found.terms, found.commands)
         count = len(found.terms)
         fitting = min(self._plain().batch_length(first, last, max_bytes), self._max_entries)
-        if count > fitting or (count < fitting and not self._has_small_limits):
+        # A larger read need only have a whole batch. A conflict also ends the batches before it.
+        whole = min(max_bytes, self._config.max_batch_bytes)
+        least = min(self._plain().batch_length(first, last, whole), fitting)
+        may_be_short = self._has_small_limits or found.last_index + 1 in self._cuts
+        if count > fitting or (count < least and not may_be_short):
             wrong = f"{call} {entries_text(first, found.last_index)}"
             wrong += f", but the batch has {entries_text(first, first + fitting - 1)}"
             if not self.promises.excuses(_FULL_BATCHES, wrong):
@@ -187,10 +180,3 @@ def _takes(function: Any, arguments: int) -> bool:
     except ValueError:  # a compiled method has no signature
         pass
     return True
-
-
-@cache
-def _has_read_ahead(function: Any) -> bool:
-    with suppress(TypeError, ValueError):
-        return "read_ahead" in signature_of(function).parameters
-    return False

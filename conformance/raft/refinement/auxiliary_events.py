@@ -28,6 +28,14 @@ class NoSnapshot(events.Event):
 
 
 @dataclass(slots=True)
+class StateOnDisk(events.Event):
+    """From now on, the host's state machine survives each crash."""
+
+    def __str__(self) -> str:
+        return f"n{self.host} keeps its state machine on a disk"
+
+
+@dataclass(slots=True)
 class Offer(events.Event):
     """The run has sent a message for a leader. Raft allows it, but the code did not choose it."""
 

@@ -133,11 +133,13 @@ class Checker(RefinementChecker):
             events.FinishWrite: self._finish_write,
             events.Crash: self._crash,
             events.Restart: self._restart,
+            events.Resume: self._restart,
             events.Compact: self._compact,
             events.Read: self._read,
             auxiliary_events.Refusal: self._refusal,
             auxiliary_events.NoSnapshot: self._no_snapshot,
             auxiliary_events.Offer: self._offer,
+            auxiliary_events.StateOnDisk: self._state_on_disk,
         }
 
     def __call__(self, event: events.Event) -> None:
@@ -244,6 +246,9 @@ class Checker(RefinementChecker):
     def _no_snapshot(self, _: TrackedNode, event: auxiliary_events.NoSnapshot) -> None:
         self._monitors[event.host].flow.lacks_snapshot()
 
+    def _state_on_disk(self, t: TrackedNode, _: auxiliary_events.StateOnDisk) -> None:
+        t.state.keeps_state = True
+
     def _offer(self, t: TrackedNode, event: auxiliary_events.Offer) -> None:
         """The spec must allow the message, as if the leader had sent it."""
         if not event.messages:
@@ -334,6 +339,8 @@ class Checker(RefinementChecker):
         batch, t.pending, t.writing, t.handed_out = t.writing, [], [], None
         mark = self._begin()
         s.unwritten = None
+        if s.keeps_state:
+            self.search.keep_state(s)
         finished = count_finished(self.search, s, batch)
         self._explain(t, batch[:finished])
         explain_crash(self.search, s, batch[finished:])

@@ -228,6 +228,12 @@ class RaftSearch(StepSearch):
         if found > self.run.peek("snapshot_index", s.node):
             self.take("compact", s.node, found)
 
+    def keep_state(self, s: NodeState) -> None:
+        """The state machine survives a crash. To the spec, it is a snapshot."""
+        s.kept = s.applied
+        if (kept := self._position(s.kept)) > self.run.peek("snapshot_index", s.node):
+            self.take("compact", s.node, kept)
+
     # --- What a node sends
 
     def make_records(self, n: Node, sent: Sequence[messages.Message], *, is_last: bool) -> None:

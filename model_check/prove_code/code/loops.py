@@ -71,8 +71,8 @@ class Frame:
         """The frame of a `for` over these items, in a function with these local names."""
         return self
 
-    def while_loop(self) -> Frame:
-        """The frame of a `while`."""
+    def while_loop(self, names: Mapping[str, object]) -> Frame:
+        """The frame of a `while`, in a function with these local names."""
         return self
 
     def for_last_round(self, names: Mapping[str, object]) -> Frame | None:
@@ -101,6 +101,9 @@ class Frame:
     def forget(self, is_while: bool) -> Callable[[object, str], bool]:
         """Make all that an iteration may change arbitrary. Returns a test for these fields."""
         return lambda _thing, _name: False
+
+    def take_locals(self, values: Mapping[str, object]) -> None:
+        """After `forget`: the local names that the loop assigns have got these values."""
 
     def watch(self) -> Callable[[], None]:
         """After `forget`: a test that compares the end of an iteration with its start."""
@@ -193,7 +196,7 @@ class Loop:
             self._readers = path.loops.summing.streams
         self._frame = path.frame or Frame()
         if is_while:
-            self._frame = self._frame.while_loop()
+            self._frame = self._frame.while_loop(self._caller.f_locals)
         elif isinstance(content, Items):
             self._frame = self._frame.for_loop(self._caller.f_locals, content)
         self._frame.check()
@@ -212,6 +215,7 @@ class Loop:
         names = self._caller.f_locals
         self._before = {name: names.get(name) for name in self._assigned}
         self.values = {name: _any_later(name, old) for name, old in self._before.items()}
+        self._frame.take_locals(self.values)
         if kept := [name for name, old in self._before.items() if old is not None]:
             instead = "`sum`, `len`, `any`, `all`, `max` or `next` of a comprehension"
             path.approximate(f"this loop leaves `{kept[0]}` unknown: compute it with {instead}")

@@ -52,18 +52,22 @@ def frame_of_a_helper(objects: Objects, names: Mapping[str, object]) -> Frame | 
     own = {id(part) for part in held_by(helper)}
     if any(isinstance(each, Mutable) and id(each) not in own for each in reachable):
         return None  # it may be an outbox, for example
-    return _WithinAHelper(helper, shapes)
+    return WithinAHelper(helper, shapes)
 
 
 @dataclass
-class _WithinAHelper(Frame):
+class WithinAHelper(Frame):
+    """An iteration may give these fields of a helper any values of their shapes."""
+
     helper: object
     shapes: Table
 
     def check(self) -> None:
+        """The fields have their shapes."""
         check_listed(self.helper, self.shapes)
 
     def forget(self, is_while: bool) -> Callable[[object, str], bool]:
+        """Give the fields any values."""
         free = set[Changeable]()
         for name, shape in self.shapes.items():
             # A join must be able to undo this, and a loop around this one must allow it.

@@ -37,6 +37,14 @@ _LIMIT_OF_VIEWS = (
 )
 
 
+class Segments(Abstract):
+    """What a log knows of the sizes of its stored entries."""
+
+    _max_bytes: Unread[int]
+    _starts: Unread[list[int]]
+    _room: Unread[int]
+
+
 class Log(Abstract):
     """A node's log."""
 
@@ -49,7 +57,8 @@ class Log(Abstract):
     _terms: list[int]
     _commands: list[bytes]
     _run_bytes: Unread[int | None]
-    _read_ahead: Unread[int]
+    batch_bytes: Unread[int]
+    _segments: Segments
     configurations: Stored[Configurations]
 
 
@@ -122,6 +131,7 @@ class Progress(Abstract):
     flow: Flow
     awaiting: Unread[bool]
     inflight: Unread[list[int]]
+    batch_sizes: Unread[list[int]]
     snapshot_term: int
     append_due: Unread[bool]
     active: Unread[bool]
@@ -131,8 +141,6 @@ class Progress(Abstract):
     doubt_round: Unread[int]
     fresh_round: Unread[int]
     snapshot_failed: Unread[bool]
-    batch_length: Unread[int]
-    read_ahead: Unread[int]
 
 
 class Lease(Abstract):

@@ -23,7 +23,8 @@ NAMES.find(
     Flow=Like(EnumType),
     Lease=Like(type, "old_end renew wait see may_commit covers_read"),
     Voters=Like(type, "nodes majority _old _ids _is_majority is_quorum is_veto reached_by_quorum"),
-    Configurations=Like(type, "latest _indexes _members changed_by replaced_by load"),
+    Configurations=Like(type, "latest _indexes _members changed_by replaced_by restore"),
+    Segments=Like(type, "_starts _room add forget_before end_of_read"),
     has_members=Like(FunctionType, "list[bytes]->bool"),
     without_members=Like(FunctionType, "bytes->bytes"),
     _ENCODED=Like(re.Pattern),
@@ -33,6 +34,7 @@ Flow: Any = NAMES.get("Flow")
 Lease: Any = NAMES.get("Lease")
 Voters: Any = NAMES.get("Voters")
 Configurations: Any = NAMES.get("Configurations")
+Segments: Any = NAMES.get("Segments")
 has_members = NAMES.get("has_members")
 without_members = NAMES.get("without_members")
 ENCODED = NAMES.get("_ENCODED")

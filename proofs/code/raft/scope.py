@@ -74,9 +74,9 @@ SCOPE = Scope(
         **_OF_CHANGES,
         "config": " ".join(f"Config.{name}" for name in ("id", "voters", *OPTIONS, *_COMPUTED)),
         "new_storage": "MemoryStorage",
-        "start": """Raft Raft(clock) Storage.* MemoryStorage.hard_state MemoryStorage.snapshot
-            MemoryStorage.first_index MemoryStorage.last_index MemoryStorage.term
-            MemoryStorage.entries""",
+        "start": """Raft Raft(clock) Raft(applied) Storage.* MemoryStorage.hard_state
+            MemoryStorage.snapshot MemoryStorage.first_index MemoryStorage.last_index
+            MemoryStorage.term MemoryStorage.entries""",
         "step": "Raft.step Raft.step(message:Message)",
         "ready": """Raft.ready Ready.soft_state Ready.hard_state Ready.snapshot Ready.entries
             Ready.messages Ready.messages_after_write Ready.committed Ready.read_states
@@ -89,13 +89,16 @@ SCOPE = Scope(
         "write_goes_on": "",
         "advance": "Raft.advance",
         "compact": "MemoryStorage.compact",
+        "keep_state": "",
         "tick": "Raft.tick",
+        "campaign": "Raft.campaign",
         "time_passes": "",
         "rounding": "",
         "propose": "Raft.propose Raft.propose_batch",
         "read": "Raft.read",
         "transfer_leadership": "Raft.transfer_leadership",
         "report_snapshot": "Raft.report_snapshot",
+        "status": "Raft.status Raft.entries",
         "out_of_turn": """Raft.has_ready Raft.snapshot_data Raft.members Raft.voters Raft.quorum
             Raft.is_member Raft.may_stop""",
     },
@@ -147,7 +150,10 @@ SCOPE = Scope(
             "The proof accepts a node that never answers, or whose timers or PreVote are wrong. "
             "The refinement tests look for such bugs.",
         ),
-        Limit("flow control", "The proof accepts a node that ignores `max_inflight`."),
+        Limit(
+            "flow control",
+            "The proof accepts a node that ignores `max_inflight` or `max_inflight_bytes`.",
+        ),
         Limit(
             "tracers",
             "The node has no tracer.",

@@ -43,12 +43,12 @@ from ionian.model_check.prove_code.values.lists import is_empty, length
 from ionian.model_check.prove_code.values.outboxes import refuse_substitutes
 from ionian.model_check.prove_code.values.run import Fact, now
 from ionian.model_check.prove_code.values.signals import Claim, Unanswered
-from ionian.model_check.prove_code.values.terms import all_of, flag, not_, number
+from ionian.model_check.prove_code.values.terms import all_of, any_of, flag, greatest, not_, number
 from ionian.model_check.prove_code.views.abstract import real_of
 from ionian.proofs.code.raft.fields import ENTRIES
 from ionian.proofs.code.raft.incoming_messages import RELEASED
 from ionian.proofs.code.raft.invariant import storage_has, write_has_ended
-from ionian.proofs.code.raft.loop_invariants import Sending
+from ionian.proofs.code.raft.loop_invariants import Sending, Starting
 from ionian.proofs.code.raft.pre_state import PreState, demand_distinct_names
 from ionian.proofs.code.raft.refinement import Refinement, describe
 from ionian.proofs.code.raft.world import World, as_log, entry, term_at
@@ -229,7 +229,7 @@ def _tear(w: World, pre_state: PreState, entries: Entries) -> None:
 def _storage_is_the_disk(w: World) -> list[tuple[Claim, bool | Fact]]:
     mine = w.mine
     hard_state = same(w.stored_term_and_vote, (mine.disk_term, mine.disk_vote))
-    log = [w.stored_snapshot_index == mine.snapshot_index, *storage_has(w, mine.disk_log)]
+    log = [w.restart_index == mine.snapshot_index, *storage_has(w, mine.disk_log)]
     return [(_HAS_HARD_STATE, hard_state), *[(_HAS_LOG, fact) for fact in log]]
 
 
@@ -278,7 +278,20 @@ def compact(w: World, refinement: Refinement) -> None:
         now.run.claim("The storage accepts the data that the node has made.", may_refuse)
         return
     now.run.claim("`compact` returns the stored snapshot.", same(made, w.storage._snapshot))
-    w.spec.take("write_log", w.me, w.mine.ready_log.last, index)
+    w.spec.take("write_log", w.me, w.mine.ready_log.last, greatest(index, w.kept))
+    _claim_storage_is_the_disk(w)
+
+
+def keep_state(w: World, refinement: Refinement) -> None:
+    """The state machine brings applied entries to its own disk, for `applied` at the next start.
+
+    No code runs. To the spec, this is a compaction of which the storage keeps all entries. A state
+    machine may write at any time, but the spec can take this step earlier: just after the write of
+    the Ready that had the entry. The spec's snapshot never shrinks, and so neither may `applied`.
+    """
+    now.run.assume(w.is_idle)
+    w.kept = number("newly kept", w.kept, w.applied)
+    w.spec.take("write_log", w.me, w.mine.ready_log.last, w.restart_index)
     _claim_storage_is_the_disk(w)
 
 
@@ -292,7 +305,7 @@ def new_storage(pre_state: PreState) -> None:
     storage = w.viewer.of(result(MemoryStorage, quietly=False))
     now.run.observe(real_of(storage))
     w.viewer.check(Shaped(storage, pre_state.fields.storage, made.storage))
-    _claim_storage_is_the_disk(replace(w, storage=storage))
+    _claim_storage_is_the_disk(replace(w, storage=storage, kept=0))
 
 
 def _read_the_storage(w: World) -> None:
@@ -324,7 +337,7 @@ def _read_the_storage(w: World) -> None:
     _claim_storage_is_the_disk(w)
 
 
-def start(pre_state: PreState) -> None:
+def start(pre_state: PreState, frame: Starting) -> None:
     """A node starts from any storage that is the spec's disk.
 
     This is the base of the induction, and also covers each crash: the new node must satisfy the
@@ -352,13 +365,18 @@ def start(pre_state: PreState) -> None:
         lambda: f"{w.storage._hard_state}, stored from {w.storage._first}: {w.storage._terms}",
     )
     pre_state.reader.is_starting = True
+    if now.run.is_symbolic:
+        now.path.frame = frame
     made = pre_state.templates
     given = [made.config, pre_state.reader, made.random]
     given += [] if pre_state.lacks_a_clock else [None, pre_state.clock]
-    node = call(Raft, *given, may_raise=(StorageError, ConfigError))
+    keywords = {"applied": w.kept} if flag("passes `applied`") else {}
+    now.run.assume(any_of(bool(keywords), w.kept == 0))
+    node = call(Raft, *given, keywords=keywords, may_raise=(StorageError, ConfigError))
     needs_a_clock = all_of(pre_state.lacks_a_clock, w.time.has_leases)
     if isinstance(node, Refused) and isinstance(node.error, ConfigError):
-        now.run.claim("A node needs a clock only for leases.", needs_a_clock)
+        sentence = "A node needs a clock only for leases, and accepts each stored `applied`."
+        now.run.claim(sentence, any_of(needs_a_clock, w.kept > w.stored.last))
         return
     if isinstance(node, Refused):
         sentence = "A node starts from each storage whose snapshot is available."

@@ -37,13 +37,15 @@ def _forgets_the_probe(send, node, p):
     return send(node, p)
 
 
-def _reads_all(entries, log, first, last, max_bytes, *_):
-    return entries(log, first, last, max_bytes, log.last_index)
+def _reads_all(_, segments, first, last):
+    return last
 
 
-def _grows_slowly(entries, log, first, last, max_bytes, *_):
-    """A batch has at most twice as many entries as the last full one."""
-    return entries(log, first, min(last, first + 2 * log._read_ahead), max_bytes)
+def _stays_short(entries, log, first, last, max_bytes):
+    """Once the log has two segments, a batch has at most two entries."""
+    return entries(
+        log, first, min(last, first + 1) if log._segments._starts[1:] else last, max_bytes
+    )
 
 
 def _multi_paxos(*arguments):
@@ -51,10 +53,10 @@ def _multi_paxos(*arguments):
 
 
 WASTEFUL = {
-    Replacement("each batch reads the rest of the log", "log.Log.entries", _reads_all): Finder(
-        runs.absence_under_load, "storage-reads"
-    ),
-    Replacement("batches stay short after a large entry", "log.Log.entries", _grows_slowly): Finder(
+    Replacement(
+        "each batch reads the rest of the log", "segments.Segments.end_of_read", _reads_all
+    ): Finder(runs.absence_under_load, "storage-reads"),
+    Replacement("batches stay short after a large entry", "log.Log.entries", _stays_short): Finder(
         runs.slow_spell_under_load, "backlog-time"
     ),
     Replacement(

@@ -151,7 +151,7 @@ def everyone() -> list[Replacement]:
 def with_rare_ones() -> list[Replacement]:
     """Those of the table, and the mutants that need a rare situation."""
     groups = [everyone(), BREAKING_RULES, [MERGED_FROM_THE_END], *rare.OPTIONS.values()]
-    groups += [rare.REPLACED_WRITES, rare.RARE_CALLS, rare.INTERRUPTED_CHANGES]
+    groups += [rare.REPLACED_WRITES, rare.RARE_CALLS, rare.INTERRUPTED_CHANGES, rare.OPERATOR_CALLS]
     groups += [reported.BELIEFS_AND_TIMERS, reported.MEMBERS_AND_LEASES, reported.UNFINISHED_WORK]
     groups += [recovery.LAX, recovery.CANDIDATES, recovery.UNDER_PERMANENT_FAULTS]
     groups += [recovery.OF_MULTI_PAXOS, recovery.LAX_OF_MULTI_PAXOS, OLD_EXCHANGES]

@@ -2,7 +2,7 @@
 
 from dataclasses import replace
 
-from ionian.impl.raft import Members, NotLeader, Overloaded, ReadState, Role, membership
+from ionian.impl.raft import Members, NotLeader, Overloaded, ReadState, Role, election, membership
 from ionian.impl.raft.messages import LIMIT, AppendReply, VoteReply
 from tests.conformance.mutants.injection import Replacement, seeing, setting
 
@@ -202,6 +202,74 @@ def _changes_fixed_members(change_members, node, voters, learners):
         change_members(node, voters, learners)
 
 
+def _without_the_last(inflight_bytes, progress):
+    return inflight_bytes(progress) - sum(progress.batch_sizes[-1:])
+
+
+def _status_with(**changes):
+    def instead(status, node):
+        true = status(node)
+        return replace(true, **{name: change(true) for name, change in changes.items()})
+
+    return instead
+
+
+def _sent_entries_match(status):
+    return {n: replace(p, match_index=p.next_index - 1) for n, p in status.followers.items()}
+
+
+def _starts_with(change):
+    def instead(start, node, *arguments, applied=0):
+        start(node, *arguments, applied=applied)
+        if applied:
+            change(node)
+
+    return instead
+
+
+def _repeats_an_entry(node):
+    node.handed_index = max(node.handed_index - 1, node.log.first_index() - 1)
+
+
+def _commits_the_log(node):
+    node.commit_index = node.log.last_index
+
+
+def _campaigns_anyway(campaign, node):
+    if node.role is Role.LEADER:
+        node.become_follower(node.current_term, None)
+    campaign(node)
+
+
+OPERATOR_CALLS = (
+    Replacement("campaign does nothing", "core.Raft.campaign", lambda *_: None),
+    Replacement(
+        "campaign skips the pre-vote", "core.Raft.campaign", _with(pre_vote=lambda _: False)
+    ),
+    Replacement("a leader campaigns", "core.Raft.campaign", _campaigns_anyway),
+    Replacement(
+        "a non-member campaigns",
+        "core.Raft.campaign",
+        lambda _, node: node.role is Role.LEADER or election._ask_for_pre_votes(node),
+    ),
+    Replacement(
+        "a start repeats an applied entry", "state.State.__init__", _starts_with(_repeats_an_entry)
+    ),
+    Replacement(
+        "a start commits the whole log", "state.State.__init__", _starts_with(_commits_the_log)
+    ),
+    Replacement(
+        "status has the latest members as applied",
+        "core.Raft.status",
+        _status_with(applied_members=lambda status: status.members),
+    ),
+    Replacement(
+        "status counts sent entries as matched",
+        "core.Raft.status",
+        _status_with(followers=_sent_entries_match),
+    ),
+)
+"""Bugs in `campaign`, `applied` and `status`."""
 OPTIONS = {
     "election_ticks": [
         Replacement(
@@ -260,6 +328,16 @@ OPTIONS = {
             _with(max_inflight=lambda config: config.max_inflight + 1),
         ),
     ],
+    "max_inflight_bytes": [
+        Replacement(
+            "the last batch does not count", "progress.Progress.inflight_bytes", _without_the_last
+        ),
+        Replacement(
+            "batches ignore the bytes in flight",
+            "state._batch_bytes",
+            lambda _, config: config.max_batch_bytes,
+        ),
+    ],
     "max_uncommitted_bytes": [
         Replacement(
             "forwarded commands have no limit",
@@ -269,7 +347,9 @@ OPTIONS = {
         Replacement(
             "a single larger batch is refused", "core.Raft._append_as_leader", _refuses_early
         ),
-        Replacement("inherited entries do not count", "election._bytes_after", lambda *_: 0),
+        Replacement(
+            "inherited entries make room", "core.Raft.ready", seeing("term_start", lambda _: 0)
+        ),
     ],
     "forward_proposals": [
         Replacement(

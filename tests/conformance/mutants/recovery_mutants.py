@@ -4,8 +4,8 @@ from ionian.impl.raft import membership
 from tests.conformance.mutants.injection import Replacement, seeing
 
 
-def _asks_again(load, configurations, storage, snapshot):
-    load(configurations, storage, storage.snapshot())
+def _asks_again(load, log, snapshot):
+    load(log, log._storage.snapshot())
 
 
 def _host_trusts_its_own_answer(_, host, index):
@@ -21,9 +21,7 @@ def _keeps_the_list(append, log, term, commands):
 
 
 LAX = (
-    Replacement(
-        "a start asks for the snapshot twice", "configurations.Configurations.load", _asks_again
-    ),
+    Replacement("a start asks for the snapshot twice", "log.Log.load", _asks_again),
     Replacement(
         "a host trusts its own call for the snapshot",
         "raft_host.RaftHost._restore_up_to",

@@ -33,14 +33,14 @@ def cache_entries(monkeypatch, drops, *, at_snapshot=True):
     class Cached(log.Log):
         cached = None
 
-        def entries(self, first, last, max_bytes, read_ahead=None):
+        def entries(self, first, last, max_bytes):
             run = self.cached
             if run is not None and run.first_index <= first and last <= run.last_index:
                 part = slice(first - run.first_index, last + 1 - run.first_index)
                 is_short = last - first < log.MAX_BATCH_ENTRIES
                 if is_short and log.size(run.commands[part]) <= max_bytes:
                     return Entries(first, run.terms[part], run.commands[part])
-            run = super().entries(first, last, max_bytes, read_ahead)
+            run = super().entries(first, last, max_bytes)
             if last < self.offset:
                 self.cached = run
             return run
@@ -231,7 +231,7 @@ def test_the_drivers_know_each_method_of_their_logs():
     def methods(cls):
         return {name for name, value in vars(cls).items() if callable(value) and name[0] != "_"}
 
-    through_the_node = {"append", "store", "persisted", "restore", "forget_compacted"}
+    through_the_node = {"append", "store", "persisted", "restore", "forget_compacted", "load"}
     assert methods(Log) == {*QUESTIONS, "entries", "unstable", "first_index", *through_the_node}
     assert methods(multi_paxos.Log) == methods(_PlainLog) | {"copy"}
 

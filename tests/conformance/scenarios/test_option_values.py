@@ -17,6 +17,7 @@ from ionian.impl.simulation.cluster import CONFIGS, FEATURES, check_features, ch
 pytestmark = [pytest.mark.inside, pytest.mark.slow]
 
 EACH_FEATURE = [(protocol, feature) for protocol in FEATURES for feature in FEATURES[protocol]]
+EACH_FEATURE.remove(("raft", "operators"))  # no Config shows whether that is on
 IS_ON = {
     "members": lambda config: config.dynamic_members,
     "leases": lambda config: config.lease_ticks > 0,
@@ -55,6 +56,9 @@ def campaign_of(monkeypatch):
     """A campaign whose random runs have their settings, and one event."""
     plan = Runs.plan
 
+    def idle(*_):
+        pass
+
     def campaign_of(protocol, most=None, **fixed):
         def starts(runs, *given):
             for planned in islice(
@@ -63,6 +67,8 @@ def campaign_of(monkeypatch):
                 start = planned.args[0]
                 schedule = type(start)(start.nodes, start.seed, start.settings)
                 yield partial(runs.generated, schedule, lambda c: c.tick(1))
+            if runs.operator_calls and not most:
+                yield partial(replace(runs, operator_calls=idle).with_operator_calls, *given[:2])
 
         monkeypatch.setattr(Runs, "plan", starts)
         campaign = Campaign(replace(IMPLEMENTATIONS[protocol.replace("-", "_")], fixed=fixed), 3)

@@ -34,13 +34,15 @@ def bytes_read(monkeypatch):
 @pytest.mark.parametrize(
     "lengths", [(1,), (60,), (2000,), (0, 1, 400), (1, 20, 90, 2000), RARELY_LARGE]
 )
-def test_batches_are_full_and_read_the_log_at_most_four_times(lengths, stretch, bytes_read):
+def test_batches_are_full_and_read_the_log_at_most_twice(lengths, stretch, bytes_read):
     random = Random(stretch)
     drawn = random.choices(lengths, k=3000 // stretch)
     commands = [random.randbytes(length) for length in drawn for _ in range(stretch)]
     storage = MemoryStorage()
     storage.append(Entries(1, [1] * 2990, commands[:2990]))
-    log = Log(storage)
+    log = Log(storage, (), 1000)
+    log.load(None)
+    bytes_read.clear()
     log.append(1, commands[2990:])
     found = []
     while len(found) < len(commands):
@@ -50,7 +52,7 @@ def test_batches_are_full_and_read_the_log_at_most_four_times(lengths, stretch, 
         with_next = run.commands + commands[len(found) : len(found) + 1]
         assert len(found) == len(commands) or size(with_next) > 1000
     assert found == commands
-    assert sum(bytes_read) <= 4 * size(commands)
+    assert sum(bytes_read) <= 2 * size(commands)
 
 
 def test_a_storage_that_returns_few_entries_at_a_time_is_not_searched_for_more(monkeypatch):
@@ -134,7 +136,9 @@ def test_a_loss_on_an_ordered_link_is_repaired_with_the_whole_pipeline():
         c.deliver()
         c.work(3)
         c.deliver()
-        repeated.append(sum(len(m.entries) for m in c.work(1).messages))
+        repeated.append(0)
+        while c[1].has_ready():
+            repeated[-1] += sum(len(m.entries) for m in c.work(1).messages)
     assert repeated == [1, 19]
 
 

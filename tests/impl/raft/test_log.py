@@ -15,7 +15,8 @@ pytestmark = pytest.mark.inside
 def log_of(stable, unstable=()):
     storage = MemoryStorage()
     storage.append(Entries(1, list(stable), [b"%d" % i for i in range(len(stable))]))
-    log = Log(storage)
+    log = Log(storage, (), 1 << 20)
+    log.load(None)
     for term in unstable:
         log.append(term, [b"u"])
     return log, storage
@@ -128,8 +129,10 @@ def test_storing_is_what_figure_2_says_of_a_plain_list(stable, steps):
         assert log.last_index == len(model)
         assert log.last_term == (model[-1][0] if model else 0)
         assert [log.term(i + 1) for i in range(len(model))] == [t for t, _ in model]
-    if model:
-        assert list(log.entries(1, len(model), 1 << 30)) == model
+    found = []
+    while len(found) < len(model):  # a batch may end where a conflict has cut the log
+        found += log.entries(len(found) + 1, len(model), 1 << 30)
+    assert found == model
     assert all(repr(tail) == before for tail, before in handed)
     persist(log, storage)
     assert storage.entries(1, storage.last_index()).commands == [c for _, c in model]

@@ -421,11 +421,13 @@ class TestProposals:
         c.settle()
         assert c.applied[2] == [b"x" * 100]
 
-    def test_a_new_leader_counts_what_it_found_uncommitted(self):
+    def test_a_new_leader_counts_only_the_commands_of_its_term(self):
         node, _ = leader_with_log([1, 1], max_uncommitted_bytes=3)
-        assert node.uncommitted_bytes == 2
+        node.propose(b"a")
+        node.propose(b"bc")
+        assert node.status().uncommitted_bytes == 3
         with pytest.raises(Overloaded):
-            node.propose(b"ab")
+            node.propose(b"d")
 
     def test_a_forwarded_proposal_that_is_refused_is_counted(self):
         c = Cluster(max_uncommitted_bytes=4, forward_proposals=True)

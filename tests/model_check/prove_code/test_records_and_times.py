@@ -104,7 +104,7 @@ class Popping(Frame):
     def for_last_round(self, names):
         return self if "rows" in names else None
 
-    def while_loop(self):
+    def while_loop(self, names):
         return Frame()
 
     def forget(self, is_while):

@@ -20,6 +20,7 @@ class Mutant(NamedTuple):
 
 READY, SENDS = "ready, not leading", "ready, leading"
 ASKS, REPORTS = "out_of_turn, not leading", "report_snapshot, leading"
+TELLS = "status, leading"
 CHANGES = "change_members, leading, with changes"
 _REPORTED = "    p = node.progress.get(follower)\n"
 _ACKNOWLEDGES = "election_elapsed = 0\n    node.send_after_write(_acknowledgement("
@@ -122,7 +123,11 @@ _OF_THE_STORAGE = [
     ("starts with empty", "start", 1, "state", "list[ReadState] = []",
      "list[ReadState] = [ReadState(b'', 0)]"),
     ("starts without a notice", "start", ANY, "state", "removed_term = 0", "removed_term = 1"),
-    ("finds each configuration", "start", ANY, "configurations", "ONCE - 1", "ONCE - 2"),
+    ("finds each configuration", "start", ANY, "log", "first += len(page.terms)", "$ + 1"),
+    ("has the node's role, term", TELLS, 1, "status", "=node.commit_index", "=log.last_index"),
+    ("of each follower", TELLS, 2, "status", "=p.match_index", "=p.next_index"),
+    ("at the last applied", TELLS, ANY, "status", ".at(node.handed_index)", ".latest"),
+    ("returns a beginning", TELLS, 1, "core", "log.entries(first, last,", "log.entries(last, last,"),
 ]  # fmt: skip
 _OF_CHANGES = [
     ("a number for each voter", "advance, leading, with changes", 2, "replication",

@@ -6,7 +6,7 @@ from tests.conformance.refactor_check.repositories import Repository
 
 pytestmark = [pytest.mark.inside, pytest.mark.slow]
 
-LAST_CHECK = "        if type(self.lease_ticks)"
+LAST_CHECK = "        if not 0 <= self.max_drift"
 EDITS = {
     "Config.voters": (
         "config",

@@ -148,7 +148,7 @@ ELSEWHERE = [
     ("configurations", "configurations", "del self._members[:gone]", "pass"),
     ("configurations", "configurations", "self._indexes[:2]", "self._indexes[:1]"),
     ("configurations", "configurations", ", self.latest.old_voters)", ")"),
-    ("start", "configurations", "range(start, last + 1,", "range(start, last,"),
+    ("start", "log", "while first <= self.last_index", "while first < self.last_index"),
     ("change_members, leading", "membership", "is_joint or not is_committed(node)", "is_joint"),
     ("change_members, leading", "membership", "if is_joint or not", "if not"),
     ("change_members, leading", "membership", "goal.voters == old_voters", "not has_new_voters"),
@@ -260,7 +260,7 @@ def test_true_is_no_id(module, name):
 
 @pytest.mark.long
 def test_a_bug_that_needs_a_long_log_is_open():
-    with edited(Edit("raft.configurations", "_READ_AT_ONCE - 1", "_READ_AT_ONCE - 2")):
+    with edited(Edit("raft.log", "+= len(page.terms)", "+= len(page.terms) + (first > 1000)")):
         (doubt,) = prove_calls("raft", "start", nodes=DEFAULT_NODES).doubts
     assert "finds each configuration in its storage" in doubt.reason
 

@@ -88,8 +88,8 @@ def test_a_new_field_holds_only_a_real_snapshot(tmp_path):
 
 
 def test_the_summary_of_store_takes_only_the_entries_of_its_contract():
-    uneven = "self.store(Entries(first, [], entries.commands))"
-    with edited(Edit("raft.configurations", "self.store(entries)", uneven)):
+    uneven = "Entries(max(first, after_snapshot), [], page.commands)"
+    with edited(Edit("raft.log", "entries_from(page, after_snapshot)", uneven)):
         assert any("a term for each" in d.reason for d in doubts_for_any_size("raft", "start"))
 
 

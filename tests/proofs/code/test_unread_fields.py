@@ -222,7 +222,7 @@ def wrap_timers_and_counters(copy):
     copy.edit("impl/raft/log.py", "class Log:", box)
     for file, owner in [(PROGRESS, "class Progress:"), ("impl/raft/state.py", "class State:")]:
         copy.edit(file, owner, f"from ionian.impl.raft.log import Number\n{owner}")
-    names = "timeout|sent_commit|_read_ahead"
+    names = "timeout|sent_commit"
     substitute(copy, "raft", rf"\b(self|node|p)\.({names})\b", r"\1.\2.n")
     substitute(copy, "raft", rf'({names})\.n = (\w+)(\n +""")', r"\1 = Number(\2)\3")
 

@@ -3,6 +3,7 @@
 - `peer_state.py`: a node believes no more about the others than the spec lets it know.
 - `members.py`: a node uses the latest configuration in its log.
 - `queries.py`: what a caller may read from a node agrees with its log and its messages.
+- `status.py`: so does its `status()`.
 - `timers.py`: when an election timer may and must restart, and when a leader steps down.
 - `candidates.py`: which candidates a node ignores. `transfers.py`: who may be a successor.
 - `leases.py`: when a lease ends, and how long a new leader waits.

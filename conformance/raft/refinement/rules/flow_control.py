@@ -1,4 +1,4 @@
-"""What a leader sends: `heartbeat_ticks`, `max_inflight` and `max_batch_bytes` of `Config`.
+"""What a leader sends: `heartbeat_ticks`, and the limits of `Config` on batches and windows.
 
 The options bound only new entries. One more rule bounds all else: between two ticks, or two answers
 of a follower, a leader sends it nothing over and over. Each further message then needs a cause of
@@ -21,6 +21,9 @@ HEARTBEATS = promise("heartbeats", "A leader sends to every member at least ever
 WINDOW = promise(
     "max-inflight",
     "At most max_inflight batches wait for a follower's answer; repetitions do not count.",
+)
+BYTES_IN_FLIGHT = promise(
+    "max-inflight", "Only a command that is larger than a batch may exceed max_inflight_bytes."
 )
 BATCHES = promise("max-batch-bytes", "Only a single command may exceed max_batch_bytes.")
 REPETITIONS = promise(
@@ -67,8 +70,8 @@ class Flow:
         """Those who have been members since heartbeats were last checked."""
         self.acknowledged: defaultdict[int, int] = defaultdict(int)
         """The last entry that each follower has acknowledged in this term."""
-        self._unanswered: defaultdict[int, list[int]] = defaultdict(list)
-        """For each follower: the last index of each batch that waits for its answer."""
+        self._unanswered: defaultdict[int, list[Entries]] = defaultdict(list)
+        """For each follower: the batches that wait for its answer."""
         self._copies: defaultdict[int, dict[Hashable, int]] = defaultdict(dict)
         """For each follower: what it was sent since the last tick, or since its last answer."""
         self._causes = 0
@@ -143,9 +146,18 @@ class Flow:
 
     def _count(self, follower: int, entries: Entries) -> None:
         acknowledged, most = self.acknowledged[follower], self._config.max_inflight
-        earlier = [last for last in self._unanswered[follower] if last < entries.first_index]
-        waiting = [last for last in (*earlier, entries.last_index) if last > acknowledged]
+        earlier = [
+            run for run in self._unanswered[follower] if run.last_index < entries.first_index
+        ]
+        waiting = [run for run in (*earlier, entries) if run.last_index > acknowledged]
         self._unanswered[follower] = waiting
         if len(waiting) > most:
             wrong = f"n{self._config.id} has sent n{follower} {len(waiting)} unanswered batches"
             self._promises.fail(f"{wrong}; max_inflight is {most}", WINDOW)
+        if limit := self._config.max_inflight_bytes:
+            size = sum(len(command) for run in waiting for command in run.commands)
+            batch = min(self._config.max_batch_bytes, limit // 2)
+            excess = max(len(entries.commands[0]) - batch, 0) if len(entries.terms) == 1 else 0
+            if size - excess > limit:
+                wrong = f"n{self._config.id} has sent n{follower} {size} unanswered bytes"
+                self._promises.fail(f"{wrong}; max_inflight_bytes is {limit}", BYTES_IN_FLIGHT)

@@ -22,6 +22,7 @@ from ionian.conformance.raft.refinement.rules.removal_contexts import (
     REMOVAL_QUESTION,
 )
 from ionian.conformance.raft.refinement.rules.replies import Replies
+from ionian.conformance.raft.refinement.rules.status import check_status
 from ionian.conformance.raft.refinement.rules.timers import ElectionTimer
 from ionian.conformance.raft.refinement.rules.transfers import Transfers
 from ionian.impl.host import RaftHost, events
@@ -46,6 +47,7 @@ OPTIONAL_CHECKS = {
 _WRITES = (events.BeginWrite, events.FinishWrite)
 _PROPOSALS = (events.Propose, events.ProposeBatch)
 _CALLS = (*_PROPOSALS, events.Transfer, events.ChangeMembers)
+_STARTS = (events.Restart, events.Resume)
 
 
 class Rules:
@@ -106,6 +108,8 @@ class NodeMonitor:
             self.timer.observe(event)
         if self._queries is not None:
             self._queries.observe(event, before, view, self._change)
+            if type(event) in (events.Tick, *_STARTS):  # other events are too frequent
+                check_status(self._host, view, self._change, self.flow.acknowledged)
         campaigns = view.current_term > before.current_term and view.role is Role.CANDIDATE
         if campaigns and self._config.pre_vote and type(message) is not TimeoutNow:
             rules.beliefs.check_pre_votes(n, view.current_term, self._change.members)
@@ -146,6 +150,8 @@ class NodeMonitor:
     def refuses(self, refusal: Refusal, after: View) -> None:
         """Check a call that the node has refused."""
         self.options.refuses(refusal, self._view, after)
+        if type(refusal.request) is events.Campaign:
+            self.timer.refuses_campaign()
         if self._queries is not None:
             self._queries.refuses(refusal.error, after, self._change)
         if isinstance(refusal.error, LeadershipMoves) and after.role is Role.LEADER:
@@ -200,7 +206,7 @@ class NodeMonitor:
             self._transfers.use(change.members)
             self.flow.changes_members(change.members.nodes)
         changes.check_used(event.host, change.members)
-        if type(event) in (events.FinishWrite, events.Compact, events.Restart):
+        if type(event) in (events.FinishWrite, events.Compact, *_STARTS):
             changes.check_applied(event.host)
 
     def _follow_reads(self, event: events.Event) -> None:

@@ -23,7 +23,7 @@ FORWARDS = promise(
 )
 UNCOMMITTED = promise(
     "backpressure",
-    "A leader accepts commands up to max_uncommitted_bytes, or one larger batch alone.",
+    "In its term, a leader accepts commands up to max_uncommitted_bytes, or one larger batch.",
 )
 WHOLE = safety(
     "whole-batches",
@@ -150,8 +150,10 @@ class Options:
             self._promises.fail(f"{self._name} follows n{named}, but refuses a command", FORWARDS)
 
     def _bytes(self, first: int, last: int) -> int:
+        """The size of the commands of the node's own term among some entries."""
         first = max(first, self._node.log.first_index())
-        return sum(map(len, entries_of(self._node, first, last).commands)) if first <= last else 0
+        entries = entries_of(self._node, first, last) if first <= last else ()
+        return sum(len(e.command) for e in entries if e.term == self._node.current_term)
 
 
 def _commands_of(request: events.Event) -> list[bytes]:

@@ -47,7 +47,7 @@ MUST_NOT = promise(
 )
 ONLY_THEN = promise(
     "election-causes",
-    "Only a timeout or the present leader starts an election (dissertation, section 3.10).",
+    "Only a timeout, the caller or the present leader starts an election (dissertation, 3.10).",
 )
 ONLY_VOTERS = promise(
     "only-voters-campaign",
@@ -57,6 +57,7 @@ NEEDED = promise(
     LATE_ELECTION,
     "A node that is not a voter, but whose vote may be needed, starts elections in time.",
 )
+CAMPAIGN = promise("campaign", "`campaign` starts an election at once, but not at a leader.")
 REMOVED = promise(
     "removed-leader", "A leader steps down once its removal is committed (Raft, section 6)."
 )
@@ -103,7 +104,10 @@ class ElectionTimer(TimerBounds):
         elif type(event) is events.Deliver:
             self._receive(event.message)
         election_state = node.role, node.current_term, node.voted_for
-        if election_state != self._election_state:
+        if type(event) is events.Campaign:
+            self._check_campaign(event)
+            self._election_state = election_state
+        elif election_state != self._election_state:
             self._change(event)
             self._election_state = election_state
         elif node.role is Role.PRE_CANDIDATE and type(event) is events.Tick and self._may_end():
@@ -115,6 +119,28 @@ class ElectionTimer(TimerBounds):
                 self._removed = None
         elif self._must_campaign():
             self._check()
+        else:
+            self._allowed = self._now
+
+    def refuses_campaign(self) -> None:
+        """The node has refused its caller an election."""
+        if self._must_campaign():
+            self._promises.fail(f"{self._name} is a voter, but refuses to campaign", CAMPAIGN)
+
+    def _check_campaign(self, event: events.Campaign) -> None:
+        """The caller has asked for an election. That counts as the end of the timer."""
+        node = self._node
+        role, term, _ = self._election_state
+        if role is Role.LEADER:
+            if (node.role, node.current_term) != (role, term):
+                self._promises.fail(f"{self._name} leads, but campaigns", CAMPAIGN)
+            return
+        has_begun = node.role is Role.PRE_CANDIDATE or node.current_term > term
+        if has_begun:
+            self._check_election(event, role, term)
+            self._require("started an election")
+        elif self._must_campaign():
+            self._promises.fail(f"{self._name} is told to campaign, but does not", CAMPAIGN)
         else:
             self._allowed = self._now
 

@@ -208,8 +208,7 @@ class AnyConfigurations(hooks.Trusted):
 
     `index`, `latest` and `voters` are those of the last row. The private lists have no value here,
     so code that reads them leaves the proof open. With made-up lists, it could be proved for
-    contents that they never have. A method that `Methods` lacks, such as `restore` or `load`, runs
-    unchanged.
+    contents that they never have. A method that `Methods` lacks, such as `restore`, runs unchanged.
     """
 
     def __init__(self, rows: Rows) -> None:

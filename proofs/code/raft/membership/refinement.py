@@ -8,7 +8,7 @@ claim. So a wrong choice can fail correct code, but cannot pass wrong code.
 """
 
 from ionian.conformance.raft.refinement.rules.removal_contexts import REMOVAL_ANSWER
-from ionian.impl.raft import Ready, Role, messages
+from ionian.impl.raft import Members, Ready, Role, messages
 from ionian.model_check.prove_code.values.choices import mapped, resolve, scalar
 from ionian.model_check.prove_code.values.clusters import same_flags
 from ionian.model_check.prove_code.values.lists import holds_item, length
@@ -21,7 +21,7 @@ from ionian.proofs.code.raft.membership.encoding import Goal, is_marked, rest_of
 from ionian.proofs.code.raft.membership.pre_state import MembershipPreState
 from ionian.proofs.code.raft.membership.quorums import flags_of
 from ionian.proofs.code.raft.membership.state import command_at, define_snapshot, spec_of
-from ionian.proofs.code.raft.refinement import Refinement
+from ionian.proofs.code.raft.refinement import APPLIED_MEMBERS, Refinement
 from ionian.proofs.code.raft.world import term_at
 
 _MAX_CHANGES = 3
@@ -146,6 +146,11 @@ class MembershipRefinement(Refinement):
         """
         stored = mapped(self.w.storage._snapshot, lambda snapshot: is_marked(snapshot.data))
         return all_of(scalar(stored, False), not_(is_marked(spec_of(self.w).last_change(index))))
+
+    def check_applied_members(self, members: Members) -> None:
+        """Claim that these are the members of the spec's log at `handed_index`."""
+        wanted = spec_of(self.w).members_at(self.w.node.handed_index)
+        now.run.claim(APPLIED_MEMBERS, self.pre_state.encoding.agree(members, wanted))
 
     def check_members(self, work: Ready) -> None:
         """If its snapshot or committed entries hold configurations, the Ready names the last."""

@@ -8,8 +8,8 @@ from pathlib import Path
 
 from msgspec.structs import replace
 
-from ionian.impl.raft import HardState, Snapshot
-from ionian.impl.raft.configurations import Configurations
+from ionian.impl.raft import HardState, Members, Snapshot
+from ionian.impl.raft.log import Log as NodeLog
 from ionian.service.replica.disk import snapshots
 from ionian.service.replica.disk.files import UNFINISHED, Folder
 from ionian.service.replica.disk.log import NAME, Log
@@ -129,10 +129,15 @@ def _snapshot_name(log: Log) -> str:
     return "" if snapshot is None else snapshot.state.decode()
 
 
+def stored_members(log: Log, roster: Roster) -> Members:
+    """The latest members in a folder, without starting a node."""
+    read = NodeLog(log.storage, roster.founders, batch_bytes=1 << 20)
+    read.load(log.storage.snapshot())
+    return read.configurations.latest
+
+
 def _check_owner(settings: Settings, log: Log, roster: Roster) -> None:
-    configurations = Configurations(roster.founders)
-    configurations.load(log.storage, log.storage.snapshot())
-    members = configurations.latest
+    members = stored_members(log, roster)
     unknown = settings.dialing.addresses.keys() - {roster.node, *roster.addresses}
     if roster.node != settings.id:
         fix = "to keep its data, pass that id"

@@ -5,15 +5,14 @@ from contextlib import closing, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from ionian.impl.raft.configurations import Configurations
 from ionian.service.replica.disk import snapshots
 from ionian.service.replica.disk.files import Folder
 from ionian.service.replica.disk.log import NAME, Log
 from ionian.service.replica.errors import DamagedFile, DiskError
 from ionian.service.replica.member.divergence.marker_file import pending_verdict
 from ionian.service.replica.member.divergence.quarantine import is_releasable, read_quarantine
-from ionian.service.replica.member.node.startup import check_files
 from ionian.service.replica.member.snapshots.other_code import ways_out
+from ionian.service.replica.member.node.startup import check_files, stored_members
 
 _LOOKS = 5
 """A running node may change its files between two reads, so only a repeated error is damage."""
@@ -104,10 +103,9 @@ def _stored(log: Log) -> Stored | None:
     roster = log.roster
     if roster is None:
         return None
-    configurations = Configurations(roster.founders)
-    configurations.load(log.storage, log.storage.snapshot())
-    nodes = configurations.latest.nodes
-    voters = tuple(sorted(configurations.voters.nodes))
+    members = stored_members(log, roster)
+    nodes = members.nodes
+    voters = tuple(sorted({*members.voters, *members.old_voters}))
     state = log.storage.hard_state()
     return Stored(
         id=roster.node,

@@ -25,6 +25,7 @@ from ionian.impl.raft import Config, StorageError
 from tests.conformance.mutants.injection import Replacement
 from tests.conformance.mutants.rare_mutants import (
     INTERRUPTED_CHANGES,
+    OPERATOR_CALLS,
     OPTIONS,
     RARE_CALLS,
     REPLACED_WRITES,
@@ -40,6 +41,7 @@ RULES = {
     "check_quorum": [timers.CHECK_QUORUM, candidates.STICKS],
     "max_batch_bytes": [flow_control.BATCHES, options.WHOLE, options.WHOLE],
     "max_inflight": [flow_control.WINDOW],
+    "max_inflight_bytes": [flow_control.BYTES_IN_FLIGHT] * 2,
     "max_uncommitted_bytes": [options.UNCOMMITTED] * 3,
     "forward_proposals": [options.FORWARDS] * 2,
     "dynamic_members": [options.FIXED],
@@ -74,6 +76,8 @@ def first_failure(*kinds):
         for kind in kinds:
             if kind == "single events":
                 outcomes = [random_events(RUNS, seed, nodes)]
+            elif kind == "operator calls":
+                outcomes = [RUNS.with_operator_calls(seed, nodes)]
             elif nodes in sizes[kind]:
                 outcomes = (focused(RUNS, kind, k, seed, nodes) for k in range(counts[kind]))
             else:
@@ -136,7 +140,15 @@ def test_a_bug_in_a_rare_call_is_found(mutant):
     ],
 )
 def test_a_broken_promise_of_an_option_is_named(mutant, rule):
-    assert rule in assert_is_found(mutant, "single events", "propose").error.reason.rule
+    is_of_operators = rule is flow_control.BYTES_IN_FLIGHT
+    kinds = ["operator calls"] if is_of_operators else ["single events", "propose"]
+    assert rule in assert_is_found(mutant, *kinds).error.reason.rule
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("mutant", [case(mutant) for mutant in OPERATOR_CALLS])
+def test_a_bug_in_an_operators_call_is_found(mutant):
+    assert type(assert_is_found(mutant, "operator calls").error) is RefinementViolation
 
 
 @pytest.mark.long

@@ -1,0 +1,60 @@
+"""Compares `Raft.status()` with the node's log, its state machine, and its followers' replies."""
+
+from collections.abc import Mapping
+
+from ionian.conformance.oracles.checker import WrongEvent
+from ionian.conformance.oracles.checks import safety
+from ionian.conformance.raft.refinement.mapping import ROLES, View
+from ionian.conformance.raft.refinement.rules.members import Change
+from ionian.impl.host import RaftHost
+from ionian.impl.raft import Role, Status
+
+STATUS = safety(
+    "status", "`status()` shows the node's state, and what its followers have answered."
+)
+
+
+def check_status(host: RaftHost, view: View, change: Change, answers: Mapping[int, int]) -> None:
+    """Raise WrongEvent for a wrong field. `answers` has what a leader's followers acknowledge."""
+    assert host.node is not None, "the node is up"
+    status = host.node.status()
+    pairs: dict[str, tuple[object, object]] = {
+        "role": (ROLES[status.role], view.role),
+        "leader": (status.leader, host.node.leader),
+        "current_term": (status.current_term, view.current_term),
+        "commit_index": (status.commit_index, view.commit_index),
+        "last_index": (status.last_index, view.last_index),
+        "last_term": (status.last_term, view.last_term),
+        "members": (status.members, change.members),
+    }
+    if host.writing is None and not host.has_work():
+        storage = host.disk.storage
+        pairs |= {
+            "first_index": (status.first_index, storage.first_index()),
+            "stable_index": (status.stable_index, storage.last_index()),
+            "commit_term": (status.commit_term, storage.term(view.commit_index)),
+            "applied_index": (status.applied_index, host.applied_index),
+            "applied_members": (status.applied_members, host.applied_members),
+        }
+    for name, (found, wanted) in pairs.items():
+        if found != wanted:
+            raise WrongEvent(f"n{host.id}'s status has {name} {found}, and not {wanted}", STATUS)
+    _check_followers(host, status, answers)
+
+
+def _check_followers(host: RaftHost, status: Status, answers: Mapping[int, int]) -> None:
+    """If the members change, a leader also tracks those that leave, and forgets who has left."""
+    leads = status.role is Role.LEADER
+    may_change = leads and host.config.dynamic_members
+    wanted = {*status.members.nodes} - {host.id} if leads else set()
+    shown = {*status.followers}
+    if not (wanted <= shown if may_change else wanted == shown):
+        raise WrongEvent(f"n{host.id}'s status has the followers {sorted(shown)}", STATUS)
+    for n, follower in status.followers.items():
+        answered = answers.get(n, 0)
+        is_right = (
+            follower.match_index <= answered if may_change else follower.match_index == answered
+        )
+        if not (is_right and follower.match_index < follower.next_index <= status.last_index + 1):
+            wrong = f"n{host.id}'s status has {follower} for n{n}"
+            raise WrongEvent(f"{wrong}, which has acknowledged entry {answered}", STATUS)
