@@ -211,4 +211,6 @@ def test_the_compiled_core_passes_the_tests_of_the_core(compiled_tree):
     ]
     left_out = [*with_wrong_types, *with_subclasses_or_copies]
     deselected = [f"--deselect=tests/impl/{test}" for test in left_out]
-    python_in(compiled_tree, "-m", "pytest", "-q", "-n0", "--disable-warnings", "tests", *deselected)
+    python_in(
+        compiled_tree, "-m", "pytest", "-q", "-n0", "--disable-warnings", "tests", *deselected
+    )
