@@ -127,7 +127,7 @@ _OF_THE_STORAGE = [
     ("has the node's role, term", TELLS, 1, "status", "=node.commit_index", "=log.last_index"),
     ("of each follower", TELLS, 2, "status", "=p.match_index", "=p.next_index"),
     ("at the last applied", TELLS, ANY, "status", ".at(node.handed_index)", ".latest"),
-    ("returns a beginning", TELLS, 1, "core", "log.entries(first, last,", "log.entries(last, last,"),
+    ("returns a beginning", TELLS, 1, "core", "log.entries(first, l", "log.entries(last, l"),
 ]  # fmt: skip
 _OF_CHANGES = [
     ("a number for each voter", "advance, leading, with changes", 2, "replication",

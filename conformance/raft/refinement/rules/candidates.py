@@ -65,6 +65,9 @@ class Candidates:
         m = event.message if type(event) is events.Deliver else None
         if type(event) is events.Tick:
             self._now += 1
+        elif type(event) is events.Campaign:  # like a timeout, it makes the node forget its leader
+            self._heard_until = 0
+            self._arrivals.clear()
         elif type(m) is messages.AppendEntries or type(m) is messages.InstallSnapshot:
             self._arrivals.setdefault(m.term, self._now)
         elif type(m) is messages.TimeoutNow:
