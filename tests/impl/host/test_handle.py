@@ -9,10 +9,10 @@ from ionian.impl.host.events import (
     BeginWrite,
     Compact,
     Crash,
+    Event,
     FinishWrite,
     Propose,
     ProposeBatch,
-    Resume,
     Tick,
 )
 from ionian.impl.raft import Config, MemoryStorage, NotLeader
@@ -39,7 +39,7 @@ def test_the_observer_sees_each_event_with_its_messages():
     [
         (Propose(1, b"x"), NotLeader, "no leader"),
         (Tick(2), ValueError, "for n2, but this is n1"),
-        (Resume(1), ValueError, "RaftHost has no event Resume"),
+        (Event(1), ValueError, "RaftHost has no event Event"),
         (FinishWrite(1), ValueError, "no write"),
     ],
 )

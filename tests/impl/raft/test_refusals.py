@@ -208,7 +208,7 @@ def test_a_storage_that_is_off_by_one_gets_no_further(message, shift, monkeypatc
     monkeypatch.setattr(MemoryStorage, "entries", lambda s, a, b: entries(s, a, b + shift))
     node.step(message)
     with pytest.raises(StorageError, match="include both `first` and `last`"):
-        [finish(node, storage) for _ in range(2)]
+        [finish(node, storage) for _ in range(3)]
     assert node.has_ready()
     with pytest.raises(StorageError, match="include both `first` and `last`"):
         node.ready()
