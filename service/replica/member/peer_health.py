@@ -55,7 +55,7 @@ class PeerHealth:
             last = self._last.get(peer)
             if peer not in self.fresh and last and last.term == self._node.current_term:
                 self._deliver(last)
-        silent = [p.id for p in self._node.followers if p.id not in self.fresh]
+        silent = [n for n in self._node.status().followers if n not in self.fresh]
         self._unanswered = Counter({peer: self._unanswered[peer] + 1 for peer in silent})
         gone = {peer for peer, beats in self._unanswered.items() if beats > _SILENT}
         voters = self._node.voters

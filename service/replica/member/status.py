@@ -2,7 +2,6 @@
 
 from dataclasses import dataclass, field
 
-from ionian.impl.raft import membership
 from ionian.service.replica.errors import described
 from ionian.service.replica.member.divergence.quarantine import is_stuck, of_peer
 from ionian.service.replica.member.divergence.state_comparison import StateComparison
@@ -62,6 +61,7 @@ def status_of(driver: Driver) -> Status:
     """The current status."""
     node = driver.node
     members = node.members.nodes
+    raft = node.status()
     voters = tuple(sorted(node.voters.nodes))
     problems = {peer: driver.peer_health.problem(peer) for peer in members if peer != node.id}
     role = node.role.value
@@ -83,11 +83,11 @@ def status_of(driver: Driver) -> Status:
         voters=voters,
         learners=tuple(member for member in members if member not in voters),
         unreachable={peer: of_peer(problem) for peer, problem in problems.items() if problem},
-        last_index=node.log.last_index,
+        last_index=raft.last_index,
         commit_index=node.commit_index,
         applied_index=driver.applier.applied_index,
         snapshot_index=driver.log.snapshot_index,
-        match_index={p.id: p.match_index for p in node.followers},
+        match_index={n: p.match_index for n, p in raft.followers.items()},
         pending=len(driver.commands) + len(driver.reads),
         error=_error(driver) or None,
         answer_age={peer: None if at is None else now - at for peer, at in answered_at.items()},
@@ -97,7 +97,7 @@ def status_of(driver: Driver) -> Status:
         compared_index=driver.state_check.compared_index,
         not_compared=driver.state_check.not_compared,
         may_stop=node.may_stop,
-        members_committed=membership.is_committed(node),
+        members_committed=raft.members_index <= raft.commit_index,
         quarantined=driver.quarantine.is_active,
     )
 

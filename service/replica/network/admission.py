@@ -41,7 +41,7 @@ class Admission:
 
     def is_empty(self) -> bool:
         """Whether the log has nothing that a wiped folder would not get again from its backup."""
-        return self._node.log.last_index <= (1 if self.roster.origin else 0)
+        return self._node.status().last_index <= (1 if self.roster.origin else 0)
 
     def is_lone_founder(self) -> bool:
         """Whether this node has founded a cluster alone, and has never met a peer."""

@@ -18,7 +18,6 @@ from ionian.service.replica.member.settings import ELECTION_TICKS
 from ionian.service.replica.network.frames import Inquiry, Receipt
 
 _ASK_TICKS = ELECTION_TICKS // 2
-_READ_BYTES = 1 << 20
 
 
 @dataclass
@@ -84,9 +83,9 @@ class LostProposals:
             return
         first = self._commands.first_unapplied()
         if first is not None and first < doubt.end:
-            log = self._node.log
-            is_current = log.last_term == self._node.current_term
-            if doubt.index is None or not is_current or log.last_index < doubt.index:
+            status = self._node.status()
+            is_current = status.last_term == status.current_term
+            if doubt.index is None or not is_current or status.last_index < doubt.index:
                 return
             missing = max(first, self._first_missing())
             if missing < doubt.end:
@@ -101,11 +100,11 @@ class LostProposals:
 
     def _first_missing(self) -> int:
         """The batch that the session will expect after the whole log, by its rule."""
-        log = self._node.log
+        status = self._node.status()
         expected = self._commands.next_to_apply
-        index = max(self._applier.applied_index + 1, log.first_index())
-        while index <= log.last_index:
-            run = log.entries(index, log.last_index, _READ_BYTES)
+        index = max(self._applier.applied_index + 1, status.first_index)
+        while index <= status.last_index:
+            run = self._node.entries(index, status.last_index)
             index = run.last_index + 1
             for head in map(decode_head, filter(None, map(without_members, run.commands))):
                 is_own = (head.node, head.life) == (self._node.id, self._incarnation)

@@ -83,7 +83,7 @@ class Comparison:
         self._quarantine = quarantine
         self._incarnations: defaultdict[int, int] = defaultdict(int)
         self._partners: dict[int, _Partner] = {}
-        self._replayed = node.log.last_index
+        self._replayed = node.status().last_index
         """Up to here, this incarnation has applied what other code may have applied first."""
         self._first_result = math.inf
         """The index of this incarnation's first command."""

@@ -38,9 +38,9 @@ class Handover:
 
     def complete_learner(self) -> int | None:
         """A healthy learner that has this leader's log, and so every acknowledged command."""
-        node = self._node
-        learners = [p for p in node.followers if p.id in node.members.learners]
-        complete = [p.id for p in learners if p.match_index >= node.term_start]
+        status = self._node.status()
+        learners = {n: p for n, p in status.followers.items() if n in status.members.learners}
+        complete = [n for n, p in learners.items() if p.match_index >= status.term_start]
         return min((peer for peer in complete if not self._problem(peer)), default=None)
 
     def withhold_snapshot(self, peer: int) -> None:
@@ -56,15 +56,16 @@ class Handover:
             self._refused.clear()
             self._stuck_beats = 0
             return
-        voters = [p for p in node.followers if p.id in node.members.voters]
-        healthy = [p for p in voters if not self._problem(p.id)]
-        compacted = node.log.first_index() - 1
-        behind = [p for p in healthy if p.id in self._refused and p.match_index < compacted]
+        status = node.status()
+        matched = {n: p.match_index for n, p in status.followers.items()}
+        voters = [n for n in matched if n in status.members.voters]
+        healthy = [n for n in voters if not self._problem(n)]
+        behind = [n for n in healthy if n in self._refused and matched[n] < status.first_index - 1]
         self._stuck_beats = self._stuck_beats + 1 if healthy and behind == healthy else 0
         successors = healthy
         if self._stuck_beats >= _LAST_BEAT:
-            successors = [p for p in voters if is_quarantined(self._problem(p.id))]
-        ready = [p.id for p in successors if p.match_index >= node.term_start]
-        if ready and node.transfer_target is None:
+            successors = [n for n in voters if is_quarantined(self._problem(n))]
+        ready = [n for n in successors if matched[n] >= status.term_start]
+        if ready and status.transfer_target is None:
             # A fixed choice could fall again and again on a node that cannot win.
             self._happen(events.Transfer(node.id, system().random.choice(ready)))

@@ -119,7 +119,7 @@ class StateCheck:
         self._hooks = hooks
         self._quarantine = hooks.quarantine
         self._now = system().monotonic
-        self._stored_at_start = node.log.last_index
+        self._stored_at_start = node.status().last_index
         max_pause = max(self._timeout * HEARTBEAT_TICKS / ELECTION_TICKS, _MIN_PAUSE)
         self.hasher = Hasher(applier, tasks, hooks.turn, compared, max_pause, self._tell)
         self._compared: object = None

@@ -630,7 +630,7 @@ class Driver:
         """Release stale reads once they cannot show less than in an earlier incarnation."""
         if self.wait is not None:
             return
-        if self.host.applied_index >= min(self._stored_at_start, self.node.log.last_index):
+        if self.host.applied_index >= min(self._stored_at_start, self.node.status().last_index):
             self.reads.catch_up()
 
     def _compare(self) -> None:
@@ -725,7 +725,7 @@ class Driver:
         return f"node {self.id} has forward_proposals=False; submit at node {self.node.leader}"
 
     def _is_awaited(self, index: int) -> bool:
-        behind = [p.id for p in self.node.followers if p.match_index < index]
+        behind = [n for n, p in self.node.status().followers.items() if p.match_index < index]
         return not all(map(self.peer_health.problem, behind))
 
     def _awaits_base(self) -> bool:

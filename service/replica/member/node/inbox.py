@@ -39,7 +39,7 @@ class Inbox:
             self.requests.receive(frame)
         elif isinstance(frame, frames.Inquiry):
             if node.role is Role.LEADER:
-                receipt = frames.Receipt(frame.number, node.current_term, node.log.last_index)
+                receipt = frames.Receipt(frame.number, node.current_term, node.status().last_index)
                 self.reply(peer, receipt)
         elif isinstance(frame, frames.Receipt):
             self.losses.receive(frame)

@@ -86,7 +86,7 @@ class Requests:
             trial.request = request
             trial.until = until
             return
-        index = node.log.last_index + 1  # if the no-op must wait, any new entry serves as well
+        index = node.status().last_index + 1  # if the no-op must wait, any new entry serves as well
         with suppress(ProposalRefused):
             self._happen(events.Propose(node.id, entries.without_effect(node.id)))
             self.trials[goal] = _PendingRequest(request, node.current_term, index, until)
@@ -105,19 +105,21 @@ class Requests:
         node = self._node
         if node.role is not Role.LEADER:
             return False
+        status = node.status()
         if isinstance(request, Change):
-            return node.log.configurations.index <= request.seen_index
+            return status.members_index <= request.seen_index
         is_resting = self._now() < self._rests_until.get(request.target, 0)
-        is_free = node.transfer_target is None and not is_resting
-        return is_free and request.term == node.current_term and request.target in node.progress
+        is_free = status.transfer_target is None and not is_resting
+        return is_free and request.term == node.current_term and request.target in status.followers
 
     def _has_passed(self, trial: _PendingRequest) -> bool:
         node = self._node
-        down = {p.id for p in node.followers if p.match_index < trial.index or self._problem(p.id)}
-        if node.log.stable_index < trial.index:
+        status = node.status()
+        stored = [n for n, p in status.followers.items() if p.match_index >= trial.index]
+        down = {n for n in status.followers if n not in stored or self._problem(n)}
+        if status.stable_index < trial.index:
             return False
         if isinstance(trial.request, Change):
-            stored = [p.id for p in node.followers if p.match_index >= trial.index]
             quarantined = [peer for peer in stored if is_quarantined(self._problem(peer))]
             return not would_lose_quorum(node.members, trial.request.voters, down, quarantined)
         return trial.request.target not in down

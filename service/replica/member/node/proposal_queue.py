@@ -46,12 +46,15 @@ class ProposalQueue:
             self.waiting.append(_Waiting(event, needed))
             self._bytes += needed
         elif type(event) is events.Propose:
-            raise Overloaded(self._node.uncommitted_bytes, self._node.config.max_uncommitted_bytes)
+            used = self._node.status().uncommitted_bytes
+            raise Overloaded(used, self._node.config.max_uncommitted_bytes)
         return True
 
     def proceed(self) -> None:
         """Pass on the proposals that have room now."""
-        if self._node.role is not Role.LEADER or self._node.transfer_target is not None:
+        if not self.waiting or self._node.role is not Role.LEADER:
+            return
+        if self._node.status().transfer_target is not None:
             return
         while self.waiting and self._has_room(self.waiting[0].size):
             first = self.waiting.popleft()
@@ -65,5 +68,5 @@ class ProposalQueue:
         self._bytes = 0
 
     def _has_room(self, needed: int) -> bool:
-        used = self._node.uncommitted_bytes
+        used = self._node.status().uncommitted_bytes
         return not used or used + needed <= self._node.config.max_uncommitted_bytes

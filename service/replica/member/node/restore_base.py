@@ -23,7 +23,7 @@ def base_entry(node: Raft, own: Roster, sessions: Sessions, peers: Iterable[Rost
     if not (own.origin and counters.has_counters(sessions.machine) and sessions.is_unused):
         return b""
     unapplied = sessions.digests.last.index + 1
-    if unapplied < node.log.first_index():  # an unrestored snapshot may be of a later time
+    if unapplied < node.status().first_index:  # an unrestored snapshot may be of a later time
         return b""
     if _first_entry(node, unapplied):
         return b""
@@ -36,14 +36,14 @@ def awaits_base(node: Raft, own: Roster, sessions: Sessions) -> bool:
     """Whether the base is yet to be logged, or is still in the log."""
     if not (own.origin and counters.has_counters(sessions.machine)):
         return False
-    if entry := _first_entry(node, node.log.first_index()):
+    if entry := _first_entry(node, node.status().first_index):
         return entry.startswith(entries.WITH_BASE)
     return sessions.is_unused
 
 
 def _first_entry(node: Raft, start: int) -> bytes:
     """The log's first entry from an index on that is not empty, if there is one."""
-    for index in range(start, node.log.last_index + 1):
-        if entry := node.log.entries(index, index, 1).commands[0]:
+    for index in range(start, node.status().last_index + 1):
+        if entry := node.entries(index, index).commands[0]:
             return entry
     return b""

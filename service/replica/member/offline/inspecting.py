@@ -11,8 +11,8 @@ from ionian.service.replica.disk.log import NAME, Log
 from ionian.service.replica.errors import DamagedFile, DiskError
 from ionian.service.replica.member.divergence.marker_file import pending_verdict
 from ionian.service.replica.member.divergence.quarantine import is_releasable, read_quarantine
-from ionian.service.replica.member.snapshots.other_code import ways_out
 from ionian.service.replica.member.node.startup import check_files, stored_members
+from ionian.service.replica.member.snapshots.other_code import ways_out
 
 _LOOKS = 5
 """A running node may change its files between two reads, so only a repeated error is damage."""

@@ -169,7 +169,8 @@ async def leave(driver: Driver) -> None:
     with suppress(NotApplied):
         await until(driver, is_idle, driver.now() + patience)
     if node.leader == driver.id and successors():
-        target = max(successors(), key=lambda n: node.progress[n].match_index)
+        followers = node.status().followers
+        target = max(successors(), key=lambda n: followers[n].match_index)
         driver.receive(driver.id, TransferLeadership(node.current_term, target))
         with suppress(NotApplied):
             await until(driver, is_relieved, driver.now() + patience)

@@ -24,8 +24,6 @@ from ionian.service.replica.member.settings import ELECTION_TICKS
 from ionian.service.replica.network.admission import Admission
 from ionian.service.replica.tasks import Tasks, in_thread, logger
 
-_CHECKED_BYTES = 16 << 20
-
 
 class Upgrade:
     """Runs both steps. `propose` returns False if it cannot propose now."""
@@ -118,7 +116,9 @@ class Upgrade:
         if self._leader_commit is None or index < self._leader_commit:
             return None
         # A new leader knows what is committed only once it has committed an entry itself.
-        return index if node.log.term(index) == node.current_term else None
+        if index < node.status().first_index - 1:  # a snapshot is about to replace it
+            return None
+        return index if self._host.disk.storage.term(index) == node.current_term else None
 
     def _confirm(self) -> None:
         if not self.is_confirmed:
@@ -184,10 +184,9 @@ class Upgrade:
 
     async def _check_entries(self, last: int) -> None:
         """The node cannot apply them yet, but it can find out whether it could read them."""
-        log = self._node.log
         index = self._applier.applied_index + 1
-        while (index := max(index, log.first_index())) <= last:
-            run = log.entries(index, last, _CHECKED_BYTES)
+        while (index := max(index, self._node.status().first_index)) <= last:
+            run = self._node.entries(index, last)
             unapplied = map(without_members, run.commands)
             await in_thread(partial(self._applier.sessions.check, index, unapplied))
             index = run.last_index + 1
