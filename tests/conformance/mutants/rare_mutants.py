@@ -332,11 +332,7 @@ OPTIONS = {
         Replacement(
             "the last batch does not count", "progress.Progress.inflight_bytes", _without_the_last
         ),
-        Replacement(
-            "batches ignore the bytes in flight",
-            "state._batch_bytes",
-            lambda _, config: config.max_batch_bytes,
-        ),
+        Replacement("no batch counts", "progress.Progress.inflight_bytes", lambda *_: 0),
     ],
     "max_uncommitted_bytes": [
         Replacement(

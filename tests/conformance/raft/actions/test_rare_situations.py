@@ -21,7 +21,7 @@ from ionian.conformance.raft.refinement.rules import (
 from ionian.conformance.raft.scenarios import RUNS
 from ionian.conformance.scenarios.limits import limits_restored
 from ionian.conformance.scenarios.random_runs.swarm import varied
-from ionian.impl.raft import Config, StorageError
+from ionian.impl.raft import Config, RaftError, StorageError
 from tests.conformance.mutants.injection import Replacement
 from tests.conformance.mutants.rare_mutants import (
     INTERRUPTED_CHANGES,
@@ -148,7 +148,8 @@ def test_a_broken_promise_of_an_option_is_named(mutant, rule):
 @pytest.mark.slow
 @pytest.mark.parametrize("mutant", [case(mutant) for mutant in OPERATOR_CALLS])
 def test_a_bug_in_an_operators_call_is_found(mutant):
-    assert type(assert_is_found(mutant, "operator calls").error) is RefinementViolation
+    error = assert_is_found(mutant, "operator calls").error
+    assert isinstance(error, RefinementViolation | RaftError)  # the host may notice a wrong start
 
 
 @pytest.mark.long
