@@ -137,7 +137,7 @@ _OF_CHANGES = [
      "$\n        node.to_replicate = False"),
     ("voters that the spec's step", CHANGES, 2, "membership", "Members(goal.voters, old_voters,",
      "Members(goal.voters, goal.voters,"),
-    ("members that the caller has named", CHANGES, 2, "membership", "tuple(sorted(learners))", "()"),
+    ("members that the caller has", CHANGES, 2, "membership", "tuple(sorted(learners))", "()"),
     ("Fixed members", CHANGES, 1, "membership", "if not node.config.dynamic_members:", "if False:"),
     ("and no command", CHANGES, 1, "membership", "[members.encode()]",
      "[members.encode() + members.encode()]"),
