@@ -40,6 +40,7 @@ from ionian.conformance.scenarios import quick_runs
 from ionian.conformance.scenarios.cluster import MAX_TICKS
 from ionian.conformance.scenarios.even_timeouts import timeouts_are_even
 from ionian.conformance.scenarios.freedoms import FREEDOMS_OF_LOGS
+from ionian.conformance.scenarios.recovery.bounded_calls import long_log_is_read_in_batches
 from ionian.conformance.scenarios.recovery.disturbances import DISTURBANCES, compaction_under_load
 from ionian.conformance.scenarios.runs import Runs, with_settings
 from ionian.impl.options import draw_tested
@@ -268,6 +269,7 @@ SCENARIOS = {
         *RESOURCE_USE,
         *FREEDOMS_OF_LOGS,
         timeouts_are_even,
+        long_log_is_read_in_batches,
         clocks_begin_below_zero,
         *OPERATOR_CALLS,
     ),

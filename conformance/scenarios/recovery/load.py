@@ -13,6 +13,7 @@ from ionian.conformance.oracles.liveness_adapter import leadership
 from ionian.conformance.oracles.steady_load.requests import Request
 from ionian.conformance.oracles.timed_network import TimedNetwork
 from ionian.conformance.scenarios.cluster import ScriptedCluster
+from ionian.conformance.scenarios.recovery.bounded_calls import ByteBound
 from ionian.conformance.scenarios.recovery.storage_reads import CountingStorage, count_reads
 from ionian.impl.host import LogHost
 from ionian.impl.liveness_oracle.adapter import Leadership
@@ -61,6 +62,8 @@ class Load:
         self.cluster = checked.with_ids(checked.ids, seed=play.seed, **settings)
         self._checked = checked
         self._storages = count_reads(self.cluster)
+        if self._storages:
+            self.cluster.checker = ByteBound(self.cluster, checked, self._storages)
         self.leader = self.cluster.elect_among(checked.ids)
         """The latest one."""
         self._capacity = self.draw(250, 500, 1000)
@@ -201,13 +204,12 @@ class Load:
         self._checked.demand(max(lost, delivered) <= self._terms_led(sender), wrong, _FEW_COPIES)
 
     def _demand_few_reads(self, n: int, storage: CountingStorage) -> None:
-        passes = self._restarts[n] + self._terms_led(n)
         used = _sent_by(n, self.links.bytes_sent) + self._applied_bytes(n) + self._forgotten[n]
-        most = _MAX_READ_FACTOR * used + passes * self._accepted_bytes()
+        most = _MAX_READ_FACTOR * used + self._restarts[n] * self._accepted_bytes()
         wrong = f"n{n} has read {storage.bytes_read:,} bytes, to send and apply {used:,}"
         self._checked.demand(storage.bytes_read <= most, wrong, _READS_ARE_USED)
         sent = _sent_by(n, self.links.snapshots_sent)
-        most = _MAX_FACTOR * sent + passes * _READS_AT_A_START
+        most = _MAX_FACTOR * sent + (self._restarts[n] + self._terms_led(n)) * _READS_AT_A_START
         wrong = f"n{n} has read {counted(storage.snapshots_read, 'snapshot')}, to send {sent}"
         self._checked.demand(storage.snapshots_read <= most, wrong, _READS_ARE_USED)
 

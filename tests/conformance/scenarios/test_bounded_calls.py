@@ -8,14 +8,15 @@ from ionian.conformance.scenarios.recovery.bounded_calls import (
     long_log_is_read_in_batches,
     use_a_long_log,
 )
-from ionian.impl import multi_paxos
+from ionian.impl import multi_paxos, raft
 from ionian.impl.multi_paxos import leadership
+from tests.conformance.mutants.injection import Replacement
 from tests.conformance.mutants.source_edits import edit
 
 pytestmark = pytest.mark.inside
 
 
-@pytest.mark.parametrize("core", ["multi_paxos"])
+@pytest.mark.parametrize("core", ["raft", "multi_paxos"])
 def test_each_node_applies_the_long_log_within_the_bound(core):
     runs = IMPLEMENTATIONS[core]
     assert long_log_is_read_in_batches in runs.scenarios[3]
@@ -36,4 +37,28 @@ def test_each_node_applies_the_long_log_within_the_bound(core):
 def test_a_call_of_multi_paxos_that_reads_the_whole_log_is_found(function, old, new, monkeypatch):
     edit(monkeypatch, function, old, new)
     failure = IMPLEMENTATIONS["multi_paxos"].scenario(long_log_is_read_in_batches, 3).failure
+    assert failure.check.name == "bounded-calls"
+
+
+def _reads_at_an_election(become_leader, node):
+    for index in range(node.log.first_index(), node.log.last_index + 1):
+        node.log.entries(index, index, 1)
+    become_leader(node)
+
+
+def test_a_new_leader_of_raft_that_reads_its_log_is_found():
+    with Replacement("a scan", "election.become_leader", _reads_at_an_election).in_place():
+        failure = IMPLEMENTATIONS["raft"].scenario(long_log_is_read_in_batches, 3).failure
+    assert failure.check.name == "bounded-calls"
+
+
+def test_a_start_of_raft_that_reads_its_log_in_one_page_is_found(monkeypatch):
+    start = raft.Raft.__init__
+
+    def with_a_scan(node, config, storage, *others, **options):
+        storage.entries(storage.first_index(), storage.last_index())
+        start(node, config, storage, *others, **options)
+
+    monkeypatch.setattr(raft.Raft, "__init__", with_a_scan)
+    failure = IMPLEMENTATIONS["raft"].scenario(long_log_is_read_in_batches, 3).failure
     assert failure.check.name == "bounded-calls"
