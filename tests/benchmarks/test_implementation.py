@@ -22,12 +22,13 @@ EACH_CORE = pytest.mark.parametrize("core", CORES.values(), ids=CORES)
 WHERE_IS_THE_CORE = "import ionian.impl.raft.core as core; print(core.__file__)"
 CLUSTER_RUNS = """
 from hypothesis import given, settings, strategies as st
+from ionian.impl.host.host import CommandLog
 from ionian.strategies import cluster_runs
 
 @settings(deadline=None, derandomize=True, database=None, max_examples=20)
 @given(cluster_runs(st.sampled_from([b"a", b"b"]), nodes=3))
 def test(run):
-    assert run.check()
+    assert run.check(machine=CommandLog)
 
 test()
 """
