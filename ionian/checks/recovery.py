@@ -5,8 +5,10 @@ from collections.abc import Iterator, Sequence
 from ionian.checks.request import CheckRequest
 from ionian.language.parsing.recovery import checks_recovery, opts_out
 from ionian.model_check.checking.scope_plan import scopes_for_recovery
+from ionian.model_check.explore.common.effort import EFFORT_SPENT
 from ionian.model_check.recovery.result import Finding, RecoveryResult, kept_sets
-from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat
+from ionian.model_check.shared.words.caveats import NOT_COVERED, TO_SEE_IT, Caveat
+from ionian.platforms.shell import joined
 from ionian.spec.language import Protocol
 
 RECOVERY = "recovery"
@@ -49,7 +51,9 @@ def recovery_caveats(request: CheckRequest, results: Sequence[RecoveryResult]) -
         if result.finding is Finding.NOT_COVERED:
             switches = (name for name, _ in request.spec.ir.switches)
             on = "".join(f" with {name}" for name in switches if name in result.origin.scope.sizes)
-            yield Caveat("skipped", f"{RECOVERY}{on} is not covered: {result.reason}")
+            command = f"ionian check {joined(result.origin.arguments())} --liveness"
+            fix = TO_SEE_IT + command if result.reason == EFFORT_SPENT else ""
+            yield Caveat("skipped", f"{RECOVERY}{on} is not covered: {result.reason}", (), fix)
     passed = (result for result in results if result.finding is Finding.RECOVERS)
     if kept := dict.fromkeys(name for result in passed for name in result.kept):
         yield kept_sets(kept)

@@ -215,7 +215,11 @@ def _check_names(own: Recovery, protocol: type, place: ir.Place) -> None:
     demand("spare", list((own.spare or Scope()).sizes), sort_names, "a sort")
     sizes = [*sort_names, *(sort_option(kind.name) for kind in spec.quorum_kinds)]
     sizes += [name for name, _ in (*spec.constants, *spec.switches)]
-    demand("scope", list((own.scope or Scope()).sizes), sizes, "a size of the scope")
+    given = (own.scope or Scope()).sizes
+    demand("scope", list(given), sizes, "a size of the scope")
+    for name in sort_names:
+        if given.get(name) == 0:
+            raise place.error(f"`scope` of `{ATTRIBUTE}` has no `{name}`; write {name}=1 or more")
 
 
 def _parameters(spec: ir.ProtocolIR) -> Mapping[tuple[str, str], ir.Binder]:
@@ -230,7 +234,10 @@ def _condition(cls: type, base: type, owner: type, name: str, nodes: SortType) -
         methods = definitions.methods
         method = definitions.members.inline_helper(name, owner.__mro__) or methods.get(name)
         if method is None or method.kind not in ("witness", *HELPERS):
-            instead = nearest_or(name, list(methods), "name a witness or a helper")
+            conditions = [
+                key for key, each in methods.items() if each.kind in ("witness", *HELPERS)
+            ]
+            instead = nearest_or(name, conditions, "name a witness or a helper")
             raise place.error(f"`{ATTRIBUTE}` names `{name}`, which is not a condition; {instead}")
         parsed: ir.Helper | ir.Procedure | None = None
         if method.kind != "witness":

@@ -87,6 +87,8 @@ def test_an_older_subclass_may_use_the_new_names():
         (Recovery(spare=Scope(term=-1)), "without negative sizes"),
         (Recovery(scope={"term": 1}), "must be a scope"),
         (Recovery(scope=Scope(ballot=1)), "not a size of the scope"),
+        (Recovery(scope=Scope(node=0)), "write node=1 or more"),
+        (Recovery(goal="election_safety"), "not a condition; name a witness or a helper"),
         (Recovery(max_down=-1), "a number of nodes"),
         (Recovery(nodes="Node", goal="a_leader_is_elected"), "is not a sort of the spec"),
         (Recovery(nodes=Node), "needs `nodes` and `goal`"),

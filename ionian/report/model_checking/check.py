@@ -95,15 +95,15 @@ def print_search(
 
 def search_in_a_line(result: Result) -> str:
     """What a search has covered, for a report of many scopes."""
-    return _searched(result, stats=False) + _UNFINISHED * bool(result.stopped)
+    return _searched(result, stats=False, with_depth=False) + _UNFINISHED * bool(result.stopped)
 
 
-def _searched(result: Result, stats: bool) -> str:
+def _searched(result: Result, stats: bool, with_depth: bool = True) -> str:
     """What the search covered, in one sentence."""
     bounds = result.bounds
     found = [_states(result, stats)]
     # The depth of covering leaves out the steps that only send, so it is not the length of a run.
-    if not result.cover and not result.depths_are_bounds:
+    if with_depth and not result.cover and not result.depths_are_bounds:
         found.append(f"up to {counted(result.depth, 'step')} from {bounds.start or 'the start'}")
     elif bounds.start:
         found.append(f"from {bounds.start}")

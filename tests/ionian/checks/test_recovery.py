@@ -165,6 +165,9 @@ def test_the_status_stays_if_the_effort_runs_out(command, monkeypatch):
     assert status == 0
     assert "recovery is not covered: the effort for this scope is used up" in text
     assert "RECOVERS" not in text
+    monkeypatch.setattr(check, "check_recovery", check.check_recovery.func)
+    advice = text.partition("to see it: ionian ")[2].partition("--liveness")[0]
+    assert command(advice.replace("\\", "") + "--liveness")[0] == 1
 
 
 def test_a_mistake_in_the_declaration_is_an_error(command):
