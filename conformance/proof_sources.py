@@ -5,7 +5,7 @@ from pathlib import Path
 from ionian.model_check.prove_code.proving.trusted_files import imported_by, trusted_files
 from ionian.model_check.shared.loading.spec_modules import files_of
 
-_OF_EACH_CORE = ("ionian.conformance.code_proofs", "ionian.spec", "ionian.language")
+_OF_EACH_CORE = ("ionian.checks.code_proofs", "ionian.spec", "ionian.language")
 _OWN = {
     "raft": ("code.raft.membership.obligations", "code.raft.view", "raft.durable"),
     "paxos": ("code.paxos.obligations", "code.paxos.view"),

@@ -29,6 +29,7 @@ cluster from a stuck one. `failed_check.py` finds the check of an error.
 - `batches.py` checks that a leader appends only what clients have sent, in whole batches.
 - `safety.py` is a cross-check for Raft: a safety monitor that reads only the nodes.
 - `invariant_sampling.py` evaluates the invariant of the code's proof in some real states.
+- `from_the_proof.py` gets that invariant, and the view of the proof, from `ionian/checks/`.
 - `former_fields.py` lets optional checks and reports read fields that a refactor has moved.
 - `violation.py` records a failure. `describe.py` describes events, and `views.py` nodes.
 """

@@ -1,22 +1,19 @@
 """Reads fields that a refactor has moved, through the view of the code's proof.
 
 Only optional checks and reports use this. A mapping reads public names, so the tests still work
-while a view is broken. The import is late, because it needs Z3 and is rarely needed.
+while a view is broken.
 """
 
 from collections.abc import Callable
-from functools import cache, partial
-from importlib import import_module
+from functools import cache
 from typing import Any
+
+from ionian.conformance.oracles.from_the_proof import proof_readers
 
 
 @cache
 def _reader(core: str) -> Callable[[object, bool], Any]:
-    try:
-        view = getattr(import_module(f"ionian.proofs.code.{core}.abstract"), f"{core}_view")()
-    except Exception:  # there is no proof, or a refactor has renamed a class that it imports
-        return lambda node, _: node
-    return partial(import_module("ionian.model_check.prove_code.views.plain").readable, view)
+    return proof_readers().view_of(core)
 
 
 def abstract(node: object, trusts_guesses: bool = True) -> Any:

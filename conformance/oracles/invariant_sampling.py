@@ -5,8 +5,8 @@ that the proof misreads the node, or that the code has changed. Neither makes th
 """
 
 from collections.abc import Container, Mapping
-from importlib import import_module
 
+from ionian.conformance.oracles.from_the_proof import proof_readers
 from ionian.conformance.oracles.search import is_brief
 from ionian.impl.host.events import Event
 
@@ -22,7 +22,7 @@ class Sampler:
     """An observer. It evaluates the invariant at the node of some events.
 
     Args:
-        name: The implementation. The module `proof.monitor` of its package has `evaluate`.
+        name: The implementation.
         hosts: The cluster.
     """
 
@@ -31,7 +31,7 @@ class Sampler:
 
     def __init__(self, name: str, hosts: Mapping[int, object]) -> None:
         self.findings: set[str] = set()
-        self._module = f"ionian.proofs.code.{name}.monitor"
+        self._name = name
         self._hosts = hosts
         self._events: list[Event] = []
 
@@ -45,10 +45,7 @@ class Sampler:
 
     def _evaluate(self, node: int) -> str | None:
         """What is wrong; empty if nothing is, and None for a node outside the proof's scope."""
-        try:  # the import is late, because it needs Z3
-            wrong: str | None = import_module(self._module).evaluate(
-                self._hosts, self._events, node
-            )
+        try:
+            return proof_readers().evaluate(self._name, self._hosts, self._events, node)
         except Exception as error:  # a refactor may have renamed anything that the proof reads
             return f"{UNREADABLE}{type(error).__name__}: {error}"
-        return wrong

@@ -9,14 +9,13 @@ A cluster with a quorum size for each phase follows `flexible-paxos`. A variant 
 """
 
 from collections.abc import Mapping
-from contextlib import suppress
-from importlib import import_module
 from typing import Any, cast
 
 from ionian.conformance.mappings.decorators import Kind
 from ionian.conformance.mappings.variants import Variant, last_read
 from ionian.conformance.oracles.checker import HUGE, Sent, WrongEvent
 from ionian.conformance.oracles.checks import safety
+from ionian.conformance.oracles.from_the_proof import proof_readers
 from ionian.conformance.oracles.invariant_sampling import Sampler
 from ionian.conformance.oracles.promises import Promises
 from ionian.conformance.paxos.acceptors import PaxosChecker
@@ -104,8 +103,7 @@ class Checker(PaxosChecker):
     @classmethod
     def prepare(cls) -> None:
         """Load the proof's invariant."""
-        with suppress(Exception):  # the sampler reports it
-            import_module("ionian.proofs.code.paxos.monitor")
+        proof_readers().preload("paxos")
 
     def records_in(self, message: Any) -> Sent:
         """The messages of the spec that a node's message represents."""

@@ -1,4 +1,4 @@
-"""Runs whole checks: it joins the engines with the proofs, and prints nothing.
+"""Runs whole checks: it joins the engines and the tests with the proofs, and prints nothing.
 
 `check_spec` is the only function that decides which scopes a spec gets, whether it is proved and
 walked, and what the verdict is. The command `check`, its questions, `assert_holds` and `break` only
@@ -15,5 +15,8 @@ build a request for it. So they cannot disagree.
 - `required_proofs.py`: the properties whose proof a spec must not lose.
 - `questions.py`: reads a check as the answer to `--witness` or `--invariant`; also `reach`.
 - `rule_removal.py`: the verdict of `break`.
+- `code_proofs.py`: `prove impl`. It loads `proofs/code/` late, because a refactor may break that.
+- `proof_readers.py`: lends the invariant and the view of that proof to the refinement tests.
+- `refactors/`: `refine impl --against`, which joins the refinement tests with that proof.
 - `grading/`: runs the grader of the labs on the work of a class.
 """

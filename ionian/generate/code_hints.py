@@ -4,7 +4,7 @@ from functools import partial
 
 import click
 
-from ionian.conformance.code_proofs import PROVABLE, subject_of
+from ionian.checks.code_proofs import PROVABLE, subject_of
 from ionian.generate.clone import require_clone
 from ionian.language.errors import short_path
 from ionian.model_check.prove_code.paths.hints import Hint

@@ -7,7 +7,7 @@ refinement test takes its extra runs only after a later edit of a log.
 import json
 from dataclasses import asdict
 
-from ionian.conformance.code_proofs import PROVABLE
+from ionian.checks.code_proofs import PROVABLE
 from ionian.conformance.proof_sources import sources_of
 from ionian.conformance.scenarios import edited_log
 from ionian.generate.clone import require_clone

@@ -1,7 +1,7 @@
 """Proves a core against a user's variant, and the variant itself.
 
 The code is safe only if its spec is. CI proves the shipped spec, but nobody has proved a variant.
-`conformance/code_proofs.py` loads this module by name, like the other proofs of the code.
+`ionian/checks/code_proofs.py` loads this module by name, like the other proofs of the code.
 """
 
 from collections.abc import Callable, Collection, Sequence

@@ -4,10 +4,8 @@ A variant replaces that spec, and adds to the mapping (`variants.py`).
 """
 
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cache
-from importlib import import_module
 from itertools import product
 from operator import attrgetter
 from typing import Any
@@ -19,6 +17,7 @@ from ionian.conformance.oracles.checks import (
 )
 from ionian.conformance.oracles.commands import CommandCounts
 from ionian.conformance.oracles.describe import describe_event
+from ionian.conformance.oracles.from_the_proof import proof_readers
 from ionian.conformance.oracles.invariant_sampling import FAILED, Sampler
 from ionian.conformance.oracles.safety import MONITORED, NodeFacts, Safety
 from ionian.conformance.oracles.search import Candidates
@@ -176,9 +175,7 @@ class Checker(RefinementChecker):
         """Build the spec with each set of switches, and that of the proof's invariant."""
         for members, leases in product((False, True), repeat=2):
             Run(_spec(load_variant(""), 3, members, leases))  # a first run analyses the actions
-        with suppress(Exception):  # the sampler reports it
-            import_module("ionian.proofs.code.raft.monitor")
-            import_module("ionian.proofs.code.raft.world").durable_raft()
+        proof_readers().preload("raft")
 
     def records_in(self, message: messages.Message) -> Sent:
         """The messages of the spec that a node's message represents."""

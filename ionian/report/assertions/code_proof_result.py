@@ -4,7 +4,7 @@ import io
 from dataclasses import dataclass
 from typing import Any
 
-from ionian.conformance.code_proofs import reproduction
+from ionian.checks.code_proofs import reproduction
 from ionian.folders import path_of
 from ionian.model_check.prove_code.proving.results import CodeProof
 from ionian.model_check.shared.verdicts.verdict import BaseResult

@@ -215,7 +215,7 @@ def prove_impl(
         IonianError: An argument is wrong.
     """
     check_sources()
-    from ionian.conformance.code_proofs import DEFAULT_NODES, prove_code  # noqa: PLC0415  # imports Z3
+    from ionian.checks.code_proofs import DEFAULT_NODES, prove_code  # noqa: PLC0415  # imports Z3
     from ionian.model_check.prove_code.proving.obligations import Settings  # noqa: PLC0415  # imports Z3
     from ionian.report.assertions.code_proof_result import CodeProofResult  # noqa: PLC0415  # imports Z3
 

@@ -10,7 +10,7 @@ from pathlib import Path
 from rich.console import Console
 from rich.text import Text
 
-from ionian.conformance.code_proofs import DEFAULT_NODES, reproduction
+from ionian.checks.code_proofs import DEFAULT_NODES, reproduction
 from ionian.conformance.refactor_check.source_diff.line_changes import Change
 from ionian.folders import path_of
 from ionian.model_check.prove_code.proving.edits import Edits

@@ -13,7 +13,7 @@ from unittest.mock import patch
 
 from rich.console import Console
 
-from ionian.conformance.code_proofs import prove_code
+from ionian.checks.code_proofs import prove_code
 from ionian.conformance.labs import paxos_machines, paxos_roles, paxos_view, paxos_votes
 from ionian.conformance.labs.grading import Grade
 from ionian.conformance.labs.paxos_roles import added_fields_of, has_added_fields

@@ -8,8 +8,8 @@ from random import Random
 import pytest
 
 from ionian import prove_impl
+from ionian.checks.code_proofs import prove_code
 from ionian.conformance.campaign import find_implementation
-from ionian.conformance.code_proofs import prove_code
 from ionian.conformance.cores import variant_for
 from ionian.conformance.multi_paxos import MultiPaxosCluster
 from ionian.conformance.oracles.invariant_sampling import FAILED

@@ -13,8 +13,8 @@ from itertools import takewhile
 import psutil
 import pytest
 
-from ionian.conformance.code_proofs import subject_of
-from ionian.conformance.refactor_check.proof import Status, summary_of
+from ionian.checks.code_proofs import subject_of
+from ionian.checks.refactors.proof import Status, summary_of
 from ionian.model_check.prove_code.proving.results import CodeProof, Doubt, Outcome
 from tests.conformance.refactor_check.repositories import ROOT, Repository
 

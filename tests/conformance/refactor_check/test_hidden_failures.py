@@ -2,7 +2,7 @@
 
 import pytest
 
-from ionian.conformance.refactor_check.proof import Status, add_hidden_failures, summary_of
+from ionian.checks.refactors.proof import Status, add_hidden_failures, summary_of
 from tests.conformance.refactor_check.repositories import Repository
 from tests.proofs.code.editing import Edit, edited, prove_calls
 

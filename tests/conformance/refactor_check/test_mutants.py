@@ -4,8 +4,8 @@ from functools import cache
 
 import pytest
 
+from ionian.checks.refactors.runner import Runner
 from ionian.conformance.campaign import IMPLEMENTATIONS, SEEDS, Campaign
-from ionian.conformance.refactor_check.runner import Runner
 from ionian.conformance.refactor_check.source_diff.revision import Revision, read_working_tree
 from ionian.conformance.refactor_check.versions import Versions, root
 from tests.conformance.mutants.catalogue import everyone

@@ -6,9 +6,9 @@ from functools import cache
 
 import pytest
 
+from ionian.checks.refactors.runner import Runner
 from ionian.conformance.campaign import IMPLEMENTATIONS
 from ionian.conformance.refactor_check.differential.loading import Copy
-from ionian.conformance.refactor_check.runner import Runner
 from ionian.conformance.refactor_check.source_diff.revision import Revision, read_working_tree
 from ionian.conformance.refactor_check.versions import Versions, root
 from tests.conformance.mutants.injection import Replacement

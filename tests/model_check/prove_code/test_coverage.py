@@ -8,7 +8,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from ionian.conformance.refactor_check.proof import Status, summary_of
+from ionian.checks.refactors.proof import Status, summary_of
 from ionian.model_check.prove_code.coverage.errors import Errors
 from ionian.model_check.prove_code.coverage.exclusions import Excluded
 from ionian.model_check.prove_code.coverage.names import Names

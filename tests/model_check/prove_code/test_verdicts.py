@@ -589,7 +589,7 @@ def test_an_interrupted_proof_is_inconclusive_and_continues_later(tmp_path):
 
 @pytest.mark.inside
 def test_workers_refuse_other_code_than_their_parents(monkeypatch):
-    from ionian.conformance.code_proofs import prove_code
+    from ionian.checks.code_proofs import prove_code
     from ionian.impl.paxos import proposer
 
     monkeypatch.setenv("IONIAN_NO_FORK", "1")  # a fork has the code of its parent

@@ -13,7 +13,7 @@ from types import FunctionType
 
 import pytest
 
-from ionian.conformance.code_proofs import subject_of
+from ionian.checks.code_proofs import subject_of
 from ionian.model_check.prove_code.code.loaded_code import Program
 from ionian.model_check.prove_code.code.sources import codes_in, digest_of
 from ionian.model_check.prove_code.proving import prover

@@ -4,7 +4,7 @@ import logging
 
 import pytest
 
-from ionian.conformance.code_proofs import reproduction
+from ionian.checks.code_proofs import reproduction
 from ionian.model_check.prove_code.proving.obligations import ANY_SIZE
 from tests.proofs.code.editing import Edit, doubts_for_any_size, edited, prove_calls
 from tests.proofs.code.test_injected_bugs import BEYOND_THE_MODELS, BUGS

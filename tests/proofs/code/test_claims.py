@@ -5,7 +5,7 @@ Each mutant runs only in the obligation that its row names.
 
 import pytest
 
-from ionian.conformance.code_proofs import PROVABLE, subject_of
+from ionian.checks.code_proofs import PROVABLE, subject_of
 from ionian.model_check.prove_code.code.loaded_code import Program
 from ionian.model_check.prove_code.proving import prover
 from ionian.model_check.prove_code.proving.obligations import Settings

@@ -12,9 +12,9 @@ from random import Random
 
 import pytest
 
-from ionian.conformance import code_proofs
-from ionian.conformance.code_proofs import compare_with_runs, prove_code, subject_of
-from ionian.conformance.refactor_check.proof import Status, summary_of
+from ionian.checks import code_proofs
+from ionian.checks.code_proofs import compare_with_runs, prove_code, subject_of
+from ionian.checks.refactors.proof import Status, summary_of
 from ionian.impl.paxos.quorums import at_least, majority
 from ionian.model_check.prove_code.proving.obligations import ANY_SIZE, Settings
 from ionian.model_check.prove_code.proving.results import AtFault, CodeProof, Outcome
@@ -283,7 +283,7 @@ class TestTheVerdict:
 
 def faults_in(folder, core):
     script = f"""if True:
-        from ionian.conformance.code_proofs import compare_with_runs, subject_of
+        from ionian.checks.code_proofs import compare_with_runs, subject_of
         assert {str(folder)!r} in __import__("ionian.impl").impl.__file__
         found = compare_with_runs(subject_of("{core}", {ANY_SIZE}))
         print(found.objection, *[doubt.reason for doubt in found.failures.values()])"""

@@ -6,8 +6,8 @@ from dataclasses import fields, replace
 import pytest
 
 from ionian import prove_impl
-from ionian.conformance.code_proofs import prove_code, subject_of
-from ionian.conformance.refactor_check.proof import summary_of
+from ionian.checks.code_proofs import prove_code, subject_of
+from ionian.checks.refactors.proof import summary_of
 from ionian.model_check.prove_code.proving.obligations import ANY_SIZE, Settings
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.model_check.shared.verdicts.same_spec import difference

@@ -6,7 +6,7 @@ from dataclasses import asdict
 
 import pytest
 
-from ionian.conformance.code_proofs import PROVABLE
+from ionian.checks.code_proofs import PROVABLE
 from ionian.conformance.proof_sources import sources_of
 from ionian.model_check.prove_code.proving import edits
 from ionian.model_check.prove_code.proving.edits import Edits, _code_in, digests_of, edits_of

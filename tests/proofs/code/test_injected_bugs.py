@@ -4,7 +4,7 @@ from dataclasses import dataclass
 
 import pytest
 
-from ionian.conformance.code_proofs import reproduction
+from ionian.checks.code_proofs import reproduction
 from ionian.model_check.prove_code.proving.obligations import ProofTarget
 from ionian.model_check.prove_code.proving.results import CodeProof, Counterexample, Outcome
 from ionian.report.assertions.code_proof_result import CodeProofResult

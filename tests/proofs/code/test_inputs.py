@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from ionian.conformance.code_proofs import prove_code
+from ionian.checks.code_proofs import prove_code
 from ionian.conformance.proof_sources import sources_of
 from ionian.model_check.prove_code.proving.obligations import Settings
 from ionian.model_check.prove_code.proving.trusted_files import trusted_files
@@ -193,7 +193,7 @@ DISGUISES = {
 
 
 SUMMARY = """
-from ionian.conformance.refactor_check.proof import summary_of
+from ionian.checks.refactors.proof import summary_of
 from tests.proofs.code.editing import prove_calls
 found = summary_of(prove_calls("paxos", "proposer, Promise", nodes=1))
 print(found.status, found.failed_claim, sep=": ")

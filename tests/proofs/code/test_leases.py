@@ -2,7 +2,7 @@
 
 import pytest
 
-from ionian.conformance.code_proofs import DEFAULT_NODES, reproduction
+from ionian.checks.code_proofs import DEFAULT_NODES, reproduction
 from ionian.model_check.prove_code.values.reals import TICKS, always
 from ionian.proofs.code.raft.leases.rounding import margin_covers_rounding
 from ionian.report.assertions.code_proof_result import CodeProofResult

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 import ionian.impl.raft
-from ionian.conformance.refactor_check.proof import Status, summary_of
+from ionian.checks.refactors.proof import Status, summary_of
 from ionian.model_check.prove_code.proving.obligations import ANY_SIZE
 from ionian.proofs.code.raft.scope import SCOPE
 from ionian.report.assertions.code_proof_result import CodeProofResult

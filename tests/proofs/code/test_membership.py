@@ -4,8 +4,8 @@ from dataclasses import replace
 
 import pytest
 
+from ionian.checks.code_proofs import DEFAULT_NODES, reproduction, subject_of
 from ionian.cli.main import run
-from ionian.conformance.code_proofs import DEFAULT_NODES, reproduction, subject_of
 from ionian.impl.raft import Raft
 from ionian.impl.raft.configurations import Configurations
 from ionian.model_check.prove_code.proving import retries

@@ -2,7 +2,7 @@
 
 import pytest
 
-from ionian.conformance.code_proofs import PROVABLE, subject_of
+from ionian.checks.code_proofs import PROVABLE, subject_of
 from ionian.report.assertions.code_proof_result import CodeProofResult
 from tests.conformance.mutants.catalogue import everyone
 from tests.conformance.mutants.reported_mutants import BELIEFS_AND_TIMERS

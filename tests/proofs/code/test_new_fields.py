@@ -6,7 +6,7 @@ from dataclasses import dataclass
 
 import pytest
 
-from ionian.conformance.code_proofs import prove_code
+from ionian.checks.code_proofs import prove_code
 from ionian.model_check.prove_code.proving.obligations import ANY_SIZE, Settings
 from ionian.proofs.code.paxos.abstract import paxos_view
 from tests.conformance.refactor_check.repositories import ROOT, Repository

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from ionian.conformance.code_proofs import prove_code
+from ionian.checks.code_proofs import prove_code
 from ionian.conformance.cores import variant_for
 from ionian.model_check.prove_code.proving.obligations import ANY_SIZE, Settings
 from ionian.proofs.code.raft import variant_limits

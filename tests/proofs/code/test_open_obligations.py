@@ -5,7 +5,7 @@ from functools import partial
 
 import pytest
 
-from ionian.conformance.code_proofs import subject_of
+from ionian.checks.code_proofs import subject_of
 from ionian.model_check.prove_code.proving import prover
 from ionian.model_check.prove_code.proving.obligations import ANY_SIZE, Settings
 from ionian.model_check.prove_code.proving.runner import prove_all

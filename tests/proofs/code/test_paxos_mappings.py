@@ -2,7 +2,7 @@
 
 import pytest
 
-from ionian.conformance.code_proofs import prove_code
+from ionian.checks.code_proofs import prove_code
 from ionian.model_check.prove_code.proving.obligations import Settings
 from tests.proofs.code.editing import Edit, edited
 

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from ionian import prove_impl
-from ionian.conformance.code_proofs import PROVABLE, subject_of
+from ionian.checks.code_proofs import PROVABLE, subject_of
 from ionian.model_check.prove_code.values.signals import Claim
 from ionian.proofs import shipped_proof
 from ionian.proofs.code.paxos import invariant as of_paxos

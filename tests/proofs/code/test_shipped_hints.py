@@ -5,7 +5,7 @@ from functools import partial
 
 import pytest
 
-from ionian.conformance.code_proofs import PROVABLE, subject_of
+from ionian.checks.code_proofs import PROVABLE, subject_of
 from ionian.generate import code_hints
 from ionian.model_check.prove_code.paths.hints import Example, Fork
 from ionian.model_check.prove_code.proving import hint_files

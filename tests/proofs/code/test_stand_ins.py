@@ -10,7 +10,7 @@ commit index for the state machine's, and today's text of a user's module for th
 
 import pytest
 
-from ionian.conformance.code_proofs import prove_code
+from ionian.checks.code_proofs import prove_code
 from ionian.impl.raft import Members, MemoryStorage
 from ionian.impl.raft.quorum import Voters
 from ionian.model_check.prove_code.proving.obligations import ANY_SIZE, Settings

@@ -4,7 +4,7 @@ import shutil
 
 import pytest
 
-from ionian.conformance.code_proofs import compare_with_runs, subject_of
+from ionian.checks.code_proofs import compare_with_runs, subject_of
 from ionian.proofs.code.real_runs import paxos
 from tests.conformance.refactor_check.repositories import ROOT, Repository
 from tests.proofs.code.generated.edited_code import Code

@@ -8,9 +8,9 @@ from unittest.mock import MagicMock
 
 import pytest
 
-from ionian.conformance.code_proofs import prove_code
+from ionian.checks.code_proofs import prove_code
+from ionian.checks.refactors import old_proof
 from ionian.conformance.cores import variant_for
-from ionian.conformance.refactor_check import old_proof
 from ionian.language import ir
 from ionian.model_check.prove.preparation.history import refuse_added_bounds
 from ionian.model_check.prove_code.proving import prover

@@ -9,8 +9,8 @@ from types import SimpleNamespace
 import pytest
 
 from ionian import prove_impl
-from ionian.conformance import code_proofs
-from ionian.conformance.code_proofs import prove_code, reproduction, subject_of
+from ionian.checks import code_proofs
+from ionian.checks.code_proofs import prove_code, reproduction, subject_of
 from ionian.conformance.cores import variant_for
 from ionian.conformance.mappings.evaluation import Logic, Subject, evaluate
 from ionian.model_check.prove_code.paths.search import Search

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 
 import pytest
 
-from ionian.conformance.code_proofs import prove_code, subject_of
+from ionian.checks.code_proofs import prove_code, subject_of
 from ionian.conformance.oracles import former_fields
 from ionian.impl import paxos, raft
 from ionian.model_check.prove_code.code.loaded_code import Program

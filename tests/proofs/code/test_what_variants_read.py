@@ -2,7 +2,7 @@
 
 import pytest
 
-from ionian.conformance.code_proofs import subject_of
+from ionian.checks.code_proofs import subject_of
 from ionian.spec.language import SpecError
 
 pytestmark = [pytest.mark.inside, pytest.mark.slow]

@@ -196,7 +196,7 @@ class User:
 
     def proving_only(self, call):
         """The whole proof of a core takes minutes, so `prove impl` keeps the calls of one name."""
-        code_proofs = import_module("ionian.conformance.code_proofs")
+        code_proofs = import_module("ionian.checks.code_proofs")
         runner = import_module("ionian.model_check.prove_code.proving.runner")
 
         def part(load):

@@ -14,8 +14,8 @@ import pytest
 
 import ionian
 import ionian.impl.paxos
+from ionian.checks.code_proofs import prove_code, repeat, subject_of
 from ionian.cli.main import run
-from ionian.conformance.code_proofs import prove_code, repeat, subject_of
 from ionian.language.introspection.bytecode import refuse_stale_bytecode
 from ionian.model_check.prove_code.code.loaded_code import Program
 from ionian.model_check.prove_code.proving.obligations import Settings

@@ -10,7 +10,7 @@ FAULTS = {
         (f"{_ENGINE}/views/holders.py", "if id(template) in self._before_the_call:", "if False:"),
     ],
     "a failed claim is only a note": [
-        ("conformance/refactor_check/proof.py", " and not (open_claims or failed)", ""),
+        ("ionian/checks/refactors/proof.py", " and not (open_claims or failed)", ""),
     ],
     "the cache ignores the range of an option": [
         (f"{_ENGINE}/code/loaded_code.py", "(written, meant, options)", "(written, meant)"),

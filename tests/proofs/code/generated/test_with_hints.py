@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from ionian.conformance.code_proofs import prove_code
+from ionian.checks.code_proofs import prove_code
 from ionian.model_check.prove_code.proving.hint_files import read_hints, shipped_file
 from ionian.model_check.prove_code.proving.obligations import Settings
 from ionian.spec.language import IonianError

@@ -4,14 +4,14 @@ import ast
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import asdict, replace
 
+from ionian.checks.refactors.old_proof import OldStatus
+from ionian.checks.refactors.proof import Proof, Status
+from ionian.checks.refactors.stages import Pipeline, Stage, StageLog
 from ionian.conformance.campaign import PROOF_NOT_RUN, UNSEEN_BY_MONITOR, Campaign
 from ionian.conformance.refactor_check.coverage.reach import Gap, Reach, reach_of
 from ionian.conformance.refactor_check.differential.behaviour import SHRINK_SPEEDUP
 from ionian.conformance.refactor_check.differential.changed_lines import ChangedLines, changed_lines
-from ionian.conformance.refactor_check.old_proof import OldStatus
-from ionian.conformance.refactor_check.proof import Proof, Status
 from ionian.conformance.refactor_check.source_diff.revision import read_revision, read_working_tree
-from ionian.conformance.refactor_check.stages import Pipeline, Stage, StageLog
 from ionian.conformance.refactor_check.versions import Versions, root
 from ionian.conformance.scenarios.log_driver import LogDriver
 from ionian.model_check.shared.verdicts.verdict import BaseResult

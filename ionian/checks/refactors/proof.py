@@ -15,7 +15,7 @@ from functools import partial
 from multiprocessing.connection import Connection
 from pathlib import Path
 
-from ionian.conformance.code_proofs import prove_code
+from ionian.checks.code_proofs import prove_code
 from ionian.language.errors import short_path
 from ionian.model_check.prove_code.code.loaded_code import Program
 from ionian.model_check.prove_code.proving.obligations import Settings

@@ -5,12 +5,12 @@ from collections.abc import Callable, Iterable
 from contextlib import ExitStack, closing
 from typing import NamedTuple
 
+from ionian.checks.code_proofs import DEFAULT_NODES, PROVABLE
+from ionian.checks.refactors.old_proof import OldProof, OldStatus
+from ionian.checks.refactors.proof import Proof, Prover, Status
+from ionian.checks.refactors.runner import Runner, RunResult, SeedResult
 from ionian.conformance.campaign import Campaign
-from ionian.conformance.code_proofs import DEFAULT_NODES, PROVABLE
 from ionian.conformance.refactor_check.differential.behaviour import Behaviour
-from ionian.conformance.refactor_check.old_proof import OldProof, OldStatus
-from ionian.conformance.refactor_check.proof import Proof, Prover, Status
-from ionian.conformance.refactor_check.runner import Runner, RunResult, SeedResult
 from ionian.conformance.refactor_check.versions import Versions
 from ionian.model_check.prove_code.proving.obligations import SIZES
 from ionian.model_check.shared.words.wording import abridged, counted, listed

@@ -206,7 +206,7 @@ def reproduction(proof: CodeProof) -> str:
     assert outcome.counterexample is not None, "so is this obligation"
     name = outcome.counterexample.call or outcome.name
     call = f"{target.name!r}, {proof.nodes}, {outcome.node}, {name!r}"
-    lines = ["from ionian.conformance.code_proofs import repeat", f"repeat({call}, {{", " "]
+    lines = ["from ionian.checks.code_proofs import repeat", f"repeat({call}, {{", " "]
     for item in _unbroken_parts(outcome.counterexample.inputs):
         if len(lines[-1]) + len(item) > _WIDTH and lines[-1].strip():
             lines.append(" ")
