@@ -62,9 +62,12 @@ def missed_branches(
             for _ in _cheap_runs(probes, list(filter(None, cheap))):
                 if not probes.unseen:
                     return []
-        never, limit = set(branches), effort.limit(seconds)
+        never = set(branches)
+        if any(map(_needs_reductions, passed)):
+            # No search can show "never" then, so compiling the spec for each scope would not pay.
+            never, passed = set(), passed[:1]
         try:
-            with effort.only((limit,)):
+            with effort.only((effort.limit(seconds),)):
                 for result in passed:
                     never &= _search(probes, result, options)
         except Stopped:
@@ -93,15 +96,19 @@ def _cheap_runs(probes: Probes, scopes: Sequence[Protocol]) -> Iterator[None]:
         yield
 
 
+def _needs_reductions(result: Result) -> bool:
+    protocol = result.origin.protocol
+    return result.eager and protocol is not None and needs_reductions(protocol)
+
+
 def _search(probes: Probes, like: Result, options: Options) -> set[Branch]:
     """The branches that one scope never runs. A search ends at the first that it finds."""
     protocol = like.origin.protocol
     assert protocol is not None
-    is_reduced = like.eager and needs_reductions(protocol)
     asked = Options(
         engine=like.engine,
         symmetry=like.symmetry,
-        boxes=is_reduced,
+        boxes=_needs_reductions(like),
         rounds=False,
         diagrams=False,
         certify=False,

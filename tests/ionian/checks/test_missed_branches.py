@@ -96,6 +96,13 @@ def test_without_an_exhaustive_search_a_branch_is_only_not_seen(ionian_check, mo
     assert "c >= 3 was not seen to be true" in text
 
 
+def test_a_reduced_search_never_says_never(load_spec, monkeypatch):
+    monkeypatch.setattr(search, "_needs_reductions", lambda _: True)
+    passed = check(load_spec(COUNTER).Counter(), engine="interpreter")
+    missed = search.missed_branches([passed], Options(), 100)
+    assert [(each.condition, each.never) for each in missed] == [(c, False) for c, _ in NEVER]
+
+
 def test_an_unedited_spec_has_no_branches_to_look_for():
     assert branches_of([Paxos()]) == branches_of([Raft()]) == []
 

@@ -30,6 +30,7 @@ def test_an_interrupted_proof_reports_what_it_has_discharged(tmp_path) -> None:
     )
     assert status == 3
     assert re.search(r"INCONCLUSIVE  interrupted with \d+ obligations open", shown)
+    assert re.search(r"open, no answer yet: \w+/\w+", shown)
     assert "Traceback" not in shown
     found = json.loads(file.read_text())
     assert found["verdict"] == "inconclusive"
