@@ -349,7 +349,7 @@ def _print_unfinished(out: Console, proof: Proof) -> None:
     for lead, was_begun in (("open, no answer yet", True), ("open, not tried", False)):
         labels = [f.obligation.label for f in unfinished if bool(f.reason) == was_begun]
         if len(labels) > _LISTED:
-            labels[_LISTED:] = [f"{number(len(labels) - _LISTED)} more (--stats shows all)"]
+            labels[_LISTED:] = [f"and {number(len(labels) - _LISTED)} more"]
         if labels:
             put(out, f"{lead}: {', '.join(labels)}", 0, style="yellow")
 
