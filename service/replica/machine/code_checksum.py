@@ -1,9 +1,13 @@
 """A checksum of the user's code that can change the state, as it is loaded in this process.
 
 The walk starts at the object's class, the classes of its attributes, and its declared types. It
-follows the globals, defaults and closures of the user's functions. A class counts as a whole, since
-`apply` may find a method by `getattr`. Of data, immutable values count, and containers with an
-upper-case name. The code of Ionian, of the standard library and of other packages does not.
+follows the globals, defaults and closures of the user's functions. Of data, immutable values count,
+and containers with an upper-case name. The code of Ionian, of the standard library and of other
+packages does not.
+
+A class counts as a whole, since a library may call its methods. But the object's own class also has
+methods that only queries call. So its members count only if the code so far names them, unless
+that code can look a name up, as with `getattr`, or the class extends one of a library.
 
 A function counts by its syntax tree, so neither comments nor a new release of Python change the
 checksum. If no source compiles to the loaded function, its bytecode counts instead.
@@ -18,6 +22,7 @@ from dataclasses import fields, is_dataclass
 from datetime import date, datetime, time, timedelta
 from decimal import Decimal
 from enum import Enum
+from fractions import Fraction
 from functools import (
     cache,
     cached_property,
@@ -28,23 +33,38 @@ from functools import (
 )
 from inspect import CO_HAS_DOCSTRING, getattr_static
 from re import Pattern
-from types import BuiltinFunctionType, CodeType, FunctionType, MethodType, ModuleType
+from string import Template
+from types import (
+    BuiltinFunctionType,
+    CodeType,
+    FunctionType,
+    MethodType,
+    ModuleType,
+    SimpleNamespace,
+)
 from typing import Any
 from zlib import crc32
 
 NO_USER_CODE = 1
 """The checksum of Ionian's own objects. Each release must replay their old logs unchanged."""
 
-_NUMBERS = (bool, int, float, complex, Decimal, range)
+_NUMBERS = (bool, int, float, complex, Decimal, Fraction, range)
 _CONSTANTS = {type(None), str, bytes, date, datetime, time, timedelta, *_NUMBERS}
-_MUTABLE = (dict, list, set)
+_MUTABLE = (dict, list, set, SimpleNamespace)
 _BESIDE_APPLY = {"snapshot", "comparable_state", "query", "replicated_types", "__annotate_func__"}
+_CALLED_BY_IONIAN = {"apply", "restore"}
+_LOOKUPS = {
+    *("getattr", "getattr_static", "getmembers", "getmembers_static", "attrgetter", "methodcaller"),
+    *("vars", "dir", "eval", "exec", "__dict__", "__getattribute__"),
+}
 _MAX_DEPTH = 8
 _DEFINITIONS = (ast.FunctionDef, ast.AsyncFunctionDef, ast.Lambda)
 _WITHOUT_EFFECT = {"annotation", "returns", "type_params", "type_comment", "kind", "ctx"}
 _PARTS: dict[type, tuple[str, ...]] = {
     Enum: ("__class__", "_name_", "_value_"),
     Pattern: ("pattern", "flags"),
+    Template: ("template",),
+    SimpleNamespace: ("__dict__",),
     partial: ("func", "args", "keywords"),
     partialmethod: ("func", "args", "keywords"),
     property: ("fget", "fset"),
@@ -67,7 +87,14 @@ def checksum_of_code(machine: Any, version: int, declared: Collection[type]) -> 
     attributes = getattr(machine, "__dict__", {}).values()
     for root in (kind, machine.apply, *declared, *map(type, attributes)):
         walk.text(root)
-    return NO_USER_CODE + 1 + crc32(ascii([version, walk.facts()]).encode())
+    everything = crc32(ascii([version, walk.facts()]).encode())
+    functions = crc32(ascii(walk.functions()).encode()) >> 2 | 1
+    return functions << 32 | everything
+
+
+def without_data(checksum: int) -> int:
+    """The part of a checksum that stays if only a constant differs, as one may at each start."""
+    return checksum >> 32
 
 
 class _Walk:
@@ -79,6 +106,8 @@ class _Walk:
         self._declared = {base for each in declared for base in each.__mro__}
         self._names: set[str] = set()
         """All names in the code so far. Only these attributes of a module count."""
+        self._strings: set[str] = set()
+        """Its strings, such as the attributes in a class pattern."""
         self._found: dict[int, object] = {}
         """The user's functions, classes and modules, by their ids."""
         self._checksum_of = cache(_checksum_of_function)
@@ -86,10 +115,15 @@ class _Walk:
     def facts(self) -> list[str]:
         """A description of all that was found, and of all that it leads to."""
         while True:  # a new name may be an attribute of a module that was found earlier
-            known = len(self._found), len(self._names)
+            known = len(self._found), len(self._names), len(self._strings)
             facts = [self._fact(owner) for owner in list(self._found.values())]
-            if known == (len(self._found), len(self._names)):
+            if known == (len(self._found), len(self._names), len(self._strings)):
                 return sorted(filter(None, facts))
+
+    def functions(self) -> list[str]:
+        """The checksums of the functions that `facts` has found."""
+        found = (each for each in self._found.values() if type(each) is FunctionType)
+        return sorted(map(self._checksum_of, found))
 
     def _fact(self, owner: Any) -> str:
         if type(owner) is FunctionType:
@@ -104,8 +138,10 @@ class _Walk:
         return ascii([self.text(owner), texts]) if texts else ""
 
     def _of_function(self, function: FunctionType) -> Iterator[tuple[str, object]]:
-        names = {name for code in _codes_in(function.__code__) for name in code.co_names}
+        codes = list(_codes_in(function.__code__))
+        names = {name for code in codes for name in code.co_names}
         self._names |= names
+        self._strings.update(text for code in codes for text in _strings_in(code.co_consts))
         yield "DEFAULTS", (function.__defaults__, function.__kwdefaults__)
         for name in names & function.__globals__.keys():
             yield name, function.__globals__[name]
@@ -121,12 +157,21 @@ class _Walk:
             return False  # the log records declared fields, their defaults, and enum members
         if name.startswith("_") and name.endswith("_"):  # most of these belong to Python
             return name == "_field_defaults" or self._is_users(getattr(value, "__func__", value))
-        return True
+        return owner not in self._own_classes or self._may_be_used(name)
+
+    def _may_be_used(self, name: str) -> bool:
+        """Whether `apply` or `restore` can reach a member of the object's own class."""
+        if name in _CALLED_BY_IONIAN or name in self._names or name in self._strings:
+            return True
+        foreign = (base for base in self._own_classes if not self._is_users(base))
+        has_library = any(base.__module__ not in ("builtins", "abc", "typing") for base in foreign)
+        return has_library or not _LOOKUPS.isdisjoint(self._names)
 
     def _named(self, name: str, value: Any) -> str:
         if not issubclass(type(value), _MUTABLE) or name.isupper():
             return self.text(value)
         # It may be a cache or a registry, so only the code in it counts.
+        value = vars(value) if isinstance(value, SimpleNamespace) else value
         if isinstance(value, dict):
             return self.text({key: item for key, item in list(value.items()) if callable(item)})
         return ascii(sorted(map(self.text, filter(callable, list(value)))))
@@ -193,6 +238,14 @@ def _codes_in(code: CodeType) -> Iterator[CodeType]:
     for constant in code.co_consts:
         if type(constant) is CodeType:
             yield from _codes_in(constant)
+
+
+def _strings_in(constants: tuple[object, ...]) -> Iterator[str]:
+    for constant in constants:
+        if isinstance(constant, str):
+            yield constant
+        elif isinstance(constant, tuple):
+            yield from _strings_in(constant)
 
 
 def _is_generated(function: FunctionType) -> bool:

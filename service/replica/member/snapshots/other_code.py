@@ -13,12 +13,11 @@ from collections.abc import Collection
 from dataclasses import dataclass
 from zlib import crc32
 
-from msgspec.structs import astuple
-
 from ionian.impl.raft.members import without_members
 from ionian.service.replica.disk.log import Log
 from ionian.service.replica.errors import Diverged
 from ionian.service.replica.machine import entries
+from ionian.service.replica.machine.code_checksum import without_data
 from ionian.service.replica.roster import Roster
 
 WAITS = "its code has changed since its last commands, so it waits for the snapshot of a peer"
@@ -37,14 +36,20 @@ def last_command(log: Log, skip: Collection[str] = ()) -> int:
 
 def ways_out(roster: Roster) -> str:
     """What to do for a waiting node with this roster, if no peer has a snapshot."""
-    back = "start it with the previous code, and close it before you upgrade"
+    # A node that has missed the commands does not wait, and would apply them with the new code.
+    back = "stop all nodes, start all with the previous code, and close them before you upgrade"
     risk = "To replay the commands with the new code, which may change their effects"
-    return f'{back}. {risk}, pass accept_replay=["{_name(roster)}"]'
+    text = f'{back}. {risk}, pass accept_replay=["{_name(roster)}"]'
+    if without_data(roster.code.accepted) != without_data(roster.code.waiting):
+        return text
+    cause = "Only a constant or `apply_version` has changed"
+    return f"{text}. {cause}: if a global differs at each start, pass it to the constructor"
 
 
 def _name(roster: Roster) -> str:
     """The value for `accept_replay`. It fits one change of the code, at all nodes."""
-    return f"{roster.version}-{crc32(b'%d %d' % astuple(roster.code)):08x}"
+    change = b"%d %d" % (roster.code.accepted, without_data(roster.code.waiting))
+    return f"{roster.version}-{crc32(change):08x}"
 
 
 @dataclass(frozen=True)

@@ -6,7 +6,11 @@ from itertools import count
 import pytest
 
 from ionian.objects import Objects
-from ionian.service.replica.machine.code_checksum import NO_USER_CODE, checksum_of_code
+from ionian.service.replica.machine.code_checksum import (
+    NO_USER_CODE,
+    checksum_of_code,
+    without_data,
+)
 
 PROGRAM = '''
 import abc, enum, functools, math, re
@@ -145,7 +149,55 @@ def test_it_changes_with_the_behaviour_and_with_nothing_else(tmp_path, has_sourc
 
 def test_it_is_the_same_in_every_process_and_release_of_python(tmp_path):
     """Folders store it. With a new value, each killed node would wait after an upgrade."""
-    assert checksum(PROGRAM, tmp_path) == 2169957375
+    assert checksum(PROGRAM, tmp_path) == 2352960275794553853
+
+
+WITH_GETTERS = """
+import fractions, string, types
+
+STARTED = 31
+RATE = fractions.Fraction(1, 32)
+LIMITS = types.SimpleNamespace(daily=33)
+GREETING = string.Template("34 $name")
+stats = types.SimpleNamespace(calls=35)
+
+class Command: ...
+
+class Machine:
+    def apply(self, command):
+        match self:
+            case Machine(balance=0):
+                return self.helper(RATE, LIMITS, GREETING, stats)
+
+    def helper(self, *values): return 36
+    @property
+    def balance(self): return 37
+    def restore(self, state): self.total = 38
+    def health(self): return STARTED + 39
+"""
+
+
+@pytest.mark.parametrize(
+    ("edit", "ignored"),
+    [
+        (("", ""), [31, 35, 39]),
+        (("self.helper", 'getattr(self, "hel" + "per")'), [35]),
+        (("self.helper", "type(self).__dict__[command]"), [35]),
+        (("class Machine:", "class Machine(string.Formatter):"), [35]),
+    ],
+    ids=["by name", "getattr", "__dict__", "a library's base"],
+)
+def test_a_method_counts_only_if_apply_can_reach_it(edit, ignored, tmp_path):
+    program = WITH_GETTERS.replace(*edit)
+    original = checksum(program, tmp_path)
+    edited = {n: checksum(program.replace(str(n), "99"), tmp_path) for n in range(31, 40)}
+    assert [n for n in edited if edited[n] == original] == ignored
+
+
+def test_a_part_stays_if_only_a_constant_differs(tmp_path):
+    programs = [PROGRAM, PROGRAM.replace("= 100", "= 101"), PROGRAM.replace("> LIMIT", "< LIMIT")]
+    same, constant, function = (without_data(checksum(each, tmp_path)) for each in programs)
+    assert same == constant != function
 
 
 def test_the_loaded_code_counts_if_the_file_has_changed_since(tmp_path):

@@ -307,6 +307,27 @@ async def test_a_lone_node_refuses_until_the_previous_code_has_closed(cluster, c
     assert use(folder, New) == {1}
 
 
+STARTED = 0
+
+
+class WithUptime(Old):
+    def apply(self, command):
+        self.rows.add(command[1])
+        return STARTED
+
+
+@with_cluster
+async def test_accept_replay_helps_if_a_global_differs_at_each_start(cluster, monkeypatch):
+    node = await cluster.start(1, machine=WithUptime, members=None, election_timeout=60)
+    await node.submit(("put", 1))
+    await cluster.kill(1)
+    monkeypatch.setitem(globals(), "STARTED", 1)
+    with pytest.raises(Diverged, match="a global differs at each start") as error:
+        use(cluster.folder(1), WithUptime)
+    monkeypatch.setitem(globals(), "STARTED", 2)
+    assert use(cluster.folder(1), WithUptime, accept_replay=accepted_in(error.value)) == {1}
+
+
 @with_cluster
 async def test_salvage_makes_no_backup_with_other_code_unasked(cluster):
     folder = await kill_after_a_command(cluster)
