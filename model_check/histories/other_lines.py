@@ -121,7 +121,7 @@ class OtherLines:
         if self._names_a_client(line):
             return "the line names a client, so it may be an operation"
         if not _has_another_marker(line, _telling(self._marker)):
-            return 'no marker, such as another "msg", tells this JSON object from the operations'
+            return 'no marker that all operations share, such as a "msg", sets this object apart'
         return ""
 
     def _names_a_client(self, line: _ObjectLine) -> bool:

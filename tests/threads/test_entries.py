@@ -220,6 +220,7 @@ INTERPRETED = {
     "reach": lambda: ionian.reach(Consensus, "not agreement", engine="interpreter").verdict,
     "state_graph": lambda: len(ionian.state_graph(gate(7, BROKEN), 100)),
     "values_along": shown_values,
+    "play": lambda: len(ionian.play(Paxos(SMALL), "phase_1a(b=0)").steps),
     "simulate": lambda: facts(ionian.simulate(gate(5, BROKEN), walks=9, engine="interpreter")),
 }
 OTHERS = {

@@ -66,10 +66,10 @@ def with_caveats(ionian, tmp_path):
         status, text = ionian(f"{line} --json {file}")
         assert status != 2, text
         caveats = json.loads(file.read_text())["caveats"]
+        unwrapped = text.replace(" ", "")  # a line may end within a long path
         for caveat in caveats:
-            assert all(
-                part in text for part in (caveat["what"], *caveat["names"], caveat["fix"])
-            ), text
+            parts = (caveat["what"], *caveat["names"], caveat["fix"])
+            assert all(part.replace(" ", "") in unwrapped for part in parts), text
         assert (status == 3) >= any(caveat["effect"] == "not_green" for caveat in caveats)
         return status, text, {caveat["what"]: caveat["names"] for caveat in caveats}
 

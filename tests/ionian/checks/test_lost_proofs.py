@@ -15,7 +15,7 @@ from ionian.model_check.prove.solving.prover import Discharge, Prover
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.proofs import SHIPPED
 from ionian.shipped_proofs.of_a_spec import proved_as_shipped
-from tests.ionian.checks.locks import ACCEPTS, LOCK, WEAK_LEMMA
+from tests.ionian.checks.proved_locks import ACCEPTS, LOCK, WEAK_LEMMA
 
 pytestmark = pytest.mark.slow
 

@@ -9,7 +9,7 @@ from ionian.checks.check_spec import check_spec
 from ionian.checks.request import CheckRequest
 from ionian.cli.main import run
 from ionian.model_check.explore.confirm import result as result_module
-from tests.ionian.checks.locks import ACCEPTS, FREE, LOCK, THIRD_WAITS, WEAK_LEMMA
+from tests.ionian.checks.proved_locks import ACCEPTS, FREE, LOCK, THIRD_WAITS, WEAK_LEMMA
 
 pytestmark = pytest.mark.slow
 

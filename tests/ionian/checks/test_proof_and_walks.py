@@ -18,7 +18,15 @@ from ionian.model_check.prove import for_a_check
 from ionian.model_check.prove.solving.prover import Discharge
 from ionian.model_check.shared.loading.specs import find_protocol
 from ionian.proofs import SHIPPED
-from tests.ionian.checks.locks import ACCEPTS, FREE, INIT, LOCK, WALKS, WEAK_LEMMA, WRONG_FOR_THREE
+from tests.ionian.checks.proved_locks import (
+    ACCEPTS,
+    FREE,
+    INIT,
+    LOCK,
+    WALKS,
+    WEAK_LEMMA,
+    WRONG_FOR_THREE,
+)
 
 pytestmark = pytest.mark.slow
 

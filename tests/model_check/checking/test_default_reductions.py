@@ -145,4 +145,5 @@ def test_an_advised_switch_is_part_of_a_scope_that_works():
 
 def test_each_advised_argument_exists():
     names = re.findall(r"^`?(\w+)[=`]", "\n".join(python_advice._ARGUMENTS.values()), re.MULTILINE)
-    assert {"eager", "start"} <= set(names) <= set(inspect.signature(check).parameters)
+    known = {*inspect.signature(check).parameters, *inspect.signature(assert_holds).parameters}
+    assert {"eager", "start"} <= set(names) <= known

@@ -218,7 +218,7 @@ def test_an_abstract_step_without_a_value_matches_nothing(load):
 def test_one_lemma_needs_values(load, prove, monkeypatch, text):
     protocol = load(text)
     assert [each.obligation.lemma for each in prove(protocol, "good").open] == ["defined"]
-    monkeypatch.setattr(proof, "_definedness", lambda *_: [])
+    monkeypatch.setattr(proof, "definedness_of", lambda *_: [])
     with pytest.raises(SpecError, match="is undefined"):
         prove(protocol, "good")
     healthy = cross_check([load(spec("pass"))()], Claim(()))

@@ -19,7 +19,7 @@ main()
 
 
 @pytest.mark.slow
-@pytest.mark.skipif(sys.platform != "linux", reason="the restriction is Linux's")
+@pytest.mark.needs("linux")
 def test_without_executable_memory_the_error_names_an_option_that_works(monkeypatch):
     monkeypatch.delenv("IONIAN_PROGRAM", raising=False)
     command = [sys.executable, "-c", RESTRICTED, "check", "paxos", "--ballots", "2"]

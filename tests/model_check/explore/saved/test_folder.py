@@ -233,6 +233,7 @@ def test_what_changes_the_answer_is_refused_by_name(tmp_path: Path) -> None:
         "as_written",
         "with_counts",
         "all_forms",
+        "reducible",  # only the check of recovery sets it, and saves nothing
         *limits,
     }
     later = tuple(after for _, after in PAXOS.successors(PAXOS.initial_states()[0]))
