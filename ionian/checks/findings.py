@@ -167,9 +167,10 @@ class Findings:
                 "never_reached", f"{never}, which --strict does not allow", (), "", "not_green"
             )
         yield from (Caveat("never_reached", str(each)) for each in missed[:_SHOWN_BRANCHES])
-        if others := missed[_SHOWN_BRANCHES:]:
+        for never, what in ((True, "never ran"), (False, "were not seen")):
+            others = (each for each in missed[_SHOWN_BRANCHES:] if each.never == never)
             places = dict.fromkeys(f"{each.file}:{each.line}" for each in others)
-            yield Caveat("never_reached", "further branches that were not seen", tuple(places))
+            yield from naming("never_reached", f"further branches that {what}", places)
 
     def _unfinished(self) -> Iterator[Caveat]:
         is_proved = self.proof is not None and self.proof.is_proved

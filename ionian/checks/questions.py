@@ -178,7 +178,7 @@ def answer_of(spec: type[Protocol], checked: CheckResult) -> Answer:
         assert asking is not None
         idle = switched_off_reads(instance_like(asking, spec), _properties_for(claims, asking.ir))
         return replace(answer, idle_variables=idle)
-    answer = replace(answer, trace=_as_run_of(spec, run))
+    answer = replace(answer, trace=as_run_of(spec, run))
     claim = answer.violated
     if claim is None or not (claim.body and (claim.about or answer.witness)):
         return answer
@@ -191,7 +191,7 @@ def _properties_for(claims: Sequence[Claim], asking: ir.ProtocolIR) -> list[ir.P
     return [each for each in asking.properties if each.name in names]
 
 
-def _as_run_of(spec: type[Protocol], run: Trace) -> Trace:
+def as_run_of(spec: type[Protocol], run: Trace) -> Trace:
     """The run without the added claims, so that every command can read it from a file."""
     assert run.origin.protocol is not None
     protocol = instance_like(run.origin.protocol, spec)

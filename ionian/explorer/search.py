@@ -256,9 +256,10 @@ def _checked(
     """
     protocol = behaviours.protocol(address)
     has_start = bool(address.at or address.start)
+    run = behaviours.trace(address).until(address.at)
     search = partial(
         check,
-        start=behaviours.trace(address).until(address.at) if has_start else None,
+        start=run if has_start else None,
         properties=properties,
         rule_evidence=False,
         needs_witnesses=False,
@@ -266,10 +267,11 @@ def _checked(
     )
     known = None if missing_sizes(protocol) else known_search(protocol)
     if known and (known.constraints or known.actions or known.cover):
+        actions = (*known.actions, *(step.action for step, _ in run.steps))
         # Symmetry would treat as one the nodes that differ in the present state, or in the quorums.
         bounded = partial(
             search,
-            with_actions(protocol, known.actions) if known.actions else protocol,
+            with_actions(protocol, actions) if known.actions else protocol,
             constraints=known.constraints,
             properties=properties or known.properties,
             symmetry=not (has_start or quorum_texts(protocol)),

@@ -32,24 +32,24 @@ class _Parsed:
     """The spec, or its proof if the question needs that."""
 
 
-def _parse(spec: type[Protocol], text: str) -> _Parsed:
+def _parse(spec: type[Protocol], text: str, may_be_open: bool = True) -> _Parsed:
     try:
-        return _Parsed(parse_question(spec, Protocol, text), spec)
+        return _Parsed(parse_question(spec, Protocol, text, may_be_open=may_be_open), spec)
     except QuestionError:
         from ionian.shipped_proofs.inherited import with_lemmas_beside  # noqa: PLC0415  # imports Z3
 
         proof = with_lemmas_beside(spec)
         if proof is spec:
             raise
-    return _Parsed(parse_question(proof, Protocol, text), proof)
+    return _Parsed(parse_question(proof, Protocol, text, may_be_open=may_be_open), proof)
 
 
 _parsed: Callable[..., _Parsed] = until_read_again(lru_cache(maxsize=64)(_parse))
 
 
-def check_question(spec: type[Protocol], text: str) -> None:
+def check_question(spec: type[Protocol], text: str, *, may_be_open: bool = True) -> None:
     """Raise IonianError unless the text is an expression of a spec or of its proof."""
-    _parsed(spec, text)
+    _parsed(spec, text, may_be_open)
 
 
 @exclusive

@@ -95,14 +95,14 @@ class Question:
         return eval(self._code, {**names, "__builtins__": _BUILTINS | {"range": counted_range}})
 
 
-def parse_question(cls: type, base: type, text: str) -> Question:
+def parse_question(cls: type, base: type, text: str, *, may_be_open: bool = True) -> Question:
     """A question about the states of a protocol class. Raises QuestionError if it is refused."""
     text = " ".join(text.split())
     tree = _tree_of(text)
     with parser_lock:
         definitions = definitions_of(cls, base)
         try:
-            question = _Resolver(text, cls, definitions).question(tree)
+            question = _Resolver(text, cls, definitions).question(tree, may_be_open)
         except SpecError as error:
             problem = error.message if error.file in ("", _FILE) else str(error)
             raise QuestionError(text, problem) from None
@@ -198,13 +198,13 @@ class _Resolver(ast.NodeTransformer):
         self.free: dict[str, ir.Domain] = {}
         self.properties: list[str] = []
 
-    def question(self, tree: ast.expr) -> Question:
+    def question(self, tree: ast.expr, may_be_open: bool) -> Question:
         """Resolve the names, let the parser check the result, and compile it."""
         names = (node for node in ast.walk(tree) if isinstance(node, ast.Name))
         self.bound = {name.id for name in names if isinstance(name.ctx, ast.Store)}
         places = (place for node in ast.walk(tree) for place in self._open_places(node))
         for given, type_, domain in sorted(places, key=lambda place: place[0].col_offset):
-            if not self._is_known(given.id) and given.id not in self.free:
+            if may_be_open and not self._is_known(given.id) and given.id not in self.free:
                 self._refuse_misspelt(given.id, type_)
                 self.free[given.id] = domain
                 self.env.bind(given.id, type_)

@@ -28,7 +28,7 @@ from ionian.model_check.shared.explaining.explain import Explanation
 from ionian.model_check.shared.explaining.refusal import no_initial_state
 from ionian.model_check.shared.loading.nesting import blaming_nesting
 from ionian.model_check.shared.running.evaluation import attempts, guarded
-from ionian.model_check.shared.running.trace import Origin, Trace
+from ionian.model_check.shared.running.trace import Origin, Trace, check_start
 from ionian.model_check.shared.verdicts.gate import NO_CHANGE, NO_PROPERTY, Grounds, no_step
 from ionian.model_check.shared.verdicts.overflow import Attempt, despite_history
 from ionian.model_check.shared.verdicts.spec_caveats import unasked
@@ -162,6 +162,7 @@ def bmc(
             "depth must be at least 0, and timeout more than 0 seconds; "
             f"got depth={depth}, timeout={timeout}"
         )
+    check_start(protocol, start)
     bounds = resolve_names(protocol, "constraint", constraints)
     chosen = _chosen(protocol, properties)
 

@@ -27,7 +27,7 @@ from ionian.model_check.liveness.with_safety import explore_with_liveness
 from ionian.model_check.shared.loading.scope_limits import searchable
 from ionian.model_check.shared.running.evaluation import DEADLOCK, TYPE_INVARIANT
 from ionian.model_check.shared.running.python_advice import with_python_notes
-from ionian.model_check.shared.running.trace import Trace
+from ionian.model_check.shared.running.trace import Trace, check_start
 from ionian.model_check.shared.verdicts.verdict import (
     resolve_names,
 )
@@ -80,7 +80,7 @@ def check(
     - With `deadlock=True`, a check passes only if there is no deadlock. If `eager` or `properties`
       leave deadlocks out, a second search follows, which may take far longer.
     - `unfair` names actions whose fairness is ignored, to see which liveness properties need it.
-    - `start` begins at the last state of a trace instead of the initial states.
+    - `start` begins at the last state of a trace that the protocol allows.
     - `constraints` names the spec's constraints that a state must satisfy to be expanded.
     - If a spec with `thorough_scopes` holds, a few seconds may go into finding the result's
       `tested_rules`, unless `rule_evidence=False`.
@@ -121,6 +121,9 @@ def check(
       `times_preparation=False`, the time begins after compiling.
     - With `save=Save(Path("folder"), resume=False)`, an unfinished search can be resumed.
     """
+    has_sizes = not isinstance(protocol, type)
+    protocol, answer = searchable(protocol), partial(_answer, rule_evidence=rule_evidence)
+    check_start(protocol, start)
     options = Options(
         engine=engine,
         symmetry=bool(symmetry),
@@ -143,8 +146,6 @@ def check(
         start=None if start is None else (start.states[-1],),
         progress=progress and may_wait(progress),
     )
-    has_sizes = not isinstance(protocol, type)
-    protocol, answer = searchable(protocol), partial(_answer, rule_evidence=rule_evidence)
     with with_python_notes(protocol), one_clock():
         request = request_for(protocol, options)
         request = replace(request, on=on, start=start, prover=prover, walks=walks)

@@ -55,25 +55,25 @@ class SeveralScopes(EngineResult):
 
 
 def way_out(protocol: Protocol) -> tuple[Caveat, ...]:
-    """For a failure beyond the default scope: the guard that excludes the protocol's scope."""
+    """For a failure beyond the default scope: the guards that exclude the protocol's scope."""
     spec = type(protocol)
     if spec.default_scope is None or protocol.without or is_unedited(spec.ir.place.file):
         return ()
     meant = spec()
     sorts = meant.sort_names()
     sizes = protocol.scope.sizes
-    guards: dict[tuple[bool, bool], str] = {}
+    guards = []
     for name, size in meant.scope.sizes.items():
         if sizes.get(name, size) == size:
             continue
         if sort := sorts.get(name):
             count = len(elements_of(sort, meant.context.sizes))
-            guards.setdefault((sizes[name] < size, sort.ordered), f"len({sort.name}) == {count}")
+            guards.append(f"require(len({sort.name}) == {count})")
         elif name in dict(spec.ir.constants):
-            guards.setdefault((False, False), f"self.{name} == {size}")
+            guards.append(f"require(self.{name} == {size})")
     if not guards:
         return ()
-    # A larger size comes first, and a number of members before a bound.
-    guard = guards[min(guards)]
-    what = f"if {spec.ir.name} {NOT_MEANT}, add to `init`: require({guard})"
+    what = f"if {spec.ir.name} {NOT_MEANT}, add to `init`: {' or '.join(guards)}"
+    if guards[1:]:
+        what += "; it is unknown which of these sizes the failure needs"
     return (Caveat("assumed", what, routine=True),)

@@ -9,11 +9,7 @@ from ionian.cli.shared.files import together
 from ionian.model_check.explore.common.contract import ENGINES, MAX_PERMUTATIONS
 from ionian.model_check.explore.confirm.unused_reductions import permutation_count
 from ionian.model_check.explore.prepare.reduction.messages import is_eager_by_default
-from ionian.model_check.shared.running.trace import (
-    Origin,
-    Trace,
-    first_invalid_step,
-)
+from ionian.model_check.shared.running.trace import Trace, check_start
 from ionian.model_check.shared.words.wording import number
 from ionian.platforms.resources import default_workers
 from ionian.protocols import read_trace
@@ -180,7 +176,7 @@ def cover_of(cover: bool | None, boxes: bool | None) -> bool | None:
 def start_of(protocol: Protocol, from_file: str | None, at: int | None) -> Trace | None:
     """The trace from which a search starts, checked again.
 
-    Raises IonianError if it is not a trace of this protocol at this scope.
+    Raises IonianError if the protocol does not allow it.
     """
     if from_file is None:
         if at is not None:
@@ -188,14 +184,7 @@ def start_of(protocol: Protocol, from_file: str | None, at: int | None) -> Trace
                 "--at names a step of a saved run: give that run too, with --from FILE"
             )
         return None
-    origin, (_, trace) = Origin.of(protocol), read_trace(from_file)
-    if (trace.origin.spec, trace.origin.scope) != (origin.spec, origin.scope):
-        raise IonianError(
-            f"{from_file} is a run of {trace.origin.spec} at {trace.origin.scope}, "
-            f"not of {origin.spec} at {origin.scope}"
-        )
+    _, trace = read_trace(from_file)
     chosen = trace.until(len(trace.steps) if at is None else at)
-    wrong = first_invalid_step(protocol, chosen)
-    if wrong:
-        raise IonianError(f"{from_file}: {wrong}")
+    check_start(protocol, chosen, from_file)
     return chosen

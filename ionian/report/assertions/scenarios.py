@@ -26,7 +26,7 @@ from ionian.platforms.engine_lock import exclusive
 from ionian.platforms.files import write_file
 from ionian.report.counterexamples.counterexample import print_explanation, print_trace
 from ionian.report.shared.printing import console, put
-from ionian.shipped_proofs.questions import compared_in, value_at_end
+from ionian.shipped_proofs.questions import check_question, compared_in, value_at_end
 from ionian.spec.language import IonianError, NotEnabled, Protocol, State, Step
 
 _LISTED = 8
@@ -52,7 +52,7 @@ type Line = str | _Expected | _Refused | _Violated
 
 
 def expect(condition: str) -> Line:
-    """For `play`: this expression is true now, for each value of a name that it leaves open."""
+    """For `play`: this expression is true now. It may leave no name open."""
     return _Expected(condition)
 
 
@@ -171,6 +171,9 @@ class _Player:
         tried = self._try(protocol, text)
         if possible := _possible(tried):
             self._fail(f"`{text}` is not refused", "These steps fit:", *_listed([*possible]))
+        if not tried and (unchecked := parse_step(protocol, text).unchecked):
+            fix = "leave it out, or name a field such as `last`"
+            raise StepError(f"`{text}`: no step has `{unchecked[0]}`, which may be a typo; {fix}")
         if any(isinstance(reason, LeavesScope) for reason in tried.values()):
             self._fail(f"only the scope refuses `{text}`; raise it", *self._why_not(text, tried))
         if rule:
@@ -207,10 +210,11 @@ class _Player:
     def _expect(self, condition: str) -> None:
         __tracebackhide__ = True
         try:
+            check_question(type(self.protocol), condition, may_be_open=False)
             value = value_at_end(self.run, condition)
         except QuestionError as error:
             raise IonianError(f"expect({condition!r}): {error.problem}") from None
-        if all(each is True for each in (value.values() if isinstance(value, dict) else [value])):
+        if value is True:
             return
         facts = [f"It is {show(value)}."]
         for part in compared_in(condition):

@@ -26,8 +26,12 @@ def as_test(protocol: Protocol, run: Trace) -> str:
     if base_suffix(spec):
         raise IonianError(f"a test cannot import {run.origin.spec}; keep the run's file")
     script = list(_script(protocol, run))
-    names = "Scope, play" + ", violates" * any(line.startswith("violates(") for line in script)
-    lines = [f"from ionian import {names}"]
+    if not any(line.startswith("violates(") for line in script):
+        raise IonianError(
+            "a test would assert nothing: this run violates no property of the spec, and its file "
+            "has no other condition; write yours as an `@invariant` of the spec, and try again"
+        )
+    lines = ["from ionian import Scope, play, violates"]
     arguments = [repr(protocol.scope)]
     if protocol.without:
         arguments.append(f"without=({_quoted(*run.origin.without)},)")
@@ -38,7 +42,7 @@ def as_test(protocol: Protocol, run: Trace) -> str:
     if not module.startswith(("ionian.spec.", "ionian.proofs.")):
         module = Path(spec.ir.place.file).stem
     lines += [f"from {module} import {spec.__name__}", "", ""]
-    lines += [f"def test_{run.violates or 'run'}():", *[_ADVICE] * bool(run.violates)]
+    lines += [f"def test_{run.violates or 'run'}():", _ADVICE]
     lines += [f"    protocol = {spec.__name__}({', '.join(arguments)})", "    play("]
     lines += [f"        {line}" for line in ("protocol,", *script)]
     return "\n".join([*lines, "    )"])

@@ -59,7 +59,8 @@ def _print_rows(
 ) -> None:
     """Each text begins with a count, and these are aligned too."""
     columns = [_column(origins, name) for name in names]
-    options = [" ".join(cells).rstrip() + ":" for cells in zip(*columns, strict=True)]
+    rows = (" ".join(cells).rstrip() for cells in zip(*columns, strict=True))
+    options = [f"{row or 'as above'}:" for row in rows]
     counts = [text.partition(" ")[0] for text in texts]
     for option, count, text in zip(options, counts, texts, strict=True):
         padding = " " * (max(map(len, counts)) - len(count))

@@ -239,6 +239,23 @@ def replay_path(
     return Trace(Origin.of(protocol), starts[path[0]], tuple(steps))
 
 
+def check_start(protocol: Protocol, start: Trace | None, name: str = "`start`") -> None:
+    """Raise IonianError unless the protocol allows the run from whose end a search begins.
+
+    The run may come from another spec or scope, as it does to test a fix.
+    """
+    if start is None:
+        return
+    if not isinstance(start, Trace):
+        raise IonianError(
+            f"{name} must be a run, such as the result of `play` or a check's `trace`"
+        )
+    if wrong := first_invalid_step(protocol, start):
+        its, own = (f"{each.spec} at {each.scope}" for each in (start.origin, Origin.of(protocol)))
+        other = f" is a run of {its}, which {own} does not allow" if its != own else ""
+        raise IonianError(f"{name}{other}: {wrong}")
+
+
 def first_invalid_step(protocol: Protocol, trace: Trace) -> str:
     """Why a trace is not a behaviour of the protocol (`step 3 is not a step of the protocol: ...`).
 

@@ -92,6 +92,19 @@ def test_a_stuck_paxos_is_found_with_its_switch_on(check):
     assert "eager = 1" in text
 
 
+def test_the_run_that_refutes_a_theorem_is_saved(check):
+    status, text = check(f"paxos_variants.py:Waking {TINY} --itf run.json --html run.html")
+    assert (status, "not written" in text, Path("run.html").exists()) == (1, False, True)
+    assert json.loads(Path("result.json").read_text())["trace"]
+    assert run(["replay", "run.json"]) == 0
+
+
+def test_an_unknown_option_leads_to_the_help_for_liveness(check):
+    status, text = check("paxos_variants.py:Waking --workers 1")
+    assert status == 2
+    assert "(see `ionian check --liveness paxos_variants.py:Waking --help`)" in text
+
+
 def test_a_variant_says_which_new_actions_are_fair_and_which_are_faults(check):
     for unsaid, action, said in (("Waking", "wake", "Woken"), ("Sleepy", "sleep", "Rested")):
         status, text = check(f"paxos_variants.py:{unsaid} {TINY}")

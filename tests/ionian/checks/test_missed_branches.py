@@ -2,10 +2,11 @@
 
 import random
 from pathlib import Path
+from textwrap import indent
 
 import pytest
 
-from ionian import check
+from ionian import Scope, check
 from ionian.checks import check_spec
 from ionian.model_check.checking.branches import search
 from ionian.model_check.checking.branches.conditions import branches_of
@@ -105,6 +106,95 @@ def test_a_reduced_search_never_says_never(load_spec, monkeypatch):
 
 def test_an_unedited_spec_has_no_branches_to_look_for():
     assert branches_of([Paxos()]) == branches_of([Raft()]) == []
+
+
+def with_action(body):
+    """A counter whose branches are those of this action."""
+    rest = """
+    def is_fast(self) -> bool:
+        return bool(self.fast)
+
+    def allows(self, is_on: bool, c: Count) -> bool:
+        return is_on and self.x == c
+
+    def need_speed(self) -> None:
+        require(self.is_fast())
+
+    def pick(self) -> Count:
+        if self.x < 7:
+            return Count(0)
+        return Count(1)
+
+    @invariant
+    def small(self) -> bool:
+        return self.x < 7 or self.y == 0
+
+    @action
+    def lead(self) -> None:
+        self.x = Count(1)
+
+    @action
+    def act(self, c: Count) -> None:
+"""
+    return COUNTER.partition("    def may_follow")[0] + rest + indent(body, " " * 8)
+
+
+@pytest.mark.parametrize(
+    "body",
+    [
+        "if self.is_fast():\n    require(c == 7)",
+        "is_on = self.is_fast()\nif is_on and c == 7:\n    self.y = c",
+        "if c == 7 and self.fast:\n    self.y = c",
+        "if self.allows(self.is_fast(), c):\n    self.y = c",
+        "require(c == 7)\nself.need_speed()",
+        "if not self.is_fast():\n    return\nrequire(c == 7)",
+        "if any(self.fast and d == 7 for d in Count):\n    self.y = c",
+        'careful = in_force("r")\nif careful:\n    self.y = c\nelse:\n    require(c == 7)',
+    ],
+)
+def test_a_branch_counts_only_if_the_switches_and_the_rules_leave_it_open(load_spec, body):
+    spec = load_spec(with_action(body)).Counter
+    assert branches_of([spec()]) == []
+    other = spec(Scope(count=3, fast=1), without=("r",) * ("in_force" in body))
+    texts = {each.text for each in branches_of([other])}
+    assert texts & {"c == 7", "d == 7", "self.x == c"}
+    assert not texts & {"self.is_fast()", "is_on", "self.fast", "careful"}
+
+
+def test_a_removed_guard_does_not_count(load_spec):
+    spec = load_spec(with_action('require(c == 7, rule="r")')).Counter
+    assert [len(branches_of([spec(without=rules)])) for rules in ((), ("r",))] == [1, 0]
+
+
+@pytest.mark.parametrize(
+    ("body", "missed"),
+    [
+        ("if c < 7:\n    return\nself.y = c", [("c < 7", False, True)]),
+        ("if c < 7:\n    self.y = c\n    return", []),
+        ("if c == 0:\n    return\nelif c < 7:\n    return\nself.y = c", [("c < 7", False, True)]),
+        (
+            "for d in Count:\n    if d < 7:\n        continue\n    require(d == c)",
+            [("d < 7", False, True), ("d == c", True, True)],
+        ),
+        ("self.y = self.pick()", [("self.x < 7", False, True)]),
+        (
+            "large = {d for d in Count if d > 7}\nfor e in large:\n    require(e == c or e != c)",
+            [("len(large) > 0", True, False), ("e == c", True, True), ("e != c", True, True)],
+        ),
+    ],
+)
+def test_lines_below_a_jump_and_in_a_loop_are_named(load_spec, body, missed):
+    passed = check(load_spec(with_action(body)).Counter(), engine="interpreter")
+    found = search.missed_branches([passed], Options(), 100)
+    assert [(each.condition, each.outcome, each.never) for each in found] == missed
+
+
+def test_further_branches_and_each_scope_have_the_right_label(ionian_check):
+    body = "".join(f"if c == {number}:\n    self.y = c\n" for number in range(3, 8))
+    _, text, _ = ionian_check(with_action(f"{body}if self.fast:\n    self.y = c"))
+    assert "further branches that never ran" in text
+    assert "not seen" not in text
+    assert "as above:" in text
 
 
 def random_condition(dice, depth=2):

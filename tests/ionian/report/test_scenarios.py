@@ -2,16 +2,18 @@
 
 import runpy
 import sys
+from functools import partial
 from pathlib import Path
 
 import pytest
 
-from ionian import Scope, Trace, check, expect, play, refuses, violates
+from ionian import Scope, Trace, bmc, check, expect, play, refuses, violates
 from ionian.cli.main import run as command
 from ionian.errors import IonianError
 from ionian.proofs.paxos.properties.arguments import IGNORED_REPORT
 from ionian.protocols import read_trace
 from ionian.spec.paxos import Paxos
+from ionian.spec.raft import Raft
 
 SCOPE = Scope(acceptor=3, ballot=2, value=2)
 ALL_PROMISE = ("phase_1a(b=0)", "phase_1b(a=a1)", "phase_1b(a=a2)", "phase_1b(a=a3)")
@@ -95,6 +97,10 @@ def test_if_none_fits_the_guard_or_the_other_steps_are_named():
         ("phase_1b(a1)", "`a1` has no name; write a=..., m=..."),
         ("phase_2a(q=a1)", "is no set"),
         ("phase_2a(q={a1, b2})", "no Acceptor `b2`"),
+        ("phase_2a(q={a1, a2, a3})", "`q` must be a minimal quorum: {a1, a2}, {a1, a3}, {a2, a3}"),
+        ("phase_2a(q={a1, a1})", "`q` must be a minimal quorum"),
+        ("phase_1a(b=0, b=1)", "`b` is given twice"),
+        ("phase_1b(m=Prepare(ballot=0), m.ballot=1)", "`m.ballot` is given twice"),
         ("phase_1a(b=0)phase_1a(b=1)", "write one step in each string"),
         ("a1 promises ballot 0", "write action(parameter=value, ...)"),
     ],
@@ -112,10 +118,18 @@ def test_refuses():
     assert '(rule "promises from a quorum")' in text
 
 
+def test_a_value_whose_spelling_is_not_checked_never_counts_as_refused():
+    raft = Raft(Scope(node=2, term=1, index=1, value=1))
+    line = refuses("handle_append_entries(m.entries=nothing)")
+    assert "`nothing`, which may be a typo" in failure(line, start=raft, kind=IonianError)
+
+
 @pytest.mark.slow
 def test_expect():
-    play(Paxos(SCOPE), *ALL_PROMISE, expect("max_bal[a] == 0"), expect("not a_value_is_chosen"))
-    text = failure(*ALL_PROMISE[:2], expect("max_bal[a] == 0"))
+    everyone = expect("all(max_bal[a] == 0 for a in Acceptor)")
+    play(Paxos(SCOPE), *ALL_PROMISE, everyone, expect("not a_value_is_chosen"))
+    assert "unknown name `al`" in failure(expect("max_bal[al] is None"), kind=IonianError)
+    text = failure(*ALL_PROMISE[:2], everyone)
     assert "max_bal[a] = {a1: 0, a2: None, a3: None}" in text
     assert "It is 0" in failure(*ALL_PROMISE, expect("max_bal[a1]"))
     assert "expect('maxbal'): unknown name" in failure(expect("maxbal"), kind=IonianError)
@@ -143,6 +157,30 @@ def test_a_search_continues_from_a_scenario():
     found = check(broken, start=run, engine="interpreter")
     assert found.property == "agreement"
     assert run.states[-1] in found.trace.states
+
+
+@pytest.mark.parametrize("search", [check, partial(bmc, depth=1)])
+def test_a_search_starts_only_from_a_run_that_its_protocol_allows(search):
+    run = play(Paxos(SCOPE, without=(IGNORED_REPORT.without,)), *IGNORED_REPORT.steps[:-2])
+    for protocol, message in (
+        (Paxos(SCOPE), "`start`: step .* is not a step of the protocol"),
+        (Paxos(SCOPE.replace(acceptor=2)), r"is a run of paxos at Scope\(acceptor=3"),
+        (Raft(), "is a run of paxos at .*, which raft at .* does not allow"),
+    ):
+        with pytest.raises(IonianError, match=message):
+            search(protocol, start=run)
+
+
+def test_a_larger_scope_continues_a_run():
+    run, larger = play(Paxos(SCOPE), *PROPOSED), Paxos(SCOPE.replace(ballot=3))
+    found = check(larger, start=run, engine="interpreter", max_depth=1)
+    assert (found.trace, found.distinct_states > 1) == (None, True)
+
+
+def test_a_run_that_violates_nothing_is_not_printed_as_a_test(tmp_path, capsys):
+    play(Paxos(SCOPE), *PROPOSED, save=tmp_path / "run.json")
+    assert command(["replay", str(tmp_path / "run.json"), "--as-test"]) == 2
+    assert "a test would assert nothing" in capsys.readouterr().err
 
 
 def test_a_failing_run_is_saved(tmp_path):

@@ -124,8 +124,10 @@ def test_a_violation_in_any_allowed_scope_is_the_verdict(command, members, statu
 @pytest.mark.parametrize("command", ["check", "break"])
 def test_the_suggested_guard_is_a_way_out(command, ionian):
     report = ionian(f"{command} door.py:Variant", DECLARED + WRONG_FOR_THREE)[1]
-    guard = report.partition(WAY_OUT)[2].partition("\n")[0]
+    advice = report.partition(WAY_OUT)[2].partition("\n")[0]
+    guard, _, rest = advice.partition(" or ")
     assert guard == "require(len(Node) == 2)"
+    assert rest == "require(len(Round) == 2); it is unknown which of these sizes the failure needs"
     assert guard in ONLY_TWO
 
 
