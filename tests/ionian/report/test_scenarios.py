@@ -7,9 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from ionian import Scope, Trace, bmc, check, expect, play, refuses, violates
+from ionian import Scope, Trace, check, expect, play, refuses, violates
 from ionian.cli.main import run as command
 from ionian.errors import IonianError
+from ionian.model_check.bounded.bmc import bmc
 from ionian.proofs.paxos.properties.arguments import IGNORED_REPORT
 from ionian.protocols import read_trace
 from ionian.spec.paxos import Paxos
