@@ -7,6 +7,7 @@ import click
 
 EXAMPLES = {
     "check": "raft --nodes 3 --terms 2",
+    "check --liveness": "paxos",
     "break": 'raft --rule "vote once per term"',
     "explore": "raft --nodes 3",
     "play": "raft",
