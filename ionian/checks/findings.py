@@ -167,8 +167,8 @@ class Findings:
                 "never_reached", f"{never}, which --strict does not allow", (), "", "not_green"
             )
         yield from (Caveat("never_reached", str(each)) for each in missed[:_SHOWN_BRANCHES])
-        for never, what in ((True, "never ran"), (False, "were not seen")):
-            others = (each for each in missed[_SHOWN_BRANCHES:] if each.never == never)
+        for is_never, what in ((True, "never ran"), (False, "were not seen")):
+            others = (each for each in missed[_SHOWN_BRANCHES:] if each.never == is_never)
             places = dict.fromkeys(f"{each.file}:{each.line}" for each in others)
             yield from naming("never_reached", f"further branches that {what}", places)
 

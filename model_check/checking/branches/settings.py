@@ -15,9 +15,12 @@ type _Known = Mapping[str, bool | None]
 
 def open_places(protocol: Protocol) -> set[ir.Place]:
     """The places of the expressions that a step may evaluate, and that have no fixed value."""
-    reader = _Reader(protocol)
-    found = (reader.in_block(action.body, {}) for action in protocol.ir.actions)
-    return set[ir.Place]().union(*filter(None, found))
+    reader, found = _Reader(protocol), set[ir.Place]()
+    for action in protocol.ir.actions:
+        if (places := reader.in_block(action.body, {})) is not None:
+            # A guard such as `m in self.sent` has become the domain of its parameter.
+            found |= places.union(*(reader.in_parts(each, {}) for each in action.parameters))
+    return found
 
 
 class _Reader:
@@ -50,11 +53,11 @@ class _Reader:
                     places = self.in_block(called.body, self._given(called, statement, known))
                     if places is None:
                         return None
-                    places |= self._in_parts(statement, known)
+                    places |= self.in_parts(statement, known)
                 case ir.ForEach(binder=binder, body=body):
-                    places = self._in_parts(binder, known) | (self.in_block(body, known) or set())
+                    places = self.in_parts(binder, known) | (self.in_block(body, known) or set())
                 case _:
-                    places = self._in_parts(statement, known)
+                    places = self.in_parts(statement, known)
             found |= places
         return found
 
@@ -91,20 +94,20 @@ class _Reader:
                 inner, places = self._read(body, known)
                 if False in tests or inner is (operator == "all"):
                     value = operator == "all"
-                places = places.union(*(self._in_parts(each, known) for each in binders))
+                places = places.union(*(self.in_parts(each, known) for each in binders))
             case ir.Call(helper=helper):
                 given = self._given(helper, node, known)
                 if (key := (id(helper), *given.values())) not in self._calls:
                     self._calls[key] = self._read(helper.body, given)
                 value, places = self._calls[key]
-                places = places | self._in_parts(node, known)
+                places = places | self.in_parts(node, known)
             case _:
-                places = self._in_parts(node, known)
+                places = self.in_parts(node, known)
         if value is not None:
             return value, set()
         return None, places | {node.place} if isinstance(node, ir.Expr) else places
 
-    def _in_parts(self, node: object, known: _Known) -> set[ir.Place]:
+    def in_parts(self, node: object, known: _Known) -> set[ir.Place]:
         return set[ir.Place]().union(*(self._read(part, known)[1] for part in ir.children(node)))
 
     def _given(

@@ -161,6 +161,14 @@ def test_a_branch_counts_only_if_the_switches_and_the_rules_leave_it_open(load_s
     assert not texts & {"self.is_fast()", "is_on", "self.fast", "careful"}
 
 
+def test_a_guard_that_gives_a_parameter_its_values_counts(load_spec):
+    text = with_action("require(m in self.sent)").replace("act(self, c: Count", "act(self, m: Note")
+    text = text.replace("class Counter", "@record\nclass Note:\n    c: Count\n\nclass Counter")
+    text = text.replace("    x: Count\n", "    x: Count\n    sent: Set[Note]\n")
+    text = text.replace("self.was_top = False", "self.was_top = False\n        self.sent = set()")
+    assert [each.text for each in branches_of([load_spec(text).Counter()])] == ["m in self.sent"]
+
+
 def test_a_removed_guard_does_not_count(load_spec):
     spec = load_spec(with_action('require(c == 7, rule="r")')).Counter
     assert [len(branches_of([spec(without=rules)])) for rules in ((), ("r",))] == [1, 0]
