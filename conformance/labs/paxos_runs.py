@@ -10,10 +10,9 @@ from typing import Any, ClassVar
 
 from ionian.conformance.counterexamples.reason import reason_of
 from ionian.conformance.labs.paxos_roles import late_fields_kept
-from ionian.conformance.labs.runs import SIZES, LabCluster
+from ionian.conformance.labs.runs import LabCluster
 from ionian.conformance.labs.stages import ACCEPTOR, LEARNER, PROPOSER, Stage
 from ionian.conformance.labs.value_types import NATURAL, Expected, WrongValue, demand_fields
-from ionian.conformance.oracles.checker import HUGE
 from ionian.conformance.oracles.describe import describe_ballot, describe_message, node_names
 from ionian.conformance.oracles.liveness import Stuck, World
 from ionian.conformance.oracles.violation import RefinementViolation
@@ -25,6 +24,7 @@ from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
 from ionian.impl import paxos
 from ionian.impl.host import Host, events
 from ionian.impl.paxos import Accept, Accepted, Ballot, Message, Phase, Prepare, Promise, Proposal
+from ionian.impl.paxos.checks import LIMIT
 from ionian.language.errors import nearest_or
 from ionian.model_check.traces.reasons import Reason
 from ionian.spec.rules.paxos import ADOPT_THE_VALUE, ONE_VALUE
@@ -47,7 +47,7 @@ MEANS_PROMISED = (
 )
 _VALUES = (b"", b"x", b"y", b"z")
 _SPARE_BALLOTS, _MAX_BALLOTS = 5, 300
-_MAX_ROUND = HUGE // max(SIZES)
+_MAX_ROUND = LIMIT - 1
 
 
 def cited(rule: Rule) -> str:
@@ -71,7 +71,7 @@ _PROMISES = Expected(
 
 
 def _demand_real_ballots(nodes: Sequence[int], *results: object) -> None:
-    """The spec has no number for any other ballot, so the checker itself would fail."""
+    """Any other ballot would fail later: in the checker, or at the node that receives it."""
     for result in results:
         if type(result) is Ballot:
             if result.proposer not in nodes or result.round > _MAX_ROUND:
