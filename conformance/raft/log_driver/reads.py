@@ -8,7 +8,7 @@ from ionian.conformance.oracles.checks import promise
 from ionian.conformance.raft.log_driver.following import FollowedNode, entries_text
 from ionian.conformance.raft.log_driver.peer_messages import NODE, PEER
 from ionian.conformance.raft.plain_log import NotAsked, PlainLog
-from ionian.impl.raft import HardState
+from ionian.impl.raft import Entries, HardState
 from ionian.platforms.engine_lock import exclusive_methods
 from ionian.type_hints import signature_of
 
@@ -78,7 +78,13 @@ class Reads(FollowedNode):
         self.description = f"the test reads {entries_text(first, last)} from the log of n1"
         found = self._node().log.entries(first, last, max_bytes)
         limit = "..." if max_bytes == NO_LIMIT else max_bytes
-        call = f"n1's log.entries({first}, {last}, {limit}) returns"
+        self._check_batch(f"n1's log.entries({first}, {last}, {limit}) returns", found, read)
+        as_caller = _Read(first, last, self._config.max_batch_bytes)
+        found = self._node().entries(first, last)
+        self._check_batch(f"n1's entries({first}, {last}) returns", found, as_caller)
+
+    def _check_batch(self, call: str, found: Entries, read: _Read) -> None:
+        first, last, max_bytes = read
         if found.first_index != first or not first <= found.last_index <= last:
             raise self._mismatch(f"{call} {len(found)} entries from index {found.first_index} on")
         self._compare(call, found, self._held)

@@ -153,6 +153,8 @@ class Checker(RefinementChecker):
         try:
             self._handlers.get(type(event), self._queue)(tracked, event)
             self.command_counts.observe(event)
+            if not self.safety.is_broken:
+                self._monitors[event.host].compare_status(event)
         except WrongEvent as error:
             raise self._broken_rule(tracked, event, error) from None
         if self.safety.is_broken:

@@ -2,10 +2,11 @@
 
 import inspect
 import sys
-from dataclasses import fields
+from dataclasses import fields, replace
 
 import pytest
 
+from ionian.conformance.campaign import IMPLEMENTATIONS
 from ionian.conformance.multi_paxos import MultiPaxosCluster
 from ionian.conformance.oracles.violation import RefinementViolation
 from ionian.conformance.raft import RaftCluster
@@ -31,6 +32,7 @@ FALSIFIED = {
         "is_member": lambda _: False,
         "may_stop": lambda _: True,
         "snapshot_data": lambda _: lambda _, state: raft.Members((1,)).encode() + state,
+        "status": lambda status: lambda: replace(status(), commit_index=0),
     },
     MultiPaxosCluster: {
         **OF_BOTH,
@@ -41,9 +43,11 @@ FALSIFIED = {
 """For each query: how to make a wrong answer from the right one."""
 EVENTS = {
     *("tick", "step", "propose", "propose_batch", "read", "ready", "advance"),
-    *("transfer_leadership", "report_snapshot", "change_members"),
+    *("transfer_leadership", "report_snapshot", "change_members", "campaign"),
 }
 """They are no queries. The spec and the rules check their effects."""
+OF_THE_LOG = {"entries"}
+"""The test of the log alone compares it with a plain list."""
 GIVEN = {"config"}
 """The caller's own argument."""
 OF_READY = {
@@ -71,7 +75,8 @@ def test_each_public_name_is_compared_or_explained(make):
     properties = inspect.getmembers(type(node), lambda member: isinstance(member, property))
     names = {*vars(type(node)), *getattr(node, "__dict__", ()), *dict(properties)}
     public = {name for name in names if not name.startswith("_")}
-    assert public - {*FALSIFIED[make], *EVENTS, *GIVEN} == set(), "compare it in queries.py"
+    known = {*FALSIFIED[make], *EVENTS, *OF_THE_LOG, *GIVEN}
+    assert public - known == set(), "compare it in queries.py"
 
 
 def test_each_field_of_a_ready_is_explained():
@@ -102,3 +107,35 @@ def test_a_wrong_answer_of_a_follower_is_found(make, name, monkeypatch):
     monkeypatch.setattr(type(follower), "__getattribute__", answer)
     with pytest.raises(RefinementViolation):
         use(c)
+
+
+@pytest.mark.parametrize(
+    "wrong",
+    [
+        lambda node, first, last: node.log.entries(first, first, 1),
+        lambda node, first, last: node.log.entries(first, last, 1 << 60),
+        lambda node, first, last: node.log.entries(last, last, 1),
+    ],
+    ids=["too few", "too many", "other ones"],
+)
+@pytest.mark.slow
+def test_wrong_entries_for_a_caller_are_found(wrong, monkeypatch):
+    monkeypatch.setattr(raft.Raft, "entries", wrong)
+    failure = IMPLEMENTATIONS["raft"].log_alone(0).failure
+    assert "n1's entries(" in str(failure.error)
+
+
+def test_a_status_that_hides_what_the_leader_knows_is_found(monkeypatch):
+    status = raft.Raft.status
+
+    def without_matches(node):
+        true = status(node)
+        followers = {n: replace(f, match_index=0) for n, f in true.followers.items()}
+        return replace(true, followers=followers)
+
+    c = RaftCluster(3)
+    c.elect(1)
+    c.calm(2)
+    monkeypatch.setattr(raft.Raft, "status", without_matches)
+    with pytest.raises(RefinementViolation, match="its own matchIndex is 1"):
+        c.tick(1)

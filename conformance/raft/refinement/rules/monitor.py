@@ -48,6 +48,7 @@ _WRITES = (events.BeginWrite, events.FinishWrite)
 _PROPOSALS = (events.Propose, events.ProposeBatch)
 _CALLS = (*_PROPOSALS, events.Transfer, events.ChangeMembers)
 _STARTS = (events.Restart, events.Resume)
+_SHOW_STATUS = frozenset({events.Tick, *_STARTS})
 
 
 class Rules:
@@ -108,8 +109,6 @@ class NodeMonitor:
             self.timer.observe(event)
         if self._queries is not None:
             self._queries.observe(event, before, view, self._change)
-            if type(event) in (events.Tick, *_STARTS):  # other events are too frequent
-                check_status(self._host, view, self._change, self.flow.acknowledged)
         campaigns = view.current_term > before.current_term and view.role is Role.CANDIDATE
         if campaigns and self._config.pre_vote and type(message) is not TimeoutNow:
             rules.beliefs.check_pre_votes(n, view.current_term, self._change.members)
@@ -124,6 +123,15 @@ class NodeMonitor:
                 return None  # the next event shows the same beliefs, and half of all are writes
         last, self._belief = self._belief, rules.beliefs.read(n, self._node)
         return None if self._belief == last else self._belief
+
+    def compare_status(self, event: events.Event) -> None:
+        """Check `status()`, after `observe` has seen a tick or a start. Other events are frequent.
+
+        Call it last: the status of a node in a wrong state is wrong too, but says less about why.
+        """
+        if self._queries is not None and type(event) in _SHOW_STATUS:
+            believed = {} if self._belief is None else self._belief.matches
+            check_status(self._host, self._view, self._change, believed, self.flow.acknowledged)
 
     def hands_out(self, ready: Ready) -> None:
         """Check a Ready, after `observe` has seen its event."""

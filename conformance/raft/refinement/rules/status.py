@@ -7,15 +7,25 @@ from ionian.conformance.oracles.checks import safety
 from ionian.conformance.raft.refinement.mapping import ROLES, View
 from ionian.conformance.raft.refinement.rules.members import Change
 from ionian.impl.host import RaftHost
-from ionian.impl.raft import Role, Status
+from ionian.impl.raft import FollowerStatus, Role, Status
 
 STATUS = safety(
     "status", "`status()` shows the node's state, and what its followers have answered."
 )
 
 
-def check_status(host: RaftHost, view: View, change: Change, answers: Mapping[int, int]) -> None:
-    """Raise WrongEvent for a wrong field. `answers` has what a leader's followers acknowledge."""
+def check_status(
+    host: RaftHost,
+    view: View,
+    change: Change,
+    believed: Mapping[int, int],
+    answers: Mapping[int, int],
+) -> None:
+    """Raise WrongEvent for a wrong field.
+
+    For each follower of a leader, `believed` has the leader's matchIndex if it shows that
+    (`peer_state.py`), and `answers` has the last entry that the follower has acknowledged.
+    """
     assert host.node is not None, "the node is up"
     status = host.node.status()
     pairs: dict[str, tuple[object, object]] = {
@@ -39,10 +49,13 @@ def check_status(host: RaftHost, view: View, change: Change, answers: Mapping[in
     for name, (found, wanted) in pairs.items():
         if found != wanted:
             raise WrongEvent(f"n{host.id}'s status has {name} {found}, and not {wanted}", STATUS)
-    _check_followers(host, status, answers)
+    _check_followers(host, status)
+    for n, follower in status.followers.items():
+        if wrong := _wrong_progress(follower, status, believed.get(n), answers.get(n, 0)):
+            raise WrongEvent(f"n{host.id}'s status has {follower} for n{n}, but {wrong}", STATUS)
 
 
-def _check_followers(host: RaftHost, status: Status, answers: Mapping[int, int]) -> None:
+def _check_followers(host: RaftHost, status: Status) -> None:
     """If the members change, a leader also tracks those that leave, and forgets who has left."""
     leads = status.role is Role.LEADER
     may_change = leads and host.config.dynamic_members
@@ -50,11 +63,16 @@ def _check_followers(host: RaftHost, status: Status, answers: Mapping[int, int])
     shown = {*status.followers}
     if not (wanted <= shown if may_change else wanted == shown):
         raise WrongEvent(f"n{host.id}'s status has the followers {sorted(shown)}", STATUS)
-    for n, follower in status.followers.items():
-        answered = answers.get(n, 0)
-        is_right = (
-            follower.match_index <= answered if may_change else follower.match_index == answered
-        )
-        if not (is_right and follower.match_index < follower.next_index <= status.last_index + 1):
-            wrong = f"n{host.id}'s status has {follower} for n{n}"
-            raise WrongEvent(f"{wrong}, which has acknowledged entry {answered}", STATUS)
+
+
+def _wrong_progress(
+    follower: FollowerStatus, status: Status, believed: int | None, answered: int
+) -> str:
+    """A leader that believes less than it has heard is only slow, so its status is not to blame."""
+    if believed is not None and follower.match_index != believed:
+        return f"its own matchIndex is {believed}"
+    if believed is None and follower.match_index > answered:
+        return f"that node has acknowledged only entry {answered}"
+    if not follower.match_index < follower.next_index <= status.last_index + 1:
+        return f"next_index must be above match_index, and at most {status.last_index + 1}"
+    return ""
