@@ -91,10 +91,10 @@ class RaftCluster(LogCluster):
         self._early_batches: dict[int, EarlyBatches] | None = None
         """For each running node, from `hold_early_batches` on."""
         self._states_on_disk: set[int] = set()
+        self.start_index: int = settings.get("start_index", 0)
+        """All nodes begin with a snapshot up to this index."""
 
     def _handle(self, event: events.Event) -> None:
-        if type(event) is events.Restart and event.host in self._states_on_disk:
-            event = events.Resume(event.host)
         if self._config.lease_ticks:
             if type(event) is events.Tick:
                 self._clocks.advance(1 / len(self.hosts))
@@ -187,6 +187,14 @@ class RaftCluster(LogCluster):
             self._states_on_disk.add(n)
             self._observe(auxiliary_events.StateOnDisk(n))
 
+    def restart(self, n: int) -> None:
+        """The node restarts from its disk. After `keep_state`, its state machine has survived."""
+        if n not in self._states_on_disk:
+            super().restart(n)
+        elif self.hosts[n].node is None:
+            self._note("restart", n)
+            self._handle(events.Resume(n))
+
     def compact_late(self, n: int) -> None:
         """The host compacts with a snapshot that it took some entries ago."""
         self.compact(n, self._chance().choice([1, 2, 5]))
@@ -212,7 +220,7 @@ class RaftCluster(LogCluster):
     def offer_any(self, n: int, follower: int) -> None:
         """An idle leader sends a follower a random part of its log."""
         random, last = self._chance(), self.hosts[n].disk.storage.last_index()
-        first = random.randint(1, last + 1)
+        first = random.randint(self.start_index + 1, last + 1)
         self.offer(n, follower, first, random.randint(first - 1, last))
 
     def _offer(self, move: Move, made: Callable[[], messages.Message | None]) -> None:

@@ -169,7 +169,9 @@ class PendingRaftWork(PendingWork[RaftCluster]):
         c.work(rival)
         c.cut(rival, self.subject)
         storage = c.hosts[rival].disk.storage
-        c.offer_snapshot(rival, self.subject)
+        # The snapshot of the start would only end the subject's work before the entries arrive.
+        if storage.first_index() > c.start_index + 1:
+            c.offer_snapshot(rival, self.subject)
         c.offer(rival, self.subject, storage.first_index(), storage.last_index())
         c.deliver_all(rival, self.subject)
 

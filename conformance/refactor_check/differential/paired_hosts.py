@@ -24,7 +24,7 @@ from ionian.conformance.scenarios.replay import Play
 from ionian.conformance.scenarios.worst_case_caller import Advance, relaxed, snapshot_hidden
 from ionian.folders import path_of
 from ionian.impl.host import events
-from ionian.impl.host.events import BeginWrite, Deliver, Event, FinishWrite, Tick
+from ionian.impl.host.events import BeginWrite, Deliver, Event, FinishWrite, Resume, Tick
 from ionian.impl.host.host import Host
 from ionian.impl.options import options_of
 from ionian.impl.simulation.cluster import CONFIGS
@@ -199,6 +199,10 @@ class PairedHosts:
             self._end(Obstacle(f"an event does not fit the old code: {type(event).__name__}"))
             return
         old_host = self._old_hosts[event.host]
+        # The cores share this event, so a revision may have it only for the host of another core.
+        if type(event) is Resume and not hasattr(old_host, self._old.old_name("resume")):
+            self._end(Obstacle("an event does not fit the old code: Resume"))
+            return
         try:
             old_host.handle(translated)
             old = outputs_of(old_host, type(event), translated, 0, 0)

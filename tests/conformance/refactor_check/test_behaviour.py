@@ -208,6 +208,18 @@ def test_a_setting_that_the_old_code_lacks_is_an_obstacle():
     assert "unexpected keyword argument 'pre_vote'" in next(iter(behaviour.obstacles))
 
 
+@pytest.mark.parametrize("old_host_resumes", [True, False])
+def test_a_surviving_state_machine_is_compared_if_the_old_host_has_one(old_host_resumes):
+    behaviour, runs = compared("raft")
+    cluster = elected(runs)
+    if not old_host_resumes:
+        del type(cluster._pairs._old_hosts[2]).resume
+    cluster.call([("keep_state", 2), ("propose", 1), ("calm", 4), ("reboot", 2), ("calm", 4)])
+    assert behaviour.differing == 0
+    lacking = [] if old_host_resumes else ["an event does not fit the old code: Resume"]
+    assert [*behaviour.obstacles] == lacking
+
+
 def test_the_largest_log_and_lag_are_measured():
     behaviour, runs = compared("raft")
     cluster = elected(runs)
