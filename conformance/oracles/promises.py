@@ -7,7 +7,7 @@ The promises, by what they cover:
 - no needless delay in a scripted run: `first-attempt`, `election-time`, `commit-time`,
   `retry-ticks`, `outbids`, `has-ready`, `learns`
 - when a node starts an election: `no-early-election`, `no-late-election`, `random-timeouts`,
-  `election-causes`, `only-voters-campaign`
+  `election-causes`, `only-voters-campaign`, `campaign`
 - how long a refused proposer waits: `backoff-doubles`
 - which candidates a node supports: `ignore-candidates`, `ignore-non-members`, `pre-vote`
 - when a leader steps down: `stable-leader`, `check-quorum`, `removed-leader`

@@ -61,6 +61,8 @@ FREEDOMS = {
         "a storage keeps entries from before its snapshot",
         "a storage has no snapshot at the moment",
         "a storage hides what is being written",
+        "a state machine survives a crash",  # 10
+        "a node is told to campaign",
         "a node joins",  # 11
         "members are given as iterators",
         "a change replaces an unfinished one",
@@ -140,6 +142,8 @@ class Caller:
                 self.note(f"a crash {'keeps a part of a' if surviving else 'loses a whole'} write")
             case events.Restart():
                 self.restarts[host.id] += 1
+            case events.Campaign():
+                self.note("a node is told to campaign")
             case events.BeginWrite():
                 self.note("a Ready is taken without work", not host.has_work())
             case events.Compact(index=index):
@@ -267,9 +271,12 @@ class Watcher:
         self.caller.note("a change replaces an unfinished one", is_unfinished)
         return index
 
-    def start_of_raft(self, start, node, config, storage, random, tracer=None, clock=None):
-        start(node, config, storage, random, tracer, clock)
-        keeps_entries = node.commit_index >= storage.first_index()
+    def start_of_raft(
+        self, start, node, config, storage, random, tracer=None, clock=None, applied=0
+    ):
+        start(node, config, storage, random, tracer, clock, applied=applied)
+        self.caller.note("a state machine survives a crash", applied)
+        keeps_entries = not applied and node.commit_index >= storage.first_index()
         self.caller.note("a storage keeps entries from before its snapshot", keeps_entries)
         self.caller.note("a storage hides what is being written", isinstance(storage, LaxStorage))
         self.caller.note("a node has a tracer", tracer)

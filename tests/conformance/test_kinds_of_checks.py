@@ -280,8 +280,8 @@ def test_a_cluster_that_never_answers_gets_the_verdict_of_liveness(refine):
     assert "promise" not in early
 
 
-def starts_late(start, node, *arguments):
-    start(node, *arguments)
+def starts_late(start, node, *arguments, **named):
+    start(node, *arguments, **named)
     node.timeout += 5 * node.config.election_ticks
 
 

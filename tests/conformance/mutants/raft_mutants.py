@@ -90,8 +90,8 @@ def _counts_silent_followers(tick, node):
     tick(node)
 
 
-def _starts_without_its_vote(start, node, config, storage, random, tracer=None):
-    start(node, config, storage, random)
+def _starts_without_its_vote(start, node, config, storage, random, tracer=None, clock=None, **more):
+    start(node, config, storage, random, None, clock, **more)
     node.voted_for, node.tracer = None, tracer
     if tracer is not None:
         tracer(Event.START, node, None)

@@ -79,9 +79,12 @@ def test_a_new_argument_of_a_constructor_is_named(core, monkeypatch):
     cls = constructors_of(f"ionian.impl.{core}")[-1]
     start = cls.__init__
 
-    def extended(self, *config, eager=False):
-        start(self, *config)
+    def extended(self, *given, eager=False, **named):
+        start(self, *given, **named)
 
+    declared = signature(start)
+    added = signature(extended).parameters["eager"]
+    extended.__signature__ = declared.replace(parameters=[*declared.parameters.values(), added])
     monkeypatch.setattr(cls, "__init__", extended)
     assert {*after_one_run(core)} - {*before} == {f"the argument eager of {cls.__name__}"}
 

@@ -207,8 +207,8 @@ def send_after_the_write(patch: pytest.MonkeyPatch) -> None:
 def wait_for_one_more(patch: pytest.MonkeyPatch) -> None:
     """A leader wants a larger quorum than it needs."""
 
-    def init(self: State, *args: Any) -> None:
-        real(self, *args)
+    def init(self: State, *args: Any, **named: Any) -> None:
+        real(self, *args, **named)
         self.quorum += 1
 
     real = State.__init__
