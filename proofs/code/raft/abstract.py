@@ -105,6 +105,7 @@ class Raft(Abstract):
     outbox_after_write: Stored[list[Message]]
     read_states: Stored[list[ReadState]]
     to_replicate: bool
+    has_more_batches: Unread[bool]
     _handed_hard_state: HardState
     _handed_soft_state: Unread[SoftState]
     _writing: tuple[int, int, HardState, Snapshot | None] | None
