@@ -98,7 +98,10 @@ SCOPE = Scope(
         "read": "Raft.read",
         "transfer_leadership": "Raft.transfer_leadership",
         "report_snapshot": "Raft.report_snapshot",
-        "status": "Raft.status Raft.entries",
+        "status": """Raft.status Raft.entries Status.role Status.leader Status.current_term
+            Status.last_index Status.last_term Status.commit_index Status.commit_term
+            Status.applied_index Status.applied_members Status.followers
+            FollowerStatus.match_index""",
         "out_of_turn": """Raft.has_ready Raft.snapshot_data Raft.members Raft.voters Raft.quorum
             Raft.is_member Raft.may_stop""",
     },
@@ -153,6 +156,14 @@ SCOPE = Scope(
         Limit(
             "flow control",
             "The proof accepts a node that ignores `max_inflight` or `max_inflight_bytes`.",
+        ),
+        Limit(
+            "some fields of Status",
+            "The proof covers the role, the leader, the term, the last and the committed entry, "
+            "what is applied, and each `match_index`. It claims nothing of the other fields.",
+            """Status.first_index Status.stable_index Status.members Status.members_index
+            Status.term_start Status.uncommitted_bytes Status.transfer_target
+            FollowerStatus.next_index FollowerStatus.flow FollowerStatus.is_active""",
         ),
         Limit(
             "tracers",

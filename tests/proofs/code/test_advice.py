@@ -29,6 +29,10 @@ TOOLS = (
 )
 MARKED = TOOLS + "class Box:\n    @{}\n    def f(self): return 1"
 FACTORY = "import dataclasses as d\n@d.dataclass\nclass Box: x: bytes = d.field(default_factory={})"
+CACHES = (
+    f"{TOOLS}from dataclasses import dataclass\n"
+    "@dataclass(frozen=True)\nclass Box:\n    @cached_property\n    def f(self): return "
+)
 RAISES = "    def __repr__(self): return str(1 // self.n)"
 
 
@@ -94,6 +98,10 @@ IN_TALLY = [
     InTally("name the fields", "vars(self)", "(self.count, self.items)"),
     InTally("write `@property`", "Box().f", "Box().f",
             MARKED.format("cached_property"), MARKED.format("property")),
+    InTally("return a tuple, a frozenset", "Box().f", "Box().f", CACHES + "[1]", CACHES + "(1,)"),
+    InTally("write a `while` loop", "if item > 0: list(itertools.batched(self.items, item))",
+            "n = 0\nwhile 0 < item and n < len(self.items):\n"
+            "    batch = self.items[n : n + item]\n    n += item", "import itertools"),
     InTally("without its cache", "f(item)", "f(item)",
             f"{TOOLS}@cache\ndef f(n): pass", "def f(n): pass"),
     InTally("with `match` or `isinstance`", "pass", "isinstance(item, int)",

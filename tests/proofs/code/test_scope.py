@@ -202,7 +202,7 @@ def _serve(folder, client, *peers):
 def _report_the_node(start, folder, addresses, pipe):
     """In a process of its own, which ends before it has a node."""
 
-    def report(self, config, storage, random, tracer=None, clock=None):
+    def report(self, config, storage, random, tracer=None, clock=None, *, applied=0):
         pipe.send((config, tracer is None))
         os._exit(0)
 
