@@ -15,13 +15,16 @@ class Extent:
     lag: int = 0
     """By how many entries the logs of a message's sender and receiver have differed."""
 
-    def note(self, hosts: Mapping[int, Host], event: Event) -> None:
-        """Look at the hosts after an event."""
+    def note(self, hosts: Mapping[int, Host], event: Event, start_index: int) -> None:
+        """Look at the hosts after an event. `start_index` is that setting of their run."""
         if type(event) is Deliver:
             own, other = _log_length(hosts[event.host]), _log_length(hosts[event.message.sender])
             self.lag = max(self.lag, abs(own - other))
         elif type(event) is FinishWrite:
-            self.log = max(self.log, _log_length(hosts[event.host]))
+            host = hosts[event.host]
+            # Raft starts from a snapshot, so its log has never had the entries up to that index.
+            skipped = start_index if isinstance(host, RaftHost) else 0
+            self.log = max(self.log, _log_length(host) - skipped)
 
 
 def _log_length(host: Host) -> int:

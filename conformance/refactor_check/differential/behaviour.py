@@ -170,6 +170,7 @@ class _Paired(ScriptedCluster):
 
     def __init__(self, nodes: int = 3, seed: int = 0, **settings: Any) -> None:
         self._enter: Callable[[Event], None] = super()._handle
+        self._start_index: int = settings.get("start_index", 0)
         super().__init__(nodes, seed, **settings)
         for probes in self.behaviour.probes:
             probes.begin_run(has_features=bool(self.optional_events()))
@@ -180,7 +181,7 @@ class _Paired(ScriptedCluster):
 
     def _handle(self, event: Event) -> None:
         self._pairs.follow(event, self._enter)
-        self.behaviour.extent.note(self.hosts, event)
+        self.behaviour.extent.note(self.hosts, event, self._start_index)
 
     def configure(self, n: int, option: str, value: object) -> None:
         super().configure(n, option, value)

@@ -220,9 +220,10 @@ def test_a_surviving_state_machine_is_compared_if_the_old_host_has_one(old_host_
     assert [*behaviour.obstacles] == lacking
 
 
-def test_the_largest_log_and_lag_are_measured():
+@pytest.mark.parametrize("start", [{}, {"start_index": 2**62}])
+def test_the_largest_log_and_lag_are_measured(start):
     behaviour, runs = compared("raft")
-    cluster = elected(runs)
+    cluster = elected(runs, **start)
     cluster.call([("propose_batch", 1, 40), ("calm", 3), ("propose_batch", 1, 7), ("calm", 3)])
     assert (behaviour.extent.log, behaviour.extent.lag) == (48, 40)
 
