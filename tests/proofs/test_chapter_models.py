@@ -60,9 +60,9 @@ WRONG_RUNS = [
         "no_stale_read",
         *RUNS["deposed"].phases[0].steps,
         "elect(n=n2, t=2, q={n2, n3})",
-        "begin_read(n=n2",
+        "begin_read(n=n2)",
         "confirm(v=n3)",
-        "answer(",
+        "answer",
     ),
 ]
 
