@@ -18,7 +18,6 @@ from bisect import bisect_right
 from operator import attrgetter
 from typing import NamedTuple
 
-from ionian.impl.multi_paxos.budget import Budget
 from ionian.impl.multi_paxos.config import Config
 
 
@@ -46,7 +45,6 @@ class Progress:
         "_config",
         "_timeout",
         "batch",
-        "budget",
         "caught_up_at",
         "copies",
         "repeated_at",
@@ -57,7 +55,6 @@ class Progress:
     def __init__(self, config: Config) -> None:
         self._config = config
         self._timeout = config.heartbeat_ticks
-        self.budget = Budget(config)
         self.voted_at = 0
         self.voted_slot = 0
         """The highest slot of its votes since `repeated_at`. Earlier open runs have a copy."""
