@@ -21,6 +21,7 @@ FOR_THE_RANDOM_RUNS = {
     *("limit", "longest_timeout", "message_of", "offer_any", "optional_events", "overwrites"),
     *("package", "play", "reconfigure", "report_late", "report_losses", "stage", "subject"),
     *("hold_early_batches", "next_context", "propose_together", "transfer_to_next", "with_ids"),
+    "command_of",
 }
 LEARNS = """
 from ionian import *

@@ -114,7 +114,7 @@ def test_a_bug_that_clients_see(monkeypatch, capsys):
         re.MULTILINE,
     )
     assert re.search(
-        r"^read\(\) -> 60 \(client \d, line \d+\) does not fit: the value was 76\.$",
+        r"^read\(\) -> null \(client \d, line \d+\) does not fit: the value was 87\.$",
         out,
         re.MULTILINE,
     )
