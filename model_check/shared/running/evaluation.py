@@ -8,7 +8,6 @@ simulating, explaining.
 
 import itertools
 import re
-import sys
 import traceback
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
@@ -150,8 +149,11 @@ def ill_typed(protocol: Protocol, state: State) -> list[str]:
     ]
 
 
-BOUNDLESS = sys.maxsize // 2
-"""The size of a sort where only the class of its elements matters."""
+BOUNDLESS = 1 << 128
+"""The size of a sort where only the class of its elements matters.
+
+It must exceed every scope, including those of runs with 64-bit terms and ballots.
+"""
 
 
 def in_scope(type_: Type, value: Any, sizes: Mapping[type, int]) -> bool:

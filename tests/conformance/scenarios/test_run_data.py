@@ -23,6 +23,7 @@ from ionian.impl.multi_paxos.leadership import Leadership
 from ionian.impl.multi_paxos.timer import ElectionTimer
 from ionian.impl.raft import election, members
 from ionian.impl.raft.log import Log
+from ionian.spec.abstract.replicated_log import Term
 from tests.conformance.mutants.source_edits import edit
 
 pytestmark = pytest.mark.inside
@@ -156,6 +157,13 @@ def test_the_data_does_not_change_the_events(make, start):
     assert other.moves == plain.moves
     assert other.hosts[1].machine.commands == [b"\xff1"]
     assert other.hosts[1].applied_index == start["start_index"] + plain.hosts[1].applied_index
+
+
+def test_a_refused_step_is_explained_in_the_last_term():
+    term = 2**63 - 1
+    checker = RaftCluster(3, start_term=term).checker
+    refusal = checker.run.refusal("adopt_term", checker.nodes[1].node, Term(term))
+    assert "current_term" in refusal.conjunct
 
 
 def test_the_first_snapshot_may_be_sent():
