@@ -2,13 +2,13 @@
 
 from collections.abc import Callable
 from functools import cache
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, cast
 
 from ionian.conformance.oracles.checks import promise
 from ionian.conformance.raft.log_driver.following import FollowedNode, entries_text
 from ionian.conformance.raft.log_driver.peer_messages import NODE, PEER
 from ionian.conformance.raft.plain_log import NotAsked, PlainLog
-from ionian.impl.raft import Entries, HardState
+from ionian.impl.raft import Entries, HardState, Raft
 from ionian.platforms.engine_lock import exclusive_methods
 from ionian.type_hints import signature_of
 
@@ -80,7 +80,7 @@ class Reads(FollowedNode):
         limit = "..." if max_bytes == NO_LIMIT else max_bytes
         self._check_batch(f"n1's log.entries({first}, {last}, {limit}) returns", found, read)
         as_caller = _Read(first, last, self._config.max_batch_bytes)
-        found = self._node().entries(first, last)
+        found = cast(Raft, self._node()).entries(first, last)
         self._check_batch(f"n1's entries({first}, {last}) returns", found, as_caller)
 
     def _check_batch(self, call: str, found: Entries, read: _Read) -> None:

@@ -16,6 +16,7 @@ from ionian.service.replica.disk import snapshots
 from ionian.service.replica.machine.entries import decode_batch
 from ionian.service.replica.machine.sessions import Sessions
 from ionian.service.replica.member.node.startup import read_folder
+from ionian.service.replica.member.snapshots import compaction
 from ionian.service.replica.network import frames
 from tests.service.replica.clusters import Journal, items, until, with_cluster
 from tests.service.replica.power import Power, fill
@@ -130,7 +131,16 @@ async def test_no_promise_is_lost(cluster, monkeypatch, scenario):
 
 
 async def disk_gets_full(cluster, patch):
+    """A node stops, unless it could only not delete a file, or not write a routine snapshot."""
+    warnings = []
+    patch.setattr(compaction.logger, "warning", lambda text, *_: warnings.append(text))
+
+    def may_continue():
+        skipped_a_snapshot = any("no snapshot was taken" in text for text in warnings)
+        return skipped_a_snapshot or power.moments[failing - 1].call == "delete"
+
     for failing in range(1, 40):
+        warnings.clear()
         folder, answered = cluster.folder(f"full-{failing}"), 0
         power = Power(folder, fails_at=failing)
         power.install(patch)
@@ -138,8 +148,8 @@ async def disk_gets_full(cluster, patch):
             replica = await cluster.start(1, members=None, folder=folder, snapshot_bytes=1000)
             while len(power.moments) < failing + 30:
                 answered = await replica.submit(command(answered))
-            assert power.moments[failing - 1].call == "delete", "lost an error"
-        if 1 in cluster and power.moments[failing - 1].call != "delete":
+            assert may_continue(), "lost an error"
+        if 1 in cluster and not may_continue():
             with pytest.raises(DiskError, match="No space left|disk full"):
                 await cluster.pop(1).wait_stopped()
         await cluster.kill(*cluster)
@@ -156,5 +166,5 @@ async def disk_gets_full(cluster, patch):
 
 @pytest.mark.inside
 @with_cluster
-async def test_a_full_disk_stops_the_node_at_any_call_and_loses_nothing(cluster, monkeypatch):
+async def test_a_full_disk_at_any_call_loses_nothing(cluster, monkeypatch):
     await disk_gets_full(cluster, monkeypatch)
