@@ -15,7 +15,7 @@ Also in this folder:
 
 - `theorems.py`, `parsing.py`: the parts of a theorem, and how they are read from a class.
 - `soundness.py`: rejects what the soundness argument of the proof rule does not cover.
-- `sort_bounds.py`: keeps a proof from relying on the last element of a sort.
+- `sort_bounds.py`: the sorts that a proof takes to be unbounded, and starts that need a bound.
 - `claims.py`, `queries.py`, `solving.py`: claims as expressions of the IR, as formulas, and proved.
 - `encoding.py`: how the formulas of claims differ from those of lemmas.
 - `counterexamples.py`: the small state or step that shows why a claim is open.

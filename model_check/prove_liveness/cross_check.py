@@ -23,7 +23,7 @@ from ionian.model_check.prove_liveness.semantics import (
     with_all_variables,
     with_least_history,
 )
-from ionian.model_check.prove_liveness.sort_bounds import starts_with_more_room
+from ionian.model_check.prove_liveness.sort_bounds import starts_in_larger_scope
 from ionian.model_check.prove_liveness.theorems import Theorem
 from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
@@ -101,7 +101,7 @@ def _play(players: Sequence[_Sampler], runs: int, for_proof: bool) -> FairRuns:
             if isinstance(found, Lasso):
                 return FairRuns(started, reached, found)
             if found and for_proof and not reached:
-                found = starts_with_more_room(instance, run.initial, before)
+                found = starts_in_larger_scope(instance, run.initial, before)
             reached += found
             if reached == runs or started == runs * _WALKS_FOR_A_RUN:
                 return FairRuns(started, reached)
