@@ -15,6 +15,10 @@ them (`versions.py`, `sources.py`).
 The pages work without a script. The one that they have adds keys, updates a search, shows a step
 without reloading the page, asks for dead ends, and lets each tab return to its last state.
 
+A run survives an edit of the spec as far as its steps are still possible, and the other steps
+return if the edit is undone. An opened run keeps its own quorums, unless the explorer was started
+with `--quorums`. The check of an opened history stops after a minute.
+
 Also in this folder:
 
 - `server.py`, `site.py`: the socket, and the routes.

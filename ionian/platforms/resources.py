@@ -2,6 +2,7 @@
 
 `os.cpu_count()` and the size of the RAM describe the host. `taskset` and Slurm give a process only
 some of its cores, and a container also has quotas, which are those of its control groups.
+A quota of 1.5 cores gives two workers, however large the host is.
 """
 
 import math

@@ -52,7 +52,12 @@ def column[F: Callable[..., Any]](method: F) -> F:
     """Mark a plain Python method that summarizes one node's state in a few characters.
 
     A counterexample has a column for each node, and shows this string in its cells. A second
-    method, for another sort such as `Ballot`, adds a column for the leader of each ballot.
+    method, for another sort such as `Ballot`, adds a column for the leader of each ballot. A step
+    whose first argument is a ballot happens there, unless it changes a node. A node's message with
+    a ballot gets an arrow to that column.
+
+    A variable that the method names is not shown separately. An inherited column is left out if it
+    fails, or if another member takes its name.
     """
     return Mark("column")(method)
 

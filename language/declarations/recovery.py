@@ -18,7 +18,11 @@ class Recovery:
     """
 
     nodes: type | None = None
-    """The sort whose elements may be down."""
+    """The sort whose elements may be down.
+
+    A step is possible only if the nodes whose variables it uses are up. If it reads all nodes to
+    find a quorum, only the live ones count.
+    """
     goal: str = ""
     """A witness or a helper that is true once the cluster has recovered.
 
@@ -29,12 +33,16 @@ class Recovery:
     remembered: tuple[str, ...] = ()
     """Sets of messages that are also their senders' memory.
 
-    Guards still read their old members, but no action takes one as a parameter.
+    Such a set is not emptied, so a guard can still ask what was sent. But the messages from before
+    the faults are lost: no action receives one as its parameter.
     """
     request: str = ""
     """The action of a client. It happens once, and the goal counts only after it."""
     has_leader: str = ""
-    """A helper like `goal`. The request waits for a leader. Timers wait while another node is."""
+    """A helper that says whether there is a leader. It may take the set of live nodes.
+
+    The `request` waits until there is one. A node's `timers` wait while another node leads.
+    """
     timers: tuple[str, ...] = ()
     """The actions that replace a leader. If they were always possible, they would hide bugs."""
     faults: tuple[str, ...] = ()

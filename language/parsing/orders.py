@@ -3,6 +3,9 @@
 The IR has only one order for each domain, and a list such as `sorted(s, reverse=True)` is a set
 there. That is enough for `sum` or `len`, but not for `next` or `==`. So the parser keeps Python's
 order beside the IR, as the keys by which the iterations are sorted.
+
+Two lists can be compared if neither can repeat a value, and their orders are the same or opposite,
+as after `xs = sorted(s)` and `ys = sorted(t)`. A list of a set's members counts as ascending.
 """
 
 import enum

@@ -33,7 +33,7 @@ step or a step of the abstract protocol.
 **False lemmas** (`counterexamples/false_lemmas.py`). Before the first query, CPython evaluates the
 lemmas along runs in small clusters. If one is false, no obligation is tried.
 If an obligation resists, the model checker searches a small scope for its lemma, before Z3 gets the
-rest of its time.
+rest of its time. `--without` skips the first search, and `--action` skips both.
 
 **Finite models** (`counterexamples/finite_models.py`). Z3 is worst at satisfiable queries with
 quantifiers: for a wrong lemma it often says `unknown`. So if an obligation finds no support, a

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from ionian.cli.main import run
-from tests.docs.pages import section
+from tests.docs.pages import section, text_of
 from tests.model_check.tlc import entries
 
 ROOT = Path(__file__).parents[2]
@@ -37,7 +37,7 @@ def test_a_figure_is_what_the_explorer_finds(command: str, tmp_path: Path) -> No
 def test_the_figures_agree_with_those_of_tlc() -> None:
     runs = {e.name: e for e in entries()}
     assert f"| {len(runs)} runs of TLC" in TESTS
-    assert f"| {runs['raft 3-1-1-1'].distinct_states:,} |" in TESTS
+    assert f"| {runs['raft 3-1-1-1'].distinct_states:,} |" in text_of("reference/performance.md")
     both = (
         f"| {runs['paxos 3-3-2'].distinct_states:,}; "
         f"{runs['paxos 3-3-2 up to symmetry'].distinct_states:,} up to symmetry |"

@@ -61,8 +61,8 @@ property_option = click.option(
 boxes_option = click.option(
     "--boxes/--no-boxes",
     default=None,
-    help="Store boxes, one set of local states per node, if the spec allows it (default: on "
-    "with --cover).",
+    help="Store each node's states separately, instead of all their combinations, if the spec "
+    "allows it (default: on with --cover).",
 )
 search_options = together(
     engine_option,
@@ -92,7 +92,7 @@ search_options = together(
     click.option(
         "--certify/--no-certify",
         default=True,
-        help="Verify a search that drops messages in a second pass (default: on).",
+        help="Verify the result of a search with --eager in a second pass (default: on).",
     ),
     workers_option,
     click.option(

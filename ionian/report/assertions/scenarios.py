@@ -57,7 +57,10 @@ def expect(condition: str) -> Line:
 
 
 def refuses(step: str, *, rule: str = "") -> Line:
-    """For `play`: no step that fits this text is possible now. Without `rule`, one would be."""
+    """For `play`: no step that fits this text is possible now. Without `rule`, one would be.
+
+    A step that no state offers, such as one with a quorum that is not minimal, is an error.
+    """
     return _Refused(step, rule)
 
 

@@ -1,7 +1,7 @@
 """Looks for runs through the branches of a user's code, and says which have none.
 
 A reduction may skip a step without an effect, and with it a branch. So only the plain search, with
-or without symmetry, shows that a branch never runs.
+or without symmetry, shows that a branch never runs. The body of a `for` is at most "not seen".
 """
 
 from collections.abc import Iterator, Sequence

@@ -281,7 +281,10 @@ class ScopeList:
         return ", ".join(f'"{names[rule]}"' for rule in rules)
 
     def scope_for(self, removed: Collection[str], default: Scope) -> Scope:
-        """A scope that shows one of some removed rules: the default, unless it tests none."""
+        """A scope that shows one of some removed rules: the default, unless it tests none.
+
+        A check with `--without` begins there, unless its options select a single scope.
+        """
         others = set(removed).difference(self.untested(default))
         entry = self.showing(removed)
         return default if entry is None or self.showing(others) else entry.scope

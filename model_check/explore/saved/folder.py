@@ -17,7 +17,8 @@ It is the same for one machine and for many, so a search can move between them.
 A checkpoint is committed by its seal, which is written last and put in place by a rename. No file
 is ever rewritten, and no name is reused, so an abandoned worker does no harm if it wakes up.
 Checkpoints end between two levels. So a resumed search gives the same statistics, verdict and
-counterexample as an uninterrupted one.
+counterexample as an uninterrupted one. Checkpoints are at least ten seconds apart. If the newest
+is damaged, the search resumes from the one before.
 """
 
 import json

@@ -2,7 +2,7 @@
 
 The saved states were never tested for a new property, and the reductions depend on what the
 properties read. So the search continues without it, and its result says so. If the property is the
-user's own, the result cannot pass.
+user's own, the result cannot pass. One that a release has added does not change the status.
 
 If a release has corrected a witness, the search continues with the former body (`former_specs.py`).
 What that body reaches says nothing about the present one, so the result does not count it.

@@ -1,7 +1,8 @@
 """Searches for the smallest cluster in which a wrong threshold leads to a violation.
 
 `2 * f + 1` votes are enough among four nodes, and too few among five. So the sizes come from
-arithmetic (`encoding/thresholds/sizes.py`), not from the spec's default scope.
+arithmetic (`encoding/thresholds/sizes.py`), not from the spec's default scope. They have one to
+seven nodes, and up to twelve where sets need not intersect.
 """
 
 from collections.abc import Collection, Iterator, Mapping

@@ -7,7 +7,8 @@ of `let`, without a word on where that comes from. Here the same assertion is:
     (assert (current_term n |current_term[n]|))
 
 The export translates the spec once more, with the prover's own encoding, and listens for the names.
-It only renames and reorders: each assertion is one of the formulas that the prover gives to Z3.
+It only renames and reorders: each assertion is one of the formulas that the prover gives to Z3. In
+some attempts, Z3 gets them without the axioms that the query does not mention.
 
 - `folder.py`: writes the files of a proof, and `index.py` their index.
 - `query_files.py`: the assertions of each query; `comments.py` has the words around them.

@@ -1,4 +1,11 @@
-"""Writes the queries of a proof and their index into a folder, which may have other files too."""
+"""Writes the queries of a proof and their index into a folder, which may have other files too.
+
+- `ACTION.LEMMA.N.smt2` is the query for path N through an action, counted from 0. As the action,
+  `init` means the initial states, and `implied` a consequence of the lemmas. As the lemma,
+  `defined` is the claim that every expression has a value.
+- `ACTION.impossible-path.N.smt2` shows that the conditions of a path contradict each other.
+- `index.md` lists them. If the user has a file of that name, it is `index-of-queries.md`.
+"""
 
 import re
 from dataclasses import replace

@@ -10,7 +10,8 @@ methods that only queries call. So its members count only if the code so far nam
 that code can look a name up, as with `getattr`, or the class extends one of a library.
 
 A function counts by its syntax tree, so neither comments nor a new release of Python change the
-checksum. If no source compiles to the loaded function, its bytecode counts instead.
+checksum. If no source compiles to the loaded function, its bytecode counts instead. The declared
+fields of a dataclass, the values of a declared enum, `snapshot` and `query` do not count.
 """
 
 import ast

@@ -9,6 +9,9 @@ A step is *silent* in a box if it reads no other node, keeps the shared value, a
 messages that the box has or that are dead in all its states. The sets are closed under silent
 steps. Only the other steps, the *exits*, make new boxes.
 
+Boxes gain little for `durable-raft`, because a crash there takes back unsent messages. With three
+nodes, that search finishes only for one term.
+
 **An example.** Two nodes count from 0 to 2 on their own, and node a may send `go` at 2. A search
 over states has 9 states before that send. Here they are one box, ({0, 1, 2}, {0, 1, 2}) without
 messages, because counting is silent. Sending is an exit, and only a local state that has sent can

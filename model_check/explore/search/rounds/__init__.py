@@ -11,6 +11,9 @@ of a box. This package makes the choices, and finds the fixpoints. None of that 
 
 The boxes may contain unreachable states, so they can only establish HOLDS. A false invariant in a
 box is only a *possible violation*. Like a witness, it needs a real run, which CPython replays.
+If an approximated step, such as a pre-vote, causes a false alarm, plain boxes take over.
+
+The side conditions may depend on any invariant. So all are checked, even with `--property`.
 
 - `search.py`: runs sweeps until one has no violation, and builds the outcome.
 - `applicability.py`, `planning.py`: whether the spec has rounds, and what they may forget.

@@ -2,7 +2,8 @@
 
 Unlike the seeded walks of `simulation/`, they count nothing, and need not agree with the
 interpreter. So they can compute one action at a time, and start from stored states. They use no
-reduction.
+reduction. There are none with `--estimate`, on Ray, in the interpreter, or if single states are
+very expensive.
 
 Both kinds build on `../program/walk_steps.py`. Both return to rare values, and neither can replace
 the other. The seeded walks find a stale read sooner in Raft without a rule for reads; the others

@@ -6,7 +6,9 @@ get the file, and the next start deletes it. So the state of a node that differs
 A quarantined node sends no snapshot, so it needs no confirmation. But it compacts one interval
 late: until then, a restart can still repair it, and it can pass its entries on.
 
-An idle node takes a snapshot, so that a kill leaves no command for other code to replay.
+An idle node takes a snapshot, so that a kill leaves no command for other code to replay. It does
+so after an election timeout without commands, unless it is quarantined or differs from a peer. Such
+snapshots take at most 1 % of its time.
 """
 
 import asyncio

@@ -13,6 +13,9 @@ from ionian.service.replica.testing.virtual.process import World
 AT_ONCE = ("crash", "pause", "partition", "hung-disk")
 """The faults that disable a node immediately."""
 OF_A_NODE = (*AT_ONCE, "power-loss", "full-disk", "odd-apply", "move", "versions")
+"""With `odd-apply`, the node's `apply` differs from the others'. With `move`, it gets another
+address. With `versions`, all nodes are upgraded, and this one then rolls back.
+"""
 OF_ALL = ("slow", "delay", "silence", "outage")
 
 

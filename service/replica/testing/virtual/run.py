@@ -28,7 +28,15 @@ from ionian.service.replica.testing.virtual.process import World
 from ionian.service.replica.testing.virtual.store import AttachedObject, VirtualStore
 
 _ACTIONS = ("transfer", "members", "snapshot")
-KINDS = (*OF_A_NODE, *OF_ALL, *_ACTIONS, "permanent", *episodes.OF_OBJECTS)
+GROUPS = {
+    "Faults of one node": OF_A_NODE,
+    "Faults of the cluster": OF_ALL,
+    "An operator's calls": _ACTIONS,
+    "Faults that are never repaired": ("permanent",),
+    "Scenarios with locks, queues and upgrades": episodes.OF_OBJECTS,
+}
+"""What `--faults` can name, under the headings that the help shows."""
+KINDS = tuple(kind for kinds in GROUPS.values() for kind in kinds)
 MAX_NODES = 9
 _EPISODES = 2
 _LONGEST = 1000.0
