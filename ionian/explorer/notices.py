@@ -30,7 +30,7 @@ def notices(behaviours: Behaviours, given: Address, address: Address) -> Iterato
         yield _left_out(behaviours, address)
     elif given.loop is not None and address.loop is None:
         problem = behaviours.why_no_loop(replace(address, loop=given.loop, unfair=given.unfair))
-        yield Notice(f"In this link, the run never ends. But now {problem.replace('`', '')}.")
+        yield Notice(f"The saved run never ends. But now {problem.replace('`', '')}.")
     is_shipped = is_unedited(behaviours.usual.ir.place.file)
     if not is_shipped and not all(move.tag for move in given.path):
         yield Notice(

@@ -13,6 +13,7 @@ from ionian.model_check.shared.loading.specs import SHIPPED
 from ionian.model_check.shared.running import itf
 from ionian.model_check.shared.running.trace import Origin, quorum_texts
 from ionian.platforms.shell import joined, quoted
+from ionian.report.counterexamples.stuck_run import summary
 from ionian.spec.language import IonianError, Protocol
 from ionian.spec.rules import BY_SPEC, Rule
 
@@ -30,6 +31,7 @@ class StoredRun:
         address: None if it cannot be shown. `problem` then has the reason.
         violates: The property that the file names.
         is_confirmed: Whether the explored spec has that property, and the run breaks it.
+        stuck: Who cannot recover after the run. No state shows that.
     """
 
     title: str
@@ -37,6 +39,7 @@ class StoredRun:
     violates: str = ""
     is_confirmed: bool = True
     problem: str = ""
+    stuck: str = ""
 
 
 @dataclass(frozen=True)
@@ -67,7 +70,8 @@ def read_runs(behaviours: Behaviours, data: Any) -> Address | Runs:
     if all(run.address is None for run in runs):
         raise IonianError(runs[0].problem)
     found = Runs(tuple(runs))
-    return found.first if len(runs) == 1 and runs[0].is_confirmed else found
+    needs_no_words = len(runs) == 1 and runs[0].is_confirmed and not runs[0].stuck
+    return found.first if needs_no_words else found
 
 
 def _documents(usual: Protocol, data: Any) -> Iterator[tuple[str, Any]]:
@@ -147,10 +151,11 @@ def _run(behaviours: Behaviours, title: str, document: itf.Document) -> StoredRu
     if trace.loop is None and trace.violates in temporal:
         # `--json` marks the steps that repeat. If the run stays in its last state, there are none.
         trace = replace(trace, loop=len(trace.steps))
-    checker = behaviours.checker(root)
-    is_confirmed = not trace.violates or checker.violation(trace, trace.violates) is not None
+    broken = behaviours.checker(root).violation(trace, trace.violates) if trace.violates else None
+    is_confirmed = not trace.violates or broken is not None
+    stuck = summary(broken.stuck) if broken and broken.stuck is not None else ""
     found = replace(found, loop=trace.loop, unfair=trace.unfair)
-    return StoredRun(title, found, trace.violates, is_confirmed)
+    return StoredRun(title, found, trace.violates, is_confirmed, stuck=stuck)
 
 
 def _root(behaviours: Behaviours, origin: Origin) -> Address:

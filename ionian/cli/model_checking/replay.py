@@ -62,7 +62,7 @@ def replay(
     check_asked(type(protocol))
     out = console()
     if wrong := first_invalid_step(protocol, trace):
-        return _refuse(out, f"{file}: {wrong}")
+        return _refuse(out, f"{file}: {wrong}", html_file)
     if prints_test:
         click.echo(as_test(protocol, trace))
         return 0
@@ -79,10 +79,10 @@ def replay(
     if found is not None:
         _print_violation(out, protocol, found, len(trace.steps))
     elif no_loop:
-        return _refuse(out, f"{file}: each step is right, but {no_loop}")
+        return _refuse(out, f"{file}: each step is right, but {no_loop}", html_file)
     elif trace.violates:
         problem = f"the run does not violate {trace.violates}"
-        return _refuse(out, f"{file}: each step is right, but {problem}")
+        return _refuse(out, f"{file}: each step is right, but {problem}", html_file)
     show_broken_lemmas(trace, broken_lemmas)
     write_counterexample(None, html_file, protocol, trace)
     steps = f"{counted(len(trace.steps), 'step')} of {trace.origin.spec}"
@@ -93,7 +93,9 @@ def replay(
     return 0
 
 
-def _refuse(out: Console, message: str) -> int:
+def _refuse(out: Console, message: str, html_file: Path | None) -> int:
+    if html_file:
+        put(console(stderr=True), f"no counterexample: {html_file} is not written", 0)
     out.print(Text(message, style="bold red"), soft_wrap=True)
     return 1
 

@@ -40,13 +40,19 @@ def print_why_stuck(out: Console, result: RecoveryResult) -> None:
 def reason_for_page(result: RecoveryResult) -> Json:
     """The same, as `write_page` takes it."""
     assert result.alarm is not None
-    lines = [line.text for line in _reasons(result, result.alarm)]
+    lines = [" " * line.indent + line.text for line in _reasons(result, result.alarm)]
     return {
         "verdict": result.verdict.upper(),
         "name": "recovery",
-        "doc": f"{headline(result)}. {assumptions(result.alarm)}",
-        "values": list[Json](lines),
+        "doc": summary(result),
+        "values": ["\n".join(lines)],
     }
+
+
+def summary(result: RecoveryResult) -> str:
+    """An alarm and its assumptions in two or three sentences, for a page."""
+    assert result.alarm is not None
+    return f"{headline(result)}. {assumptions(result.alarm, when='After this run,')}"
 
 
 def _reasons(result: RecoveryResult, alarm: Alarm) -> Iterator[_Line]:
@@ -80,14 +86,14 @@ def _guard(blocked: BlockedStep) -> Iterator[_Line]:
         yield _Line(", ".join(f"{name} = {value}" for name, value in refusal.values), 4, "dim")
 
 
-def assumptions(alarm: Alarm) -> str:
+def assumptions(alarm: Alarm, when: str = "Then") -> str:
     """Who stays up, and what else is assumed after the run."""
     who = f"{listed(alarm.live)} {_verb(alarm.live, 'stay')} up"
     if alarm.down:
         who += f", {listed(alarm.down)} {_verb(alarm.down, 'stay')} down"
     if not alarm.trace.steps:
         return f"From the initial state on, {who}."
-    text = f"Then all messages so far are lost; {who}."
+    text = f"{when} all messages so far are lost; {who}."
     if alarm.waiting_timers:
         text += f" A live node leads, so there is no {' or '.join(alarm.waiting_timers)}."
     return text

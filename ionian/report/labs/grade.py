@@ -74,6 +74,8 @@ def graded(out: Console, request: Request) -> Grade:
         if campaign.stopped:
             raise KeyboardInterrupt
         failure = campaign.failure
+        if failure and isinstance(failure.error, MemoryError):  # that breaks no rule of the lab
+            raise solution.described(failure.error)
         if failure and is_error_of_the_grader(failure.error, solution, stage):
             return _not_graded(out, request, failure.error)
         run = repeated(failure, solution.files) if failure else FailingRun()

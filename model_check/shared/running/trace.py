@@ -275,8 +275,7 @@ def first_invalid_step(protocol: Protocol, trace: Trace) -> str:
         if difference := "; ".join(same[0].diff(after)):
             return (
                 f"step {number} is not a step of the protocol: "
-                f"{step} leads to another state ({difference}, where the trace's value "
-                "comes last)"
+                f"{step} leads to another state (in the spec -> in the trace: {difference})"
             )
         state = after
     return ""

@@ -122,6 +122,15 @@ def test_a_submission_has_a_memory_limit():
 
 
 @pytest.mark.needs("sandbox")
+def test_a_handler_without_memory_has_broken_no_rule():
+    write(Path("class/ann"), "paxos", {"(m.ballot, self.accepted)": "(m.ballot, bytes(3 << 30))"})
+    assert run(COMMAND) == 1
+    first = stages()[0]
+    assert first["verdict"] == "error"
+    assert re.fullmatch(r"my_paxos.py:\d+: MemoryError \(.* 2 GiB\)", first["message"])
+
+
+@pytest.mark.needs("sandbox")
 def test_every_suggested_command_stays_in_the_sandbox(capsys):
     notes = Path("notes.txt").absolute()
     notes.touch()

@@ -7,7 +7,11 @@ import pytest
 
 from ionian import assert_holds
 from ionian.cli.main import run
+from ionian.explorer.site import Site
+from ionian.explorer.uploads import Upload
 from ionian.model_check.recovery import check
+from ionian.model_check.shared.loading.specs import find_protocol
+from tests.ionian.explorer.site_in_process import text_of
 from tests.model_check.recovery import primary
 
 pytestmark = pytest.mark.slow
@@ -92,7 +96,10 @@ def test_an_alarm_has_a_run_that_can_be_saved_and_replayed(command, tmp_path):
     assert "n1 and n2 can never recover" in text
     assert "needs not self.has_sent[n]" in text
     assert "add to the class: recovery_check = None" in text
-    assert "can never recover" in (tmp_path / "run.html").read_text()
+    assert "can never recover. After this run, all" in (tmp_path / "run.html").read_text()
+    site = Site(find_protocol("specs.py:Stuck")())
+    link = site.open(Upload("run.itf", (tmp_path / "run.itf").read_bytes()))
+    assert "n1 and n2 can never recover" in text_of(site, link)
     saved = json.loads((tmp_path / "out.json").read_text())
     assert (saved["verdict"], saved["property"]) == ("violated", "recovery_check")
     assert saved["trace"][-1]["action"] == "send"
@@ -102,8 +109,9 @@ def test_an_alarm_has_a_run_that_can_be_saved_and_replayed(command, tmp_path):
     document = json.loads((tmp_path / "run.itf").read_text())
     del document["states"][1:]
     (tmp_path / "short.itf").write_text(json.dumps(document))
-    status, text = command("replay short.itf")
+    status, text = command("replay short.itf --html short.html")
     assert (status, "does not violate recovery_check" in text) == (1, True)
+    assert "short.html is not written" in text
 
 
 @pytest.mark.parametrize(
