@@ -1,7 +1,7 @@
 """Runs the proof of a spec that is being checked beside the searches, and caches its outcome.
 
-One process proves in idle time, and fills the cache of obligations. Even that slows a search, so it
-begins after the first scope, which has most violations. If it has not finished when the searches
+One process proves in idle time, and notes its progress in the cache. Even that slows a search, so
+it begins after the first scope, which has most violations. If it has not finished when the searches
 end, all workers do the rest. Z3 is imported only for that.
 """
 
@@ -14,7 +14,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
 from functools import cached_property
 from pathlib import Path
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 import msgspec
 
@@ -34,7 +34,12 @@ from ionian.proofs import SHIPPED, shipped_proof
 from ionian.shipped_proofs.of_a_spec import has_lemmas, has_proof, proof_in_file
 from ionian.spec.language import IonianError, Protocol, SpecError
 
+if TYPE_CHECKING:
+    from ionian.model_check.prove.for_a_check import Supports
+
 _FOLDER = "searched"
+_BATCH = 16
+"""The obligations between two records of an attempt's progress."""
 _SOURCES = (
     ("model_check", "prove/**/*.py"),
     ("model_check", "shared/**/*.py"),
@@ -84,6 +89,25 @@ def _lemmas_of(reference: str, inherits: bool) -> _Lemmas:
     return _Lemmas(find_protocol(reference), inherits)
 
 
+@dataclass
+class _Progress:
+    """The obligations that an attempt has discharged, as an entry of the cache."""
+
+    key: str
+    count: int = 0
+
+    def write(self, supports: Supports) -> None:
+        if len(supports) >= self.count + _BATCH:
+            self.count = len(supports)
+            cache.write(self.key, msgspec.json.encode(supports), _FOLDER)
+
+    def read(self) -> Supports:
+        text = cache.read(self.key, _FOLDER) or b"{}"
+        supports = msgspec.json.decode(text, type=dict[str, tuple[tuple[str, ...], ...]])
+        self.count = len(supports)
+        return supports
+
+
 @dataclass(frozen=True)
 class _Work:
     """One attempt, which another process can take over."""
@@ -99,7 +123,8 @@ class _Work:
     def __call__(self, poll: Callable[[int, int], None] = lambda _, __: None) -> ProofOutcome:
         if known := self.cached():
             return known
-        found = self._prove(_Lemmas(self.spec), poll)
+        progress = _Progress(f"{self._key} so far") if self._key else None
+        found = self._prove(_Lemmas(self.spec), poll, progress)
         if not found.properties and self._may_have_a_whole_proof():
             alone = self._prove(_Lemmas(self.spec, inherits=False), poll)
             is_final = found.is_final and alone.is_final
@@ -121,7 +146,9 @@ class _Work:
         own = proof_in_file(self.spec)
         return has_lemmas(own) and shipped_base(own) is not None
 
-    def _prove(self, lemmas: _Lemmas, poll: Callable[[int, int], None]) -> ProofOutcome:
+    def _prove(
+        self, lemmas: _Lemmas, poll: Callable[[int, int], None], progress: _Progress | None = None
+    ) -> ProofOutcome:
         from ionian.model_check.prove import for_a_check  # noqa: PLC0415  # imports Z3
         from ionian.model_check.prove.solving.processes import IN_THIS_PROCESS  # noqa: PLC0415  # as above
 
@@ -129,6 +156,9 @@ class _Work:
         goals = for_a_check.Goals(required=required, optional=frozenset(self.asked) - required)
         jobs = self.jobs or IN_THIS_PROCESS
         solvers = for_a_check.Solvers(jobs=jobs, memory=self.memory, poll=poll)
+        if progress is not None:
+            handover = for_a_check.Handover(give=progress.write, take=progress.read)
+            solvers = replace(solvers, handover=handover)
         try:
             return for_a_check.prove_briefly(self.spec, lemmas, goals, self.without, solvers)
         except SpecError as error:

@@ -8,7 +8,7 @@ Unlike `proof.py`, it explains no failure, and lets CPython search nothing. The 
 searches are the cross-check, and they show that the spec has initial states and takes steps.
 """
 
-from collections.abc import Callable, Collection
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field, replace
 from functools import partial
 
@@ -29,7 +29,7 @@ from ionian.model_check.prove.proof_obligations.selection import definedness_of
 from ionian.model_check.prove.result import Origin, axioms_of, scope_of
 from ionian.model_check.prove.solving.cache import Caching
 from ionian.model_check.prove.solving.processes import Task, first_open
-from ionian.model_check.prove.solving.prover import Discharge, Limits
+from ionian.model_check.prove.solving.prover import Discharge, Limits, Support
 from ionian.model_check.shared.verdicts.same_spec import check_same_spec, replaced_lemmas
 from ionian.platforms.workers import lacked_memory
 from ionian.spec.language import Protocol, SpecError
@@ -38,6 +38,8 @@ TIMEOUT = 2.0
 """The nominal seconds of each query, unless its hint asks for more."""
 
 type Load = Callable[[], type[Protocol]]
+type Supports = Mapping[str, tuple[Support, ...]]
+"""The lemmas that some discharged obligations have used, by their labels."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -50,12 +52,24 @@ class Goals:
 
 
 @dataclass(frozen=True, kw_only=True)
+class Handover:
+    """Lets an attempt continue where another one with the same class and goals was ended.
+
+    The cache of obligations has those answers too, but must encode each query to find them.
+    """
+
+    give: Callable[[Supports], None] = lambda _: None
+    take: Callable[[], Supports] = dict
+
+
+@dataclass(frozen=True, kw_only=True)
 class Solvers:
     """Who does the work. `poll` receives the numbers of discharged and of all obligations."""
 
     jobs: int
     memory: int | None = None
     poll: Callable[[int, int], None] = lambda _, __: None
+    handover: Handover = field(default_factory=Handover)
 
 
 def prove_briefly(
@@ -78,6 +92,7 @@ def prove_briefly(
         refusal = in_one_line(error)
     # What the prover refuses may be only an added property.
     load = partial(_without_properties, load, goals.optional)
+    solvers = replace(solvers, handover=Handover())
     found = _prove(spec, load, Goals(required=goals.required), without, solvers)
     unproved = _in_order(spec, {*found.unproved, *goals.optional})
     return replace(found, unproved=unproved, refusal=refusal)
@@ -144,13 +159,21 @@ class _Search:
 
     def run(self, solvers: Solvers) -> frozenset[str]:
         """The goals that are proved. There are none if a required one fails."""
+        earlier = solvers.handover.take()
         while self._left() and (missing := self._missing()):
             count = len(self.discharged.keys() | missing)
 
             def poll(count: int = count) -> None:
                 solvers.poll(len(self.discharged), count)
+                if not self.failures:
+                    solvers.handover.give(self._supports())
 
-            failure = first_open(self.task, missing, solvers.jobs, self.discharged, poll)
+            # After a failure, an earlier support may name a lemma that is now excluded.
+            for each in () if self.failures else missing:
+                if (support := earlier.get(each.label)) is not None:
+                    self.discharged[each] = Discharge(each, "unsat", support=support)
+            queue = [each for each in missing if each not in self.discharged]
+            failure = first_open(self.task, queue, solvers.jobs, self.discharged, poll)
             if failure is None:
                 continue
             if lacked_memory(failure.reason):
@@ -161,6 +184,10 @@ class _Search:
                 return frozenset()
             self._exclude(blamed)
         return self._left()
+
+    def _supports(self) -> Supports:
+        """Without definedness, whose labels do not say which properties it is about."""
+        return {o.label: each.support for o, each in self.discharged.items() if o.lemma != DEFINED}
 
     def _left(self) -> frozenset[str]:
         return (self.goals.required | self.goals.optional) - self.task.excluded
