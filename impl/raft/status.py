@@ -19,7 +19,7 @@ class FollowerStatus:
     flow: str
     """`"probe"` while the leader searches where the logs agree, `"replicate"` or `"snapshot"`."""
     is_active: bool
-    """Whether the follower has answered lately. The leader resets this each `election_ticks`."""
+    """True at first, and after each answer. The leader clears it each `election_ticks`."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
