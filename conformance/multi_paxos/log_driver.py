@@ -38,8 +38,8 @@ class _PlainLog:
                 return
             self.commit_index += 1
 
-    def votes_from(self, slot: int) -> list[Vote]:
-        return [vote for vote in self.slots[slot - 1 :] if vote is not None]
+    def votes_from(self, slot: int, last: int | None = None) -> list[Vote]:
+        return [vote for vote in self.slots[slot - 1 : last] if vote is not None]
 
     def commands(self, first: int, last: int) -> list[bytes]:
         return [vote.command for vote in self.votes_from(first) if vote.slot <= last]
@@ -187,7 +187,7 @@ class MultiPaxosLogDriver(LogDriver, MultiPaxosCluster):
         self._note("read_log", method, back, count)
         slot = max(len(self._pair.plain.slots) - back, 1)
         arguments: tuple[Any, ...] = () if method in _SUMMARIES else (slot,)
-        if method == "commands":
+        if method == "commands" or (method == "votes_from" and count in (0, 2, 3)):
             arguments = (slot, min(slot + count - 1, len(self._pair.plain.slots)))
         elif method == "is_whole" and count == 0:
             arguments = (0,)

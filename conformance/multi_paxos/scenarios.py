@@ -28,7 +28,10 @@ from ionian.conformance.scenarios.first_attempt import (
 )
 from ionian.conformance.scenarios.freedoms import FREEDOMS_OF_LOGS
 from ionian.conformance.scenarios.random_runs.situations import SITUATIONS
-from ionian.conformance.scenarios.recovery.bounded_calls import long_log_is_read_in_batches
+from ionian.conformance.scenarios.recovery.bounded_calls import (
+    long_log_is_read_in_batches,
+    long_promise_is_read_in_pages,
+)
 from ionian.conformance.scenarios.recovery.disturbances import DISTURBANCES
 from ionian.conformance.scenarios.resource_use import BRISK, ELECTION_TICKS, demand_bounded_memory
 from ionian.conformance.scenarios.runs import Runs, with_settings
@@ -399,6 +402,7 @@ SCENARIOS = {
         *FREEDOMS_OF_LOGS,
         timeouts_are_even,
         long_log_is_read_in_batches,
+        long_promise_is_read_in_pages,
     ),
     5: (far_behind, new_leader_opens_too_many_slots),
 }

@@ -16,13 +16,18 @@ from ionian.conformance.scenarios.cluster import ScriptedCluster
 from ionian.conformance.scenarios.recovery.storage_reads import CountingStorage, count_reads
 from ionian.conformance.scenarios.runs import with_settings
 from ionian.impl.host import events
-from ionian.impl.multi_paxos import Log, Vote
+from ionian.impl.multi_paxos import Log, Prepare, Vote
 
 _BOUNDED_CALLS = promise("bounded-calls", "No call of a node reads more than a few batches.")
+_LONG_PROMISES = promise(
+    "bounded-calls", "A candidate gets all votes that it lacks, and few that it has."
+)
 _BATCHES_FOR_A_FOLLOWER = 4
 _READ_FOR_A_BATCH = 2
 """A storage does not tell the sizes of its entries, so a node may read twice what it needs."""
-_MAX_SLOTS = 4096
+_PAGE_SLOTS = 4096
+_MAX_SLOTS = 2 * _PAGE_SLOTS
+"""An acceptor first measures how far a candidate lags, and then reads a page of its promise."""
 _SETTINGS = {"election_ticks": 4, "heartbeat_ticks": 1}
 _BATCH_BYTES = 1000
 _TICKS = 30
@@ -98,6 +103,11 @@ def _bound_slots(cluster: ScriptedCluster, checked: ScriptedCluster) -> None:
         slots = read.pop("slots", 0)
         if slots > _MAX_SLOTS and not isinstance(event, events.Restart):
             _report(checked, event, f"{slots:,} slots", _MAX_SLOTS)
+        for m in getattr(event, "messages", ()):
+            if type(m) is Prepare:
+                known = cluster.hosts[event.host].node.commit_index + 1 - m.first_slot
+                wrong = f"n{event.host} asks for the votes of {known:,} slots that it has committed"
+                checked.demand(known <= _MAX_SLOTS, wrong, _LONG_PROMISES)
 
     for n, host in cluster.hosts.items():
         host.disk.storage.log = CountingLog()
@@ -119,7 +129,7 @@ def long_log_cluster(c: ScriptedCluster) -> tuple[ScriptedCluster, list[bytes]]:
         return cluster, [bytes(_BATCH_BYTES // 2)] * 120
     cluster = c.with_ids(c.ids, **_SETTINGS)
     _bound_slots(cluster, c)
-    return cluster, [b"x"] * (3 * _MAX_SLOTS)
+    return cluster, [b"x"] * (3 * _PAGE_SLOTS)
 
 
 def use_a_long_log(cluster: ScriptedCluster, commands: list[bytes]) -> None:
@@ -144,3 +154,36 @@ def use_a_long_log(cluster: ScriptedCluster, commands: list[bytes]) -> None:
 def long_log_is_read_in_batches(c: ScriptedCluster) -> None:
     """The scripted run."""
     use_a_long_log(*long_log_cluster(c))
+
+
+def promise_a_long_log(cluster: ScriptedCluster, commands: list[bytes]) -> None:
+    """Of three nodes of Multi-Paxos, the last two survive. Only one has voted for the commands.
+
+    It wins with its own report, and its proposals are lost. Then the other one must win.
+    """
+    first, voter, lagging = cluster.ids
+    cluster.elect_among((first, voter), first)
+    cluster.propose_together(first, commands)
+    cluster.tell(first, voter)
+    cluster.crash(first)
+    cluster.isolate(first)
+    for candidate in (voter, lagging):
+        for n in (voter, lagging):
+            cluster.reboot(n)
+        cluster.isolate(lagging)
+        for _ in range(_TICKS):
+            if cluster.role(candidate) != "leader":
+                cluster.tick(candidate)
+                cluster.talk((voter, lagging), 1)
+    cluster.pass_time((voter, lagging), _TICKS)
+
+
+@with_settings(**_SETTINGS)
+def long_promise_is_read_in_pages(c: ScriptedCluster) -> None:
+    """The scripted run. The cluster has no spec, so its end shows whether a vote was left out."""
+    cluster, commands = long_log_cluster(c)
+    promise_a_long_log(cluster, commands)
+    for n in cluster.ids[1:]:
+        applied = len(cluster.hosts[n].machine.commands)
+        wrong = f"n{n} has applied {applied:,} of {len(commands):,} chosen commands"
+        c.demand(applied == len(commands), wrong, _LONG_PROMISES)

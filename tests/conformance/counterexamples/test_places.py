@@ -25,7 +25,7 @@ BUGS = {
     "promise": ("paxos", "Acceptor._phase_1b", "m.sender, vote", "m.sender, None"),
     "invalid": ("paxos", "Proposer._ask", "self._proposed", "None"),
     "field": ("paxos", "Proposer.__init__", "self._refusals = 0", "pass"),
-    "slots": ("multi_paxos", "Node._prepare", "self._log.votes_from(m.first_slot)", "[]"),
+    "slots": ("multi_paxos", "Node._answer", "m.first_slot, report.votes", "m.first_slot, []"),
 }
 LINES = {
     "vote": {

@@ -6,10 +6,12 @@ from ionian.conformance.campaign import IMPLEMENTATIONS
 from ionian.conformance.scenarios.recovery.bounded_calls import (
     long_log_cluster,
     long_log_is_read_in_batches,
+    long_promise_is_read_in_pages,
     use_a_long_log,
 )
 from ionian.impl import multi_paxos, raft
 from ionian.impl.multi_paxos import leadership
+from ionian.impl.multi_paxos.report import Report
 from tests.conformance.mutants.injection import Replacement
 from tests.conformance.mutants.source_edits import edit
 
@@ -38,6 +40,30 @@ def test_a_call_of_multi_paxos_that_reads_the_whole_log_is_found(function, old, 
     edit(monkeypatch, function, old, new)
     failure = IMPLEMENTATIONS["multi_paxos"].scenario(long_log_is_read_in_batches, 3).failure
     assert failure.check.name == "bounded-calls"
+
+
+@pytest.mark.parametrize(
+    ("function", "old", "new"),
+    [
+        (Report.read_page, "self._next_slot - 1 + _PAGE_SLOTS", "log.last_slot"),
+        (Report.read_page, "return last_slot == log.last_slot", "return True"),
+        (
+            multi_paxos.Node._answer,
+            "report.votes, now",
+            "self._log.votes_from(m.first_slot), now",
+        ),
+        (
+            multi_paxos.Node._answer,
+            "m.first_slot, report.votes",
+            "m.first_slot, self._log.votes_from(m.first_slot)",
+        ),
+    ],
+)
+def test_a_promise_that_is_read_at_once_or_only_in_part_is_found(function, old, new, monkeypatch):
+    runs = IMPLEMENTATIONS["multi_paxos"]
+    assert long_promise_is_read_in_pages in runs.scenarios[3]
+    edit(monkeypatch, function, old, new)
+    assert runs.scenario(long_promise_is_read_in_pages, 3).failure.check.name == "bounded-calls"
 
 
 def _reads_at_an_election(become_leader, node):

@@ -115,8 +115,9 @@ def cache_votes(monkeypatch, drops, *, is_shared=False):
             super().__init__()
             self.known = {}
 
-        def votes_from(self, slot):
-            return self.known.setdefault(slot, super().votes_from(slot))
+        def votes_from(self, slot, last=None):
+            votes = self.known.setdefault(slot, super().votes_from(slot))
+            return votes if last is None else [vote for vote in votes if vote.slot <= last]
 
         def vote(self, run):
             super().vote(run)

@@ -144,7 +144,7 @@ step = Acceptor.step
     [
         ("raft", State, "send_after_write", State.send, 8),
         ("paxos", Acceptor, "step", _promises_nothing, 8),
-        ("multi_paxos", Log, "votes_from", lambda self, slot: [], 30),
+        ("multi_paxos", Log, "votes_from", lambda self, *slots: [], 30),
     ],
 )
 def test_a_mutant_is_found_and_its_run_is_short(name, owner, attribute, bug, longest, monkeypatch):

@@ -190,7 +190,7 @@ def commit_over_gaps(patch: Patch) -> None:
 def report_too_few_slots(patch: Patch) -> None:
     """An acceptor's promise leaves out the first open slot."""
     real = Log.votes_from
-    patch.setattr(Log, "votes_from", lambda self, slot: real(self, slot + 1))
+    patch.setattr(Log, "votes_from", lambda self, slot, last=None: real(self, slot + 1, last))
 
 
 def shift_a_run(patch: Patch) -> None:
