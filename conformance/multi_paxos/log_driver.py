@@ -7,6 +7,7 @@ for each slot, and the command of a chosen slot stays.
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
+from functools import lru_cache
 from itertools import groupby
 from random import Random
 from typing import Any, ClassVar
@@ -14,6 +15,8 @@ from typing import Any, ClassVar
 from ionian.conformance.multi_paxos.cluster import MultiPaxosCluster
 from ionian.conformance.scenarios.log_driver import LogDriver, draw_distance
 from ionian.conformance.scenarios.run_data.commands import PLAIN, command_from
+from ionian.conformance.scenarios.run_data.first_state import STARTS
+from ionian.impl.host import Host
 from ionian.impl.multi_paxos import NOOP, Ballot, Log, Run, Vote
 from ionian.platforms.engine_lock import exclusive_methods
 
@@ -42,20 +45,25 @@ class _PlainLog:
         return [vote for vote in self.slots[slot - 1 : last] if vote is not None]
 
     def commands(self, first: int, last: int) -> list[bytes]:
-        return [vote.command for vote in self.votes_from(first) if vote.slot <= last]
+        return [vote.command for vote in self.votes_from(first, last)]
 
     def ends_before(self, ballot: Ballot) -> bool:
         return any(vote.ballot != ballot for vote in self.votes_from(self.commit_index + 1)[-1:])
 
     def ballots(self) -> list[Ballot]:
-        runs = groupby(vote and vote.ballot for vote in self.slots)
+        runs = groupby([vote and vote.ballot for vote in self.slots])
         return [ballot for ballot, _ in runs if ballot is not None]
 
     def highest_ballot(self) -> Ballot | None:
-        return max((vote.ballot for vote in self.votes_from(1)), default=None)
+        return max(self.ballots(), default=None)
 
     def is_whole(self, last: int) -> bool:
-        return len(self.commands(1, last)) == last
+        return last <= len(self.slots) and all(self.slots[:last])
+
+
+@lru_cache
+def _no_ops(ballot: Ballot, count: int) -> tuple[Vote, ...]:
+    return tuple(Vote(slot, ballot, NOOP) for slot in range(1, count + 1))
 
 
 @dataclass
@@ -88,10 +96,15 @@ class MultiPaxosLogDriver(LogDriver, MultiPaxosCluster):
         self._other: _Pair | None = None
         self._ballot = Ballot(settings.get("start_round", 1), 1)
         if chosen := settings.get("start_index", 0):
-            for log in (self._pair.log, self._pair.plain):
-                log.vote(Run(self._ballot, 1, [NOOP] * chosen))
-                log.commit_index = chosen
+            self._pair.log.vote(Run(self._ballot, 1, [NOOP] * chosen))
+            self._pair.log.commit_index = chosen
+            self._pair.plain = _PlainLog([*_no_ops(self._ballot, chosen)], chosen)
         self._past_reads: list[Callable[[], None]] = []
+
+    def _make_hosts(self, nodes: int, seed: int, settings: Mapping[str, Any]) -> Mapping[int, Host]:
+        """The driver does not use the node, so it need not start from a long log."""
+        others = {name: settings[name] for name in settings if name not in STARTS[self.protocol]}
+        return super()._make_hosts(nodes, seed, others)
 
     def operate(self, kind: str, random: Random) -> None:
         """Make an operation of some kind, with drawn arguments."""

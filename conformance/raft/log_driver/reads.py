@@ -91,6 +91,8 @@ class Reads(FollowedNode):
         self._watch(found.terms, found.commands)
         count = len(found.terms)
         fitting = min(self._plain().batch_length(first, last, max_bytes), self._max_entries)
+        if count == fitting:
+            return
         # A larger read need only have a whole batch. A conflict also ends the batches before it.
         whole = min(max_bytes, self._config.max_batch_bytes)
         least = min(self._plain().batch_length(first, last, whole), fitting)

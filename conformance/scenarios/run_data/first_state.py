@@ -8,12 +8,19 @@ No command is applied yet. So the specs start with empty logs, and count from th
 """
 
 from collections.abc import Callable, Mapping
+from functools import cache
 from random import Random
 from types import ModuleType
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from ionian.impl.host.host import Host
 from ionian.impl.simulation.cluster import SimulatedCluster
+
+if TYPE_CHECKING:
+    from ionian.impl.host import MultiPaxosHost
+    from ionian.impl.multi_paxos import Node
+else:  # `--against` mixes the class below into the hosts of another revision
+    MultiPaxosHost = object
 
 STARTS = {
     "raft": ("start_term", "start_index"),
@@ -45,14 +52,40 @@ def starting_at(
         host = simulated._host(self, n, lambda limit: random(limit) if is_ready else 0, *others)
         host.crash()
         _WRITERS[self.protocol](core, host, **start)
+        if self.protocol == "multi-paxos" and "start_index" in start:
+            host = _after_no_ops(host, start["start_index"])
         is_ready = True
         host.restart()
-        while host.has_work():  # Multi-Paxos applies its no-ops
-            host.begin_write()
-            host.finish_write()
         return host
 
     return type("WithStart", (simulated,), {"_host": make_host})
+
+
+class _AfterNoOps(MultiPaxosHost):
+    """Extends a host, so that each state machine starts after the no-ops, as after a snapshot.
+
+    With a lowered limit, they would take hundreds of Readys after each restart.
+    """
+
+    start_index: int
+
+    def _make_node(self, applied: int = 0) -> Node:
+        return super()._make_node(max(applied, self.start_index))
+
+    def _begin(self) -> None:
+        super()._begin()
+        self.applied_index = self.start_index
+
+
+def _after_no_ops(host: Host, start_index: int) -> Host:
+    extended: Host = object.__new__(_extended(host.__class__))
+    vars(extended).update(vars(host), start_index=start_index)
+    return extended
+
+
+@cache
+def _extended(kind: type) -> type:
+    return type(kind.__name__, (_AfterNoOps, kind), {})
 
 
 def _write_raft(raft: ModuleType, host: Host, start_term: int = 1, start_index: int = 0) -> None:
