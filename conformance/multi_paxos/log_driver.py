@@ -7,10 +7,9 @@ for each slot, and the command of a chosen slot stays.
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from functools import lru_cache
 from itertools import groupby
 from random import Random
-from typing import Any, ClassVar
+from typing import Any, ClassVar, NamedTuple
 
 from ionian.conformance.multi_paxos.cluster import MultiPaxosCluster
 from ionian.conformance.scenarios.log_driver import LogDriver, draw_distance
@@ -23,17 +22,24 @@ from ionian.platforms.engine_lock import exclusive_methods
 _SUMMARIES = ("ballots", "highest_ballot")
 
 
+class _Cell(NamedTuple):
+    """A vote without its slot, so that a thousand equal ones can be one object."""
+
+    ballot: Ballot
+    command: bytes
+
+
 @dataclass
 class _PlainLog:
     """The meaning of each method of `Log`."""
 
-    slots: list[Vote | None] = field(default_factory=list)
+    slots: list[_Cell | None] = field(default_factory=list)
     commit_index: int = 0
 
     def vote(self, run: Run) -> None:
         self.slots += [None] * (run.last_slot - len(self.slots))
         for slot, command in enumerate(run.commands, run.first_slot):
-            self.slots[slot - 1] = Vote(slot, run.ballot, command)
+            self.slots[slot - 1] = _Cell(run.ballot, command)
 
     def commit_voted_in(self, ballot: Ballot, limit: int) -> None:
         for vote in self.slots[self.commit_index : limit]:
@@ -42,7 +48,8 @@ class _PlainLog:
             self.commit_index += 1
 
     def votes_from(self, slot: int, last: int | None = None) -> list[Vote]:
-        return [vote for vote in self.slots[slot - 1 : last] if vote is not None]
+        cells = enumerate(self.slots[slot - 1 : last], slot)
+        return [Vote(number, *cell) for number, cell in cells if cell is not None]
 
     def commands(self, first: int, last: int) -> list[bytes]:
         return [vote.command for vote in self.votes_from(first, last)]
@@ -51,7 +58,7 @@ class _PlainLog:
         return any(vote.ballot != ballot for vote in self.votes_from(self.commit_index + 1)[-1:])
 
     def ballots(self) -> list[Ballot]:
-        runs = groupby([vote and vote.ballot for vote in self.slots])
+        runs = groupby(cell and cell.ballot for cell, _ in groupby(self.slots))
         return [ballot for ballot, _ in runs if ballot is not None]
 
     def highest_ballot(self) -> Ballot | None:
@@ -59,11 +66,6 @@ class _PlainLog:
 
     def is_whole(self, last: int) -> bool:
         return last <= len(self.slots) and all(self.slots[:last])
-
-
-@lru_cache
-def _no_ops(ballot: Ballot, count: int) -> tuple[Vote, ...]:
-    return tuple(Vote(slot, ballot, NOOP) for slot in range(1, count + 1))
 
 
 @dataclass
@@ -98,7 +100,7 @@ class MultiPaxosLogDriver(LogDriver, MultiPaxosCluster):
         if chosen := settings.get("start_index", 0):
             self._pair.log.vote(Run(self._ballot, 1, [NOOP] * chosen))
             self._pair.log.commit_index = chosen
-            self._pair.plain = _PlainLog([*_no_ops(self._ballot, chosen)], chosen)
+            self._pair.plain = _PlainLog([_Cell(self._ballot, NOOP)] * chosen, chosen)
         self._past_reads: list[Callable[[], None]] = []
 
     def _make_hosts(self, nodes: int, seed: int, settings: Mapping[str, Any]) -> Mapping[int, Host]:

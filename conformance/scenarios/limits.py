@@ -110,11 +110,11 @@ def _lower(package: str, small: dict[int, int]) -> None:
         recompiled = lowered_code(module, small_limits(module))
         for owner in _namespaces(module):
             for name, value in vars(owner).items():
-                if is_changed(value) and not name.startswith("__"):
+                if type(value) is int and value in small and not name.startswith("__"):
                     change(owner, name, small[value])
         for function in _functions(module):
             defaults, named = function.__defaults__ or (), function.__kwdefaults__ or {}
-            if any(map(is_changed, (*defaults, *named.values()))):
+            if (defaults or named) and any(map(is_changed, (*defaults, *named.values()))):
                 defaults = tuple(small[v] if is_changed(v) else v for v in defaults)
                 named = {k: small[v] if is_changed(v) else v for k, v in named.items()}
                 change(function, "__defaults__", defaults)
