@@ -93,7 +93,8 @@ class Checker(PaxosChecker):
         )
         self._writing: dict[int, Sequence[RunOfSlots]] = {}
         """The votes that each node is writing."""
-        self._chosen = [translation.value(NOOP) for _ in range(self.origin.last_slot)]
+        no_ops = self.origin.last_slot
+        self._chosen = [translation.value(NOOP)] * no_ops if no_ops else []
         """What is chosen in the slots from the first on, up to the first gap."""
         self._in_slots: dict[Slot, Value] = {}
         self.command_counts = CommandCounts(messages.Propose)
@@ -184,7 +185,8 @@ class Checker(PaxosChecker):
         """Check the messages that left with an event, and the votes of a write that has ended."""
         if not sent and type(event) is events.BeginWrite:
             return
-        self._make_room(event, sent, written)
+        if sent or written:
+            self._make_room(event, sent, written)
         host, a = self.hosts[event.host], self.translation.acceptor(event.host)
         translated: list[tuple[str, SpecMessage]] = []
         for m in {_content(m): m for m in sent}.values():

@@ -6,14 +6,34 @@ was sent, because the checker finds the sender's state by that object.
 
 import pickle
 from collections.abc import Callable
+from dataclasses import fields, is_dataclass
 from functools import cache
 from typing import Any
 
 from ionian.impl.host.host import Host
 
+_LARGEST_SHARED = 256
+"""CPython has only one object for each number up to here."""
 
-def _pickled(message: Any) -> Any:
-    return pickle.loads(pickle.dumps(message))
+
+def _pickled(value: Any) -> Any:
+    """Records are rebuilt here, because `pickle` would import the class of each one twice."""
+    kind: Any = type(value)
+    if kind is int and 0 <= value <= _LARGEST_SHARED:
+        return value
+    if issubclass(kind, tuple) and hasattr(kind, "_make"):
+        return kind._make(map(_pickled, value))
+    if names := _field_names(kind):
+        copy = object.__new__(kind)
+        for name in names:
+            object.__setattr__(copy, name, _pickled(getattr(value, name)))
+        return copy
+    return pickle.loads(pickle.dumps(value))
+
+
+@cache
+def _field_names(kind: type) -> list[str]:
+    return [field.name for field in fields(kind)] if is_dataclass(kind) else []
 
 
 @cache

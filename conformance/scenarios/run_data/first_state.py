@@ -30,7 +30,7 @@ STARTS = {
 """The settings of each protocol."""
 _BITS = (8, 8, 16, 31, 32, 53, 62)
 """Where small integers end, in CPython and in the usual types."""
-_BITS_OF_SLOTS = (8, 8, 10)
+_BITS_OF_SLOTS = (8,)
 """Multi-Paxos has no snapshots, so its log must hold all earlier slots."""
 
 
