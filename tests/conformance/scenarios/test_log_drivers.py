@@ -211,7 +211,7 @@ WRONG_METHODS = {
     "an exact fit": Edit(LOG, "commands))), max_bytes)", "commands))), max_bytes - 1)"),
     "too many entries": Edit(LOG, "first + MAX_BATCH_ENTRIES - 1", "first + MAX_BATCH_ENTRIES"),
     "votes after the end": Edit(
-        "multi_paxos.log", "[slot - 1 :]", "[min(slot, len(self._ballots)) - 1 :]"
+        "multi_paxos.log", "[slot - 1 : last]", "[min(slot, len(self._ballots)) - 1 : last]"
     ),
     "whole after the end": Edit("multi_paxos.log", "last <= len(self._ballots) and ", ""),
 }  # fmt: skip
