@@ -10,8 +10,8 @@ import sys
 from contextlib import suppress
 from functools import cache
 from pathlib import Path
-from types import ModuleType, NoneType
-from typing import Any
+from types import GenericAlias, ModuleType, NoneType, UnionType
+from typing import Any, TypeAliasType, get_args
 
 from ionian.model_check.prove_code.values.run import running
 from ionian.type_hints import annotations_of, resolved
@@ -24,7 +24,7 @@ def type_hints(cls: type) -> dict[str, Any]:
         if written := annotations_of(base):
             parameters = {each.__name__: each for each in getattr(base, "__type_params__", ())}
             names = {**vars(base), **_names_in(base.__module__), **parameters}
-            found |= {name: resolved(each, names) for name, each in written.items()}
+            found |= {name: _expanded(resolved(each, names)) for name, each in written.items()}
     return found
 
 
@@ -33,10 +33,21 @@ def type_in(module: str, annotation: object) -> object:
     if isinstance(annotation, type):
         return annotation
     try:
-        found = resolved(annotation, _names_in(module))
+        found = _expanded(resolved(annotation, _names_in(module)))
     except NameError, AttributeError, TypeError, SyntaxError:
         return None
     return None if found is NoneType else found
+
+
+def _expanded(type_: Any, within: tuple[TypeAliasType, ...] = ()) -> Any:
+    """With the value of each `type` statement in place of its name, unless it refers to itself."""
+    if isinstance(type_, TypeAliasType) and not (type_.__type_params__ or type_ in within):
+        with running(None), suppress(NameError):  # only type checkers may know the value
+            return _expanded(type_.__value__, (*within, type_))
+    parts = tuple(_expanded(each, within) for each in get_args(type_))
+    if isinstance(type_, UnionType):
+        return UnionType[parts]  # type: ignore[misc]
+    return GenericAlias(type_.__origin__, parts) if type(type_) is GenericAlias else type_
 
 
 def _names_in(name: str) -> dict[str, object]:

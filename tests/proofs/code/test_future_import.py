@@ -2,6 +2,7 @@
 
 import ast
 import json
+import re
 
 import pytest
 
@@ -58,3 +59,13 @@ def test_an_annotated_constant_and_an_alias_keep_the_proof_and_its_cache(tmp_pat
     assert (first["verdict"], second["verdict"]) == ("partly_proved", "partly_proved")
     assert not any(each["reused"] for each in first["obligations"])
     assert any(each["reused"] for each in second["obligations"])
+
+
+def test_the_type_of_an_option_or_of_a_message_may_be_an_alias(tmp_path):
+    copy = Repository(tmp_path / "copy")
+    for file, fields in ("config", "id|learners"), ("messages", "sender"):
+        path = copy.folder / f"impl/paxos/{file}.py"
+        text, count = re.subn(rf"(    ({fields}): (tuple\[)?)int\b", r"\1Id", path.read_text())
+        assert count
+        path.write_text(text.replace("\n@dataclass", "type Id = int\n@dataclass", 1))
+    assert proof_of(copy, "paxos")["verdict"] == "partly_proved"
