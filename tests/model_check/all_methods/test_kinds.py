@@ -41,7 +41,8 @@ def test_each_base_of_sorts_has_a_sort():
 
 
 def test_each_name_for_annotations_is_used():
-    no_annotations = {"Protocol", "Scope", "State", "Step", "ThoroughScope", "Rung", "NotEnabled"}
+    no_annotations = {"Protocol", "Scope", "State", "Step", "NotEnabled"}
+    no_annotations |= {"ThoroughScope", "Rung", "Recovery"}  # the values of a class's settings
     names = {name for name in language.__all__ if name[0].isupper() and "Error" not in name}
     used = {word for seed in SEEDS[:100] for word in re.findall(r"\w+", draft_of(seed).text)}
     assert names - no_annotations - used == set()
