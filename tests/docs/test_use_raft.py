@@ -101,7 +101,12 @@ def test_the_counter_from_a_wheel_outside_the_checkout(tmp_path):
     names = set(re.findall(r"(.*)==", installed))
     assert names - {"pip", "setuptools"} == {"ionian", "msgspec"}
     everything = "\n".join([*blocks("python"), "test_counter()", *blocks("python", OBJECTS)])
-    assert run([programs / "python", "-c", on_free_ports(everything)]).stderr == ""
+    done = run([programs / "python", "-c", on_free_ports(everything)])
+    assert done.stderr == (
+        "node 1: data/restored is restored with from_backup; remove that option before the next "
+        "start. To restore again, name a new folder\n"
+    )
+    assert done.returncode == 0
     refusal = run([programs / "ionian", "list"])
     assert (refusal.returncode, "without --no-deps" in refusal.stderr) == (2, True)
     follow_the_terminals(programs / "python", tmp_path / "demo", environment)
