@@ -198,6 +198,24 @@ def only_a_lagging_candidate_ticks(c: MultiPaxosCluster) -> None:
     _demand_win(c, 3, 2)
 
 
+@with_settings(**_BRISK, check_quorum=False)
+def candidate_asks_again_after_a_vote(c: MultiPaxosCluster) -> None:
+    """Between its promises to n3, n2 replaces a vote: first as a leader, and then as a follower."""
+    c.lead(1, 2)
+    c.choose(1, 2)
+    c.isolate(1)
+    c.lead(3, 2)
+    c.crash(3)
+    c.lead(2, 1)
+    c.work(2)
+    c.isolate(3)
+    c.restart(3)
+    c.lead(3, 2)
+    c.tell(3, 2)
+    c.reboot(3)
+    c.lead(3, 2)
+
+
 ELECTION_SCENARIOS = (
     only_candidates_tick,
     clocks_stop_after_an_election,
@@ -212,5 +230,6 @@ ELECTION_SCENARIOS = (
     candidate_after_a_slow_election,
     lagging_candidate_is_needed,
     only_a_lagging_candidate_ticks,
+    candidate_asks_again_after_a_vote,
 )
 """The runs, for three nodes."""

@@ -141,6 +141,8 @@ def loaded_mutants(core):
         ("raft", "snapshot_reported: p.probe(p.next_index)"),
         ("multi_paxos", "Node._prepare: and self._timer.is_running()"),
         ("multi_paxos", "_overdue: and p.run.first_slot <= last_slot"),
+        ("multi_paxos", "Node._accept: self._drop_reports()"),
+        ("multi_paxos", "Node._promised: self._drop_reports()"),
         ("multi_paxos", "Node.tick: self._reads.tick()"),
         ("multi_paxos", "Leadership.count: del self._pending[commit + 1]"),
         ("multi_paxos", "ignores: self._requests[m.sender] += 1"),
