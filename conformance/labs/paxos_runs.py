@@ -24,7 +24,6 @@ from ionian.conformance.scenarios.random_runs.single_events import RandomEvents
 from ionian.impl import paxos
 from ionian.impl.host import Host, events
 from ionian.impl.paxos import Accept, Accepted, Ballot, Message, Phase, Prepare, Promise, Proposal
-from ionian.impl.paxos.checks import LIMIT
 from ionian.language.errors import nearest_or
 from ionian.model_check.traces.reasons import Reason
 from ionian.spec.rules.paxos import ADOPT_THE_VALUE, ONE_VALUE
@@ -47,7 +46,8 @@ MEANS_PROMISED = (
 )
 _VALUES = (b"", b"x", b"y", b"z")
 _SPARE_BALLOTS, _MAX_BALLOTS = 5, 300
-_MAX_ROUND = LIMIT - 1
+_MAX_ROUND = 2**63 - 1
+"""No message can carry a higher one."""
 
 
 def cited(rule: Rule) -> str:
