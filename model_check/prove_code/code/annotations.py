@@ -11,7 +11,7 @@ from contextlib import suppress
 from functools import cache
 from pathlib import Path
 from types import GenericAlias, ModuleType, NoneType, UnionType
-from typing import Any, TypeAliasType, get_args
+from typing import Any, TypeAliasType, get_args, get_origin
 
 from ionian.model_check.prove_code.values.run import running
 from ionian.type_hints import annotations_of, resolved
@@ -47,7 +47,8 @@ def _expanded(type_: Any, within: tuple[TypeAliasType, ...] = ()) -> Any:
     parts = tuple(_expanded(each, within) for each in get_args(type_))
     if isinstance(type_, UnionType):
         return UnionType[parts]  # type: ignore[misc]
-    return GenericAlias(type_.__origin__, parts) if type(type_) is GenericAlias else type_
+    origin: Any = get_origin(type_)
+    return GenericAlias(origin, parts) if type(type_) is GenericAlias else type_
 
 
 def _names_in(name: str) -> dict[str, object]:
