@@ -3,6 +3,7 @@
 import asyncio
 import html
 import re
+from unittest.mock import patch
 
 from ionian.explorer.game.play import take_captions
 from ionian.explorer.versions import Asked
@@ -12,7 +13,9 @@ def get(site, link):
     """The status and the body of a page, after all redirections."""
     path, _, query = link.partition("?")
     scope = {"type": "http", "method": "GET", "path": path, "query_string": query.encode()}
-    answer = asyncio.run(site.answer(Asked({**scope, "headers": []}, b"")))
+    # A site watches each spec that its process has loaded, and earlier tests have edited theirs.
+    with patch.object(site.sources, "are_current", return_value=True):
+        answer = asyncio.run(site.answer(Asked({**scope, "headers": []}, b"")))
     if answer.status == 303:
         return get(site, answer.headers["location"])
     return answer.status, answer.body.decode()
