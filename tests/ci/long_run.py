@@ -89,7 +89,14 @@ def _file_of(ended):
 def main():
     parser = argparse.ArgumentParser(prog=".ci/long", description=__doc__, allow_abbrev=False)
     parser.add_argument("--minutes", type=float, default=240, help="the time limit (default: 240)")
+    parser.add_argument(
+        "--sample", type=int, metavar="N", help="only N cases of each test of soundness"
+    )
     options, for_pytest = parser.parse_known_args()
+    if options.sample is not None:
+        if options.sample < 1:
+            parser.error(f"--sample must be at least 1; got {options.sample}")
+        for_pytest.append(f"--long-sample={options.sample}")
     if not options.minutes > 0:
         parser.error(f"--minutes must be above 0; got {options.minutes:g}")
     for number in (signal.SIGINT, signal.SIGTERM):

@@ -112,6 +112,19 @@ def test_another_seed_or_other_code_starts_again(project):
 
 @pytest.mark.long
 @pytest.mark.needs("unix shell")
+def test_a_sample_has_each_test_of_soundness_and_a_larger_one_extends_it(project):
+    many = "@pytest.mark.parametrize('n', range(50))\ndef test_many(n): pass\n"
+    project.write("tests/proofs/code/test_many.py", TESTS + many)
+    status, first = project.run("-n0", "--sample", "2")
+    assert (status, len(first), first[-1]) == (0, 3, "test_sound")
+    assert project.run("-n0", "--sample", "2", seed=6)[1] != first
+    status, (further,) = project.run("-n0", "--sample", "3")
+    assert further not in first
+    assert "4 passed, 0 failed, 0 skipped, 0 left" in project.output
+
+
+@pytest.mark.long
+@pytest.mark.needs("unix shell")
 def test_the_limit_leaves_the_run_unfinished(project):
     assert project.run("--minutes", "0.1", "-k", "waits")[0] == 3
 
