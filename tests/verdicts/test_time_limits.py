@@ -104,7 +104,7 @@ def test_a_stopped_search_for_a_witness_speaks_of_no_violation(options, monkeypa
     limit = None if "diagrams" in options else 1
     answer = reach(Consensus, "len(self.chosen) == 1", max_time=limit, **options)
     assert answer.verdict == "inconclusive"
-    assert answer.checked.warnings[0].startswith("the witness seems reachable")
+    assert answer.checked.searches[0].warnings[0].startswith("the witness seems reachable")
     assert answer.caveats[0].fix == "no run to the witness so far"
 
 
