@@ -6,12 +6,14 @@ from dataclasses import dataclass
 from ionian.language import ir
 from ionian.language.errors import LeavesScope
 from ionian.language.source import class_text
+from ionian.language.values.context import activate
 from ionian.model_check.recovery.after_faults import LIVE, AfterFaults, lost_copy
 from ionian.model_check.recovery.result import BlockedStep
 from ionian.model_check.shared.explaining.refusal import nearest_of, places_reached
-from ionian.model_check.shared.running.evaluation import outcome
+from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.model_check.shared.running.history import projected
-from ionian.spec.language import NotEnabled, State, Step
+from ionian.spec.language import Map, NotEnabled, SpecError, State, Step
+from ionian.type_hints import signature_of
 
 
 @dataclass(frozen=True)
@@ -56,6 +58,22 @@ class Guards:
         """Whether a file is not that of the spec that has declared the check."""
         return file != class_text(self.after_faults.recovery.first_owner).source.file
 
+    def _original_allows(self, refused: _Refused) -> bool:
+        """A variant's guard often precedes the test of the role, and so refuses followers too."""
+        state, step = refused.state, refused.step
+        original = getattr(self.after_faults.recovery.first_owner, step.action, None)
+        arguments = dict(step.arguments)
+        if original is None or [*signature_of(original).parameters][1:] != [*arguments]:
+            return False
+        activate(self.protocol.context)
+        maps = frozenset(name for name, value in state.items() if isinstance(value, Map))
+        try:
+            with guarded(self.protocol, step, state):
+                original(self.protocol.frame(state, maps), *arguments.values())
+        except (NotEnabled, SpecError) as error:
+            return isinstance(error, LeavesScope)
+        return True
+
     def _place_of(self, refused: _Refused) -> ir.Place:
         return places_reached(self.protocol, refused.failure)[-1]
 
@@ -69,14 +87,15 @@ class Guards:
                     yield _Refused(state, step, failure)
 
     def _nearest(self, name: str, refused: Sequence[_Refused]) -> BlockedStep:
-        """The refusal of the step that passes the most guards."""
+        """The refusal of a step that the original allows, or else that passes the most guards."""
         if not refused:
             return BlockedStep(name, None)
 
-        def lines(each: _Refused) -> list[int]:
-            return [place.line for place in places_reached(self.protocol, each.failure)]
+        def nearness(each: _Refused) -> tuple[bool, list[int]]:
+            lines = [place.line for place in places_reached(self.protocol, each.failure)]
+            return self._is_new(self._place_of(each).file) and self._original_allows(each), lines
 
-        nearest = max(refused, key=lines)
+        nearest = max(refused, key=nearness)
         refusal = nearest_of(self.protocol, nearest.state, {nearest.step: nearest.failure})
         place = self._place_of(nearest)
         guards = (s for s in self.protocol.ir.action(name).body if isinstance(s, ir.Require))

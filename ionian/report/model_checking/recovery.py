@@ -45,7 +45,7 @@ def _evidence(result: RecoveryResult, alarm: Alarm) -> str:
     states = counted(alarm.following_states, "state")
     text = f"{states} can follow, and `{alarm.goal}` is never reached"
     if result.finding is Finding.NEVER:
-        return f"{text}; they meet no bound of the scope, and are certified"
+        return f"{text}; the scope cuts off none of their steps (certified)"
     if result.finding is Finding.FEWER_FAULTS:
         text += f" {bounds_in_words(result.origin, alarm)}"
     return text

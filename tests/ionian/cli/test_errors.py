@@ -37,6 +37,7 @@ REFUSALS = [
         ["check", "paxos", "--nodes", "3"],
         ["unknown option --nodes; did you mean `--acceptors`?"],
     ),
+    (["check", "raft", "--recovery"], ["--recovery; that is already the default"]),
     (["bmc", "raft", "--ballot", "3"], ["unknown option --ballot; did you mean `--terms`?"]),
     (["simulate", "multi-paxos", "--index", "3"], ["did you mean `--slots`?"]),
     (

@@ -12,7 +12,7 @@ from ionian.model_check.recovery.check import check_recovery
 from ionian.model_check.recovery.result import STUCK, Finding
 from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
 from ionian.model_check.shared.running.trace import first_invalid_step
-from ionian.spec.raft import Raft
+from ionian.spec.raft import Raft, Role
 from ionian.spec.raft_family.pre_vote import RaftWithPreVote
 from tests.model_check.recovery import edits
 
@@ -74,6 +74,15 @@ def test_an_edit(edit):
         assert first_invalid_step(protocol, result.alarm.trace) == ""
         assert result.alarm.trace.violates == STUCK
         assert len(result.alarm.trace.steps) <= 14
+
+
+@pytest.mark.long
+def test_a_new_guard_is_explained_at_the_leader():
+    (result,) = results_of(edits.WaitsForOldEntries)
+    refusal = result.alarm.blocked[0].refusal
+    assert refusal.step.action == "client_request"
+    roles = result.alarm.trace.states[-1]["role"]
+    assert roles[dict(refusal.step.arguments)["n"]] is Role.LEADER
 
 
 @pytest.mark.long
