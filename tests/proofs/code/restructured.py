@@ -318,6 +318,7 @@ REFACTORS = {
         ("log", "terms: list[int], commands: list[bytes]) -> None", "tail: list[Entry]) -> None"),
         ("log", "self._terms, self._commands, self._run = terms, commands,", "self._tail_entries, self._run = tail,"),
         ("log", "Entries(self.offset, self._terms, self._commands)", _TAIL),
+        ("log", "size(self._commands)", "size(self._tail().commands)"),
     ], calls=(*_COMMON, "ready, leading", "AppendEntries, not leading", "VoteReply, not leading"), copies_lines=True),
     "the votes are two sets": Restructured("raft", [
         ("state", '"votes",', '"granted", "refused",'),
