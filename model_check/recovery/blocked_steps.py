@@ -60,7 +60,8 @@ class Guards:
 
     def _original_allows(self, refused: _Refused) -> bool:
         """A variant's guard often precedes the test of the role, and so refuses followers too."""
-        state, step = refused.state, refused.step
+        state = refused.state
+        step = refused.step
         original = getattr(self.after_faults.recovery.first_owner, step.action, None)
         arguments = dict(step.arguments)
         if original is None or [*signature_of(original).parameters][1:] != [*arguments]:
