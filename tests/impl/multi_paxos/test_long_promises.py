@@ -22,8 +22,10 @@ def with_votes(count):
 def promises(n):
     """Those of all Readys, until the node is idle."""
     sent = []
-    while n.has_ready():
-        sent += done(n).messages_after_write
+    for _ in range(100):
+        if n.has_ready():
+            sent += done(n).messages_after_write
+    assert not n.has_ready()
     return [m for m in sent if type(m) is Promise]
 
 

@@ -191,6 +191,20 @@ def test_copies_of_an_open_run_do_not_starve_a_follower_that_lacks_chosen_ones()
     assert copies.count(1) >= 3
 
 
+def test_a_follower_that_votes_for_each_batch_catches_up_without_a_budget():
+    n = leader(check_quorum=False)
+    for _ in range(3):
+        slot = n.propose(bytes(8_000_000))
+        done(n)
+        vote(n, slot, voter=2)
+    n.step(Behind(FIRST, 3, 1, 0))
+    batches = [sent(n)]
+    for slot in (1, 2):
+        vote(n, slot, commit_index=slot)
+        batches.append(sent(n))
+    assert batches == [[1], [2], [3]]
+
+
 def up_to_date():
     return node(2, stored(FIRST, Run(FIRST, 1, [b"x"] * 4), commit_index=3), **ONE_BY_ONE)
 
