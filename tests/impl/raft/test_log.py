@@ -6,7 +6,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ionian.impl.raft import Entries, MemoryStorage, Snapshot
+from ionian.impl.raft import Entries, Members, MemoryStorage, Snapshot
 from ionian.impl.raft.log import MAX_BATCH_ENTRIES, Log, entries_from
 
 pytestmark = pytest.mark.inside
@@ -53,6 +53,22 @@ def test_what_was_handed_out_stays_as_it_is():
     persist(log, storage)
     assert (first.terms, second.terms) == ([2], [2, 2])
     assert storage.entries(1, 2).terms == [1, 3]
+
+
+def test_a_short_read_of_the_storage_is_not_joined_with_the_tail(monkeypatch):
+    log, _ = log_of([1, 1, 2], [3, 3])
+    entries = MemoryStorage.entries
+    monkeypatch.setattr(MemoryStorage, "entries", lambda s, first, _: entries(s, first, first))
+    assert log.entries(2, 5, 100) == Entries(2, [1], [b"1"])
+
+
+def test_a_configuration_that_is_kept_behind_the_snapshot_is_not_the_latest():
+    old, new = Members((1, 2)), Members((1, 2, 3))
+    storage = MemoryStorage()
+    storage.append(Entries(1, [1, 1, 1], [old.encode(), new.encode(), b"x"]))
+    log = Log(storage, (1,), 1 << 20)
+    log.load(Snapshot(3, 1, new.encode()))
+    assert (log.configurations.index, log.configurations.latest) == (3, new)
 
 
 def test_a_run_may_begin_in_storage_and_end_in_the_tail():

@@ -4,7 +4,7 @@ from dataclasses import FrozenInstanceError
 
 import pytest
 
-from ionian.impl.raft import Config, ConfigError, FollowerStatus, Raft, Role, UsageError
+from ionian.impl.raft import Config, ConfigError, Event, FollowerStatus, Raft, Role, UsageError
 from tests.impl.raft.cluster import Cluster
 
 pytestmark = pytest.mark.inside
@@ -73,6 +73,14 @@ def test_a_campaign_deposes_no_healthy_leader():
         assert [(c[n].leader, c[n].current_term) for n in c.ids] == [(1, 1)] * 3
 
 
+def test_a_tracer_sees_the_end_of_a_campaign():
+    seen = []
+    node = Cluster(pre_vote=False)[1]
+    node.tracer = lambda event, node, _: seen.append((event, node.role))
+    node.campaign()
+    assert seen == [(Event.DONE, Role.CANDIDATE)]
+
+
 def test_a_learner_may_not_campaign():
     c = with_commands(b"a", dynamic_members=True)
     c[1].change_members([1, 2], [3])
@@ -106,7 +114,7 @@ def test_the_members_at_the_applied_entry_are_known_at_the_start():
     assert (status.applied_members.voters, status.members.voters) == ((1, 2), (1, 2, 3))
 
 
-@pytest.mark.parametrize("applied", [-1, 3])
+@pytest.mark.parametrize("applied", [-1, 3, True])
 def test_an_applied_entry_must_be_stored(applied):
     with pytest.raises(ConfigError, match=rf"applied: {applied} is not an index in 0\.\.2"):
         resumed(with_commands(b"a"), 2, applied)

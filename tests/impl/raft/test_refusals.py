@@ -181,6 +181,15 @@ def test_a_failed_read_after_a_new_term_of_the_same_leader_ends_the_node(monkeyp
         node.ready()
 
 
+def test_a_failed_campaign_ends_the_node():
+    draws = [0]
+    node = Raft(Config(1, (1, 2, 3), pre_vote=False), MemoryStorage(), lambda _: draws.pop())
+    with pytest.raises(IndexError):
+        node.campaign()
+    with pytest.raises(NodeFailed):
+        node.campaign()
+
+
 def test_the_members_of_a_snapshot_come_with_an_empty_run():
     members = Members((1, 2, 3), learners=(4,))
     node, _ = node_with_log([], dynamic_members=True)
