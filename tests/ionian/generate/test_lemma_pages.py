@@ -64,9 +64,12 @@ for model in [*FOLDER.glob("chapters/**/*.py"), FOLDER.parent / "spec/raft.py"]:
     KNOWN.update(re.findall(r"^    (?:def )?(\w+)[(:]", model.read_text("utf-8"), re.MULTILINE))
 
 
+proof_of = cache(shipped_proof)
+
+
 @cache
 def needs_of(name):
-    return Needs(shipped_proof(name))
+    return Needs(proof_of(name))
 
 
 @pytest.mark.parametrize(
@@ -168,5 +171,5 @@ def test_a_page_omits_what_its_proof_inherits() -> None:
     for name in ("deployed-raft", "any-raft", "durable-raft"):
         for lemma in needs_of(name).stated:
             home = home_of(name, lemma)
-            assert formula(shipped_proof(home), lemma) == formula(shipped_proof(name), lemma)
+            assert formula(proof_of(home), lemma) == formula(proof_of(name), lemma)
             assert f"### `{lemma}`" in page_of(home).read_text(encoding="utf-8")
