@@ -1,7 +1,7 @@
-"""`python -m benchmarks.mutation.scopes raft`: does any unsafe mutant pass a plain check?
+"""`python -m benchmarks.mutation.scopes raft`: does a plain check refute each unsafe mutant?
 
-Each mutant replaces the spec in a copy of `spec/`, as a user's edit would, and gets the command
-`ionian check`. One that passes without a proof also gets `--thorough`. A violation there is a
+Each mutant replaces the spec in a copy of Ionian, as a user's edit would, and gets the command
+`ionian check`. One that has no proof and no run also gets `--thorough`. A violation there is a
 *miss* of the plain check, and the goal is to have none. The others are listed, to be read.
 
 The mutants are shuffled, so the first N are a fair sample. Each result is saved in
@@ -24,7 +24,10 @@ from typing import Any
 
 from benchmarks.mutation.spec_mutants import SpecMutant, mutants_of
 from benchmarks.page import ROOT, BenchmarkError, table
+from ionian.folders import FOLDERS
+from ionian.model_check.recovery.result import STUCK
 from ionian.platforms.files import write_file
+from ionian.version import __version__
 
 
 class Fate(StrEnum):
@@ -34,9 +37,14 @@ class Fate(StrEnum):
     SEARCHED = "VIOLATED in a listed scope"
     WALKED = "VIOLATED by walks, after the proof broke"
     VACUOUS = "INCONCLUSIVE, because it has lost a witness"
+    STUCK = "VIOLATED or INCONCLUSIVE, because it does not recover"
     PROVED = "PROVED"
-    NEITHER = "neither: status 0, but the proof breaks"
-    MISSED = "missed: status 0, but VIOLATED with --thorough"
+    UNPROVED = "INCONCLUSIVE, because the proof breaks"
+    MISSED = "missed: the same, but VIOLATED with --thorough"
+    PASSED = "missed: status 0 without a proof"
+
+
+_MISSES = (Fate.MISSED, Fate.PASSED)
 
 
 @dataclass(frozen=True)
@@ -50,26 +58,37 @@ class Finding:
 def finding_for(mutant: SpecMutant, spec: str, seconds: float) -> Finding:
     """Check a mutant of a shipped spec. `seconds` limits each scope of `--thorough`."""
     with tempfile.TemporaryDirectory() as folder:
-        copy = shutil.copytree(ROOT / "spec", Path(folder, "spec"))
-        (copy / f"{spec}.py").write_text(mutant.source, encoding="utf-8")
+        # A copy of `spec/` alone would count as the user's own, whose proof is retried for longer.
+        for name in ("ionian", *FOLDERS):
+            shutil.copytree(ROOT / name, Path(folder, name))
+        Path(folder, "spec", f"{spec}.py").write_text(mutant.source, encoding="utf-8")
         found = _checked(folder, spec)
         if found is None:
             return Finding(Fate.REJECTED)
+        if found.get("property") == STUCK:
+            return Finding(Fate.STUCK, found["recovery"][-1]["finding"])
         if found["verdict"] == "violated":
             fate = Fate.WALKED if found.get("walked_scopes") else Fate.SEARCHED
             return Finding(fate, _scope_of(found))
-        if found["verdict"] == "inconclusive":
+        if any(map(_is_lost_witness, found["caveats"])):
             return Finding(Fate.VACUOUS)
-        if found["proof"]["verdict"] == "proved":
-            return Finding(Fate.PROVED)
-        more = _checked(folder, spec, "--thorough", "--no-proof", "--max-time", str(seconds))
+        if found["verdict"] == "holds":
+            return Finding(Fate.PROVED if found["proof"]["verdict"] == "proved" else Fate.PASSED)
+        if not found["lost_proofs"]:
+            raise BenchmarkError(f"{mutant.name} has no row for this: {found['objection']}")
+        only_searches = ("--no-proof", "--no-recovery")
+        more = _checked(folder, spec, "--thorough", *only_searches, "--max-time", str(seconds))
     if more is None or more["verdict"] == "violated":
         return Finding(Fate.MISSED, _scope_of(more["rungs"][-1]) if more else Fate.REJECTED)
-    return Finding(Fate.NEITHER, found["proof"]["open"] or found["proof"]["refusal"])
+    return Finding(Fate.UNPROVED, found["proof"]["open"] or found["proof"]["refusal"])
+
+
+def _is_lost_witness(caveat: dict[str, Any]) -> bool:
+    return (caveat["kind"], caveat["effect"]) == ("never_reached", "not_green")
 
 
 def _checked(folder: str, *arguments: str) -> dict[str, Any] | None:
-    """The JSON of a check; None for an error of the spec. Python prefers the folder's `spec/`."""
+    """The JSON of a check; None for an error of the spec. Python prefers the folder's Ionian."""
     command = [sys.executable, "-m", "ionian", "check", *arguments]
     # A certificate changes no verdict, and the lemmas along a run are only for its reader.
     command += ["--no-certify", "--no-broken-lemmas", "--json", "-"]
@@ -99,7 +118,7 @@ def findings_for(
     try:
         for mutant in mutants:
             # The source has the scope list, so another list begins a new run.
-            key = _digest(f"{seconds} {mutant.source}")
+            key = _digest(f"{__version__} {seconds} {mutant.source}")
             if key not in known:
                 known[key] = vars(finding_for(mutant, spec, seconds))
                 write_file(saved, json.dumps(known, indent=1))
@@ -111,7 +130,7 @@ def findings_for(
 
 
 def summary(found: dict[str, Finding], total: int) -> str:
-    """The mutants by their fate, the scopes that have decided, and each that has no proof."""
+    """The mutants by their fate, the scopes that have decided, and each to be read."""
     fates = Counter(finding.fate for finding in found.values())
     rows = [(fate.value, str(fates[fate])) for fate in Fate]
     lines = [table([f"{len(found)} of {total} mutants", "number"], rows)]
@@ -119,7 +138,7 @@ def summary(found: dict[str, Finding], total: int) -> str:
     scopes = Counter(each.detail for each in refuted)
     lines += [f"refuted in {scope}: {count}" for scope, count in scopes.most_common()]
     for name, each in found.items():
-        if each.fate in (Fate.NEITHER, Fate.MISSED):
+        if each.fate in (Fate.STUCK, Fate.UNPROVED, *_MISSES):
             lines.append(f"{each.fate.name.lower()}: {name} ({each.detail})")
     return "\n".join(lines)
 
@@ -138,7 +157,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
     saved = asked.folder / f"checks-{asked.spec}.json"
     found = findings_for(mutants[: asked.mutants], asked.spec, asked.seconds, saved)
     print(summary(found, len(mutants)))
-    return int(any(finding.fate is Fate.MISSED for finding in found.values()))
+    return int(any(finding.fate in _MISSES for finding in found.values()))
 
 
 if __name__ == "__main__":

@@ -47,6 +47,21 @@ def test_a_mutant_is_checked_in_place_and_saved(tmp_path, monkeypatch):
     assert findings_for(mutants, "paxos", 1.0, tmp_path / "saved.json") == found
 
 
+@pytest.mark.long
+@pytest.mark.parametrize(
+    ("name", "fate"),
+    [
+        ("phase_1a: without self.prepares |= {Prepare(b)}", Fate.STUCK),
+        ("below: promised < b -> promised <= b", Fate.UNPROVED),
+        ("reports: b -> m.ballot", Fate.PROVED),
+        ("at_most: without or promised is None", Fate.REJECTED),
+    ],
+)
+def test_each_verdict_has_its_row(name, fate):
+    (mutant,) = [each for each in mutants_of(Path(inspect.getfile(Paxos))) if each.name == name]
+    assert scopes.finding_for(mutant, "paxos", 1.0).fate is fate
+
+
 @pytest.mark.parametrize("name", EDITS)
 def test_each_edit_for_the_walks_still_applies(name):
     assert edited(name) != Path(inspect.getfile(Raft)).read_text(encoding="utf-8")
