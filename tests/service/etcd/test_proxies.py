@@ -124,7 +124,10 @@ def test_the_probes_of_haproxy(proxy):
     def codes():
         with fetch(f"http://{proxy.http}/stats;csv") as page:
             rows = csv.DictReader(page.read().decode().splitlines())
-        found = [row["check_code"] for row in rows if row["svname"] == "member"]
-        return all(found) and found
+        probes = [row for row in rows if row["svname"] == "member"]
+        # HAProxy marks a probe that is under way with a star, and shows the code 0 for it.
+        is_running = any(probe["check_status"].startswith("*") for probe in probes)
+        found = [probe["check_code"] for probe in probes]
+        return not is_running and all(found) and found
 
     assert until(codes) == ["200"] * 3
