@@ -55,16 +55,25 @@ def test_workers_pass_the_states_of_the_short_test_on():
 @pytest.mark.inside
 @pytest.mark.needs("fork")
 @pytest.mark.parametrize("core", ["raft", "multi_paxos"])
-def test_it_has_the_scripts_and_the_run_of_each_recorded_mutant(core, made):
+def test_it_has_the_scripts_and_the_run_of_each_recorded_mutant(core, made, monkeypatch):
     from benchmarks.mutation.exhaustive import finder_of, mutants_of
     from benchmarks.mutation.places import named_runs
 
     runs = IMPLEMENTATIONS[core]
-    Campaign(runs, quick=True).go(range(SEEDS))
     named = named_runs(runs)
-    wanted = {*filter(None, map(finder_of, mutants_of(runs))), *(n for n in named if "/" in n)}
-    assert len(wanted) > 80
-    assert [name for name in wanted if name_of(named[name]) not in made] == []
+    # A mutant of the log is an edit of the log, for which the short test has more runs.
+    of_the_log, others = set(), {name for name in named if "/" in name}
+    for mutant in filter(finder_of, mutants_of(runs)):
+        (of_the_log if mutant.function.file.name == "log.py" else others).add(finder_of(mutant))
+    assert len(of_the_log | others) > 80
+
+    def missing(wanted):
+        Campaign(runs, quick=True).go(range(SEEDS))
+        return [name for name in wanted if name_of(named[name]) not in made]
+
+    assert missing(others) == []
+    monkeypatch.setattr("ionian.conformance.scenarios.runs.has_edited_log", lambda _: True)
+    assert missing(of_the_log) == []
 
 
 def test_its_verdict_names_the_full_test(capsys, tmp_path):
