@@ -12,6 +12,7 @@ from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, field, replace
 from functools import partial
 
+from ionian.errors import InternalError
 from ionian.language.errors import is_shipped
 from ionian.model_check.checking.proof_outcome import ProofOutcome
 from ionian.model_check.prove.hints.proof_hints import read_hints, with_supports
@@ -40,6 +41,8 @@ TIMEOUT = 2.0
 type Load = Callable[[], type[Protocol]]
 type Supports = Mapping[str, tuple[Support, ...]]
 """The lemmas that some discharged obligations have used, by their labels."""
+type _Round = tuple[frozenset[str], frozenset[tuple[Obligation, frozenset[str] | None]]]
+"""The excluded lemmas, and each missing obligation with the properties that it is about."""
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -156,11 +159,13 @@ class _Search:
     failures: list[Discharge] = field(default_factory=list)
     needed: set[str] = field(default_factory=set)
     """The goals and all that they use. It only grows between two failures, so the search ends."""
+    rounds: set[_Round] = field(default_factory=set)
 
     def run(self, solvers: Solvers) -> frozenset[str]:
         """The goals that are proved. There are none if a required one fails."""
         earlier = solvers.handover.take()
         while self._left() and (missing := self._missing()):
+            self._begin_round(missing)
             count = len(self.discharged.keys() | missing)
 
             def poll(count: int = count) -> None:
@@ -172,7 +177,8 @@ class _Search:
             for each in () if self.failures else missing:
                 if (support := earlier.get(each.label)) is not None:
                     self.discharged[each] = Discharge(each, "unsat", support=support)
-            queue = [each for each in missing if each not in self.discharged]
+            # Definedness is missing again if it must cover other properties. Equality ignores that.
+            queue = [o for o in missing if o.lemma == DEFINED or o not in self.discharged]
             failure = first_open(self.task, queue, solvers.jobs, self.discharged, poll)
             if failure is None:
                 continue
@@ -184,6 +190,13 @@ class _Search:
                 return frozenset()
             self._exclude(blamed)
         return self._left()
+
+    def _begin_round(self, missing: list[Obligation]) -> None:
+        """A round that repeats an earlier one would be repeated forever, and spend no effort."""
+        this = (self.task.excluded, frozenset((each, each.about) for each in missing))
+        if this in self.rounds:
+            raise InternalError(f"the proof makes no progress at {missing[0].label}")
+        self.rounds.add(this)
 
     def _supports(self) -> Supports:
         """Without definedness, whose labels do not say which properties it is about."""
