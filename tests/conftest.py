@@ -28,11 +28,10 @@ from tests.tiers import (
     LEFT_OUT,
     is_all_in_later_tiers,
     is_in_second_tier,
-    is_left_to_long_tests,
     missing_marker,
 )
 
-pytest_plugins = ["tests.renewal"]
+pytest_plugins = ["tests.renewal", "tests.ci.rotation"]
 
 # A worker holds a million objects that stay: compilers, formulas, specs. Looking through them all
 # for garbage every few hundred new ones is a tenth of the tests' time.
@@ -91,7 +90,8 @@ def pytest_configure(config):
 
 def _is_plain(config):
     names_no_file = config.args_source is pytest.Config.ArgsSource.TESTPATHS
-    return names_no_file and config.option.markexpr == "not long" and not config.option.keyword
+    chooses = config.option.keyword or config.option.sample or config.option.markexpr != "not long"
+    return names_no_file and not chooses
 
 
 def pytest_ignore_collect(collection_path, config):
@@ -115,8 +115,6 @@ def pytest_make_collect_report(collector):
 
 
 def pytest_itemcollected(item):
-    if is_left_to_long_tests(item):
-        item.add_marker("long")
     if is_in_second_tier(item):
         item.add_marker("second_tier")
     if reason := needs.why_skipped(n for mark in item.iter_markers("needs") for n in mark.args):

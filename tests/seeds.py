@@ -28,8 +28,3 @@ def shifted(seeds):
     if isinstance(seeds, range):
         return range(seeds.start + offset, seeds.stop + offset, seeds.step)
     return seeds + offset
-
-
-def in_turn(cases, turns):
-    """A share of many similar cases that are too expensive for one run. The seed chooses it."""
-    return list(cases)[SEED % turns :: turns]

@@ -90,13 +90,6 @@ def test_only_a_plain_run_says_what_it_has_left_out(words, count):
     assert printed.splitlines().count(LEFT_OUT) == count
 
 
-@pytest.mark.one_in(3)
-@pytest.mark.parametrize("position", range(7))
-def test_every_third_case_stays_and_the_others_are_long(position, request):
-    is_long = request.node.get_closest_marker("long") is not None
-    assert is_long == (position not in (0, 3, 6))
-
-
 def test_the_longest_path_decides_the_part():
     assert all((TESTS / path).exists() for paths in PARTS.values() for path in paths)
     folders = ["spec", "language", "service/replica/disk", "a_new_folder"]

@@ -133,15 +133,6 @@ def is_all_in_later_tiers(file):
     return bool(re.search(r"^pytestmark = .*mark\.(slow|inside|long)", _text(file), re.MULTILINE))
 
 
-def is_left_to_long_tests(item):
-    """Whether the marker `one_in` leaves out this case. The first case always stays."""
-    marker = item.get_closest_marker("one_in")
-    if marker is None:
-        return False
-    position = max(item.callspec.indices.values())
-    return position % marker.args[0] != 0
-
-
 def long_except(quick, cases):
     """The cases of one parameter. Some stand for their kind, and the others are long tests."""
     cases = list(cases)

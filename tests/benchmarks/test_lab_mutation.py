@@ -12,7 +12,6 @@ pytestmark = [pytest.mark.slow, pytest.mark.inside]
 
 
 @pytest.mark.parametrize("solution", [*SOLUTIONS["paxos"], *SOLUTIONS["raft"]])
-@pytest.mark.one_in(3)
 def test_a_mutant_without_a_reason_fails(solution, tmp_path):
     lab = solution.partition("_")[0]
     file = write(tmp_path, lab, handlers=solution)

@@ -2,15 +2,12 @@
 
 import faulthandler
 import json
-import random
 import signal
 from collections import defaultdict
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
 import pytest
-
-from tests.seeds import SEED
 
 FIRST = (
     "tests/model_check/all_methods/",
@@ -65,18 +62,7 @@ def rank(test):
     return next((n for n, folder in enumerate(FIRST) if test.startswith(folder)), len(FIRST))
 
 
-def sample_of(tests, count):
-    """Up to so many cases of each function among the tests of soundness. The seed chooses them."""
-    families = defaultdict(list)
-    for test in sorted(test for test in tests if test.startswith(FIRST)):
-        families[test.partition("[")[0]].append(test)
-    for name, cases in families.items():
-        random.Random(f"{SEED} {name}").shuffle(cases)
-    return {test for cases in families.values() for test in cases[:count]}
-
-
 def pytest_addoption(parser):
-    parser.addoption("--long-sample", type=int, help="see --sample of .ci/long")
     parser.addoption("--long-record", metavar="FOLDER", help="the state of .ci/long")
     parser.addoption("--long-known", type=int, help="how many tests earlier runs have ended")
     parser.addoption("--long-limit", type=int, default=_LIMIT_SECONDS, help="seconds for each test")
@@ -108,9 +94,6 @@ def pytest_runtest_protocol(item):
 @pytest.hookimpl(trylast=True)  # after `-m` and `-k`
 def pytest_collection_modifyitems(config, items):
     record = Record(config.option.long_record)
-    if config.option.long_sample:
-        chosen = sample_of((i.nodeid for i in items), config.option.long_sample)
-        items[:] = (i for i in items if i.nodeid in chosen)
     if getattr(config, "workerinput", {}).get("workerid", "gw0") == "gw0":
         record.selection_file.write_text(json.dumps([i.nodeid for i in items]), encoding="utf-8")
     # A worker that replaces a crashed one must collect the same tests as the first ones did.

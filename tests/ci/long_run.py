@@ -47,9 +47,7 @@ def run_pytest(record, folder, seconds, arguments):
     known = record.ended()
     record.keep_only(known)  # a run that was killed may have left half a line
     record.selection_file.unlink(missing_ok=True)
-    # The usual distribution would let the second worker begin in the middle of the order.
-    command = [sys.executable, "-m", "pytest", "-m", "long", "-n2", "--dist=load"]
-    command += ["--maxschedchunk=1", "-p", "tests.ci.long_record"]
+    command = [sys.executable, "-m", "pytest", "-n2", "-p", "tests.ci.long_record"]
     command += [f"--long-record={folder}", f"--long-known={len(known)}", *arguments]
     process = subprocess.Popen(command, stdin=subprocess.DEVNULL, start_new_session=True)
     try:
@@ -79,7 +77,7 @@ def report(ended, left, folder):
     if counts["failed"]:
         yield f"{Record(folder).failures_file} has the failures. These commands repeat them:"
     for test in (each.test for each in ended if each.outcome == "failed"):
-        yield f"IONIAN_SEED={SEED} .venv/bin/pytest -n0 -m long {shlex.quote(test)}"
+        yield f"IONIAN_SEED={SEED} .venv/bin/pytest -n0 -m '' {shlex.quote(test)}"
 
 
 def _file_of(ended):
@@ -90,13 +88,16 @@ def main():
     parser = argparse.ArgumentParser(prog=".ci/long", description=__doc__, allow_abbrev=False)
     parser.add_argument("--minutes", type=float, default=240, help="the time limit (default: 240)")
     parser.add_argument(
-        "--sample", type=int, metavar="N", help="only N cases of each test of soundness"
+        "--sample", type=int, metavar="N", help="N cases of every test function, long or not"
     )
     options, for_pytest = parser.parse_known_args()
-    if options.sample is not None:
-        if options.sample < 1:
-            parser.error(f"--sample must be at least 1; got {options.sample}")
-        for_pytest.append(f"--long-sample={options.sample}")
+    if options.sample is None:
+        # The usual distribution would let the second worker begin in the middle of the order.
+        choice = ["-m", "long", "--dist=load", "--maxschedchunk=1"]
+    elif options.sample >= 1:
+        choice = [f"--turn={SEED}", f"--sample={options.sample}"]
+    else:
+        parser.error(f"--sample must be at least 1; got {options.sample}")
     if not options.minutes > 0:
         parser.error(f"--minutes must be above 0; got {options.minutes:g}")
     for number in (signal.SIGINT, signal.SIGTERM):
@@ -105,7 +106,7 @@ def main():
     folder.mkdir(parents=True, exist_ok=True)
     record = Record(folder)
     known = len(record.ended())
-    status = run_pytest(record, folder, options.minutes * 60, for_pytest)
+    status = run_pytest(record, folder, options.minutes * 60, [*choice, *for_pytest])
 
     is_collected = record.selection_file.exists()
     selected = set(json.loads(record.selection_file.read_bytes()) if is_collected else ())

@@ -13,6 +13,7 @@ from tests import seeds
 from tests.ci.times import read_junit, time_by_folder
 from tests.tiers import ROOT
 
+TOOLS = ("times.py", "long_run.py", "long_record.py", "rotation.py", "errata.toml")
 TESTS = """
 import os, pathlib, time, pytest
 (pytestmark := pytest.mark.long)  # `tiers.py` would read a plain assignment as that of this file
@@ -44,7 +45,8 @@ class Project:
         self.write(".gitignore", "log\nwaiting\nmay-end\n.long-tests\n__pycache__\n")
         self.write("tests/a/test_others.py", TESTS + OTHERS)
         self.write("tests/proofs/code/test_sound.py", TESTS + SOUND)
-        for name in ("seeds.py", "ci/times.py", "ci/long_run.py", "ci/long_record.py"):
+        self.write("conftest.py", "pytest_plugins = ['tests.ci.rotation']\n")
+        for name in ("seeds.py", *(f"ci/{name}" for name in TOOLS)):
             self.write(f"tests/{name}", (ROOT / "tests" / name).read_text())
         who = "-c user.name=test -c user.email=test@localhost"
         script = f"git init -q && git add . && git {who} commit -qm test"
@@ -112,15 +114,16 @@ def test_another_seed_or_other_code_starts_again(project):
 
 @pytest.mark.long
 @pytest.mark.needs("unix shell")
-def test_a_sample_has_each_test_of_soundness_and_a_larger_one_extends_it(project):
-    many = "@pytest.mark.parametrize('n', range(50))\ndef test_many(n): pass\n"
-    project.write("tests/proofs/code/test_many.py", TESTS + many)
+def test_a_sample_has_each_function_and_a_larger_one_extends_it(project):
+    many = "@pytest.mark.parametrize('n', range(120))\ndef test_many(n): pass\n"
+    project.write("tests/a/test_others.py", TESTS + many)
+    project.write("tests/a/test_quick.py", TESTS.replace("pytestmark", "_") + SOUND)
     status, first = project.run("-n0", "--sample", "2")
-    assert (status, len(first), first[-1]) == (0, 3, "test_sound")
+    assert (status, len(first), first.count("test_sound")) == (0, 4, 2)
     assert project.run("-n0", "--sample", "2", seed=6)[1] != first
     status, (further,) = project.run("-n0", "--sample", "3")
     assert further not in first
-    assert "4 passed, 0 failed, 0 skipped, 0 left" in project.output
+    assert "5 passed, 0 failed, 0 skipped, 0 left" in project.output
 
 
 @pytest.mark.long

@@ -97,7 +97,6 @@ def test_each_option_of_python_has_a_case():
 
 @pytest.mark.slow
 @pytest.mark.parametrize("parts", ACCEPTED)
-@pytest.mark.one_in(3)
 def test_what_is_accepted_changes_no_result(parts, load_spec, brief_cross_check):
     right = load_spec(spec(**parts)).Spec()
     wrong = load_spec(spec(**parts, safe="len(self.claims) < 2")).Spec()

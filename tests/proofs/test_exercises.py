@@ -80,7 +80,6 @@ def test_it_fails_as_shipped(exercise, capsys):
 @pytest.mark.slow
 @each_exercise
 @pytest.mark.usefixtures("brief_cross_check")
-@pytest.mark.one_in(9)
 def test_it_passes_with_the_solution(exercise, tmp_path, capsys):
     assert exercise.prove_with(exercise.solution, tmp_path) == 0
     assert "not a proof" not in capsys.readouterr().out

@@ -104,7 +104,7 @@ def is_refused(name, fault):
     "name",
     [pytest.param(n, marks=pytest.mark.long if n == "raft" else pytest.mark.slow) for n in SHIPPED],
 )
-@pytest.mark.one_in(2)
+@pytest.mark.slow
 def test_the_verdict_states_each_theorem_and_its_assumptions(name, capsys):
     assert run(["prove", name, "--liveness", "--workers", "1"]) == 0
     printed = " ".join(capsys.readouterr().out.split())

@@ -16,7 +16,6 @@ from ionian.proofs.paxos.proof import PaxosProof
 from ionian.proofs.raft.proof import RaftProof
 from ionian.spec.language import Protocol, Scope, lemma
 from tests.proofs.test_prove import proved
-from tests.seeds import in_turn
 
 # --- What is taken away is missed
 
@@ -146,7 +145,7 @@ def test_what_served_before_is_tried_where_there_are_other_paths() -> None:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("rule", in_turn(RAFT_RULES, 5))
+@pytest.mark.parametrize("rule", RAFT_RULES)
 def test_only_actions_that_a_rule_governs_fail_without_it(rule: str, tmp_path) -> None:
     status, found = proved("raft", "--without", rule, tmp_path=tmp_path, jobs=2)
     failing = {o["action"] for o in found["obligations"] if o["result"] != "unsat"}

@@ -36,7 +36,6 @@ EXTENT = {
 @pytest.mark.parametrize(
     ("spec", "protocol"), [("paxos", PaxosProof), ("raft", RaftProof)], ids=["paxos", "raft"]
 )
-@pytest.mark.one_in(2)
 def test_the_shipped_proofs_go_through(
     spec: str, protocol: type[Protocol], tmp_path, capsys
 ) -> None:

@@ -131,7 +131,7 @@ def test_agreement_is_not_needed_by_a_promise(capsys):
     "name",
     [pytest.param(n, marks=() if n in ("voting", "paxos") else pytest.mark.slow) for n in SHIPPED],
 )
-@pytest.mark.one_in(3)
+@pytest.mark.slow
 def test_every_lemma_has_a_step_that_goes_wrong_without_it(name):
     needs = Needs(shipped_proof(name))
     assert provable_part(lambda: needs.protocol) is needs.protocol, "`why` relies on this"

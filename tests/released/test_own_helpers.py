@@ -63,7 +63,6 @@ def subclass(path, kind, name, variant):
 @pytest.mark.slow
 @pytest.mark.parametrize("variant", [False, True])
 @pytest.mark.parametrize("kind", MEMBERS)
-@pytest.mark.one_in(3)
 def test_an_own_member_replaces_no_helper_of_the_spec(tmp_path, kind, variant):
     scope = Scope(node=1, term=1, index=1, value=1, reads=1)
     other = subclass(tmp_path / "other.py", kind, "unrelated", variant)
@@ -78,7 +77,6 @@ def test_an_own_member_replaces_no_helper_of_the_spec(tmp_path, kind, variant):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", [*OF_SPECS, *OF_PROOFS])
-@pytest.mark.one_in(3)
 def test_an_own_helper_changes_no_lemma_and_no_history(tmp_path, name):
     spec = subclass(tmp_path / "own.py", "helper", name, variant=False)
     proof, shipped = with_inherited(lambda: spec), shipped_proof("deployed-raft")

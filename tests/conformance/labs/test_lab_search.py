@@ -29,7 +29,6 @@ def only_the_search(monkeypatch, unshortened):
 
 
 @pytest.mark.parametrize("name", SEARCHED_MISTAKES)
-@pytest.mark.one_in(2)
 def test_a_mistake_fails_under_its_rule(name, tmp_path):
     stage, rule, edits = SEARCHED_MISTAKES[name]
     assert f"Rule: {rule}" in report_on(write(tmp_path, stage_named(stage).lab, edits), stage)

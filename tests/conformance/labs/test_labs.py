@@ -30,7 +30,6 @@ def test_a_solution_passes_the_last_stage(lab, tmp_path):
 
 
 @with_each_style
-@pytest.mark.one_in(9)
 def test_another_style_passes_the_first_runs(lab, edits, tmp_path, few_runs):
     assert_stage(write(tmp_path, lab, edits), stages_of(lab)[-1])
 
@@ -43,7 +42,6 @@ def test_another_style_passes_each_stage(lab, edits, tmp_path):
 
 
 @pytest.mark.parametrize("name", MISTAKES)
-@pytest.mark.one_in(9)
 def test_a_mistake_fails_under_its_rule(name, tmp_path, unshortened):
     stage, rule, edits = MISTAKES[name]
     report = report_on(write(tmp_path, stage_named(stage).lab, edits), stage)

@@ -103,7 +103,6 @@ DOUBLES = {
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", DOUBLES)
-@pytest.mark.one_in(3)
 def test_the_first_seed_finds_a_doubled_command(name):
     edits = DOUBLES[name]
     with edited(*edits):

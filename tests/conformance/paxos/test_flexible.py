@@ -111,7 +111,6 @@ MUTANTS = {
 @pytest.mark.mutants
 @pytest.mark.parametrize("name", MUTANTS)
 @pytest.mark.parametrize("nodes", [3, pytest.param(ANY_SIZE, marks=pytest.mark.long)])
-@pytest.mark.one_in(3)
 def test_a_mutant_is_refuted_and_diverges(name, nodes):
     edit, call = MUTANTS[name]
     with edited(edit):

@@ -97,7 +97,6 @@ def assert_conforms(seeds):
     "seeds", [(), pytest.param((1, 5), marks=pytest.mark.long)], ids=["few runs", "many runs"]
 )
 @pytest.mark.parametrize("name", REFACTORS)
-@pytest.mark.one_in(3)
 def test_a_correct_change_passes(name, seeds):
     with ExitStack() as stack:
         for function, instead in REFACTORS[name].items():

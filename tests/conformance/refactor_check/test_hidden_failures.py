@@ -23,7 +23,6 @@ LOWEST_VOTE = Edit("paxos.proposer", "max(votes)", "min(votes)")
         ([NEW_FIELD, LOWEST_VOTE], Status.OPEN),
     ],
 )
-@pytest.mark.one_in(3)
 def test_the_claims_after_a_misfit_are_tried(edits, status):
     with edited(*edits):
         proof = prove_calls("paxos", "proposer, Promise", nodes=2)

@@ -9,12 +9,10 @@ from ionian.conformance.campaign import IMPLEMENTATIONS, SEEDS, Campaign
 from ionian.conformance.refactor_check.source_diff.revision import Revision, read_working_tree
 from ionian.conformance.refactor_check.versions import Versions, root
 from tests.conformance.mutants.catalogue import everyone
-from tests.seeds import in_turn
 
 pytestmark = pytest.mark.inside
 
 QUICK = ("a candidate leads with one vote too few", "Promise leaves before the promise is on disk")
-SHARE = in_turn((mutant.name for mutant in everyone()), 5)
 
 
 @cache
@@ -36,7 +34,6 @@ def first_failure(outcomes):
     [
         pytest.param(m, id=m.name, marks=[] if m.name in QUICK else pytest.mark.long)
         for m in everyone()
-        if m.name in QUICK or m.name in SHARE
     ],
 )
 def test_the_same_run_fails_as_in_the_plain_command(mutant):

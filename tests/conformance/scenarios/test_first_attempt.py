@@ -15,7 +15,6 @@ pytestmark = [pytest.mark.inside, pytest.mark.slow, pytest.mark.mutants]
 
 
 @pytest.mark.parametrize("mutant", NEEDLESS, ids=lambda mutant: mutant.name)
-@pytest.mark.one_in(3)
 def test_a_scripted_run_refuses_the_mutant(mutant):
     runs = IMPLEMENTATIONS[mutant.package]
     with mutant.in_place():

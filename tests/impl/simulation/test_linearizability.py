@@ -59,7 +59,6 @@ PROTOCOLS = [
 @pytest.mark.slow
 @pytest.mark.parametrize(("protocol", "model"), PROTOCOLS)
 @pytest.mark.parametrize("seed", range(2))
-@pytest.mark.one_in(3)
 def test_correct_clusters_are_linearizable(protocol, model, seed, tmp_path):
     run = under_faults(protocol, model, seed)
     assert run.refused == []
@@ -182,7 +181,6 @@ FIRST_SEED = {"Raft: reads without confirmation": 32}
 
 @pytest.mark.slow
 @pytest.mark.parametrize("bug", BUGS)
-@pytest.mark.one_in(3)
 def test_an_injected_bug_is_seen_by_clients(bug, monkeypatch, tmp_path):
     place, name, replacement, protocol, model = BUGS[bug]
     monkeypatch.setattr(place, name, replacement)

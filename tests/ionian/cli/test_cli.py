@@ -369,7 +369,6 @@ def test_limits_are_inconclusive(capsys):
     ],
     ids=["interpreter", "walks", "walks of the interpreter"],
 )
-@pytest.mark.one_in(3)
 def test_an_interrupt_ends_with_the_figures_so_far(command):
     status, shown = interrupted(command, cache_root(), lambda shown: "busiest action" in shown)
     assert status == 3

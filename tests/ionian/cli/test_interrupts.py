@@ -254,7 +254,6 @@ ionian.main()
     ],
     ids=["check", "refine impl", "bmc", "prove"],
 )
-@pytest.mark.one_in(2)
 def test_a_batch_system_s_stop_leaves_the_figures_so_far(
     command: list[str], begun: str, covered: str, tmp_path: Path
 ) -> None:
@@ -323,7 +322,6 @@ def test_an_interrupt_after_the_search_does_not_lose_its_result(
 
 @pytest.mark.needs("signals")
 @pytest.mark.parametrize("afterwards", ["return 0", "raise OSError('the solver is gone')"])
-@pytest.mark.one_in(2)
 def test_a_second_ctrl_c_ends_at_once(afterwards) -> None:
     """Here the first one ends nothing: what it interrupts waits for a solver in another process.
 

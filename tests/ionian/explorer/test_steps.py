@@ -26,7 +26,6 @@ SMALL = Raft(Scope(node=3, term=1, index=1, value=1))
 @pytest.mark.parametrize(
     "name", [*SHIPPED, "docs/two_phase_commit.py", "examples/variants/flexible_paxos.py"]
 )
-@pytest.mark.one_in(3)
 def test_along_a_random_walk_all_steps_are_offered_or_refused(name: str) -> None:
     protocol = find_protocol(name)()
     columns, behaviours, chance = Columns(protocol), Behaviours(protocol), random.Random(7)

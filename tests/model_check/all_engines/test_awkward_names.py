@@ -9,6 +9,8 @@ import numpy as np
 import pytest
 from rich.console import Console
 
+from tests.tiers import long_except
+
 sys.path.insert(0, str(Path(__file__).parent))
 from awkward_names import CLASSES, ONLY_VARIABLES, WORDS
 
@@ -20,7 +22,6 @@ from ionian.model_check.prove.proof_obligations.obligations import Obligation
 from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.model_check.tla import export
 from ionian.report.model_checking.check import print_result
-from tests.seeds import in_turn
 
 SPEC = """
 import enum
@@ -134,13 +135,7 @@ def uncompiled(monkeypatch):
         yield
 
 
-@pytest.mark.parametrize(
-    "turn",
-    [
-        turn if turn in (0, 1, 25) else pytest.param(turn, marks=pytest.mark.long)
-        for turn in sorted({0, 1, 25, *in_turn(range(len(WORDS)), 3)})
-    ],
-)
+@pytest.mark.parametrize("turn", long_except((0, 1, 25), range(len(WORDS))))
 def test_each_word_in_each_role(turn, load_spec):
     assert_true_verdicts(names_from(turn), load_spec)
 

@@ -17,7 +17,6 @@ def differences(seeds, folder, command="", ways=REWRITINGS):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("command", COMMANDS)
-@pytest.mark.one_in(3)
 def test_no_rewriting_changes_the_answer_of_a_command(command, tmp_path):
     first = list(COMMANDS).index(command) * len(REWRITINGS)
     assert differences(range(first, first + len(REWRITINGS)), tmp_path, command) == []

@@ -165,7 +165,6 @@ MUTANTS = {
 
 
 @pytest.mark.parametrize("mutant", MUTANTS)
-@pytest.mark.one_in(3)
 def test_the_comparison_catches_each_trap(mutant, load_spec, monkeypatch):
     assert MUTANTS[mutant] in FIXED_SEEDS
     mutant(monkeypatch)

@@ -93,7 +93,6 @@ SMALLEST = [(c, s) for c, s, _ in SMALL if s.sizes.get("index", 1) * s.sizes.get
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("cls", "scope"), SMALLEST, ids=lambda x: getattr(x, "__name__", ""))
-@pytest.mark.one_in(3)
 def test_shipped_protocols_solved(cls: type[Protocol], scope: Scope) -> None:
     chance = random.Random(2)
     for length in (1, 4):

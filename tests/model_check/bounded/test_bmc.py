@@ -57,7 +57,6 @@ DEEP_IN_PAXOS = ("keep the promise", "adopt the value of the highest vote")
         for e in EXPERIMENTS["Paxos"]
     ],
 )
-@pytest.mark.one_in(3)
 def test_each_rule_of_paxos(experiment: Experiment) -> None:
     wanted, length = PAXOS[experiment.rule]
     found = broken(Paxos, experiment, 13)

@@ -20,7 +20,6 @@ from ionian.model_check.prove.solving.prover import Limits, Prover
 from ionian.proofs.paxos.proof import PaxosProof
 from ionian.spec.language import Protocol, Scope, SpecError
 from ionian.spec.paxos import Paxos
-from tests.seeds import in_turn
 
 Load = Callable[[str], ModuleType]
 # Limits are in seconds of the clock, and the machine may be busy.
@@ -36,7 +35,7 @@ METHODS = {
     if isinstance(method, ast.FunctionDef) and method.decorator_list
 }
 LEMMAS = [p.name for p in PaxosProof.ir.properties if p.topic]
-DELETIONS = in_turn([*zip(LEMMAS), *itertools.combinations(LEMMAS, 2)], 9)
+DELETIONS = [*zip(LEMMAS), *itertools.combinations(LEMMAS, 2)]
 
 # Plausible, and wrong or of no use.
 OTHERS = '''

@@ -73,7 +73,6 @@ def test_every_export_parses(name):
 @pytest.mark.parametrize(
     "name", [pytest.param(n, marks=pytest.mark.long if n in LENGTHY else ()) for n in SHIPPED]
 )
-@pytest.mark.one_in(3)
 def test_every_export_without_a_rule_parses(name):
     cls = find_protocol(name)
     for rule, _ in cls.ir.rules:
@@ -156,7 +155,6 @@ def steps(result: Result) -> int:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("entry", QUICK_ENTRIES, ids=lambda e: e.name)
-@pytest.mark.one_in(3)
 def test_verdicts_and_counts_are_those_of_tlc(entry):
     agrees(entry, "interpreter")
 

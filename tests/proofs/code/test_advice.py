@@ -381,7 +381,6 @@ def _case(example):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("example", [*map(_case, IN_TALLY), *map(_case, IN_CORES)])
-@pytest.mark.one_in(9)
 def test_the_advice_leads_to_a_proof(example, tmp_path):
     before, after = example.proofs(tmp_path)
     assert any(example.advice in doubt.advice for doubt in before.doubts), before.doubts

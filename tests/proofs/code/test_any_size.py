@@ -143,7 +143,6 @@ IN_LARGE_CLUSTERS = [
 
 
 @pytest.mark.parametrize(("call", "module", "old", "new", "reason"), IN_LARGE_CLUSTERS)
-@pytest.mark.one_in(12)
 def test_the_watched_nodes_alone_prove_nothing(call, module, old, new, reason):
     with edited(Edit(module, old, new)):
         (doubt,) = doubts_for_any_size(module.split(".")[0], call)

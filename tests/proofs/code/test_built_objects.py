@@ -30,7 +30,6 @@ EDITS = {
 
 
 @pytest.mark.parametrize("field", EDITS)
-@pytest.mark.one_in(4)
 def test_a_field_of_another_class_is_refused(field, tmp_path):
     copy, (call, *edits) = Repository(tmp_path / "copy"), EDITS[field]
     for module, old, new in edits:

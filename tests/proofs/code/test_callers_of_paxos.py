@@ -94,7 +94,6 @@ CASES = {
 
 
 @pytest.mark.parametrize("name", CASES)
-@pytest.mark.one_in(3)
 def test_the_edit_is_not_proved(name, tmp_path):
     call, complaint, *edits = CASES[name]
     report = report_after(tmp_path, edits, "paxos", call)

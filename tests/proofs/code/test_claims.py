@@ -54,7 +54,6 @@ def _case(package, mutant):
 @pytest.mark.parametrize(
     ("package", "mutant"), [_case(name, each) for name in PROVABLE for each in MUTANTS[name]]
 )
-@pytest.mark.one_in(6)
 def test_without_its_claim_a_mutant_is_proved(package, mutant):
     new = mutant.new.replace("$", mutant.old)
     with edited(Edit(f"{package}.{mutant.module}", mutant.old, new)):

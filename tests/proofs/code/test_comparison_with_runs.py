@@ -63,7 +63,6 @@ SCOPES = [
 @slow
 @pytest.mark.usefixtures("few_runs")
 @pytest.mark.parametrize("scope", SCOPES, ids=str)
-@pytest.mark.one_in(2)
 def test_real_nodes_are_pre_states_in_each_scope(scope):
     found = compare_with_runs(subject_of(*scope))
     assert not found.failures
@@ -136,7 +135,6 @@ NO_PRE_STATE = {
 @slow
 @pytest.mark.usefixtures("few_runs")
 @pytest.mark.parametrize("says", NO_PRE_STATE)
-@pytest.mark.one_in(3)
 def test_a_node_that_is_no_pre_state_is_named(says):
     assert says in failures_after(NO_PRE_STATE[says])[AtFault.PROOF]
 
@@ -144,7 +142,6 @@ def test_a_node_that_is_no_pre_state_is_named(says):
 @slow
 @pytest.mark.usefixtures("few_runs")
 @pytest.mark.parametrize("says", NO_PRE_STATE)
-@pytest.mark.one_in(2)
 def test_skipping_unchanged_fields_changes_no_result(says, monkeypatch):
     edit, check = NO_PRE_STATE[says], pre_states._check_object
 

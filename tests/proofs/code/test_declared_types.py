@@ -22,7 +22,6 @@ OPTION = "    slow: {} = field({}, metadata={{'least': 5}})\n    is_quorum: Q"
         ("from typing import NewType\nValue = NewType('Value', bytes)", "'Value'", True),
     ],
 )
-@pytest.mark.one_in(6)
 def test_an_alias_hides_no_type_of_an_argument(head, type_, is_covered, tmp_path):
     copy = Repository(tmp_path / "copy")
     copy.edit("impl/paxos/proposer.py", "type RandomSource = ", f"{head}\ntype RandomSource = ")
@@ -38,7 +37,6 @@ def test_an_alias_hides_no_type_of_an_argument(head, type_, is_covered, tmp_path
         ("    is_quorum: Q", OPTION.format("int", "default_factory=tuple"), "but its default"),
     ],
 )
-@pytest.mark.one_in(2)
 def test_the_proof_passes_each_value_of_an_option(old, new, expected, tmp_path):
     copy = Repository(tmp_path / "copy")
     copy.edit("impl/paxos/config.py", old, new)

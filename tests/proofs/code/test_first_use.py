@@ -78,7 +78,6 @@ def test_a_sample_machine_must_not_replace_a_function(tmp_path):
     ],
     ids=["harmless", "by the host", "by the core", "a virtual base"],
 )
-@pytest.mark.one_in(3)
 def test_only_the_cores_own_import_may_change_it(text, importer, expected, tmp_path):
     copy = Repository(tmp_path / "copy")
     (tmp_path / "copy/impl/paxos/extra.py").write_text(text)

@@ -42,7 +42,6 @@ REPLACEMENTS = {
 
 
 @pytest.mark.parametrize("case", long_except(["a number", "a function", "a swap"], REPLACEMENTS))
-@pytest.mark.one_in(3)
 def test_a_new_tally_for_each_ballot(case, tmp_path):
     statement, expected = REPLACEMENTS[case]
     copy = Repository(tmp_path / "copy")
@@ -108,7 +107,6 @@ def test_a_new_list_in_a_message_never_changes(call, old, new, says, tmp_path):
         (relay_a_request, "a non-member", "REFUTED"),
     ],
 )
-@pytest.mark.one_in(3)
 def test_the_pre_states_omit_no_record(rewrite, bug, expected, tmp_path):
     copy, code = Repository(tmp_path / "copy"), Code(bug, steps=1)
     rewrite(code, None)

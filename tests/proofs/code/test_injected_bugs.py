@@ -419,7 +419,6 @@ def _case(bug):
 
 
 @pytest.mark.parametrize("bug", [_case(bug) for bug in BUGS])
-@pytest.mark.one_in(12)
 def test_a_bug_is_refuted(bug):
     prove = prove_calls if bug.mark == "long" else refute_calls
     with edited(bug.edit):
@@ -525,7 +524,6 @@ BEYOND_THE_MODELS = [
 
 
 @pytest.mark.parametrize("bug", [_case(bug) for bug in BEYOND_THE_MODELS])
-@pytest.mark.one_in(2)
 def test_code_that_could_tell_a_proof_from_a_real_run_is_not_proved(bug):
     with edited(bug.edit):
         proof = prove_calls("raft", bug.call)

@@ -29,7 +29,6 @@ def prove_with(line):
 
 
 @pytest.mark.parametrize("line", ["voters[0]", "for i, n in enumerate(voters): assert n + i > 0"])
-@pytest.mark.one_in(2)
 def test_code_that_needs_a_size_is_open_and_names_the_weaker_command(line):
     proof = prove_with(line)
     text = " ".join(str(CodeProofResult(proof)).split())
@@ -59,7 +58,6 @@ ANY_BYTES = [
 
 @pytest.mark.parametrize(("call", "module", "old", "new"), ANY_BYTES)
 @pytest.mark.usefixtures("unshortened_counterexamples")
-@pytest.mark.one_in(8)
 def test_an_edit_that_is_wrong_only_for_unusual_bytes_is_refuted(call, module, old, new):
     with edited(Edit(f"raft.{module}", old, new)):
         assert refute_calls("raft", call, nodes=ANY_SIZE).refuted

@@ -166,7 +166,6 @@ ELSEWHERE = [
     ("call", "module", "old", "new"),
     [*IN_SUMMARIZED_CODE, *[pytest.param(*case, marks=pytest.mark.long) for case in ELSEWHERE]],
 )
-@pytest.mark.one_in(3)
 def test_a_wrong_edit_is_refuted(call, module, old, new):
     with edited(Edit(f"raft.{module}", old, new)):
         assert refuted(call)
@@ -209,7 +208,6 @@ def test_a_notice_answers_no_read():
     "test",
     ["list(voters) and list(voters)", "list(voters) and not learners"],
 )
-@pytest.mark.one_in(2)
 def test_an_iterable_is_also_a_collection(test):
     first = "membership.change_members("
     with edited(Edit("raft.core", first, f"if {test}: self.commit_index += 1\n        {first}")):
@@ -234,7 +232,6 @@ def test_the_learners_may_be_omitted(defaults, monkeypatch):
         ("p.sent_commit = None", "outside its shape"),
     ],
 )
-@pytest.mark.one_in(6)
 def test_a_peer_that_may_become_a_follower_has_all_claims(wrong, reason):
     make = f"def _new(*given):\n    p = Progress(*given)\n    {wrong}\n    return p\n\n"
     with edited(

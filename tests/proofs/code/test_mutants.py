@@ -219,7 +219,6 @@ def _case(package, call, name):
 @pytest.mark.mutants
 @pytest.mark.parametrize(("package", "call", "name"), [_case(*each) for each in CASES])
 @pytest.mark.usefixtures("unshortened_counterexamples")
-@pytest.mark.one_in(3)
 def test_an_injected_bug_is_not_proved(package, call, name):
     (bug,) = [m for m in INJECTED if (m.package, m.name) == (package, name)]
     prove = prove_calls if name in LEFT_OPEN else refute_calls

@@ -94,7 +94,6 @@ def test_the_examples_are_proved(examples, tmp_path):
 
 
 @each_example
-@pytest.mark.one_in(2)
 def test_a_slip_is_shown_with_the_fields_that_the_view_reads(example, tmp_path):
     with edited(*example.edits(has_slip=True)), viewed("paxos", example.view, tmp_path):
         proof = prove_calls("paxos", example.call, nodes=ANY_SIZE)

@@ -144,7 +144,6 @@ IN_CI = ["generators", "no annotation", "a lazy cache"]
 @pytest.mark.slow
 @pytest.mark.parametrize("name", long_except(IN_CI, REFACTORS))
 @pytest.mark.parametrize("slips", [False, True])
-@pytest.mark.one_in(3)
 def test_only_the_correct_form_is_proved(name, slips, tmp_path):
     copy, (call, slip, *edits) = Repository(tmp_path / "copy"), REFACTORS[name]
     core = "raft" if name.endswith("raft") else "paxos"

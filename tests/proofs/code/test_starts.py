@@ -80,7 +80,6 @@ SOME_ZEROS = """if config.retry_ticks < 1000:
     ],
     ids=["a key of all nodes", "a key of some nodes", "a counter of some nodes"],
 )
-@pytest.mark.one_in(3)
 def test_joins_in_a_constructor_do_not_narrow_a_shape(made, fact, holds, tmp_path):
     copy = Repository(tmp_path / "copy")
     copy.edit(PROPOSER, "class Phase", "@dataclass\nclass _Stats:\n    asks: int\nclass Phase")

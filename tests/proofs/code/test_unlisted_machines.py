@@ -32,7 +32,6 @@ def test_an_unlisted_machine_neither_decides_nor_votes(call):
 
 
 @pytest.mark.parametrize("when", ["True", "state is None", "self.state.round == 0"])
-@pytest.mark.one_in(3)
 def test_a_constructor_that_refuses_some_states_hides_no_other(when):
     refuses = f"{STARTS}\n        if {UNLISTED} and {when}: raise UsageError('no proposer')"
     edit = Edit("paxos.proposer", STARTS, refuses)

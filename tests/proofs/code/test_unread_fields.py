@@ -159,7 +159,6 @@ IN_CI = [
 
 
 @pytest.mark.parametrize("case", long_except(IN_CI, WITH_A_TIMER))
-@pytest.mark.one_in(3)
 def test_a_timer_of_paxos(case, copy):
     expected, *edits = WITH_A_TIMER[case]
     substitute(copy, "paxos", r"self\._wait = (?!0)(.*)", r"self._wait.start(\1)")

@@ -221,7 +221,6 @@ CHEATS = {
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", CHEATS)
-@pytest.mark.one_in(3)
 def test_a_wrong_view_hides_no_unsafe_edit(name, tmp_path):
     cheat = CHEATS[name]
     core = cheat.edit.module.partition(".")[0]

@@ -113,7 +113,6 @@ CASES = {
 
 
 @pytest.mark.parametrize("name", CASES)
-@pytest.mark.one_in(9)
 def test_the_edit_is_not_proved(name, tmp_path):
     call, nodes, complaint, *edits = CASES[name]
     report = report_after(tmp_path, edits, "raft", call, nodes=nodes)

@@ -3,7 +3,6 @@
 import pytest
 
 from ionian.cli.main import run
-from tests.seeds import in_turn
 from tests.tiers import ROOT
 
 FOLLOWER_COMMIT = ROOT / "examples/follower_commit/variant.py"
@@ -24,7 +23,7 @@ def edited(tmp_path, old, new):
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("base", in_turn(["durable-raft", "deployed-raft"], 2))
+@pytest.mark.parametrize("base", ["durable-raft", "deployed-raft"])
 @pytest.mark.parametrize("file", [FOLLOWER_COMMIT, EVERYONE_LEARNS], ids=["follower", "everyone"])
 def test_the_variant_is_proved_with_all_switches(capsys, file, base):
     text = says(capsys, 0, "prove", f"{file}@{base}")

@@ -25,7 +25,6 @@ def test_exactly_the_possible_pairs_are_reached(core):
 
 
 @pytest.mark.parametrize("check", STALE)
-@pytest.mark.one_in(3)
 def test_a_slip_is_found_by_its_check(check):
     mutant = STALE[check]
     with mutant.in_place():

@@ -202,7 +202,6 @@ def assert_rejected(text, boxes, load_spec):
 
 
 @pytest.mark.parametrize("name", [*IN_REDUCTIONS, *LOSING])
-@pytest.mark.one_in(2)
 def test_reductions_and_boxes(name, load_spec, monkeypatch):
     case, *mutation = (IN_REDUCTIONS | LOSING)[name]
     mutate(monkeypatch, *mutation)

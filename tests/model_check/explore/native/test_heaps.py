@@ -126,7 +126,6 @@ def facts(found):
     ],
 )
 @pytest.mark.usefixtures("brief_cross_check_of_rounds")
-@pytest.mark.one_in(3)
 def test_a_pool_without_further_heaps_has_the_same_result(monkeypatch, protocol, options):
     expected = facts(check(protocol, workers=1, **options))
     monkeypatch.setattr(worker_pool, "FEW_ROWS", 0)
@@ -145,7 +144,6 @@ def test_a_pool_without_further_heaps_has_the_same_result(monkeypatch, protocol,
         (RAFT, BOXES, checking.Checker, "_take"),
     ],
 )
-@pytest.mark.one_in(3)
 def test_the_others_take_over_from_a_worker_without_memory(
     monkeypatch, protocol, options, owner, method, failing
 ):
@@ -178,7 +176,6 @@ def test_the_others_take_over_from_a_worker_without_memory(
     ],
 )
 @pytest.mark.usefixtures("brief_cross_check_of_rounds")
-@pytest.mark.one_in(3)
 def test_a_heap_that_cannot_grow_gives_no_verdict(monkeypatch, module, protocol, options):
     """The refusal comes within machine code, at ever later allocations."""
     expected, ends = facts(check(protocol, workers=1, **options)), []

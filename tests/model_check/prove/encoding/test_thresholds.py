@@ -158,7 +158,6 @@ def follows(spec, without=frozenset(), seconds=2):
 @pytest.mark.parametrize(
     ("assumed", "given", "then", "old", "new"), CASES, ids=map(str, range(len(CASES)))
 )
-@pytest.mark.one_in(3)
 def test_a_claim_is_proved_but_not_its_near_miss(assumed, given, then, old, new, load_spec):
     text = SETS.format(assumed=assumed, given=given, then=then).replace(', rule="enough"', "")
     assert follows(load_spec(text).Sets)

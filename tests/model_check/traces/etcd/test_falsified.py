@@ -13,7 +13,6 @@ from tests.model_check.traces.etcd.falsified_traces import (
     read_lines,
     write_lines,
 )
-from tests.seeds import in_turn
 
 DATA = Path(__file__).parents[3] / "data" / "etcd"
 GOOD = sorted(p for p in DATA.glob("*.gz") if not p.name.startswith("bad-"))
@@ -43,7 +42,7 @@ def test_what_is_falsified_is_refused(path: Path, tmp_path: Path) -> None:
 
 
 @pytest.mark.long
-@pytest.mark.parametrize("path", in_turn(GOOD, 3), ids=lambda p: p.name)
+@pytest.mark.parametrize("path", GOOD, ids=lambda p: p.name)
 def test_what_is_falsified_is_refused_many_times(path: Path, tmp_path: Path) -> None:
     found = verdicts(path, 400, tmp_path)
     assert found["invalid"] > 0.75 * found.total()

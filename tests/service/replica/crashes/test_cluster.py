@@ -67,7 +67,6 @@ def test_the_spec_rejects_a_wrong_step(action, wrong, objection):
 
 @pytest.mark.parametrize("share", range(SHARES))
 @one_or_all
-@pytest.mark.one_in(3)
 def test_a_power_loss_at_each_call(hits_all, share):
     steps = steps_in(crashes(hits_all)[share::SHARES])
     assert steps.keys() >= {"hear_refusal", "report_not_applied", "report_unknown"}

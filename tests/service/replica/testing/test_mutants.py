@@ -127,7 +127,6 @@ def inject(patch, function, right, wrong):
 @pytest.mark.needs("replicas")
 @pytest.mark.mutants
 @pytest.mark.parametrize("bug", BUGS)
-@pytest.mark.one_in(2)
 def test_an_injected_bug_is_found(tmp_path, monkeypatch, bug):
     function, right, wrong, scenario, finding = BUGS[bug]
     inject(monkeypatch, function, right, wrong)

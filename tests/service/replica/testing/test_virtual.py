@@ -64,7 +64,6 @@ def test_it_runs_within_another_event_loop():
         pytest.param(0, 150, 3, marks=pytest.mark.long),
     ],
 )
-@pytest.mark.one_in(2)
 def test_histories_traces_and_progress_are_right(tmp_path, seed, runs, nodes):
     words = f"run raft --virtual --seed {seed} --runs {runs} --nodes {nodes}".split()
     assert command([*words, "--json", str(tmp_path / "runs.json")]) == 0

@@ -110,7 +110,6 @@ def test_many_episodes_pass(kind):
 @pytest.mark.slow
 @pytest.mark.mutants
 @pytest.mark.parametrize("fix", UNDONE)
-@pytest.mark.one_in(3)
 def test_a_reverted_fix_is_found(monkeypatch, fix):
     edit, wanted = UNDONE[fix]
     inject(monkeypatch, *edit)

@@ -34,7 +34,6 @@ def first_failure():
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("mutant", "sentence"), [*zip(BELIEFS_AND_TIMERS, SENTENCES, strict=True)])
-@pytest.mark.one_in(3)
 def test_a_bug_is_named_with_its_rule(mutant, sentence):
     with mutant.in_place():
         failure = first_failure()

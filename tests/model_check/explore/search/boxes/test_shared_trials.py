@@ -21,7 +21,6 @@ def searched(protocol, **options):
         return "not local", (), search.small_engine is not None
 
 
-@pytest.mark.one_in(4)
 @pytest.mark.parametrize("seed", shifted(range(8)))
 def test_random_protocols_share_only_equal_trials(seed, tmp_path):
     author = Author(seed)

@@ -62,7 +62,6 @@ def expected(name: str) -> dict[str, Any]:
 
 @pytest.mark.slow
 @pytest.mark.parametrize("name", SEARCHES)
-@pytest.mark.one_in(3)
 def test_any_number_of_parts_gives_the_same_answer(
     name: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:

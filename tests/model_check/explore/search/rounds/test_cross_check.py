@@ -105,7 +105,6 @@ def protocol_in(module):
 
 @pytest.mark.parametrize("workers", long_except([3], [1, 3]))
 @pytest.mark.parametrize("name", BUGS)
-@pytest.mark.one_in(3)
 def test_a_bug_of_the_checker(name, workers, load_spec, monkeypatch, only_the_cross_check):
     mutant, text, findings = BUGS[name]
     mutate(monkeypatch, *mutant)
