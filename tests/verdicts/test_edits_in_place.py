@@ -10,6 +10,9 @@ from dataclasses import dataclass
 import pytest
 
 from benchmarks.edit_loop import copy_packages
+from ionian import Scope, check
+from ionian.language import errors
+from ionian.model_check.rule_removal.experiments import experiments_for
 from tests.tiers import ROOT, long_except
 
 pytestmark = pytest.mark.slow
@@ -146,3 +149,29 @@ def test_the_place_of_an_edit_decides_nothing(name, tmp_path):
     assert in_place == answers("mine.py", edit, ROOT, tmp_path)
     assert tuple(answer["status"] for answer in in_place) == edit.statuses
     assert edit.says in json.dumps(in_place)
+
+
+@pytest.fixture
+def load_in_place(load_spec, monkeypatch):
+    """Loads an edited spec whose file counts as one in `spec/`. That needs no clone."""
+    monkeypatch.setattr(errors, "_is_among_the_shipped", lambda _: True)
+
+    def load(edit):
+        original = (ROOT / "spec" / f"{edit.spec}.py").read_text(encoding="utf-8")
+        return load_spec(original.replace(edit.old, edit.new))
+
+    return load
+
+
+def test_break_removes_an_added_rule(load_in_place):
+    spec = load_in_place(EDITS["a needless rule"]).Paxos
+    assert "needless" in [each.rule for each in experiments_for(spec)]
+
+
+@pytest.mark.filterwarnings("ignore:overflow")
+def test_a_check_warns_of_an_added_action(load_in_place, monkeypatch):
+    monkeypatch.setenv("IONIAN_PROGRAM", "python")
+    edit = EDITS["an action rules out boxes"]
+    protocol = load_in_place(edit).Raft(Scope(node=2, term=1, index=1, value=1))
+    result = check(protocol, boxes=True, certify=False, rule_evidence=False)
+    assert edit.says in " ".join(result.warnings)

@@ -6,6 +6,7 @@ import re
 import pytest
 
 from ionian import IonianError, Scope, action, assert_holds, check, require
+from ionian.language import errors
 from ionian.model_check.checking import default_reductions
 from ionian.model_check.explore.common.scope_lists import is_only_slow_unreduced, needs_reductions
 from ionian.model_check.explore.search.decision_diagrams import handover
@@ -78,7 +79,10 @@ def test_four_nodes_are_not_taken_for_a_small_scope(spec):
 
 
 @pytest.mark.slow
-def test_a_variant_keeps_its_deadlock():
+def test_a_variant_keeps_its_deadlock(monkeypatch):
+    # Even in `spec/`, a new text must not get the brief trial, which could miss a deadlock.
+    monkeypatch.setattr(errors, "_is_among_the_shipped", lambda _: True)
+    monkeypatch.delattr(default_reductions, "_BRIEF_TRIAL_SECONDS")
     assert check(Stuck).property == "deadlock"
 
 

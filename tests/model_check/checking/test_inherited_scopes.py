@@ -153,6 +153,10 @@ def test_a_fallback_replaces_a_scope_that_does_not_finish(ionian_check, monkeypa
     assert ionian_check(text.replace("<= 3", "<= 2"), "--thorough")[0] == 1
 
 
+def test_thorough_gives_a_variant_of_paxos_four_ballots():
+    assert 4 in [entry.scope.sizes["ballot"] for entry in ScopeList.of(AnyBallots).entries]
+
+
 @pytest.mark.long
 def test_thorough_refutes_a_paxos_that_counts_votes_across_ballots():
     assert run(["check", f"{__file__}:AnyBallots", "--thorough", "--workers", "1"]) == 1

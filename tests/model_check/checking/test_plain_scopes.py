@@ -7,6 +7,7 @@ import pytest
 from ionian import Scope, check
 from ionian.cli.main import run
 from ionian.model_check.checking.scope_plan import plan_for
+from ionian.model_check.shared.loading.specs import find_protocol
 
 RAFT = "from ionian.spec.raft import *\n\nclass Design(Raft, variant=True):"
 PAXOS = "from ionian.spec.paxos import *\n\nclass Design(Paxos, variant=True):"
@@ -75,6 +76,20 @@ def test_no_earlier_scope_does(name, load_spec, capsys, monkeypatch):
     (origin,) = [line for line in capsys.readouterr().out.splitlines() if "Design --" in line][1:]
     sizes = re.findall(r"--(\w+?)s? (\d+)", origin)
     assert {name: int(size) for name, size in sizes} == scope.sizes
+
+
+@pytest.mark.parametrize(
+    ("name", "sizes"),
+    [
+        ("deployed-raft", {"index": 2}),
+        ("one-page-raft", {"index": 2}),
+        ("multi-paxos", {"ballot": 3, "slot": 1}),
+        ("multi-paxos", {"acceptor": 4, "slot": 1}),
+    ],
+)
+def test_the_other_specs_have_further_scopes_too(name, sizes):
+    spec = find_protocol(name)
+    assert spec.default_scope.replace(**sizes) in plan_for(spec()).listed
 
 
 ONE_BALLOT = """

@@ -136,6 +136,15 @@ def test_a_refactor_is_proved(edits, calls):
     assert reached >= {edit.module for edit in edits}, "the proof has run the edited text"
 
 
+@pytest.mark.slow
+def test_an_acceptor_need_not_store_a_repeated_vote():
+    stores = "self.state = AcceptorState(m.ballot, Proposal(m.ballot, m.value))"
+    is_new = "self.state.max_vote is None or self.state.max_vote.ballot < m.ballot"
+    with edited(Edit("paxos.acceptor", stores, f"if {is_new}: {stores}")):
+        proof = prove_calls("paxos", "acceptor, Accept", nodes=2)
+    assert proof, CodeProofResult(proof)
+
+
 @pytest.mark.long
 @pytest.mark.parametrize("nodes", [3, 4])
 @pytest.mark.parametrize("name", PROVABLE)

@@ -2,6 +2,8 @@
 
 import pytest
 
+from ionian.report.assertions.code_proof_result import CodeProofResult
+from tests.proofs.code.editing import Edit, edited, only_claims, prove_calls
 from tests.proofs.code.test_refactors import report_after
 
 pytestmark = [pytest.mark.inside, pytest.mark.slow]
@@ -80,11 +82,6 @@ CASES = {
         edit("storage", "return self._snapshot",
              "$ and Snapshot(self._snapshot.last_index, self._snapshot.last_term, b'')"),
     ),
-    "a read that changes a class": (
-        "start", 1, "_terms may hold a value outside its shape",
-        edit("storage", "position = index - self._first",
-             "if index < 0: self._terms = tuple(self._terms)\n        $"),
-    ),
     "a storage that limits a read": (
         "start", 1, "returns what it holds",
         edit("storage", "return Entries(first,", "high = min(high, low + 4096); $"),
@@ -118,6 +115,24 @@ def test_the_edit_is_not_proved(name, tmp_path):
     call, nodes, complaint, *edits = CASES[name]
     report = report_after(tmp_path, edits, "raft", call, nodes=nodes)
     assert complaint in report, report
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "complaint"),
+    [
+        ("self._commands[low:high]", "tuple($)", "Entries.commands has another type"),
+        (
+            "position = index - self._first",
+            "if index < 0: self._terms = tuple(self._terms)\n        $",
+            "_terms may hold a value outside its shape",
+        ),
+    ],
+    ids=["returned", "stored"],
+)
+def test_a_read_of_the_storage_changes_no_class(old, new, complaint):
+    with edited(Edit("raft.storage", old, new.replace("$", old))), only_claims():
+        proof = prove_calls("raft", "start", nodes=1)
+    assert complaint in " ".join(str(CodeProofResult(proof)).split())
 
 
 def test_a_ready_needs_no_slots(tmp_path):
