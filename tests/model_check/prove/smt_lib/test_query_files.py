@@ -109,17 +109,18 @@ def test_all_kinds_of_query_are_written_faithfully(spec, every, actions, monkeyp
     chosen = chosen[::-every]
     outcomes = (Discharge(each, "unsat", 0, (prover.everything(each)[-3:],)) for each in chosen)
     files = 0
-    stepping = {each.action for each in chosen}
-    unwritten = sum(len(prover.encoding.impossible.get(action, ())) for action in stepping)
+    written_paths = 0
     for file in queries.of_all(outcomes):
         assert asserts_exactly(file.text, formulas_of(prover, file)), file.name
         assert_readable(file.text)
         if file.obligation.lemma == IMPOSSIBLE:
             assert answer_of_z3(file.text) == "unsat"
-            unwritten -= 1
+            written_paths += 1
         files += 1
     assert files > 5
-    assert unwritten == 0, "each impossible path has a file"
+    impossible = prover.encoding.impossible  # it is filled as the actions are encoded
+    exported = {each.action for each in chosen}
+    assert written_paths == sum(len(impossible.get(action, ())) for action in exported)
 
 
 @pytest.fixture
