@@ -163,7 +163,6 @@ def test_the_proof_names_the_line_that_it_cannot_take(grade, few_runs):
     assert "Trying" not in report
 
 
-@pytest.mark.long
 def test_an_impossible_value_of_an_added_field_refutes_nothing(tmp_path, few_runs):
     report = report_on(write(tmp_path, "paxos", handlers="paxos_best_vote"), "proof")
     assert re.search(r"py:\d+: .* compute self.best .* INCONCLUSIVE", report), report
