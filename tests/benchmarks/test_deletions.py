@@ -104,7 +104,8 @@ def test_a_function_that_runs_at_the_import_gets_its_mutants(monkeypatch, tmp_pa
     monkeypatch.setattr(gc, "set_threshold", lambda *_: None)
     monkeypatch.setattr(gc, "freeze", lambda: None)
     assert exhaustive.main() == 0
-    assert "survives" not in capsys.readouterr().out
+    rows = capsys.readouterr().out.splitlines()[2:]
+    assert rows == ["| diverges | 1 |", "| the command fails, or does not end | 1 |"]
 
 
 @cache

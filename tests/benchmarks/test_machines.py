@@ -1,6 +1,6 @@
 """docs/reference/performance.md describes each machine once."""
 
-from benchmarks.page import PERFORMANCE, conditions, machine, with_section
+from benchmarks.page import PERFORMANCE, conditions, machine, today, with_section
 
 PAGE = """# Figures
 
@@ -23,7 +23,8 @@ def test_two_sections_share_one_description():
 
 
 def test_a_machine_that_no_section_names_is_dropped():
-    assert "Abacus" not in with_section(PAGE, f"## Sums\n\n{conditions()}")
+    page = with_section(PAGE, f"## Sums\n\n{conditions()}")
+    assert ("Abacus" in page, machine()["processor"] in page) == (False, True)
 
 
 def test_a_page_without_the_list_keeps_the_description():
@@ -31,4 +32,5 @@ def test_a_page_without_the_list_keeps_the_description():
 
 
 def test_the_manual_describes_no_machine_in_a_section():
-    assert "Measured on 2" not in PERFORMANCE.read_text(encoding="utf-8")
+    opening, _ = conditions().split(today())
+    assert opening not in PERFORMANCE.read_text(encoding="utf-8")

@@ -40,5 +40,5 @@ def test_only_a_label_excuses_a_survivor():
 
 
 def test_each_stored_survivor_has_a_label():
-    text = section(read_results(), read_classes())
-    assert "not labelled |" not in text
+    survivors = {name for name, each in read_results().items() if each.outcome == trial.SURVIVES}
+    assert survivors <= read_classes().keys()

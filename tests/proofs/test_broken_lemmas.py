@@ -72,7 +72,7 @@ def test_a_variant_gets_the_lemmas_of_its_base(capsys, tmp_path):
 def test_a_spec_without_a_hints_file_gets_the_order(capsys, check_lock):
     order = "step 2 one_owner step 4 mutex The first lemma breaks in step 2, grant(n=n2)"
     text = says(capsys, f"{check_lock} --property mutex --itf run.json")
-    assert order in text
+    assert f"become false in this order: {order}" in text
     assert "It breaks one_owner: One node owns the lock, [bold]and it is not free." in text
     assert order in says(capsys, "replay run.json", 0)
     assert "become false" not in says(capsys, "replay run.json --no-broken-lemmas", 0)

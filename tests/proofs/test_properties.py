@@ -187,6 +187,7 @@ def test_a_lemma_gets_a_run_from_the_initial_state_and_the_rules_of_the_runs(cap
 def test_a_run_counts_although_it_lacks_the_sort_of_a_switch(capsys):
     text = says(capsys, "multi-paxos", "agreement")
     assert "depends on the rule: keep the promise" in text
+    assert text.startswith('Run: without "report the highest vote"')
     assert "a state (" not in text
 
 

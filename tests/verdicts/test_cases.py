@@ -2,7 +2,9 @@
 
 import pytest
 
+from ionian.checks.findings import CONTRADICTION
 from ionian.cli.main import run
+from ionian.report.model_checking.cross_check import MISSED
 
 STATUS = {
     "trace validate members_grow.ndjson": 1,
@@ -53,7 +55,8 @@ STATUS = {
 @pytest.mark.parametrize("command", STATUS)
 def test_the_verdict_is_true(command, capsys):
     assert run(command.split()) == STATUS[command]
-    assert "please report" not in " ".join(capsys.readouterr().out.split())
+    said = " ".join(capsys.readouterr().out.split())
+    assert [alarm for alarm in (MISSED, CONTRADICTION, "please report") if alarm in said] == []
 
 
 def test_optimized_code_reads_no_table_beyond_its_end(monkeypatch):

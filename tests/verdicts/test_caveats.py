@@ -116,10 +116,8 @@ def test_a_mixin_is_searched_for_steps_and_properties_but_may_hold_other_python(
 
 def test_a_caption_counts_as_a_call(with_caveats, lock):
     caption = {"@action\n    def release": '@action("{self.idle()}")\n    def release'}
-    assert (
-        "nothing calls"
-        not in with_caveats(f"check {lock(caption, more=method('idle', 'return self.free()'))}")[2]
-    )
+    path = lock(caption, more=method("idle", "return self.free()") + STEAL)
+    assert with_caveats(f"check {path}")[2]["nothing calls"] == ["steal"]
 
 
 VOLATILE = {

@@ -132,4 +132,4 @@ def test_the_table_has_every_bug_and_none_survives():
         if line.startswith("| ") and "mutant | file" not in line
     ]
     assert [row.split(" | ")[0].removeprefix("| ") for row in rows] == [m.name for m in everyone()]
-    assert not [row for row in rows if "survives" in row]
+    assert all(row.split("|")[-2].strip().isdigit() for row in rows), "a survivor has no events"

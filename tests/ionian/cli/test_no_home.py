@@ -26,7 +26,7 @@ def no_home(monkeypatch, tmp_path):
         monkeypatch.delenv(name, raising=False)
     monkeypatch.setattr("os.path.expanduser", lambda path: path)  # as it does for such a user
     monkeypatch.chdir(tmp_path)
-    with pytest.raises(RuntimeError):
+    with pytest.raises(RuntimeError, match="home directory"):
         Path.home()
 
 

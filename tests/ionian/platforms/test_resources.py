@@ -110,7 +110,7 @@ def test_the_advice_after_a_lack_of_memory_is_about_memory(capsys):
     assert run(["prove", "voting", "--max-memory", "1MB", "--action", "init"]) == 3
     report = " ".join(capsys.readouterr().out.split())
     assert report.endswith("allow more memory (--max-memory), or use fewer --workers")
-    assert "add a lemma" not in report
+    assert "lemma" not in report
     assert "--suggest" not in report
 
 

@@ -94,7 +94,7 @@ def test_a_search_without_any_thread_does_not_blame_the_spec(refuse, protocol, o
     refuse(lambda _: True)
     found = check(protocol, workers=4, max_time=max_time, **options)
     assert (found.verdict, found.stopped) == ("inconclusive", "out of memory or threads")
-    assert not any("compile" in warning for warning in found.warnings)
+    assert not found.warnings
 
 
 def test_a_command_without_any_thread_has_one_message(refuse, capsys):

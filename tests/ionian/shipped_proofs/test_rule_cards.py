@@ -1,6 +1,7 @@
 """One view of each rule: the paper, the spec, the code, the lemmas, and the run without it."""
 
 import json
+import re
 from dataclasses import replace
 from functools import cache
 
@@ -118,6 +119,6 @@ def test_a_users_rule_is_explained_by_its_comment_also_after_formatting(
     (tmp_path / "lock.py").write_text(OWN.replace(guard, spread))
     text = printed(capsys, monkeypatch, tmp_path / "lock.py", "grant only a free lock")
     assert "  # Two [bold]grants would make two holders.\n  require(\n      self.free,\n" in text
-    assert "Code:" not in text
+    assert re.findall(r"^(\w+): ", text, re.MULTILINE) == ["Spec", "Rule", "next"]
     words = [word for word in text.split() if word != "\\"]  # the path decides where it wraps
     assert words[-2:] == ["--rule", "grant-only-a-free-lock"]

@@ -355,7 +355,7 @@ def test_the_command(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None
     assert "State 0 is not reachable at this scope, so this is not a violation" in " ".join(
         shown.split()
     )
-    assert "Violated" not in shown
+    assert "\nThis step does not preserve agreement:\n" in shown
     found = json.loads(file.read_text())
     assert found["counterexample_to_induction"]["reachable"] == "not reachable"
     assert found["goals"]["agreement"]["verdict"] == "not inductive"

@@ -11,7 +11,7 @@ from ionian import check
 from ionian.checks import searches as command
 from ionian.cli.main import run
 from ionian.model_check.explore.common.effort import EFFORT_SPENT
-from ionian.model_check.explore.common.scope_lists import ScopeList
+from ionian.model_check.explore.common.scope_lists import NOT_SHOWN, ScopeList
 from ionian.spec import raft
 from ionian.spec.language import Scope
 from tests.model_check.checking.test_thorough import ROOM
@@ -46,7 +46,7 @@ def test_one_verdict_names_the_scopes_and_the_rules(ionian_check):
     assert "of 2 scopes together, these scopes test all 2 rules" in report
     assert (report.count("--nodes 2"), report.count("--nodes 4")) == (1, 1)
     assert "scope: " not in report
-    assert "not shown" not in report
+    assert NOT_SHOWN not in report
     cost = "about 20 s on two cores, if the spec's list is still right"
     assert f"--thorough (3 scopes; {cost}) next: ionian prove " in report
     assert [each["scope"] for each in found["further_scopes"]] == [{"node": 4}]
@@ -147,7 +147,9 @@ def test_an_unfinished_scope_leaves_no_verdict(reason, ionian_check, monkeypatch
 
 
 def test_a_rule_without_a_scope_is_not_called_tested(ionian_check):
-    report = ionian_check(SPEC.replace(GUARD, f'{GUARD}        require(True, rule="new")\n'))[1]
+    text = SPEC.replace(GUARD, f'{GUARD}        require(True, rule="new")\n')
+    status, report, found = ionian_check(text)
+    assert (status, found["untested_in_all_scopes"]) == (0, ["new"])
     assert 'no evidence that the check exercises the rule "new"' in report
     assert "test all" not in report
 

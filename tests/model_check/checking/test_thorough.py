@@ -114,7 +114,7 @@ def test_figure_8_gets_four_terms_and_no_constraints():
 def test_the_advice_for_deadlocks_names_a_search_that_ends(capsys):
     command = ["check", "raft", "--index", "1", "--workers", "1"]
     assert run([*command, "--stats"]) == 0
-    advice = " ".join(capsys.readouterr().out.split()).partition("deadlocks (add ")[2]
+    advice = " ".join(capsys.readouterr().out.split()).split("deadlocks (add ", 1)[1]
     assert run([*command, *advice.partition(")")[0].split(), "--max-memory", "8GB"]) == 0
     assert "deadlocks" not in capsys.readouterr().out
     assert run([*command, "--without", "truncate on conflict"]) == 1

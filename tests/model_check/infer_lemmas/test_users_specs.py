@@ -249,12 +249,9 @@ def test_a_wrong_step_is_found_before_the_slow_levels(load_spec):
         "        return after.served == self.served\n"
     )
     shown = []
-    assert (
-        infer(load_spec(text).Desk, max_seconds=PATIENT, progress=shown.append).verdict
-        == "violated"
-    )
-    assert shown
-    assert not any(f"level {inference._LEVEL_OF_DOUBT + 1}" in line for line in shown)
+    found = infer(load_spec(text).Desk, max_seconds=PATIENT, progress=shown.append)
+    assert found.verdict == "violated"
+    assert max(map(int, re.findall(r"level (\d+)", " ".join(shown)))) == inference._LEVEL_OF_DOUBT
 
 
 def test_the_scopes_have_an_optional_part_on_and_off(load_spec):

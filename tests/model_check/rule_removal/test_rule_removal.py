@@ -184,7 +184,7 @@ class Lock(Protocol):
     out = capsys.readouterr().out
     assert out.startswith("one at a time: breaks mutual_exclusion in 2 steps\n")
     assert "--rule one-at-a-time --engine interpreter" in " ".join(out.split())
-    assert "mutual_exclusion:" not in out
+    assert out.count("mutual_exclusion") == 1
 
 
 @pytest.mark.parametrize(("seconds", "is_assumed"), [(10.0, False), (0.001, True)])

@@ -176,18 +176,9 @@ def test_equal_commands_of_two_terms_are_told_apart() -> None:
         ("self.committed[i]", "Entry(term=2, value=v1)"),
     )
     out = Console(file=io.StringIO(), width=80)
-    print_explanation(
-        out,
-        Explanation(
-            "log_matching",
-            "",
-            "raft.py:1",
-            "self.log[n][i] == self.committed[i]",
-            "raft.py:2",
-            (),
-            values,
-        ),
-    )
+    conjunct = "self.log[n][i] == self.committed[i]"
+    found = Explanation("log_matching", "", "raft.py:1", conjunct, "raft.py:2", (), values)
+    print_explanation(out, found)
     assert (
         "  Not the same Entry: term differs. In this small scope, both have value=v1.\n"
         in out.file.getvalue()
@@ -202,8 +193,7 @@ def test_the_members_of_a_collection_are_not_taken_for_fields(members) -> None:
     )
     out = Console(file=io.StringIO(), width=80)
     print_explanation(out, Explanation("same", "", "x.py:1", "a == b", "x.py:2", (), values))
-    assert values[0][1] in out.file.getvalue()
-    assert "Not the same" not in out.file.getvalue()
+    assert out.file.getvalue().splitlines()[2:] == [f"  {side} = {value}" for side, value in values]
 
 
 @pytest.mark.slow

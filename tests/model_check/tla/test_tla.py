@@ -430,7 +430,9 @@ def test_quorums_that_only_a_parameter_asks_for_are_defined():
 
 
 def test_without_sorts_there_are_no_constants():
-    assert not any("CONSTANTS" in text for text in export(Lamp()))
+    module, configuration = export(Lamp())
+    assert "SPECIFICATION Spec\n\nINVARIANT TypeOK\n" in configuration
+    assert "CONSTANTS" not in module + configuration
 
 
 def test_command_writes_module_and_configuration(tmp_path: Path):
@@ -542,7 +544,8 @@ def test_an_action_property_may_begin_with_a_member(load_spec):
 
 def test_a_sum_in_a_guard_adds_no_guard(load_spec):
     text = WORDS.replace("Node(Sort)", "Node(Ordered)") + "        require(n + 1 > 1, rule='r')\n"
-    assert "< MaxNode" not in export(load_spec(text).P())[0]
+    whole = "go(n) ==\n    \\* Rule: r.\n    /\\ n + 1 > 1\n    /\\ last' = [hop |-> n]\n\n"
+    assert whole in export(load_spec(text).P())[0]
 
 
 def test_sums_and_extremes_are_defined_in_the_module():

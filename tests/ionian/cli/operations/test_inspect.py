@@ -103,8 +103,7 @@ async def test_a_removed_node_says_that_it_may_stop(cluster, capsys):
     await cluster[1].remove_member(3)
     await until(lambda: cluster[3].status().may_stop)
     _, report = await inspect(capsys, cluster.addresses[3])
-    assert report.rstrip().endswith("removed; this node may stop")
-    assert "does not know of a leader" not in report
+    assert report.endswith("problem: the node is no longer a member removed; this node may stop")
 
 
 @with_cluster

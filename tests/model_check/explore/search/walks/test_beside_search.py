@@ -70,7 +70,7 @@ def test_the_boxes_of_an_unfinished_first_round_are_counted(load_spec, monkeypat
     monkeypatch.setattr(beside_search, "seconds_for_walks", lambda _: 0.6)
     found = check(load_spec(climbing(small.safe(LOW))).Cluster, walks=True, boxes=True)
     assert (found.found_by_walk, found.distinct_states) == (True, 1)
-    assert "0 sets of states" not in str(replace(found, distinct_states=0))
+    assert "before the search had counted its states" in str(replace(found, distinct_states=0))
 
 
 @pytest.mark.usefixtures("turns_at_once")
