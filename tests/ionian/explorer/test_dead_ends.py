@@ -149,7 +149,7 @@ def test_the_page_promises_nothing_until_the_checker_has_answered():
     with closing(Site(Raft())) as site:
         text = text_of(site, f"/Raft/play/3?{address.query()}")
         assert "find out if it can still be done" in text
-        assert "Look for" not in text
+        assert "is gone. Any step that it would prevent is yellow. Stuck?" in text
         for at, expected in ((2, Outlook.NOT_RULED_OUT), (address.at, Outlook.DEAD_END)):
             while (found := site.game.lookahead.ask(task.level, address.go(at))) == "pending":
                 time.sleep(0.05)

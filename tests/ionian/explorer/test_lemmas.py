@@ -179,4 +179,4 @@ def test_an_unbroken_run_does_not_wait_for_the_proof():
 
     lemmas = Lemmas(Raft())
     assert proof_view(lemmas, Behaviours(Raft()), Address.of(Raft()), [])["first_false"] is None
-    assert "proof" not in vars(lemmas)
+    assert Lemmas.proof.attrname not in vars(lemmas)

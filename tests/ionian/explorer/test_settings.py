@@ -63,7 +63,8 @@ def test_the_quorums_of_a_link_are_checked_and_no_level_has_them():
     site = Site(Paxos())
     for wrong in ("acceptor=weighted:1,1,3", "acceptor=explicit:4", "ballot=explicit:1"):
         assert visit(site, f"/Paxos?with-quorums={wrong}")[0] == 400
-    assert "Level 1" not in visit(site, "/Paxos/play/1?with-quorums=acceptor=explicit:1")[1]
+    links = ("/Paxos/play/1", "/Paxos/play/1?with-quorums=acceptor=explicit:1")
+    assert ["Level 1" in visit(site, link)[1] for link in links] == [True, False]
 
 
 @pytest.mark.parametrize(

@@ -309,7 +309,7 @@ async def test_its_folder_gives_no_backup(cluster):
     machine, backup = Wrong(), cluster.root / "backup"
     with pytest.raises(Diverged, match=r"keep this one.*delete .*quarantined") as refused:
         salvage(machine, cluster.folder(3), backup)
-    assert "another node's folder" not in str(refused.value)
+    assert "keep this one. Start the node together with a majority" in str(refused.value)
     assert (machine.items, backup.exists()) == ([200], False)
     (cluster.folder(3) / "quarantined").unlink()
     salvage(Wrong(), cluster.folder(3), backup)

@@ -46,6 +46,7 @@ async def test_a_peer_that_dials_is_refused(cluster, caplog, release):
     node = await cluster.start(1)
     await dial_node_1(cluster, release)
     await until(lambda: REFUSAL in caplog.text)
+    assert "closed a connection" in caplog.text
     assert 3 not in node._driver.admission.roster.folders
 
 
