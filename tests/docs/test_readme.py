@@ -202,3 +202,7 @@ def test_a_headline_figure_is_the_measured_one(in_readme: str, measured: str) ->
     performance = (ROOT / "docs" / "reference" / "performance.md").read_text(encoding="utf-8")
     (rounded,), (exact,) = re.findall(in_readme, README), re.findall(measured, performance)
     assert float(rounded.replace(",", "")) == pytest.approx(float(exact.replace(",", "")), rel=0.15)
+
+
+if __name__ == "__main__":  # `.ci/run` has the output already, and need not search again
+    assert_shown(SHOWN["ionian check raft"], sys.stdin.read())
