@@ -85,7 +85,7 @@ Read in this order:
   which lists all states. Tests compare this package with it.
 - `claim.py`: what a certificate must prove.
 - `monotonicity.py`, `symmetry.py`, `locality.py`: the three assumptions.
-- `program.py`: generates the code of the spec.
+- `program.py`, `step_functions.py`: generate the code of the spec.
 - `kernel/`: the compiled loops.
 - `worker.py`, `checking.py`: prepare the memory of the loops, and run them on all cores.
 - `rounds/`: the certificates of a search by rounds, which have an argument of their own.

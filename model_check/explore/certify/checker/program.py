@@ -6,16 +6,23 @@ Actions or properties with the same footprint form a *group*, which is evaluated
 from dataclasses import dataclass, replace
 
 from ionian.language import ir
-from ionian.language.types import BOOL
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
 from ionian.model_check.explore.certify.checker.kernel import records
 from ionian.model_check.explore.certify.checker.locality import Footprint, Locality, conjuncts
+from ionian.model_check.explore.certify.checker.step_functions import (
+    CHOICE,
+    STATE,
+    UncountedAction,
+    begin_steps,
+    taken_by,
+)
 from ionian.model_check.explore.common.certificate import Certificate
 from ionian.model_check.explore.native.compiling import kernel, orders, runtime
-from ionian.model_check.explore.native.generating.actions import ActionTranslator, define
+from ionian.model_check.explore.native.generating.actions import BEFORE, NEXT, define
 from ionian.model_check.explore.native.generating.emitter import Writer
 from ionian.model_check.explore.native.generating.layout import Layout
 from ionian.model_check.explore.native.generating.properties import (
+    WELL_TYPED,
     write_property,
     write_type_invariant,
 )
@@ -25,30 +32,42 @@ from ionian.model_check.explore.native.records import array_of
 from ionian.model_check.shared.running.evaluation import abstraction
 
 _MOVER = "moving node"
-_OF_ACTION = "(S, o, n, h, p, C, CO, TH, CM, notes, EV)"
-_OF_PROPERTY = "(S, o, n, C, c, m, notes)"
-_WELL_TYPED = "well_typed(S, o, n)"
+_OF_PROPERTY = f"{BEFORE.parameters}, {NEXT.parameters}, notes"
+"""The parameters of a property of steps: the states before and after, and the notes."""
+_ALLOWED_BY_MAPPING = f"allowed_by_mapping({_OF_PROPERTY})"
 
 _ENTRY = """
-def answer(S, question, o, first, second):
-    H = Memory(S)
-    notes = array_of(H.notes.array, NOTES)
-    n = Row(H, o).count - FIXED_WORDS
+def answer(heap, question, row, first, second):
+    memory = Memory(heap)
+    notes = array_of(memory.notes.array, NOTES)
+    tail = Row(memory, row).count - FIXED_WORDS
     if question == Question.RENAME:
-        return renamed_row(S, o, n, first, array_of(H.renamed, ROOM))
+        renaming = first
+        return renamed_row(heap, row, tail, renaming, array_of(memory.renamed, ROOM))
     if question == Question.SIGNATURE:
-        return signature(S, o, n)
+        return signature(heap, row, tail)
     if question == Question.STATE:
-        return state_holds(first, S, o, n, S, o, n, notes)
+        group = first
+        return state_holds(group, heap, row, tail, heap, row, tail, notes)
     if question == Question.STEP:
-        return step_holds(S, o, n, S, first, second - FIXED_WORDS, notes)
-    H.notes.rows = H.notes.words = H.notes.position = 0
-    C = array_of(H.successors, ROOM)
-    CO = array_of(H.offsets, MAX_STEPS)
-    unused = array_of(H.unused, ROOM)
+        successor = first
+        length = second
+        return step_holds(heap, row, tail, heap, successor, length - FIXED_WORDS, notes)
+
+    # SUCCESSORS remains.
+    group = first
+    mover = second
+    memory.notes.rows = memory.notes.words = memory.notes.position = 0
+    successors = array_of(memory.successors, ROOM)
+    offsets = array_of(memory.offsets, MAX_STEPS)
+    unused = array_of(memory.unused, ROOM)  # for the origins and the counts
     hashes = np.empty(MAX_STEPS, np.uint64)
-    steps(first, S, o, n, np.uint64(0), second, C, CO, hashes, unused, notes, unused)
-    return H.notes.rows
+    tail_hash = np.uint64(0)
+    steps(
+        group, heap, row, tail, tail_hash, mover,
+        successors, offsets, hashes, unused, notes, unused,
+    )
+    return memory.notes.rows
 """
 
 
@@ -79,7 +98,7 @@ class Program:
     @property
     def source(self) -> str:
         """The text of the program."""
-        lines = [f"from {m.__name__} import *" for m in (runtime, orders, kernel)]
+        lines = [f"from {module.__name__} import *" for module in (runtime, orders, kernel)]
         lines += [f"from {records.__name__} import MAX_STEPS, ROOM, Memory, Question, Row"]
         lines += [f"from {array_of.__module__} import array_of"]
         lines += ["import numpy as np", f"FIXED_WORDS = {self.layout.fixed_words}"]
@@ -94,17 +113,14 @@ class Program:
                 owner = self.locality.owner(action)
                 footprint = self.locality.of_action(action, owner)
                 if owner:
-                    action, movers = _taken_by_mover(action, owner), range(self.locality.nodes)
-            call = f"action_{number}{_OF_ACTION}"
+                    action = taken_by(ir.Name(type=owner.type, name=_MOVER), action, owner)
+                    movers = range(self.locality.nodes)
+            translator = UncountedAction(self.writer, number)
+            translator.names[_MOVER] = CHOICE
+            call = translator.write_function(f"action_{number}", action)
             groups.setdefault(Group(footprint, movers), []).append(call)
-            define(self.writer, call)
-            self.writer.line("leaves = False")
-            self.writer.leaves = False
-            translator = _Uncounted(self.writer, number, None)
-            translator.names[_MOVER] = "p"
-            translator.write(action)
-        constraints = [write_property(self.writer, each) for each in self.claim.constraints]
-        define(self.writer, f"steps(group, {_OF_ACTION[1:]}")
+        constraints = [write_property(self.writer, each, STATE) for each in self.claim.constraints]
+        begin_steps(self.writer)
         self.writer.when(f"not ({_conjunction(constraints)})", "return")
         for number, calls in enumerate(groups.values()):
             self.writer.when(f"group == {number}", *calls)
@@ -116,12 +132,12 @@ class Program:
         if self.claim.refinement:
             abstract, mapping = abstraction(self.claim.protocol, self.claim.refinement.name)
             write_refinement(self.writer, Layout(abstract, coded=self.layout.coded), mapping)
-            on_steps.append(f"allowed_by_mapping{_OF_PROPERTY}")
-        define(self.writer, f"step_holds{_OF_PROPERTY}")
+            on_steps.append(_ALLOWED_BY_MAPPING)
+        define(self.writer, f"step_holds({_OF_PROPERTY})")
         self.writer.line(f"return {_conjunction(on_steps)}")
         groups = self._grouped(calls)
         write_type_invariant(self.writer)
-        define(self.writer, f"state_holds(group, {_OF_PROPERTY[1:]}")
+        define(self.writer, f"state_holds(group, {_OF_PROPERTY})")
         for number, tests in enumerate(groups.values()):
             self.writer.when(f"group == {number}", f"return {_conjunction(tests)}")
         self.writer.line("return False")
@@ -130,12 +146,12 @@ class Program:
     def _grouped(self, calls: dict[str, ir.Property]) -> dict[Footprint, list[str]]:
         """The tests of states. In a box, an action property is tested with a stutter."""
         if not (locality := self.locality):
-            return {Footprint(): [_WELL_TYPED, *(c for c, p in calls.items() if not p.on_step)]}
+            return {Footprint(): [WELL_TYPED, *(c for c, p in calls.items() if not p.on_step)]}
         shared, local = Footprint(shared=True), Footprint(1, locality.local)
-        tests = {shared: [_WELL_TYPED], local: [_WELL_TYPED]}
+        tests = {shared: [WELL_TYPED], local: [WELL_TYPED]}
         parts = {call: conjuncts(p.body, {}) for call, p in calls.items()}
         if self.claim.refinement:
-            parts[f"allowed_by_mapping{_OF_PROPERTY}"] = [locality.mapping]
+            parts[_ALLOWED_BY_MAPPING] = [locality.mapping]
         for call, reads in parts.items():
             footprint = locality.of_conjuncts(reads)
             if footprint.nodes == 1 and not footprint.shared:
@@ -149,21 +165,9 @@ class Program:
         orbit.write_renamed_row()
         slots = [s for s in orbit.slots if s.variable.name not in certificate.message_sets]
         orbit.write_key_of([] if self.locality else slots)
-        define(self.writer, "signature(S, o, n)")
-        self.writer.line("key, order, Memory(S).ties = key_of(S, o, n)")
+        define(self.writer, "signature(heap, row, tail)")
+        self.writer.line("key, order, Memory(heap).ties = key_of(heap, row, tail)")
         self.writer.line("return np.int64(key >> 33) << 32 | order")
-
-
-class _Uncounted(ActionTranslator):
-    def _count(self, act: ir.Action) -> None:
-        """The checker reports no coverage."""
-
-
-def _taken_by_mover(action: ir.Action, owner: ir.Expr) -> ir.Action:
-    """The steps of an action that one node takes."""
-    mover = ir.Name(type=owner.type, name=_MOVER)
-    is_mover = ir.Compare(type=BOOL, operator="==", left=owner, right=mover)
-    return replace(action, body=(ir.Require(condition=is_mover), *action.body))
 
 
 def _conjunction(calls: list[str]) -> str:

@@ -19,7 +19,18 @@ from ionian.model_check.shared.running.fairness import Declaration, Fairness
 BEFORE = Row("S", "o", "n")
 NEXT = Row("C", "c", "m")
 SLACK = 64
-_STEP_SIGNATURE = "(S, o, n, h, p, C, CO, TH, CM, notes, EV)"
+STEP_SIGNATURE = "(S, o, n, h, p, C, CO, TH, CM, notes, EV)"
+"""The parameters of each function that lists successors.
+
+- `S`, `o`, `n`: the state, as in `BEFORE`.
+- `h`: the hash of its tail.
+- `p`: its number, which becomes a part of each origin.
+- `C`: the rows of the successors, end to end.
+- `CO`, `TH`, `CM`: for each successor, its offset in `C`, the hash of its tail, and its origin.
+- `notes`: the `Notes` of `../compiling/kernel.py`.
+- `EV`: the counts of the actions, which that file calls `evaluated`.
+"""
+STATE_NUMBER = "p"
 
 
 def define(writer: Writer, head: str) -> None:
@@ -43,7 +54,7 @@ def write_actions(
     """
     actions = writer.layout.protocol.ir.actions
     for number, act in enumerate(actions):
-        define(writer, f"{prefix}act_{number}_{act.name}{_STEP_SIGNATURE}")
+        define(writer, f"{prefix}act_{number}_{act.name}{STEP_SIGNATURE}")
         mark = len(writer.lines)
         writer.leaves = False
         (translator or ActionTranslator)(
@@ -51,9 +62,9 @@ def write_actions(
         ).write(act)
         if writer.leaves:
             writer.lines.insert(mark, "    leaves = False")
-    define(writer, f"{prefix}successors{_STEP_SIGNATURE}")
+    define(writer, f"{prefix}successors{STEP_SIGNATURE}")
     for number, act in enumerate(actions):
-        writer.line(f"{prefix}act_{number}_{act.name}{_STEP_SIGNATURE}")
+        writer.line(f"{prefix}act_{number}_{act.name}{STEP_SIGNATURE}")
 
 
 class ActionTranslator(Translator):

@@ -28,6 +28,11 @@ class Row:
     offset: str
     tail: str
 
+    @property
+    def parameters(self) -> str:
+        """Source of all three, for the head or the call of a function."""
+        return f"{self.array}, {self.offset}, {self.tail}"
+
     def word(self, index: int | str) -> str:
         """Source of a word of the row."""
         return f"{self.array}[{self.offset} + {index}]"

@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 from ionian.language import ir
 from ionian.language.types import RecordType, SortType
 from ionian.model_check.explore.native.generating.actions import (
-    _STEP_SIGNATURE,
+    STEP_SIGNATURE,
     ActionTranslator,
     define,
 )
@@ -85,7 +85,7 @@ class BoxProgram(Program):
         self.writer.lines.append(f"FIRST_ACTION = {self.action_flags[actions[0].name]}")
         check_ranges(self.layout, actions)
         calls = [c for i, owned in enumerate(self.locality.actions) for c in self._action(i, owned)]
-        define(self.writer, f"own_steps(group, {_STEP_SIGNATURE[1:]}")
+        define(self.writer, f"own_steps(group, {STEP_SIGNATURE[1:]}")
         for condition, call in calls:
             self.writer.when(condition, call)
         define(self.writer, "left_scope(EV)")
@@ -124,7 +124,7 @@ class BoxProgram(Program):
             permits = [0, len(joint) + 1] if owned.receives else [0]
             forms = [("act", owned.action, [2 * p + touches_shared(owned.action) for p in permits])]
         for form, action, groups in forms:
-            call = f"{form}_{number}_{action.name}{_STEP_SIGNATURE}"
+            call = f"{form}_{number}_{action.name}{STEP_SIGNATURE}"
             define(self.writer, call)
             self.writer.line("leaves = False")
             self.writer.leaves = False

@@ -11,6 +11,7 @@ from dataclasses import dataclass, replace
 
 from ionian.language import ir
 from ionian.language.types import elements_of
+from ionian.model_check.explore.certify.checker.rounds.kernel.records import NO_MESSAGE, PLAIN
 from ionian.model_check.explore.certify.checker.rounds.node_steps import NodeSteps
 from ionian.model_check.explore.certify.checker.rounds.program import CODE_MASK
 from ionian.model_check.explore.search.rounds.hidden_steps import HiddenSteps, Taken
@@ -184,9 +185,10 @@ class Runner:
     def _moves(self, cluster: _Cluster, node: int, messages: Sequence[int]) -> Iterator[Move]:
         graph, swap, local = self.graph, self.graph.swap(0, node), cluster.locals[node]
         shared = graph.renamed(cluster.shared, swap, graph.shared_mask)
-        for group, action in enumerate([None, *graph.program.exit_actions]):
+        for group, action in (PLAIN, None), *graph.program.exit_actions.items():
             row = local | shared if action else local
-            for message in messages if not action or action.receipt else {0} & set(messages):
+            may_receive = not action or action.receipt
+            for message in messages if may_receive else {NO_MESSAGE} & set(messages):
                 for step in self.steps.of_node_zero(
                     row, group, graph.renamed_message(message, swap)
                 ):

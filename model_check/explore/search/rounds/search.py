@@ -239,7 +239,7 @@ class RoundSearch:
 
 def _choices_of_joined(program: Program) -> Iterator[tuple[str, ...]]:
     """The actions whose exits lead to one box each: first all, which gives the fewest boxes."""
-    names = [each.action.name for each in program.exit_actions]
+    names = [each.action.name for each in program.exit_actions.values()]
     names = [name for name in names if name not in program.plan.splitting]
     for count in reversed(range(len(names) + 1)):
         yield from itertools.combinations(names, count)

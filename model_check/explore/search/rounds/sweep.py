@@ -111,7 +111,8 @@ class Sweep:
         }
         self._only_choosing = plan.splitting - recording
         """These note no messages, which would refute nothing, and only tell equal boxes apart."""
-        changed = {x for each in self.graph.program.exit_actions for x in ir.written(each.action)}
+        exit_actions = self.graph.program.exit_actions.values()
+        changed = {x for each in exit_actions for x in ir.written(each.action)}
         local = self.graph.structure.local
         self._group_mask = boxes.kept_mask & self.graph.mask_of(local - changed, 0)
         self._closed = functools.cache(self._closure)
@@ -287,7 +288,7 @@ class Sweep:
         boxes = self.boxes
         for node in boxes.representatives(box):
             for step in boxes.exits(box, node):
-                if not step.sent or boxes.is_refuted(box, step):
+                if step.is_silent or boxes.is_refuted(box, step):
                     continue
                 results = boxes.after_each_payment(box, step)
                 if step.action in self._only_choosing:
@@ -318,7 +319,7 @@ class Sweep:
         while own != before:
             sets[node] = before = own
             for step in self.boxes.exits(Box(box.shared, tuple(sets)), node):
-                if not step.sent and not self.boxes.includes(own, step.targets):
+                if step.is_silent and not self.boxes.includes(own, step.targets):
                     more = NodeSet(own.members, own.outbox | step.targets.outbox)
                     own = self._closed(more, step.targets.members, inbox)
         return own

@@ -30,7 +30,16 @@ _LONG, _SHORT = ROOM + 71, MAX_SHORT + 71
 
 
 class Question:
-    """What the loops ask the generated program."""
+    """What the loops ask the generated program, about a row and two further arguments.
+
+    | question   | first     | second      | answer                                           |
+    |------------|-----------|-------------|--------------------------------------------------|
+    | SUCCESSORS | group     | moving node | the number of rows in `Memory.successors`        |
+    | STATE      | group     |             | whether these properties hold                    |
+    | STEP       | successor | its length  | whether the properties of steps hold             |
+    | RENAME     | renaming  |             | the length of the tail of `Memory.renamed`       |
+    | SIGNATURE  |           |             | a hash without names, and the order of the names |
+    """
 
     SUCCESSORS, STATE, STEP, RENAME, SIGNATURE = range(5)
 

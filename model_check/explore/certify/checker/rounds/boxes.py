@@ -28,7 +28,12 @@ class Exit(NamedTuple):
     debts: Debts
     """The node has received at least one of them."""
     sent: int
-    """What the node may have sent before. 0 if the steps are silent: they stay in the box."""
+    """The address of what the node may have sent before. Silent steps have none."""
+
+    @property
+    def is_silent(self) -> bool:
+        """Whether the steps stay in the box."""
+        return not self.sent
 
 
 @dataclass(frozen=True, eq=False)
@@ -37,7 +42,8 @@ class _ExitAction:
     record: int
     shared_mask: int
     receives: bool
-    has_guards: bool
+    guard_group: int | None
+    """The group of its first guards, if they can be tested without a message."""
 
 
 class Boxes:
@@ -58,7 +64,7 @@ class Boxes:
         self.rank = self.ranks[0]
         self.kept_mask = graph.mask_of(structure.local - self.plan.forgotten - {self.plan.rank}, 0)
         self._actions = []
-        for group, each in enumerate(graph.program.exit_actions, 1):
+        for group, each in graph.program.exit_actions.items():
             name, receives = each.action.name, bool(each.receipt)
             # What a step writes may depend on who has paid, such as a note of the quorum. One
             # exit for all these steps would combine each note with each debt.
@@ -69,8 +75,8 @@ class Boxes:
             masks = graph.row(splits_by), graph.row(graph.mask_of(structure.local & {*decided}, 0))
             record = graph.address_of([group, receives, always_exits, *masks])
             mask = as_number(layout.mask_of(each.shared))
-            has_guards = group in graph.program.guarded and not receives
-            self._actions.append(_ExitAction(name, record, mask, receives, has_guards))
+            guard_group = None if receives else graph.program.guard_groups.get(group)
+            self._actions.append(_ExitAction(name, record, mask, receives, guard_group))
         self.views = functools.cache(self._views)
         self.renamings = functools.cache(self._renamings)
         self.without_old = functools.cache(self._without_old)
@@ -148,8 +154,8 @@ class Boxes:
         found = []
         for action in self._actions:
             some = members
-            if action.has_guards:
-                some = self.graph.run(Command.CANDIDATES, action.record, members)
+            if action.guard_group is not None:
+                some = self.graph.run(Command.CANDIDATES, action.guard_group, members)
             if len(self.graph.array(some)):
                 found.append((action, some))
         return found

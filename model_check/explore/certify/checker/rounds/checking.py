@@ -229,7 +229,7 @@ class _Heap:
 
     def _leads_inside(self, box: Box, step: Exit, links: Sequence[Box]) -> bool:
         boxes = self.boxes
-        if not step.sent:
+        if step.is_silent:
             return boxes.includes(box.sets[step.node], step.targets)
         if boxes.is_refuted(box, step):
             return True

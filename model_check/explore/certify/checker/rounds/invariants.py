@@ -53,6 +53,9 @@ class Invariants:
             self._groups.append(_Group(number, record, group.nodes, local_mask, shared_mask))
         self._no_view = graph.address_of([graph.row(0)])
         self._passed: set[tuple[object, ...]] = set()
+        """Each has a group, a shared value, and the views of all nodes of a box."""
+        self._passed_views: set[tuple[object, ...]] = set()
+        """The same, with only the views of one evaluation."""
         self._views = functools.cache(self._views_for_groups)
         self._seen_by = functools.cache(self._shared_values)
 
@@ -84,7 +87,7 @@ class Invariants:
         return self.boxes.renamings(seen, mask) if len(nodes) == 1 else [seen]
 
     def _hold(self, group: _Group, shared: int, views: list[int]) -> bool:
-        if (key := (group, shared, *views, None)) in self._passed:
+        if (key := (group, shared, *views)) in self._passed_views:
             return True
         first, second, *_ = *views, self._no_view, self._no_view
         row = self.graph.row(shared)
@@ -92,7 +95,7 @@ class Invariants:
         self._observer(group.number)
         if not hold:
             return False
-        self._passed.add(key)
+        self._passed_views.add(key)
         return True
 
     def _failing_state(self, group: _Group, nodes: tuple[int, ...]) -> PartialState:

@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Any
 from ionian.language.types import BoolType, EnumType, OptionType, SortType, Type, elements_of
 from ionian.language.values.records import record_of
 from ionian.model_check.explore.certify.checker.claim import Rejected
+from ionian.model_check.explore.certify.checker.rounds.kernel.records import MESSAGE, NO_MESSAGE
 from ionian.model_check.explore.certify.checker.rounds.structure import Structure
 from ionian.model_check.explore.common.round_certificate import Delivery, MessageSet, NodeSet
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
@@ -66,7 +67,7 @@ class Messages:
     def _always(self, rank: int) -> int:
         """The `Memory.always` of a round."""
         words = (word for each in self._sets.values() for word in self._listed(each, rank))
-        return self.graph.address_of([0, *words])
+        return self.graph.address_of([NO_MESSAGE, *words])
 
     def _listed(self, messages: MessageSet, rank: int) -> Iterator[int]:
         structure, layout = self.graph.structure, self.layout
@@ -108,7 +109,7 @@ class Messages:
 
     def _outbox_of(self, labels: int) -> frozenset[int]:
         """A set of labels of relaxed messages, as a `NodeSet.outbox`."""
-        words = (self.graph.items(label)[0] for label in self.graph.items(labels))
+        words = (self.graph.items(label)[MESSAGE] for label in self.graph.items(labels))
         return frozenset(self._renamings(word)[0] for word in words)
 
     def inbox(self, rank: int, sets: Sequence[NodeSet], node: int) -> int:

@@ -6,7 +6,11 @@ from dataclasses import dataclass
 
 from ionian.model_check.explore.certify.checker.rounds.graph import Graph, as_number
 from ionian.model_check.explore.certify.checker.rounds.kernel.commands import Command
-from ionian.model_check.explore.certify.checker.rounds.kernel.records import Question
+from ionian.model_check.explore.certify.checker.rounds.kernel.records import (
+    NO_MESSAGE,
+    PLAIN,
+    Question,
+)
 from ionian.model_check.explore.native.compiling.kernel import MAX_ACTIONS
 from ionian.spec.language import State
 
@@ -37,7 +41,7 @@ class NodeSteps:
         self._part = functools.lru_cache(1024)(self._packed_variable)  # a step changes few
 
     def _of_node_zero(self, row: int, group: int, message: int) -> list[NodeStep]:
-        """The steps of a group of actions on receipt of a message, or of none if that is 0."""
+        """The steps of a group of actions on receipt of a message, which may be NO_MESSAGE."""
         graph, steps = self.graph, []
         count = graph.run(Command.ASK, Question.STEPS, graph.row(row), group, message)
         if count:
@@ -69,11 +73,11 @@ class NodeSteps:
         """Whether the code finds these successors, and others only by an approximation."""
         graph, before = self.graph, self.packed(state)
         found, possible = set[Packed](), set[Packed]()
-        groups = range(len(graph.program.exit_actions) + 1)
+        groups = PLAIN, *graph.program.exit_actions
         for node in range(graph.nodes):
             swap = graph.swap(0, node)
             row = graph.renamed(before.row, swap, graph.whole_mask)
-            for group, word in itertools.product(groups, (0, *before.messages)):
+            for group, word in itertools.product(groups, (NO_MESSAGE, *before.messages)):
                 for step in self.of_node_zero(row, group, graph.renamed_message(word, swap)):
                     sent = {graph.renamed_message(each, swap) for each in step.sent}
                     new_row = graph.renamed(step.row, swap, graph.whole_mask)

@@ -1,7 +1,7 @@
 """The loops over local states, in the subset of Python that Ionian compiles.
 
 They are independent of the spec. Every local state is that of node 0: the state of another node is
-renamed first. Each module uses only those before it:
+renamed first. `H` is always the heap, a `Memory`. Each module uses only those before it:
 
 - `records.py`: the records, and the layout of the heap.
 - `labels.py`: sets of messages, and their renamings.

@@ -18,7 +18,7 @@ class Command:
 
 
 def execute(H: Memory, command: Word, a: Word, b: Word, c: Word, d: Word) -> Word:
-    """Execute one of the common commands."""
+    """Execute one of the common commands. `a` to `d` are the arguments of its function."""
     result = 0
     if command == Command.ADDRESS_OF:
         result = address_of(H, H.given)
@@ -38,7 +38,7 @@ def execute(H: Memory, command: Word, a: Word, b: Word, c: Word, d: Word) -> Wor
         group = InvariantGroup(H, a)
         result = int(invariants_hold(H, group, Row(H, b), List[Row](H, c), List[Row](H, d)))
     elif command == Command.CANDIDATES:
-        result = candidates(H, ExitAction(H, a), Members(H, b))
+        result = candidates(H, a, Members(H, b))
     elif command == Command.FIND_EXITS:
         result = find_exits(H, ExitAction(H, a), Row(H, b), Members(H, c), List[List[Word]](H, d))
     return result

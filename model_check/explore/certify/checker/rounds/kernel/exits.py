@@ -6,9 +6,11 @@ from ionian.model_check.explore.native.records import NULL, List, PackedList
 
 from .labels import address_of, ask, union
 from .records import (
+    NO_MESSAGE,
     Edge,
     Effect,
     ExitAction,
+    ExitKey,
     ExitStep,
     Labels,
     Local,
@@ -23,12 +25,12 @@ from .sets import as_set, collect
 from .steps import edge_to, is_unchanged, masked, new_edges, owed_for, sent_after, successors
 
 
-def candidates(H: Memory, action: ExitAction, members: Members) -> Word:
+def candidates(H: Memory, guard_group: Word, members: Members) -> Word:
     """The members that pass the first guards of an action that receives nothing."""
     found = collect(H)
     for member in members:
         H.row.assign(local_of(H, member), H.fixed)
-        if ask(H, Question.STEPS, H.row.address, -action.group, 0):
+        if ask(H, Question.STEPS, H.row.address, guard_group, NO_MESSAGE):
             found.append(member)
     return address_of(H, found)
 
@@ -47,15 +49,15 @@ def find_exits(
                     targets.append(step.target)
                     relaxed = union(H, relaxed, step.relaxed)
                     step.key = NULL
-            exits.append(key[0])
-            exits.append(key[1])
+            exits.append(key.shared)
+            exits.append(key.sent)
             exits.append(as_set(H, targets))
             exits.append(debts)
             exits.append(relaxed)
     return address_of(H, exits)
 
 
-def debts_of(H: Memory, steps: PackedList[ExitStep], key: List[Word]) -> Word:
+def debts_of(H: Memory, steps: PackedList[ExitStep], key: ExitKey) -> Word:
     """The different debts of the steps with a key."""
     debts = H.scratch.debts_of.zeros(0)
     for step in steps:
@@ -68,20 +70,18 @@ def exit_steps(
     H: Memory, action: ExitAction, shared: Row, members: Members, inbox: List[List[Word]]
 ) -> PackedList[ExitStep]:
     """All steps of an action from a set, as a scratch list."""
-    steps = H.scratch.exit_steps.zeros(0)
+    steps = PackedList[ExitStep](H, H.scratch.exit_steps.zeros(0).address)
     for member in members:
         local = local_of(H, member)
         for j in range(H.fixed):
             H.row[j] = local[j] | shared[j]
         if not action.receives:
-            add_steps(H, PackedList[ExitStep](H, steps.address), action, shared, member, 0)
+            add_steps(H, steps, action, shared, member, NO_MESSAGE)
             continue
         for messages in inbox:
             for message in messages:
-                add_steps(
-                    H, PackedList[ExitStep](H, steps.address), action, shared, member, message
-                )
-    return PackedList[ExitStep](H, steps.address)
+                add_steps(H, steps, action, shared, member, message)
+    return steps
 
 
 def add_steps(
@@ -100,7 +100,7 @@ def add_steps(
         record(H, local, target, effect)
         key = key_of(H, action, shared, after, target, member)
         debt = Labels(H, 0)
-        if key[1] != 0:
+        if key.sent:
             debt, local.is_in_debt = union(H, local.owes, owed_for(H, message)), True
         words.append(key.address)
         words.append(pair(target, sent_after(H, sent, effect)))
@@ -110,16 +110,17 @@ def add_steps(
 
 def key_of(
     H: Memory, action: ExitAction, shared: Row, after: Row, target: Local, member: Word
-) -> List[Word]:
-    """The new shared value, `Exit.sent`, and what else tells the exits of an action apart."""
-    key = H.scratch.key_of.zeros(3)
-    new = address_of(H, masked(H, after, H.shared_mask))
-    key[0] = new
+) -> ExitKey:
+    """The one record with the key of a step."""
+    words = H.scratch.key_of.zeros(ExitKey.SIZE)
+    key = ExitKey(H, words.address)
+    new_shared = Row(H, address_of(H, masked(H, after, H.shared_mask)))
+    key.shared = new_shared
     is_decision = not is_unchanged(H, local_of(H, member), after, action.decides)
-    if action.always_exits or is_decision or new != shared.address:
-        key[1] = sent_of(H, member)
-        key[2] = address_of(H, masked(H, target, action.splits_by))
-    return List[Word](H, address_of(H, key))
+    if action.always_exits or is_decision or new_shared != shared:
+        key.sent = sent_of(H, member)
+        key.split = Row(H, address_of(H, masked(H, target, action.splits_by)))
+    return ExitKey(H, address_of(H, words))
 
 
 def record(H: Memory, local: Local, target: Local, effect: Effect) -> None:

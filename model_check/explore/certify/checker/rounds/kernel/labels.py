@@ -7,7 +7,7 @@ from ionian.model_check.explore.native.compiling.runtime import call_at
 from ionian.model_check.explore.native.kernel_types import Word
 from ionian.model_check.explore.native.records import List, array_of
 
-from .records import Label, Labels, Memory, Question, Renaming
+from .records import CAUSE, MESSAGE, Label, Labels, Memory, Question, Renaming
 
 
 def ask(H: Memory, question: Word, row: Word, first: Word, second: Word) -> Word:
@@ -29,14 +29,16 @@ def address_of(H: Memory, items: List[Any]) -> Word:
 def label_of(H: Memory, message: Word, cause: Word) -> Label:
     """The label of a message with a cause."""
     words = H.scratch.label_of
-    words[0], words[1], words.count = message, cause, 2
+    words[MESSAGE] = message
+    words[CAUSE] = cause
+    words.count = 2
     return Label(H, address_of(H, words))
 
 
 def single(H: Memory, message: Word, cause: Word) -> Labels:
     """The set of one label. Most messages have one cause, so the cache has only the first."""
     known = H.single.get(message)
-    if known and known[0][1] == cause:
+    if known and known[0][CAUSE] == cause:
         return known
     labels = H.scratch.single
     labels[0], labels.count = label_of(H, message, cause), 1
@@ -79,7 +81,7 @@ def intersection(H: Memory, some: Labels, others: Labels) -> Labels:
 
 
 def renamed_message(H: Memory, message: Word, renaming: Renaming) -> Word:
-    """The word of a message after a renaming. 0 stays 0."""
+    """The word of a message after a renaming. NO_MESSAGE stays as it is."""
     return ask(H, Question.RENAME_MESSAGE, 0, message, renaming.address)
 
 
@@ -92,7 +94,7 @@ def renamed(H: Memory, labels: Labels, renaming: Renaming) -> Labels:
         return known
     images = H.scratch.renamed.zeros(0)
     for label in labels:
-        message = renamed_message(H, label[0], renaming)
-        images.append(label_of(H, message, renamed_message(H, label[1], renaming)))
+        message = renamed_message(H, label[MESSAGE], renaming)
+        images.append(label_of(H, message, renamed_message(H, label[CAUSE], renaming)))
     images.sort_unique()
     return H.renamed.put(pair(labels, renaming), Labels(H, address_of(H, images)))

@@ -19,14 +19,24 @@ MAX_STEPS = 1 << 12
 MAX_FIXED = 1 << 10
 """The limit of the number of words of a row."""
 _LONG, _SHORT = ROOM + 71, MAX_FIXED + 71
-RELAXED, OWED = 0, 1
+RELAXED, OWED, ASSUMED = range(3)
 """The values of `Delivery`."""
+NO_MESSAGE = 0
+"""Takes the place of a message's word, for a step that receives none."""
+PLAIN = 0
+"""The group of the actions that are no `ExitAction`."""
 
 
 class Question:
-    """What the loops ask the generated program.
+    """What the loops ask the generated program, about a row and two further arguments.
 
-    RENAME_ROW takes a row, a renaming, and the mask of the bits to keep (`Graph.renamed`).
+    | question       | first    | second   | answer                                              |
+    |----------------|----------|----------|-----------------------------------------------------|
+    | STEPS          | group    | message  | the number of rows in `Memory.successors`           |
+    | INVARIANTS     | group    |          | whether they hold                                   |
+    | RENAME_ROW     | renaming | mask     | in `Memory.image`: the mask's bits of the new row   |
+    | RENAME_LOCAL   | renaming |          | in `Memory.image`: the new local state of node 0    |
+    | RENAME_MESSAGE | message  | renaming | the new message; the row is ignored                 |
     """
 
     STEPS, INVARIANTS, RENAME_ROW, RENAME_LOCAL, RENAME_MESSAGE = range(5)
@@ -41,7 +51,11 @@ class Renaming(List[Word]):
 
 
 class Label(List[Word]):
-    """The word of a message, then that of the owed message that has caused it, or 0."""
+    """The word of a message, then that of the owed message that has caused it, or NO_MESSAGE."""
+
+
+MESSAGE, CAUSE = range(2)
+"""The positions in a `Label`."""
 
 
 class Labels(List[Label]):
@@ -123,10 +137,21 @@ class ExitAction(Record):
     """The bits of the local state whose change makes a step an exit."""
 
 
-class ExitStep(Record):
-    """One step of such an action. Steps with the same `key` form one `Exit`."""
+class ExitKey(Record):
+    """What tells the exits of an action apart."""
 
-    key: List[Word]
+    shared: Row
+    """The new shared value."""
+    sent: Labels
+    """What the source may have sent. NULL for a *silent* step, which stays in its box."""
+    split: Row
+    """The bits `ExitAction.splits_by` of the target. NULL for a silent step."""
+
+
+class ExitStep(Record):
+    """One step of an `ExitAction`. Steps with the same `key` form one `Exit`."""
+
+    key: ExitKey
     target: Word
     debt: Labels
     relaxed: Labels
@@ -158,7 +183,7 @@ class ScratchLists(Record):
     label_of: Scratch[Word] = inline(2)
     single: Scratch[Label] = inline(1)
     effect_of: Scratch[Any] = inline(Effect.SIZE)
-    key_of: Scratch[Any] = inline(3)
+    key_of: Scratch[Any] = inline(ExitKey.SIZE)
     union: Scratch[Label] = inline(_LONG)
     intersection: Scratch[Label] = inline(_LONG)
     renamed: Scratch[Label] = inline(_LONG)
@@ -207,7 +232,7 @@ class Memory(Allocator):
     round: Word
     rank_bits: Word
     always: List[Word]
-    """0 for no message, then the words of all owed and assumed messages."""
+    """NO_MESSAGE, then the words of all owed and assumed messages."""
     # Further results of commands.
     newest: Edges
     relaxed: Labels

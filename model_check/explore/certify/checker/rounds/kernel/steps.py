@@ -13,7 +13,10 @@ from ionian.model_check.explore.native.records import Items, List, PackedList, c
 
 from .labels import address_of, ask, intersection, renamed, single, union
 from .records import (
+    ASSUMED,
+    NO_MESSAGE,
     OWED,
+    PLAIN,
     RELAXED,
     Edge,
     Edges,
@@ -25,9 +28,6 @@ from .records import (
     Renaming,
     Row,
 )
-
-PLAIN = 0
-"""The group of the actions that are no `ExitAction`."""
 
 
 def masked(H: Memory, row: Items[Word], mask: Row) -> Row:
@@ -114,7 +114,8 @@ def as_owed(H: Memory, message: Word) -> Word:
 
 def owed_for(H: Memory, message: Word) -> Labels:
     """What a node owes for the receipt of a message."""
-    return single(H, as_owed(H, message), 0) if delivery_of(H, message) == OWED else H.nothing
+    is_owed = delivery_of(H, message) == OWED
+    return single(H, as_owed(H, message), NO_MESSAGE) if is_owed else H.nothing
 
 
 def effect_of(
@@ -142,13 +143,13 @@ def edge_to(H: Memory, local: Local, message: Word, after: Row) -> tuple[Local, 
     target, renaming = local, H.identity
     if not is_unchanged(H, local, after, H.local_mask):
         target, renaming = sort_peers(H, after)
-    cause = as_owed(H, message) if delivery_of(H, message) == OWED else 0
+    cause = as_owed(H, message) if delivery_of(H, message) == OWED else NO_MESSAGE
     sent, relaxed = H.nothing, H.nothing
     for word in after[H.fixed :]:
         if delivery_of(H, word) == OWED:
             sent = union(H, sent, single(H, as_owed(H, word), cause))
         elif delivery_of(H, word) == RELAXED:
-            relaxed = union(H, relaxed, single(H, word, 0))
+            relaxed = union(H, relaxed, single(H, word, NO_MESSAGE))
     received = renamed(H, owed_for(H, message), renaming)
     return target, effect_of(H, renaming, received, renamed(H, sent, renaming), relaxed)
 
@@ -156,7 +157,7 @@ def edge_to(H: Memory, local: Local, message: Word, after: Row) -> tuple[Local, 
 def is_idle(H: Memory, local: Local, after: Row) -> bool:
     """Whether a step changes nothing, and sends only assumed messages."""
     for word in after[H.fixed :]:
-        if delivery_of(H, word) <= OWED:
+        if delivery_of(H, word) != ASSUMED:
             return False
     return is_unchanged(H, local, after, H.local_mask)
 

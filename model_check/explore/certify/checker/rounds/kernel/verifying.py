@@ -13,7 +13,7 @@ from ionian.model_check.explore.native.records import NULL, List, array_of
 
 from .commands import Command, execute
 from .labels import is_within, label_of, union
-from .records import Labels, Local, Members, Memory, local_of, sent_of
+from .records import CAUSE, MESSAGE, Labels, Local, Members, Memory, local_of, sent_of
 from .sets import as_set
 from .steps import masked, owed_after, plain_edges, sent_after
 
@@ -75,7 +75,7 @@ def load_labels(H: Memory, data: Array[Word], position: Word) -> Labels:
     labels = H.scratch.load_labels.zeros(0)
     for each in read_labels(H, data, position):
         words = read_label(H, data, each)
-        labels.append(label_of(H, words[0], words[1]))
+        labels.append(label_of(H, words[MESSAGE], words[CAUSE]))
     return H.load_labels.put(position + 1, Labels(H, as_set(H, labels)))
 
 
