@@ -139,11 +139,11 @@ SCOPE = Scope(
             "advance within a call. Only reads depend on it.",
         ),
         Limit(
-            "floats move a deadline by under 0.01 ticks (tested); max_drift has room for it",
-            "The proof computes with real numbers. A test compares the code's floats with exact "
-            "fractions, for times between -2^41 and 2^41 ticks. Z3 shows that the error is "
-            "harmless if the "
-            "true drift is below `max_drift` by 0.01 / `lease_ticks` (requirement 12).",
+            "leases: max_drift allows for rounding, which a test bounds by 0.01 ticks (12)",
+            "Set `max_drift` at least 0.01 / `lease_ticks` above the true drift. The proof uses "
+            "real numbers, and the code floats. A test shows that rounding moves a deadline by "
+            "under 0.01 ticks, for times within 2^41 ticks of 0. Z3 shows that the margin covers "
+            "this error.",
         ),
         *OF_THE_ENGINE,
     ),
