@@ -27,8 +27,7 @@ under this condition. The solver is also asked for a step that evaluates an unde
 CPython then produces the error message.
 
 **Speed.** Gates are numbers in Python (`circuit.py`), and only those that a query needs become
-clauses. So the encoding takes hundredths of a second for a step, and the solver takes the rest.
-Three things reduce the solver's work:
+clauses. So the solver takes most of the time. Three things reduce its work:
 - interchangeable elements are first used in order (`symmetry_breaking.py`);
 - every step but the last must change something;
 - properties that hold at a smaller depth are assumed there.

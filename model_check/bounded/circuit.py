@@ -3,9 +3,9 @@
 A literal is a number: 1 is true, -1 is false, -x is the negation of x. In Z3, the variable of
 literal x is the Boolean constant whose name is the numeral x.
 
-Gates are numbers for speed. A gate as a Z3 term takes some 25 microseconds in Python, and most
-gates are eventually folded away. A gate as a number takes one dictionary lookup. Only gates below
-an asserted or assumed literal reach the solver, as clauses in DIMACS format.
+Gates are numbers for speed. Creating a Z3 term from Python is slow, and most gates are eventually
+folded away. A gate as a number takes one dictionary lookup. Only gates below an asserted or assumed
+literal reach the solver, as clauses in DIMACS format.
 """
 
 import time

@@ -33,11 +33,8 @@ and the report shows the run.
 **Evidence.** CPython replays each lasso, and checks the property and all fairness conditions on it
 again (`lasso.py`). TLC finds the same verdicts.
 
-**Cost.** The native search for safety also keeps the graph. For `proposers` with 5 acceptors and 3
-proposers (937,876 states, 9,229,677 steps), safety takes 0.5 s of processor time, and 1.2 s with
-two temporal properties; on an empty cache, 1.1 s and 2.3 s. Each further property, and each choice
-of its parameters, is one more search for loops: `lamport_mutex.py` with 3 nodes takes 2.7 to 3.2
-times as long as its safety.
+**Cost.** The native search for safety also keeps the graph. Each temporal property, and each choice
+of its parameters, then needs one search for loops.
 
 **Limits.** Symmetry and partial-order reduction would merge or drop loops, and a depth
 limit or a constraint would cut them. After a reduced search, liveness gets a second search without
