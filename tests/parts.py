@@ -13,25 +13,28 @@ PARTS = {
 }
 """For `pytest --part` and `.ci/run`. The longest path decides, so each file has one part."""
 
-QUICK_FILES = {
-    # The extras.
-    "service/replica": ("member/test_commands.py", "test_applications.py"),
-    "service/etcd": ("test_store.py",),
-    "model_check/traces": ("test_reasons.py", "test_recorded.py"),
-    "model_check/histories": ("test_linearize.py", "test_formats.py"),
-    "conformance/own_raft": ("test_interface.py",),
-    "impl/simulation": ("test_nemesis.py", "test_network.py"),
-    "impl/latency": ("test_topology.py",),
-    "ionian/explorer": ("test_steps.py",),
-    # The promises to users of earlier releases.
-    "released": ("test_manual.py",),
-    "stored_data": ("test_formats.py",),
-    # Engines and programs that neither a check nor a proof of a spec needs.
-    "model_check/infer_lemmas": ("test_users_specs.py",),
-    "benchmarks": ("test_benchmarks.py",),
-    "docs": ("test_index.py", "test_readme.py", "test_references.py", "test_write_a_spec.py"),
-}
-"""Of each of these folders, the first tier has only these files."""
+FIRST_TIER = (
+    "test_reference.py",
+    "spec",
+    "proofs",
+    "impl",
+    "conformance",
+    # What an edit of a spec, a proof or a core may outdate.
+    "ionian/generate",
+    "ionian/shipped_proofs",
+    "docs/test_index.py",
+    "docs/test_readme.py",
+    "docs/test_references.py",
+    "released/test_manual.py",
+    "stored_data/test_formats.py",
+    # A newcomer's first commands, on that person's system.
+    "docs/test_write_a_spec.py",
+    "ionian/cli/test_cli.py",
+    "ionian/cli/test_errors.py",
+    "ionian/platforms",
+    "service/replica/member/test_commands.py",
+)
+"""A plain `pytest` runs the quick tests of these paths."""
 
 
 def part_of(file):
@@ -41,7 +44,4 @@ def part_of(file):
 
 @cache
 def is_left_to_second_tier(file):
-    for name, quick in QUICK_FILES.items():
-        if file.is_relative_to(TESTS / name):
-            return file.relative_to(TESTS / name).as_posix() not in quick
-    return False
+    return not any(file.is_relative_to(TESTS / path) for path in FIRST_TIER)

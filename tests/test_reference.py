@@ -5,7 +5,7 @@ tests compare the implementations with them. Each method also gets a fault that 
 """
 
 from dataclasses import dataclass, replace
-from functools import cache, partial
+from functools import cache
 from unittest.mock import patch
 
 import pytest
@@ -25,21 +25,22 @@ from ionian.strategies import cluster_runs
 class Claim:
     name: str
     spec: type
-    proof: type
     needed_rule: str
 
 
 CLAIMS = [
-    Claim("election_safety", Raft, RaftProof, "vote once per term"),
-    Claim("log_matching", Raft, RaftProof, "truncate on conflict"),
-    Claim("leader_completeness", Raft, RaftProof, "commit needs a majority"),
-    Claim("agreement", Paxos, PaxosProof, "keep the promise"),
+    Claim("election_safety", Raft, "vote once per term"),
+    Claim("log_matching", Raft, "truncate on conflict"),
+    Claim("leader_completeness", Raft, "commit needs a majority"),
+    Claim("agreement", Paxos, "keep the promise"),
 ]
 each_claim = pytest.mark.parametrize("claim", CLAIMS, ids=lambda claim: claim.name)
 
-# One search, and one proof, covers all claims of a protocol.
-checked = cache(partial(assert_holds, proof=False))
-proved = cache(assert_proved)
+
+@cache
+def checked(spec):
+    """One search covers all claims of a protocol. `ionian check raft` adds five more scopes."""
+    return assert_holds(spec, spec.default_scope)
 
 
 @each_claim
@@ -47,10 +48,17 @@ def test_it_holds_in_every_reachable_state_of_a_small_cluster(claim):
     assert claim.name in checked(claim.spec).checked
 
 
-@each_claim
-def test_z3_proves_it_for_any_cluster_size(claim):
-    outcomes = proved(claim.proof).proof.outcomes
-    assert claim.name in {outcome.obligation.lemma for outcome in outcomes}
+def test_z3_proves_paxos_for_any_cluster_size():
+    outcomes = assert_proved(PaxosProof).proof.outcomes
+    assert "agreement" in {outcome.obligation.lemma for outcome in outcomes}
+
+
+def test_z3_proves_that_each_step_of_raft_preserves_a_lemma(brief_cross_check):
+    """`ionian check raft` has the whole proof."""
+    outcomes = prove(RaftProof, lemmas=("one_vote_per_term",)).proof.outcomes
+    proved = {o.obligation.action for o in outcomes if o.discharged}
+    assert proved >= {action.name for action in Raft.ir.actions}
+    assert all(o.discharged for o in outcomes)
 
 
 @each_claim

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 import pytest
 
 from tests.conformance.mutants.quoting import requoted
-from tests.parts import PARTS, QUICK_FILES, TESTS, is_left_to_second_tier, part_of
+from tests.parts import FIRST_TIER, PARTS, TESTS, part_of
 from tests.tiers import (
     LEFT_OUT,
     ROOT,
@@ -63,12 +63,10 @@ def test_the_first_tier_imports_no_file_that_a_refactor_may_break():
     assert [file for file in files if not is_all_in_later_tiers(file)] == []
 
 
-def test_each_folder_keeps_quick_tests_in_the_first_tier():
-    for folder, names in QUICK_FILES.items():
-        for file in (TESTS / folder / name for name in names):
-            assert file.is_file()
-            assert not is_all_in_later_tiers(file)
-            assert not is_left_to_second_tier(file)
+def test_each_path_of_the_first_tier_may_have_quick_tests():
+    for path in FIRST_TIER:
+        assert (TESTS / path).exists()
+        assert not is_all_in_later_tiers(TESTS / path)
 
 
 def test_what_the_first_tier_leaves_out_is_in_the_second_unless_it_is_long():
@@ -82,9 +80,9 @@ def test_what_the_first_tier_leaves_out_is_in_the_second_unless_it_is_long():
     assert not is_in_second("test_reference.py")
 
 
-@pytest.mark.parametrize(("words", "count"), [([], 1), (["tests/test_needs.py"], 0)])
+@pytest.mark.parametrize(("words", "count"), [([], 1), (["tests/impl/host"], 0)])
 def test_only_a_plain_run_says_what_it_has_left_out(words, count):
-    options = ["-n0", "--collect-only", "-o", "testpaths=tests/test_needs.py"]
+    options = ["-n0", "--collect-only", "-o", "testpaths=tests/impl/host"]
     command = [sys.executable, "-m", "pytest", *options, *words]
     printed = subprocess.check_output(command, cwd=ROOT, text=True)
     assert printed.splitlines().count(LEFT_OUT) == count

@@ -3,8 +3,8 @@
 A correct refactor of a core must pass a plain `pytest`. A test that plants a mistake cannot promise
 that, because it names a function or quotes a line. Nor can a test of a page that shows the code,
 or one that uses a name that the manual does not show. Such a test has the marker `inside`, and one
-that merely takes seconds has `slow`. Either puts it into the second tier, which also has most tests
-of the extras (`parts.py`).
+that merely takes seconds has `slow`. Either puts it into the second tier, which also has the tests
+of the engines and the extras (`parts.py`).
 
 The regular expressions here check that no such test lacks its marker. They never read a core, so
 they find the same tests after a refactor.
@@ -22,8 +22,8 @@ from tests.released.manual import public_names
 
 ROOT = Path(__file__).parents[1]
 LEFT_OUT = (
-    "not run: slow tests, those of a core's inside, and most of the extras, pages and "
-    "releases (pytest -m second_tier); long tests (.ci/long)"
+    "not run: slow tests, those of a core's inside, and most tests of the engines, commands "
+    "and extras (pytest FOLDER); long tests (.ci/long)"
 )
 
 _INSIDERS = (

@@ -3,7 +3,7 @@ on: [push, pull_request]
 jobs:
   run:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90 # twice what two slow cores need, because some turns have a long test
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-python@v6

@@ -18,7 +18,7 @@ FIRST = (
 )
 """The tests of soundness, so that a run which its limit ends has done what matters most."""
 _LIMIT_SECONDS = 30 * 60
-"""For one test. A batch of all_methods needs a third of that."""
+"""For one test, with room for a slow machine."""
 _GRACE_SECONDS = 60
 
 

@@ -1,8 +1,9 @@
 """The plugin of pytest that chooses the cases for CI and for a release.
 
-Each case has a period: it is due in every turn, in every 12th, or in every 120th. The cases of a
-function are due one after the other, so each turn has an even share of each family. `--turn` runs
-the cases that are due. `--sample` also takes those that are due next, until each function has some.
+Each case has a period, which follows from its markers, and is due in one turn of each period. The
+cases of a function are due one after the other, so each turn has an even share of each family.
+`--turn` runs the cases that are due. `--sample` adds those that are due next, until each function
+has some.
 """
 
 import tomllib
@@ -17,7 +18,7 @@ import pytest
 
 class Period(IntEnum):
     ALWAYS = 1
-    SECOND_TIER = 12
+    SLOW = 12
     LONG = 120
 
 
@@ -51,7 +52,8 @@ def period_of(test, markers):
     if "long" in markers:
         return Period.LONG
     is_essential = test.startswith(ESSENTIAL) or function_of(test) in regression_tests()
-    return Period.SECOND_TIER if "second_tier" in markers and not is_essential else Period.ALWAYS
+    is_slow = not markers.isdisjoint(("slow", "inside"))  # `inside` need not add `slow`
+    return Period.SLOW if is_slow and not is_essential else Period.ALWAYS
 
 
 def waits(periods, turn):

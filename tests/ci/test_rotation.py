@@ -4,8 +4,6 @@ import re
 import tomllib
 from collections import Counter
 
-import pytest
-
 from tests.ci import rotation
 from tests.ci.rotation import Period, function_of, missing_from, period_of, selection
 from tests.tiers import ROOT
@@ -24,9 +22,9 @@ def test_each_case_is_due_once_in_its_period():
 
 
 def test_a_turn_has_an_even_share_of_a_family_whatever_else_is_collected():
-    family = {test: period for test, period in CASES.items() if "250_SECOND" in test}
-    for turn in range(Period.SECOND_TIER):
-        assert len(selection(family, turn)) - 250 // Period.SECOND_TIER in (0, 1)
+    family = {test: period for test, period in CASES.items() if "250_SLOW" in test}
+    for turn in range(Period.SLOW):
+        assert len(selection(family, turn)) - 250 // Period.SLOW in (0, 1)
         assert selection(family, turn) == selection(CASES, turn) & family.keys()
 
 
@@ -39,9 +37,10 @@ def test_a_sample_has_the_turn_and_every_function():
 def test_verdicts_and_errata_do_not_rotate(monkeypatch):
     monkeypatch.setattr(rotation, "regression_tests", lambda: {"a.py::all", "a.py::one[1]"})
     for test in ("tests/verdicts/a.py::any", "a.py::all[2]", "a.py::one[1]"):
-        assert period_of(test, {"second_tier"}) is Period.ALWAYS
+        assert period_of(test, {"slow"}) is Period.ALWAYS
     assert period_of("a.py::one[1]", {"long"}) is Period.ALWAYS
-    assert period_of("a.py::one[2]", {"second_tier"}) is Period.SECOND_TIER
+    assert period_of("a.py::one[2]", {"slow"}) is Period.SLOW
+    assert period_of("a.py::quick", {"second_tier"}) is Period.ALWAYS
     assert missing_from({"a.py::all[2]": Period.LONG}) == {"a.py::all", "a.py::one[1]"}
 
 
@@ -55,7 +54,6 @@ def test_every_erratum_names_its_tests():
     assert {release: sum(map(bool, each.values())) for release, each in listed.items()} == counts
 
 
-@pytest.mark.slow  # the first tier collects only some files
 def test_the_tests_of_the_errata_exist(pytestconfig):
     files = {test.partition("::")[0] for test in rotation.regression_tests()}
     assert {file for file in files if not (ROOT / file).is_file()} == set()

@@ -30,8 +30,8 @@ FIXED_SEEDS = {
     # None so far. They add the other skeletons, and further types.
     **dict.fromkeys((3, 5, 7, 8, 17), METHODS),
 }
-"""The seeds of the second tier with their methods, under the fault that they catch."""
-BATCHES, SEEDS_OF_A_BATCH, MIN_ANSWERED = 3, 27, 3
+"""Some seeds and the methods that they need, under the fault that they catch."""
+MIN_ANSWERED = 3
 
 
 @pytest.fixture(autouse=True)
@@ -49,11 +49,28 @@ def _text_compared_once(request, monkeypatch):
         monkeypatch.setattr("ionian.model_check.checking.schedule.compare_with_text", once)
 
 
-def assert_all_agree(seeds, folder):
+@pytest.fixture
+def compiled_induction(monkeypatch):
+    """These specs are so small that `induct` would never use its compiled search."""
+    monkeypatch.setattr("ionian.model_check.bounded.induction.SECONDS_IN_CPYTHON", 1e-9)
+
+
+def agreeing(seeds, folder):
     total = Tally()
     for seed, methods in seeds.items():
         total.add(compare(seed, folder, methods))
     assert not total.failures, "\n".join(map(str, total.failures))
+    return total
+
+
+@pytest.mark.parametrize("seed", FIXED_SEEDS)
+def test_a_fixed_seed(seed, tmp_path, compiled_induction):
+    assert any(agreeing({seed: METHODS}, tmp_path).answered.values())
+
+
+@pytest.mark.long
+def test_each_method_answers_some_of_the_fixed_seeds(tmp_path, compiled_induction):
+    total = agreeing(FIXED_SEEDS, tmp_path)
     idle = [method.name for method in METHODS if total.answered[method.name] < MIN_ANSWERED]
     assert not idle, f"these have answered too few specs: {idle}\n{total}"
     never_green = [
@@ -62,28 +79,13 @@ def assert_all_agree(seeds, folder):
     assert not never_green, f"these have never answered HOLDS: {never_green}\n{total}"
 
 
-@pytest.mark.parametrize(
-    "seeds",
-    [FIXED_SEEDS, pytest.param(dict.fromkeys(FIXED_SEEDS, METHODS), marks=pytest.mark.long)],
-    ids=["their methods", "all methods"],
-)
-def test_the_fixed_seeds(seeds, tmp_path, monkeypatch):
-    # These specs are so small that `induct` would never use its compiled search.
-    monkeypatch.setattr("ionian.model_check.bounded.induction.SECONDS_IN_CPYTHON", 1e-9)
-    assert_all_agree(seeds, tmp_path)
-
-
 @pytest.mark.long
-@pytest.mark.parametrize("batch", range(BATCHES))
-def test_new_seeds(batch, tmp_path):
-    first = shifted(1000 + batch * SEEDS_OF_A_BATCH)
-    assert_all_agree(dict.fromkeys(range(first, first + SEEDS_OF_A_BATCH), METHODS), tmp_path)
+@pytest.mark.parametrize("seed", range(1000, 1081))
+def test_a_new_seed(seed, tmp_path):
+    agreeing({shifted(seed): METHODS}, tmp_path)
 
 
 def test_rounds_reach_each_approximation(tmp_path):
     rounds = [replace(each, true=1, false=2) for each in METHODS if each.name == "rounds"]
-    total = Tally()
-    for seed in (49, 89, 144):
-        total.add(compare(seed, tmp_path, rounds))
-    assert not total.failures, "\n".join(map(str, total.failures))
+    total = agreeing(dict.fromkeys((49, 89, 144), rounds), tmp_path)
     assert set(total.approximated) == set(Approximated)
