@@ -2,6 +2,7 @@
 
 import tempfile
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
 from benchmarks.page import timed
@@ -66,7 +67,9 @@ def _check(kind: str, histories: list[Path]) -> Checked:
     wrong, undecided, slowest, longest = 0, 0, 0.0, 0
     for path in histories:
         history = read_history(path, "ionian", MODELS["kv"])
-        result, seconds = timed(check_history, history, MODELS["kv"], LONGEST)
+        result, seconds = timed(
+            partial(check_history, existing_data=False), history, MODELS["kv"], LONGEST
+        )
         slowest, longest = max(slowest, seconds), max(longest, len(history.operations))
         undecided += result.verdict == "undecided"
         wrong += result.verdict not in ("undecided", "linearizable")

@@ -6,6 +6,7 @@ history of the model or raises InputError with file and line.
 
 import json
 import re
+import time
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 from itertools import islice
@@ -51,6 +52,7 @@ def read_history(
     *,
     key_field: str | None = None,
     missing_key: str | None = None,
+    timeout: float | None = None,
 ) -> History:
     """Read the history in a file, or on standard input if the path is `-`.
 
@@ -59,14 +61,17 @@ def read_history(
     `key_field` names the field with the keys, if that is not `key`; "none" says that there is none.
     `missing_key` is the key of the operations that lack one.
     Raises InputError if the file is unreadable or malformed, or if an operation does not belong to
-    the model.
+    the model, and OutOfTime if reading takes more than `timeout` seconds.
     """
     path = Path(path)
     operations, faults = [], []
     with at_its_place(path) as name, readable(path) as file:
+        if timeout is not None:  # the wait for the end of a pipe does not count
+            file.deadline = time.monotonic() + timeout
         format_name = _format_of(file, format_name)
         keys = KeyField(key_field, missing_key)
         for operation in FORMATS[format_name](file, keys):
+            file.check_time()  # EDN is not read by lines
             if isinstance(operation, Fault):
                 faults.append(operation)
                 continue

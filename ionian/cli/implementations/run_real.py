@@ -163,7 +163,7 @@ def _run(plan: Plan, root: Path, progress: Callable[[str], object]) -> _Run:
     model = histories.MODELS[plan.model]
     write_file(root / _HISTORY, to_text(run.outcome.history))
     history = histories.read_history(root / _HISTORY, "ionian", model)
-    run.history = histories.check_history(history, model, _SEARCH_SECONDS)
+    run.history = histories.check_history(history, model, _SEARCH_SECONDS, existing_data=False)
     with (root / _TRACE).open("w", encoding="utf-8") as merged:
         merged.writelines(f"{line.rstrip()}\n" for line in merge(files))
     run.trace = check_trace(root / _TRACE)

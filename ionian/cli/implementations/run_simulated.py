@@ -121,7 +121,7 @@ def simulate_run(
             schedule,
             Result(_history(simulation), MODELS[model], "undecided", 0.0, stopped="interrupted"),
         )
-    result = check_history(_history(simulation), MODELS[model])
+    result = check_history(_history(simulation), MODELS[model], existing_data=False)
     if served and changed:
         return Run(simulation, schedule, result)
     return Run(

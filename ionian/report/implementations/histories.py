@@ -50,7 +50,7 @@ def print_verdict(out: Console, result: Result, *, with_coverage: bool = False) 
         caveats = caveats[1:]
     elif result.verdict == "undecided":
         where = f"{name}: {result.stopped}"
-        remark = f"no violation found in {time}"
+        remark = f"no violation found in {time}" if result.history.operations else ""
     else:
         where = f"{name}: {count} ({time})"
         remark = _not_located(result) if result.stopped else ""

@@ -3,11 +3,14 @@
 import gzip
 import io
 import json
+import math
 import re
 import sys
 import tempfile
+import time
+import zlib
 from collections.abc import Iterable, Iterator
-from contextlib import contextmanager, nullcontext
+from contextlib import contextmanager, nullcontext, suppress
 from dataclasses import dataclass
 from functools import cached_property
 from pathlib import Path
@@ -28,12 +31,15 @@ if TYPE_CHECKING:
     from _typeshed import WriteableBuffer
 
 LONGEST_FILE = 1 << 31
-"""In characters, after decompression."""
+"""In bytes, after decompression."""
 LONGEST_DOCUMENT = 1 << 28
 """The same for a file that is read as a whole."""
 STANDARD_INPUT = Path("-")
 BY_POSITION = "events share a line, so the line numbers count events"
 _FIELDS_SHOWN, _HEAD = 8, 4096
+_GZIP = b"\x1f\x8b"
+_MAX_COMPRESSION = 1032
+"""No file of gzip grows by a larger factor."""
 _OTHER_ARCHIVES = {
     "xz": rb"\xfd7zXZ",
     "zstd": rb"\x28\xb5\x2f\xfd",
@@ -43,6 +49,10 @@ _OTHER_ARCHIVES = {
     "gzip twice": rb"\x1f\x8b",
 }
 _NO_TEXT = re.compile("[\udc80-\udcff]")
+
+
+class OutOfTime(Exception):
+    """The deadline of a file has passed while it was read."""
 
 
 @dataclass(frozen=True)
@@ -132,6 +142,7 @@ class InputFile:
         cut_off: That number, if a reader has found the line incomplete and left it out.
         may_be_cut_off: That number, if a reader has used the line, but it ends within a number.
         breaks_off: Whether the file is a compressed one without its end, known at the end.
+        deadline: The value of `time.monotonic` after which reading a line raises OutOfTime.
     """
 
     def __init__(self, path: Path, content: Path | None = None) -> None:
@@ -140,11 +151,24 @@ class InputFile:
         self.cut_off: int | None = None
         self.may_be_cut_off: int | None = None
         self.breaks_off = False
+        self.deadline = math.inf
+        self._known_to_fit = math.inf
         self.skipped_fields: dict[str, None] = {}
         self._skipped_lines = self._first_skipped = self._last_skipped = 0
 
     def __iter__(self) -> Iterator[tuple[int, str]]:
-        return self._lines_of_text() if self._document is None else self._objects(self._document)
+        lines = self._lines_of_text() if self._document is None else self._objects(self._document)
+        return lines if self.deadline == math.inf else self._in_time(lines)
+
+    def _in_time(self, lines: Iterable[tuple[int, str]]) -> Iterator[tuple[int, str]]:
+        for line in lines:
+            self.check_time()
+            yield line
+
+    def check_time(self) -> None:
+        """Raise OutOfTime if the deadline has passed."""
+        if time.monotonic() > self.deadline:
+            raise OutOfTime
 
     @cached_property
     def _document(self) -> Document | None:
@@ -195,8 +219,9 @@ class InputFile:
 
     def text(self) -> str:
         """The whole file."""
-        text = self.head(LONGEST_DOCUMENT + 1)
-        if len(text) > LONGEST_DOCUMENT:
+        is_too_long = self._is_longer_than(LONGEST_DOCUMENT)
+        text = "" if is_too_long else self.head(LONGEST_DOCUMENT + 1)
+        if is_too_long or len(text) > LONGEST_DOCUMENT:  # a device has no size
             raise InputError(f"{self.path}: the file is longer than {LONGEST_DOCUMENT:,} bytes")
         self.check_complete()
         return text.replace("\r\n", "\n")
@@ -218,10 +243,21 @@ class InputFile:
             advice = "copy it again, or unpack it with `gzip -dc` to check what is there"
             raise InputError(f"{self.path}: the compressed file ends too early; {advice}")
 
+    def _is_longer_than(self, limit: int) -> bool:
+        """Whether the contents exceed a limit. Parsing up to it would take many minutes."""
+        if self._known_to_fit > limit:
+            if _exceeds(self.content, limit):
+                return True
+            self._known_to_fit = limit
+        return False
+
     @contextmanager
     def _open(self) -> Iterator[io.TextIOWrapper]:
+        if self._is_longer_than(LONGEST_FILE):
+            problem = f"the file is longer than {LONGEST_FILE:,} bytes"
+            raise InputError(f"{self.path}: {problem}; split it")
         with self.content.open("rb") as file:
-            is_compressed = file.peek(2)[:2] == b"\x1f\x8b"
+            is_compressed = file.peek(2)[:2] == _GZIP
             archive = _Decompressed(gzip.GzipFile(fileobj=file)) if is_compressed else None
             data = io.BufferedReader(archive) if archive else file
             head = data.peek(io.DEFAULT_BUFFER_SIZE)
@@ -233,6 +269,20 @@ class InputFile:
             with io.TextIOWrapper(data, encoding, errors, newline) as text:
                 yield text
             self.breaks_off |= archive is not None and archive.breaks_off
+
+
+def _exceeds(path: Path, limit: int) -> bool:
+    """Whether a regular file has more bytes than a limit, once it is decompressed."""
+    size = path.stat().st_size if path.is_file() else 0
+    if size * _MAX_COMPRESSION <= limit:
+        return False
+    with path.open("rb") as file:
+        if file.peek(2)[:2] != _GZIP:
+            return size > limit
+        # The size in its trailer wraps around at 4 GiB. Any damage is reported by the reader.
+        with suppress(gzip.BadGzipFile, EOFError, zlib.error), gzip.GzipFile(fileobj=file) as data:
+            return data.seek(limit + 1) > limit
+    return False
 
 
 def _refuse_other_archives(path: Path, head: bytes) -> None:

@@ -22,7 +22,8 @@ from ionian.impl.simulation.nemesis import draw_cluster, draw_faults
 from ionian.impl.simulation.network import Link
 from ionian.impl.simulation.simulation import Simulation
 from ionian.impl.simulation.workload import Workload
-from ionian.model_check.histories import MODELS, check_history, read_history
+from ionian.model_check.histories import MODELS, read_history
+from tests.model_check.histories.commands import check_from_empty
 from tests.seeds import shifted
 
 pytestmark = pytest.mark.inside
@@ -33,7 +34,7 @@ def verdict(run: Simulation, model: str, folder: Path) -> str:
     file = folder / f"{run.seed}.ndjson"
     file.write_text(to_text(run.history), encoding="utf-8")
     name = "register" if model == "decree" else model
-    return check_history(
+    return check_from_empty(
         read_history(file, "ionian", MODELS[name]), MODELS[name], timeout=20
     ).verdict
 

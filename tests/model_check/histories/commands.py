@@ -4,10 +4,14 @@ import io
 import json
 from contextlib import redirect_stderr, redirect_stdout
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 
 from ionian.cli.main import run
 from ionian.model_check.histories import MODELS, check_history, read_history
+
+check_from_empty = partial(check_history, existing_data=False)
+"""For a history whose keys are known to start empty."""
 
 
 @dataclass(frozen=True)

@@ -9,7 +9,7 @@ import pytest
 
 from ionian.model_check.histories import MODELS, History, Operation, causes, check_history
 from tests.model_check.histories.brute_force import is_linearizable, until
-from tests.model_check.histories.commands import linearize, op
+from tests.model_check.histories.commands import check_from_empty, linearize, op
 from tests.model_check.histories.constructed import record, register_call, with_stale_read
 
 ADVICE = "--initial-values unknown"
@@ -133,7 +133,7 @@ def test_a_correct_harness_with_few_values_is_never_blamed(mismatch):
         recorded = record(model, register_call, clients=3, operations=40, crashes=0.01, seed=seed)
         stale = with_stale_read(recorded, model, 1.0)
         logged = [replace(o, **mismatch) if o.result is False else o for o in stale.operations]
-        result = check_history(History("logged", logged), model)
+        result = check_from_empty(History("logged", logged), model)
         violations += result.violation is not None
         assert result.causes == causes.Causes(), seed
     assert violations > 15
@@ -211,7 +211,7 @@ def test_the_causes_agree_with_checking_again(model, monkeypatch):
     chance, advised, blamed = Random(0), 0, 0
     for _ in range(400):
         history = random_history(chance, model)
-        result = check_history(history, model)
+        result = check_from_empty(history, model)
         if result.violation is None:
             continue
         timed_out = [
@@ -219,7 +219,7 @@ def test_the_causes_agree_with_checking_again(model, monkeypatch):
             for o in history.operations
         ]
         response, refused = result.violation.operation, result.causes.refused
-        if check_history(replace(history, operations=timed_out), model).violation is None:
+        if check_from_empty(replace(history, operations=timed_out), model).violation is None:
             blamed += 1
             assert refused, history
         if refused:

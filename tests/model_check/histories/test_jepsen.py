@@ -2,8 +2,9 @@
 
 import pytest
 
-from ionian.model_check.histories import FORMATS, Register, check_history, read_history
+from ionian.model_check.histories import FORMATS, Register, read_history
 from ionian.model_check.shared.inputs.input_lines import InputError
+from tests.model_check.histories.commands import check_from_empty
 
 ERROR = '[:timeout {:via #{a.b/C}, "n1" 1.5e3, :at #inst "2026", :f #object[x 0x1f "}"], :c \\]}]'
 SHAPES = {
@@ -72,7 +73,7 @@ def test_shapes(shape, keyed, key, seen, verdict, tmp_path):
         1,
         "jepsen",
     )
-    assert check_history(history, Register()).verdict == verdict
+    assert check_from_empty(history, Register()).verdict == verdict
 
 
 @pytest.mark.parametrize(
@@ -82,7 +83,7 @@ def test_a_mutex(second, verdict, tmp_path):
     text = "".join(
         f"{{:process :a :type :{t} :f :{f}}}" for f in ("acquire", second) for t in ("invoke", "ok")
     )
-    assert check_history(read(text, tmp_path), Register()).verdict == verdict
+    assert check_from_empty(read(text, tmp_path), Register()).verdict == verdict
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,8 @@ import random
 
 import pytest
 
-from ionian.model_check.histories import MODELS, History, check_history
+from ionian.cli.main import run
+from ionian.model_check.histories import MODELS, History, check_history, read_history
 from tests.model_check.histories.commands import linearize, op
 from tests.model_check.histories.constructed import key_value_call, record, register_call
 
@@ -292,3 +293,12 @@ def test_a_field_of_jepsens_events_is_tried_too(tmp_path):
     ]
     assert linearize(tmp_path, text_of(lines)).status == 3
     assert linearize(tmp_path, text_of(lines), key="host").status == 0
+
+
+def test_python_and_the_command_have_the_same_default(tmp_path):
+    file = tmp_path / "history.ndjson"
+    read = {"client": 1, "operation": "read", "arguments": [], "invoked": 0, "returned": 1}
+    file.write_text(json.dumps(read | {"outcome": "ok", "result": 7}) + "\n")
+    history = read_history(file, None, MODELS["register"])
+    assert check_history(history, MODELS["register"]).verdict == "undecided"
+    assert run(["linearize", str(file), "--model", "register"]) == 3

@@ -6,7 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from ionian.model_check.histories import MODELS, check_history, read_history
+from ionian.model_check.histories import MODELS, read_history
+from tests.model_check.histories.commands import check_from_empty
 
 FOLDERS = [parent / "shared" / "data" / "histories" for parent in Path(__file__).parents]
 DATA = next((folder for folder in FOLDERS if folder.is_dir()), None)
@@ -26,7 +27,7 @@ KEY_VALUE = {"linearizable": ("c01-ok", "c10-ok"), "not_linearizable": ("c01-bad
 def verdict_of(path: Path, format_name: str, model: str) -> tuple[str, float]:
     if not path.exists():
         pytest.skip(f"{path.name} is missing; {HOW}")
-    result = check_history(
+    result = check_from_empty(
         read_history(path, format_name, MODELS[model]), MODELS[model], timeout=20
     )
     return result.verdict, result.seconds

@@ -28,15 +28,16 @@ from constructed import (
     with_stale_read,
 )
 
-from ionian.model_check.histories import MODELS, KeyValue, Model, Operation, Register, check_history
+from ionian.model_check.histories import MODELS, KeyValue, Model, Operation, Register
 from ionian.model_check.histories.checker import CheckerError, confirm
 from ionian.model_check.histories.history import Value
 from ionian.model_check.histories.models import REFUSED, Next
 from ionian.model_check.histories.search import Search, Stuck, Timeout
+from tests.model_check.histories.commands import check_from_empty
 
 
 def verdict(operations: Sequence[Operation], model: Model) -> bool:
-    found = check_history(history(*operations), model).verdict
+    found = check_from_empty(history(*operations), model).verdict
     assert (found == "undecided") == all(o.outcome != "ok" for o in operations)
     return found != "not_linearizable"
 
@@ -75,7 +76,7 @@ def test_the_operation_shown_is_where_the_history_ceases_to_be_linearizable(mode
     @settings(max_examples=300, suppress_health_check=list(HealthCheck))
     @given(histories(model))
     def check(operations: list[Operation]) -> None:
-        stuck = check_history(history(*operations), model).violation
+        stuck = check_from_empty(history(*operations), model).violation
         if stuck is None:
             return
         known = [o for o in happened(operations) if o.outcome == "ok" or o.function != model.read]
@@ -401,7 +402,7 @@ def test_keys_are_independent() -> None:
         operation(0, 5, 6, "get", result="x", key="a"),
     ]
     assert verdict(good, KeyValue())
-    result = check_history(history(*good, stale), KeyValue())
+    result = check_from_empty(history(*good, stale), KeyValue())
     assert result.violation is not None
     assert result.violation.operation is stale
 
@@ -420,8 +421,8 @@ def test_long_histories_are_checked_both_ways(seed: int) -> None:
     )
     stale = with_stale_read(recorded, KeyValue(), 0.9)
     before = time.process_time()
-    assert check_history(recorded, KeyValue()).verdict == "linearizable"
-    assert check_history(stale, KeyValue()).verdict == "not_linearizable"
+    assert check_from_empty(recorded, KeyValue()).verdict == "linearizable"
+    assert check_from_empty(stale, KeyValue()).verdict == "not_linearizable"
     assert time.process_time() - before < 4
 
 
@@ -452,7 +453,7 @@ def test_looking_ahead_changes_no_verdict(model: Model, seed: int) -> None:
         )
         assert ahead == behind
         verdicts.add(ahead)
-        check_history(checked, model)
+        check_from_empty(checked, model)
     assert verdicts == {False, True}
 
 
@@ -462,7 +463,7 @@ def test_many_crashes(seed: int) -> None:
     recorded = record(
         Register(), register_call, clients=10, operations=400, crashes=0.05, seed=seed
     )
-    assert check_history(recorded, Register(), timeout=20).verdict == "linearizable"
+    assert check_from_empty(recorded, Register(), timeout=20).verdict == "linearizable"
 
 
 def crowded(count: int) -> list[Operation]:
@@ -478,7 +479,7 @@ def crowded(count: int) -> list[Operation]:
 
 
 def test_the_time_limit_makes_it_inconclusive() -> None:
-    result = check_history(history(*crowded(40)), Register(), timeout=0.2)
+    result = check_from_empty(history(*crowded(40)), Register(), timeout=0.2)
     assert (result.verdict, result.violation) == ("undecided", None)
     assert "0.2 s" in result.stopped
     assert result.seconds < 5
@@ -501,7 +502,7 @@ def test_interruption_makes_it_inconclusive(monkeypatch: pytest.MonkeyPatch) -> 
         raise KeyboardInterrupt
 
     monkeypatch.setattr(Search, "run", interrupted)
-    result = check_history(history(operation(0, 1, 2, "write", 1)), Register())
+    result = check_from_empty(history(operation(0, 1, 2, "write", 1)), Register())
     assert (result.verdict, result.stopped) == ("undecided", "interrupted")
 
 
@@ -516,7 +517,7 @@ def test_a_verdict_remains_where_its_explanation_is_cut_short(
         raise error
 
     monkeypatch.setattr("ionian.model_check.histories.checker.explain", cut_short)
-    result = check_history(history(operation(0, 1, 2, "read", result=1)), Register(), timeout=5)
+    result = check_from_empty(history(operation(0, 1, 2, "read", result=1)), Register(), timeout=5)
     assert (result.verdict, result.violation, result.stopped) == ("not_linearizable", None, stopped)
 
 

@@ -5,9 +5,10 @@ import json
 import pytest
 
 from ionian.cli.main import run
-from ionian.model_check.histories import Register, check_history, read_history
+from ionian.model_check.histories import Register, read_history
 from ionian.model_check.histories.times import read_time
 from ionian.model_check.shared.inputs.input_lines import BadLine
+from tests.model_check.histories.commands import check_from_empty
 
 CLOCKS = [
     '"2026-12-01T09:30:00.00000000#Z"',
@@ -43,7 +44,7 @@ def test_the_last_digit_decides(clock, read_at, verdict, tmp_path):
         }
         lines.append(f'{json.dumps(line)[:-1]}, "invoked": {invoked}, "returned": {returned}}}\n')
     (path := tmp_path / "history").write_text("".join(lines))
-    assert check_history(read_history(path, "ionian", Register()), Register()).verdict == verdict
+    assert check_from_empty(read_history(path, "ionian", Register()), Register()).verdict == verdict
 
 
 def test_short_and_long_times_keep_their_order_and_are_floats():

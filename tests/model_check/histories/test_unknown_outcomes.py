@@ -5,11 +5,12 @@ from dataclasses import replace
 
 import pytest
 
-from ionian.model_check.histories import MODELS, Register, check_history
+from ionian.model_check.histories import MODELS, Register
 from ionian.model_check.histories.first_value import possible_models
 from ionian.model_check.histories.search import OutOfSteps, Search
 from ionian.model_check.histories.unknown_outcomes import Sweep, around
 from tests.model_check.histories.brute_force import is_linearizable
+from tests.model_check.histories.commands import check_from_empty
 from tests.model_check.histories.constructed import history, operation, record, register_call
 
 
@@ -67,7 +68,7 @@ def test_a_stale_read_among_many_timeouts(outcome, written_at):
     seen = operation(0, written_at + 2, written_at + 3, "read", result=8)
     operations = [written, seen, *ends, operation(0, -3, -2, "write", None), *recorded, stale]
     assert Sweep(operations, Register(), width=1).refutes(steps=20_000)
-    assert check_history(history(*operations), Register()).violation.operation == stale
+    assert check_from_empty(history(*operations), Register()).violation.operation == stale
     if written_at > 0:
         with pytest.raises(OutOfSteps):
             Search(operations, Register()).run(steps=5_000)

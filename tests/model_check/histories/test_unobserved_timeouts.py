@@ -6,11 +6,12 @@ from random import Random
 
 import pytest
 
-from ionian.model_check.histories import MODELS, History, check_history
+from ionian.model_check.histories import MODELS, History
 from ionian.model_check.histories.models import REFUSED
 from ionian.model_check.histories.search import Search, Stuck, relevant
 from ionian.model_check.histories.unknown_outcomes import Sweep
 from tests.model_check.histories.brute_force import until
+from tests.model_check.histories.commands import check_from_empty
 from tests.model_check.histories.constructed import operation, record
 from tests.model_check.histories.timeout_workloads import WORKLOADS, operations
 
@@ -62,7 +63,7 @@ def test_the_check_agrees_with_the_plain_search(model, count):
     for seed in range(count):
         history = generated(model, seed)
         expected = plain_search(history, model)
-        result = check_history(History("generated", history), model)
+        result = check_from_empty(History("generated", history), model)
         assert (result.verdict != "not_linearizable") == expected, seed
         assert isinstance(Search(history, model).run(), Stuck) != expected, seed
         assert Sweep(history, model, width=99).refutes() != expected, seed
@@ -98,7 +99,7 @@ def mismatch_after_write(at):
 )
 def test_each_cas_that_did_not_swap_needs_a_timeout_of_its_own(timeouts, fits):
     history = History("made", [*timeouts, *mismatch_after_write(10), *mismatch_after_write(20)])
-    assert bool(check_history(history, REGISTER)) == fits
+    assert bool(check_from_empty(history, REGISTER)) == fits
 
 
 @pytest.mark.parametrize("workload", WORKLOADS, ids=str)
@@ -112,6 +113,6 @@ def test_the_work_does_not_grow_with_the_timeouts(workload, monkeypatch):
     monkeypatch.setattr(Search, "_step", counted)
     for has_timeouts in (False, True):
         history = [o for o in operations(workload, 600) if has_timeouts or o.outcome == "ok"]
-        result = check_history(History("generated", history), MODELS[workload.model])
+        result = check_from_empty(History("generated", history), MODELS[workload.model])
         assert bool(result) != workload.ends_with_stale_read
     assert steps[True] < 4 * steps[False]

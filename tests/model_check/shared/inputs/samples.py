@@ -5,8 +5,9 @@ import json
 import re
 from pathlib import Path
 
-from ionian.model_check.histories import Register, check_history, read_history
+from ionian.model_check.histories import Register, read_history
 from ionian.model_check.traces.validate import check_trace
+from tests.model_check.histories.commands import check_from_empty
 from tests.model_check.traces.etcd.falsified_traces import read_lines
 from tests.model_check.traces.ionian.ionian_traces import HEADER, REPLICATION
 
@@ -81,7 +82,7 @@ def result_of(name, data, folder):
         found = check_trace(path).to_json()
     else:
         history = read_history(path, None, Register())
-        found = check_history(history, Register()).to_json()
+        found = check_from_empty(history, Register()).to_json()
     # The caveats must say the same as the keys `skipped` and `cut_off_line`, which tests compare.
     said = [caveat["what"] for caveat in found["caveats"]]
     of_reading = [
