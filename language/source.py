@@ -22,6 +22,21 @@ from ionian.language.rewriting.origins import origin_of
 
 _LAZY_IMPORT: Any = getattr(types, "LazyImportType", ())
 """What a module's globals hold for a lazy import until its first use. Python 3.14 has none."""
+_failed_imports: dict[object, str] = {}
+"""The error of each lazy import that has failed in `resolve_early`."""
+
+
+def is_lazy_import(value: object) -> bool:
+    """Whether a module's global is a lazy import that has not been used yet."""
+    return isinstance(value, _LAZY_IMPORT)
+
+
+def resolve_early(names: dict[str, Any], name: str) -> None:
+    """Execute a lazy import now. If it fails, only a use of the name reports that error."""
+    try:
+        names[name] = names[name].resolve()
+    except Exception as error:  # the user's module may raise anything
+        _failed_imports[names[name]] = f"{type(error).__name__}: {error}"
 
 
 @functools.lru_cache(maxsize=256)
@@ -195,8 +210,10 @@ class Source:
     def look_up(self, name: str, at: ast.AST) -> Any:
         """The value of a global name in a node. None if there is none."""
         names = self.home_of(at).names
-        if isinstance(names.get(name), _LAZY_IMPORT):
+        if is_lazy_import(names.get(name)):
             try:
+                if names[name] in _failed_imports:  # its folder has left the path since
+                    raise ImportError(_failed_imports[names[name]])
                 names[name] = names[name].resolve()
             except ImportError as error:
                 self.error(at, f"the lazy import of `{name}` fails: {error}", "correct it")

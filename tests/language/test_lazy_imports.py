@@ -7,6 +7,7 @@ import sys
 import pytest
 
 from ionian import SpecError
+from ionian.cli.main import run
 from ionian.model_check.explore.saved.spec_digest import spec_digest
 
 pytestmark = pytest.mark.skipif(sys.version_info < (3, 15), reason="needs Python 3.15")
@@ -60,6 +61,45 @@ def test_an_import_that_fails_is_an_error_where_it_is_used(load_spec):
     text = SPEC.replace("HOME", load_spec(TYPES).__name__).replace("> LEAST", "> no_such_module.A")
     with pytest.raises(SpecError, match="the lazy import of `no_such_module` fails"):
         load_spec(text)
+
+
+LOCK = """
+from ionian import *
+lazy import tabnanny
+lazy import limits as bounds
+lazy from limits import MOST
+lazy from broken import OTHER
+
+class Node(Sort): pass
+
+class Lock(Protocol):
+    default_scope = Scope(node=2)
+    holders: Set[Node]
+
+    def init(self) -> None:
+        self.holders = set()
+
+    @action
+    def toggle(self, n: Node) -> None:
+        self.holders = self.holders - {n} if n in self.holders else self.holders | {n}
+"""
+
+
+def test_a_question_may_be_the_first_to_use_an_import(tmp_path, capsys):
+    def ask(bound):
+        question = ["--invariant", f"len(self.holders) <= {bound}", "--engine", "interpreter"]
+        return run(["check", str(tmp_path / "lock.py"), *question, "--nodes", "2"])
+
+    (tmp_path / "lock.py").write_text(LOCK)
+    (tmp_path / "limits.py").write_text("lazy from deeper import MOST\ndef two() -> int: return 2")
+    (tmp_path / "broken.py").write_text("OTHER = 1 // 0")
+    for most, status in ((2, 0), (1, 1)):
+        (tmp_path / "deeper.py").write_text(f"MOST = {most}")
+        assert ask("MOST") == status
+    assert ask("bounds.two()") == 0
+    assert "tabnanny" not in sys.modules
+    assert ask("OTHER") == 2
+    assert "fails: ZeroDivisionError" in " ".join(capsys.readouterr().err.split())
 
 
 @pytest.mark.slow
