@@ -44,7 +44,7 @@ def draw(studies: Sequence[Study], title: str, path: Path) -> None:
         )
         _row(parts[1, 0], studies, [_reads(s) for s in studies], "read", "region of the client")
         figure.savefig(
-            path, metadata={"Date": None} if path.suffix == ".svg" else {"Software": None}
+            path, metadata={"Date": None} if path.suffix == ".svg" else {"Software": "Ionian"}
         )
 
 

@@ -5,6 +5,7 @@ Every layer may import these modules.
 Files:
 
 - `files.py`: output files. `syncing.py`: makes a file durable.
+- `overwriting.py`: which existing files an output may replace.
 - `own_files.py`: tells Ionian's files from a user's, before one is deleted or replaced.
 - `cache.py`, `cache_folder.py`: machine code and tables on disk, and the place of the cache.
 - `open_files.py`: the limit of open files.

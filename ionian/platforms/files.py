@@ -17,7 +17,6 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from ionian.errors import IonianError
-from ionian.platforms.own_files import FileKind
 
 _DESCRIPTOR = re.compile(r"/(?:dev|proc/(?P<process>\d+)(?:/task/\d+)?)/fd/(?P<number>\d+)")
 
@@ -39,13 +38,6 @@ def check_writable(path: Path) -> None:
         elif not is_special(path):
             with _draft(path.resolve()):
                 pass
-
-
-def check_replaceable(path: Path, kind: FileKind, option: str) -> None:
-    """Raise IonianError for a user's file. The option has named only the folder of this output."""
-    if not kind.may_replace(path):
-        problem = f"{path} exists, and Ionian does not recognize it as its own output"
-        raise IonianError(f"{problem}; move that file, or name another folder with {option}")
 
 
 def is_special(path: Path) -> bool:

@@ -14,6 +14,7 @@ Also in this folder:
 - `module.py`: the parts of a module.
 - `expressions.py`, `types.py`, `library.py`: expressions, types, and the operators that they need.
 - `names.py`, `comments.py`, `layout.py`: names, comments and line breaks.
+- `checksum.py`: shows whether an exported file has been edited.
 """
 
 from ionian.model_check.tla.export import abstract_module, export

@@ -5,14 +5,13 @@ from ionian.language.protocol import refresh
 from ionian.language.types import SortType
 from ionian.model_check.shared.running.fairness import Fairness
 from ionian.model_check.shared.running.history import unread_history, without_history
+from ionian.model_check.tla.checksum import PLACEHOLDER, with_checksum
 from ionian.model_check.tla.comments import block, prose
 from ionian.model_check.tla.module import Module
 from ionian.platforms.engine_lock import exclusive
 from ionian.spec.language import Protocol
 from ionian.spec.quorums import symmetric
 
-MARK = "\\* Ionian's next export to this folder replaces this file."
-"""The command recognizes its own files by this comment."""
 _LINE = 100
 
 
@@ -86,7 +85,7 @@ def _module(
             _rule("Symmetry"),
             "Symmetry == " + " \\cup ".join(f"Permutations({s.name})" for s in sorts),
         ]
-    return "\n\n".join(parts) + f"\n\n{'=' * _LINE}\n"
+    return with_checksum("\n\n".join(parts) + f"\n\n{'=' * _LINE}\n")
 
 
 _KINDS = {
@@ -108,7 +107,7 @@ def _header(module: Module, ignored: tuple[str, ...]) -> str:
         "\\* Written by `ionian export tla` from the executable specification; "
         f"the configuration has the scope {scope}."
     )
-    lines.append(MARK)
+    lines.append(PLACEHOLDER)
     lines.append("\\* An action that would leave the scope is not enabled.")
     lines += [
         f"\\* No property reads the history variable {name}. "
@@ -194,7 +193,7 @@ def _configuration(module: Module, symmetry: bool, refined: list[str]) -> str:
         )
     ]
     lines += ["", "SYMMETRY Symmetry"] if symmetry and permuted(module) else []
-    return "\n".join([*lines, *_optional(module.ir), "", MARK]) + "\n"
+    return with_checksum("\n".join([*lines, *_optional(module.ir), "", PLACEHOLDER]) + "\n")
 
 
 def _optional(protocol: ir.ProtocolIR) -> list[str]:

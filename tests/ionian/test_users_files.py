@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from ionian import IonianError, Scope, check
+from ionian import IonianError, Scope, check, play
 from ionian.cli.main import run
 from ionian.folders import FOLDERS
 from ionian.model_check.explore.common.contract import Save
@@ -116,12 +116,49 @@ def test_an_export_stops_at_a_file_of_its_name(name, tmp_path, capsys):
         assert run(command) == 2
 
 
-def test_an_export_replaces_an_earlier_one(tmp_path):
-    shutil.copytree(ROOT / "tests/data/exported-0.9.0", tmp_path, dirs_exist_ok=True)
+def export(folder, values, *options):
+    return run(
+        ["export", "tla", "consensus", "--values", values, *(options or ("-o", str(folder)))]
+    )
+
+
+@pytest.mark.parametrize("earlier", ["exported-0.9.0", "stored/26ffad75/exported"])
+def test_an_export_replaces_an_earlier_one(earlier, tmp_path):
+    shutil.copytree(ROOT / "tests/data" / earlier, tmp_path, dirs_exist_ok=True)
+    with (tmp_path / "Consensus.cfg").open("a") as file:
+        file.write("INVARIANT Mine\n")
     for values in "45":
-        assert run(["export", "tla", "consensus", "--values", values, "-o", str(tmp_path)]) == 0
+        assert export(tmp_path, values) == 0
         assert f"v{values}}}" in (tmp_path / "Consensus.cfg").read_text()
         (tmp_path / "Consensus.tla").unlink()
+    # Without a checksum, an edit cannot be told from another scope.
+    assert "INVARIANT Mine" in (tmp_path / "Consensus.cfg.old").read_text()
+    assert len(list(tmp_path.glob("*.cfg*"))) == 2
+
+
+def test_an_unedited_export_leaves_no_copy(tmp_path):
+    shutil.copytree(ROOT / "tests/data/stored/26ffad75/exported", tmp_path, dirs_exist_ok=True)
+    assert export(tmp_path, "2") == 0
+    for file in tmp_path.iterdir():
+        file.write_text(file.read_text(), encoding="utf-8-sig", newline="\r\n")
+    assert export(tmp_path, "3") == 0
+    assert sorted(os.listdir(tmp_path)) == ["Consensus.cfg", "Consensus.tla"]
+
+
+@pytest.mark.parametrize("name", ["Consensus.cfg", "Consensus.tla"])
+def test_an_edited_export_is_kept(name, tmp_path):
+    def texts():
+        return {file.name: file.read_text() for file in tmp_path.iterdir()}
+
+    assert export(tmp_path, "2") == 0
+    (tmp_path / name).write_text(texts()[name].replace("agreement", "mine"))
+    edited = texts()
+    assert (export(tmp_path, "2"), texts()) == (0, edited)
+    assert (export(tmp_path, "3"), texts()) == (2, edited)
+    with keeping(tmp_path, f"{name}.old"):
+        assert export(tmp_path, "3", f"--output={tmp_path}") == 0
+    assert texts()[f"{name}.old-2"] == edited[name]
+    assert "v3}" in texts()["Consensus.cfg"]
 
 
 def test_a_configuration_is_not_recognized_by_its_layout_alone(tmp_path):
@@ -132,11 +169,51 @@ def test_a_configuration_is_not_recognized_by_its_layout_alone(tmp_path):
 
 
 @pytest.mark.slow
-def test_writing_queries(tmp_path, brief_cross_check):
+def test_writing_queries(tmp_path, brief_cross_check, capsys):
     command = ["prove", "voting", "--workers", "1", "--smt", str(tmp_path)]
     assert run(command) == run(command) == 0
+    whole = sorted(os.listdir(tmp_path))
+    for part in (["--action", "vote_for"], ["--property", "agreement"]):
+        assert run([*command, *part]) == 2
+        assert "queries of a whole proof" in " ".join(capsys.readouterr().err.split())
+        assert sorted(os.listdir(tmp_path)) == whole
     with keeping(tmp_path, min(os.listdir(tmp_path))):
         assert run(command) == 2
+
+
+@pytest.mark.slow
+def test_some_queries_replace_some_others(tmp_path, brief_cross_check):
+    for action in ("vote_for", "init"):
+        command = ["prove", "voting", "--workers", "1", "--smt", str(tmp_path), "--action", action]
+        assert run(command) == 3
+    assert {file.name.partition(".")[0] for file in tmp_path.glob("*.smt2")} == {"init"}
+
+
+def test_saving_a_scenario(tmp_path):
+    with keeping(tmp_path, "lock.py"), pytest.raises(IonianError, match="would overwrite"):
+        play(Paxos, save=tmp_path / "lock.py")
+    saved = Path(shutil.copy(ROOT / "tests/data/stored/b66f991/paxos.itf.json", tmp_path))
+    play(Paxos, save=saved)
+    assert "phase_1a" not in saved.read_text()
+
+
+@pytest.mark.needs("replicas")
+def test_writing_a_backup(tmp_path):
+    from ionian import BlockingReplica, salvage
+    from tests.service.replica.clusters import Journal
+
+    stored, folder = ROOT / "tests/data/stored/178ef6a1", tmp_path / "node"
+    earlier = Path(shutil.copy(stored / "notes.backup", tmp_path))
+    snapshot = shutil.copy(next(stored.glob("notes/snapshot-*")), tmp_path)
+    with keeping(tmp_path, "app.py"):
+        with BlockingReplica(Journal(), folder=folder) as replica:
+            for file in (tmp_path / "app.py", snapshot):
+                with pytest.raises(ValueError, match="would overwrite"):
+                    replica.backup(file)
+            replica.backup(earlier)
+        with pytest.raises(ValueError, match="would overwrite"):
+            salvage(Journal(), folder, tmp_path / "app.py")
+    assert earlier.read_bytes() != (stored / "notes.backup").read_bytes()
 
 
 @pytest.mark.needs("replicas")

@@ -14,6 +14,8 @@ from ionian.model_check.shared.verdicts.verdict import EXIT_STATUS
 
 ERROR = "error"
 """In place of a verdict, if the file cannot run."""
+INTERRUPTED = "interrupted"
+"""The message of each stage that Ctrl-C has prevented."""
 
 
 @dataclass(frozen=True)
@@ -55,6 +57,11 @@ class Submission:
     def first_failure(self) -> StageResult | None:
         """None if all stages have passed."""
         return next((result for result in self.results if not result.passed), None)
+
+    @property
+    def is_interrupted(self) -> bool:
+        """Whether Ctrl-C has left some stages without a grade."""
+        return any(result.message == INTERRUPTED for result in self.results)
 
     def end(self, verdict: str, message: str) -> None:
         """Give the remaining stages one result."""

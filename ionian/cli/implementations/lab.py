@@ -8,10 +8,16 @@ import click
 from rich.console import Console
 
 from ionian.checks.grading.grader_process import grade_all
-from ionian.checks.grading.submissions import Submission, submission_named, submissions_in
+from ionian.checks.grading.submissions import (
+    INTERRUPTED,
+    Submission,
+    submission_named,
+    submissions_in,
+)
 from ionian.cli.shared.error_message import report_error
-from ionian.cli.shared.files import html_option, json_option, output_option, write_json
+from ionian.cli.shared.files import html_option, output_option, write_json
 from ionian.cli.shared.help_with_pages import GroupedCommandWithPages
+from ionian.cli.shared.overwriting import say_kept
 from ionian.cli.shared.search_options import workers_option
 from ionian.cli.shared.seconds import Seconds
 from ionian.cli.shared.short_help import CommandGroup
@@ -24,7 +30,9 @@ from ionian.platforms.files import write_file
 from ionian.platforms.progress import live_line
 from ionian.platforms.shell import joined, quoted
 from ionian.report.labs.class_table import as_csv, as_json, print_grades, print_report
+from ionian.report.labs.earlier_grades import why_grades_stay
 from ionian.report.labs.grade import Request, grade
+from ionian.report.shared.output_kinds import GRADES_AS_CSV, GRADES_AS_JSON
 from ionian.report.shared.printing import console, print_next
 
 _seed_option = click.option(
@@ -128,8 +136,10 @@ def _exit_with(error: IonianError) -> None:
     is_flag=True,
     help="Run without a sandbox. Submissions can then use all your files, and the network.",
 )
-@json_option
-@output_option("--csv", "csv_file", help_text="Write the table as CSV; `-` prints it.")
+@output_option("--json", "json_file", kind=GRADES_AS_JSON, help_text="Write the result as JSON.")
+@output_option(
+    "--csv", "csv_file", kind=GRADES_AS_CSV, help_text="Write the table as CSV; `-` prints it."
+)
 def grade_class(
     *,
     name: str,
@@ -173,12 +183,13 @@ def grade_class(
         status = int(any(each.first_failure for each in submissions if not each.is_document))
     except KeyboardInterrupt:
         for each in submissions:
-            each.end("inconclusive", "interrupted")
+            each.end("inconclusive", INTERRUPTED)
         status = EXIT_STATUS["inconclusive"]
-    write_json(json_file, as_json(submissions, seed))
+    if not _stays(json_file, submissions, only):
+        write_json(json_file, as_json(submissions, seed))
     if prints_csv:
         click.echo(as_csv(submissions, for_excel=False).encode(), nl=False)
-    elif csv_file is not None:
+    elif csv_file is not None and not _stays(csv_file, submissions, only):
         write_file(csv_file, as_csv(submissions))
     out = console(stderr=prints_csv)
     if only is not None:
@@ -188,6 +199,16 @@ def grade_class(
     if not (full and only):
         _suggest_a_report(out, submissions, same, full=only is not None)
     return status
+
+
+def _stays(file: Path | None, submissions: Sequence[Submission], only: str | None) -> bool:
+    """Whether an output file has more grades than this run. If so, the user is told."""
+    if file is None or file == Path("-"):
+        return False
+    reason = why_grades_stay(file, submissions, is_one=only is not None)
+    if reason is not None:
+        say_kept(file, reason)
+    return reason is not None
 
 
 def _changed_options(seed: int, max_time: float, *, no_sandbox: bool) -> list[str]:

@@ -6,7 +6,7 @@ import click
 
 from ionian.cli.shared.command_kinds import UsualCommand
 from ionian.cli.shared.error_message import report_error
-from ionian.cli.shared.files import output_option, write_json
+from ionian.cli.shared.files import json_option, output_option, write_json
 from ionian.cli.shared.help_with_pages import GroupedCommandWithPages
 from ionian.cli.shared.questions import show_option
 from ionian.model_check.shared.inputs.file import InputFile
@@ -26,6 +26,7 @@ from ionian.report.implementations.traces import (
     recording_of,
     shortened_logs,
 )
+from ionian.report.shared.output_kinds import PAGE
 from ionian.report.shared.printing import console
 
 
@@ -54,9 +55,10 @@ def trace() -> None:
 @output_option(
     "--html",
     "html_file",
+    kind=PAGE,
     help_text="Write the run as a web page. Shows the last steps of one FILE.",
 )
-@output_option("--json", "json_file", help_text="Write the result as JSON.")
+@json_option
 def validate(
     *,
     files: tuple[Path, ...],

@@ -8,4 +8,5 @@
 - `bmc.py`, `induct.py`: bounded model checking and induction, with Z3.
 - `explore.py`: `explore` and `play`, which start the explorer.
 - `list_specs.py`, `export.py`: `list` and `export tla`.
+- `exported_files.py`: writes an export, and keeps the user's edits of an earlier one.
 """

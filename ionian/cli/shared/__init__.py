@@ -9,7 +9,7 @@
 - `seconds.py`: the type of the time limits.
 - `search_options.py`, `long_search.py`, `watch.py`: the options of searches.
 - `output.py`, `files.py`, `broken_lemmas.py`: the report and the output files, with their options.
-- `overwriting.py`: keeps an output file from replacing a history, a trace or a spec.
+- `overwriting.py`: which existing files an output option may replace.
 - `next_commands.py`: the command to suggest after a passing check.
 - `questions.py`: the option `--show`.
 - `conditions.py`: the options `--witness` and `--invariant`.

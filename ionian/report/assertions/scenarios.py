@@ -25,6 +25,7 @@ from ionian.model_check.shared.words.wording import counted
 from ionian.platforms.engine_lock import exclusive
 from ionian.platforms.files import write_file
 from ionian.report.counterexamples.counterexample import print_explanation, print_trace
+from ionian.report.shared.output_kinds import RUN
 from ionian.report.shared.printing import console, put
 from ionian.shipped_proofs.questions import check_question, compared_in, value_at_end
 from ionian.spec.language import IonianError, NotEnabled, Protocol, State, Step
@@ -32,19 +33,28 @@ from ionian.spec.language import IonianError, NotEnabled, Protocol, State, Step
 _LISTED = 8
 
 
+class _Claim:
+    """A line that only `play` can check."""
+
+    def __bool__(self) -> NoReturn:
+        """Otherwise `assert expect(...)` would always pass."""
+        found = "`expect`, `refuses` and `violates` check nothing by themselves"
+        raise IonianError(f"{found}; make this call a line of a script: play(run, expect(...))")
+
+
 @dataclass(frozen=True)
-class _Expected:
+class _Expected(_Claim):
     condition: str
 
 
 @dataclass(frozen=True)
-class _Refused:
+class _Refused(_Claim):
     step: str
     rule: str
 
 
 @dataclass(frozen=True)
-class _Violated:
+class _Violated(_Claim):
     names: tuple[str, ...]
 
 
@@ -80,11 +90,14 @@ def play(
     arguments to tell it from the other possible steps. If the spec has several initial states, the
     first line chooses one, as in `"init(leader=n1)"`.
 
-    `save` names a file for the run in ITF format. It is also written if the test fails.
+    `save` names a file for the run in ITF format. It is also written if the test fails. An existing
+    file must be empty, or an earlier run.
 
     Raises AssertionError with the run if a line fails, and IonianError for a misspelled one.
     """
     __tracebackhide__ = True
+    if save is not None:
+        RUN.check(Path(save), "`save=`", "name a new file, or delete this one")
     lines = list(script)
     player = _Player(start if isinstance(start, Trace) else _first_state(start, lines))
     if isinstance(start, Trace):  # what it violates is no fault of this script

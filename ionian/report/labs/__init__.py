@@ -5,5 +5,5 @@
 - `places.py` finds the student's lines behind an event of that run.
 - `page.py` shows that run as a web page.
 - `proof.py` proves the handlers of Paxos.
-- `class_table.py` shows the grades of a class.
+- `class_table.py` shows the grades of a class, and `earlier_grades.py` protects those in a file.
 """

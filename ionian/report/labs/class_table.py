@@ -87,7 +87,7 @@ def as_csv(submissions: Sequence[Submission], *, for_excel: bool = True) -> str:
         verdicts = [result.verdict for result in each.results]
         passed = sum(result.passed for result in each.results)
         message = each.first_failure.message if each.first_failure else ""
-        writer.writerow([_text_cell(each.name), *verdicts, passed, _text_cell(message)])
+        writer.writerow([text_cell(each.name), *verdicts, passed, text_cell(message)])
     return (_BYTE_ORDER_MARK if for_excel else "") + text.getvalue()
 
 
@@ -105,6 +105,6 @@ def _one_line(text: str) -> str:
     return visible(" ".join(text.splitlines())).encode(errors="backslashreplace").decode()
 
 
-def _text_cell(text: str) -> str:
+def text_cell(text: str) -> str:
     """A spreadsheet would evaluate a cell that begins like a formula."""
     return f"'{_one_line(text)}" if text.lstrip().startswith(tuple("=+-@")) else _one_line(text)

@@ -5,4 +5,5 @@
 - `terminal.py`: escapes the control characters in users' text.
 - `size_labels.py`: what each size of a scope counts, such as "log entries".
 - `sources.py`: says which checkout was checked, and refuses a wrong one.
+- `output_kinds.py`: recognizes the files that an output may replace.
 """

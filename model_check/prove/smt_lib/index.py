@@ -19,6 +19,7 @@ from ionian.model_check.prove.smt_lib.query_files import IMPOSSIBLE, SIGNATURE, 
 from ionian.model_check.shared.words.printable import without_controls
 
 FIRST_LINE = f"<!-- {SIGNATURE}: the index of the queries in this folder. -->"
+NOT_WHOLE = "**These queries are not a whole proof:**"
 
 _INDUCTION = (
     "Each file asserts that a claim has a counterexample, so a solver's `unsat` confirms the "
@@ -73,19 +74,25 @@ def index_of(
     return "\n\n".join(blocks) + "\n"
 
 
+def is_a_part(proof: Proof) -> bool:
+    """Whether the user has selected some actions or properties."""
+    return bool(proof.selection.actions or proof.selection.lemmas)
+
+
 def _state_of(proof: Proof, count: int) -> Iterator[str]:
     yield f"This proof has {len(proof.outcomes)} obligations, and {count} files in SMT-LIB 2.6."
     if proof.verdict == "proved":
         extent = _plain(scope_of(proof.protocol, proof.without))
         yield f"If each file is `unsat`, the lemmas and properties below hold for {extent}."
-    elif proof.verdict == "partly_proved":
-        yield "**These queries are not a whole proof:** only some actions were selected."
-    else:
+    elif proof.verdict != "partly_proved":
         verdict = proof.verdict.replace("_", " ").upper()
         yield (
             f"**Z3 did not prove all of these queries:** the verdict was {verdict}. Those of an "
             "open obligation assume every lemma, so `sat` is a counterexample to induction."
         )
+    if is_a_part(proof):
+        selected = "actions" if proof.selection.actions else "properties"
+        yield f"{NOT_WHOLE} only some {selected} were selected."
     if proof.without:
         yield f"Removed rules: {', '.join(map(_plain, sorted(proof.without)))}."
 

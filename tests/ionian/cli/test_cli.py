@@ -331,7 +331,7 @@ def test_a_spec_file_is_read_again_once_it_has_changed(capsys, toggle):
 def test_an_old_trace_is_left_alone_and_said_to_be(capsys, tmp_path):
     path = tmp_path / "old.itf.json"
     path.write_text("old")
-    assert run(["check", *SMALL, "--itf", str(path)]) == 0
+    assert run(["check", *SMALL, f"--itf={path}"]) == 0
     assert f"no counterexample: {path} is not written" in capsys.readouterr().err
     assert path.read_text() == "old"
 
@@ -405,7 +405,7 @@ def test_output_to_a_device_leaves_the_device_alone(tmp_path):
 
 
 @pytest.mark.slow
-def test_a_file_is_replaced_whole_or_not_at_all(tmp_path, monkeypatch):
+def test_a_file_is_replaced_whole_or_not_at_all(tmp_path, monkeypatch, capsys):
     path = tmp_path / "r.json"
     path.write_text("old")
 
@@ -414,7 +414,8 @@ def test_a_file_is_replaced_whole_or_not_at_all(tmp_path, monkeypatch):
         raise OSError(28, "No space left on device")
 
     monkeypatch.setattr(Path, "write_text", fail)
-    assert run(["check", *SMALL, "--json", str(path)]) == 2
+    assert run(["check", *SMALL, f"--json={path}"]) == 2
+    assert "No space left" in " ".join(capsys.readouterr().err.split())
     assert path.read_text() == "old"
     assert [p.name for p in tmp_path.iterdir()] == ["r.json"]
 

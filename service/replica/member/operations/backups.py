@@ -4,6 +4,8 @@ import asyncio
 from contextlib import ExitStack, closing
 from pathlib import Path
 
+from ionian.platforms.overwriting import OutputKind
+from ionian.platforms.own_files import FileKind
 from ionian.service.replica.disk import snapshots
 from ionian.service.replica.disk.files import Folder
 from ionian.service.replica.errors import OutcomeUnknown
@@ -13,12 +15,18 @@ from ionian.service.replica.member.operations.membership import until
 from ionian.service.replica.member.settings import AnyPath
 from ionian.service.replica.tasks import closed_in_thread, in_thread
 
+# The label follows the preamble and its record's header. A node's snapshot has another one.
+_BACKUP = OutputKind("a backup", FileKind(beginning=rb"(?s)IONIANSN.{0,32}backup").includes)
+
 
 def backup_path(file: AnyPath, folder: Path) -> Path:
-    """Where a backup goes. Raises ValueError if it could replace a file of the node."""
+    """Where a backup goes. Raises ValueError if it could replace a file other than a backup."""
     path = Path(file).resolve()
     if path.is_dir() or path.parent == folder.resolve():
         raise ValueError(f"cannot back up to {file}; name a file outside the replica's folder")
+    if not _BACKUP.may_replace(path):
+        problem = _BACKUP.refusal(Path(file), "the backup")
+        raise ValueError(f"{problem}; name a new file, or delete this one")
     return path
 
 
