@@ -1,5 +1,7 @@
 """Builds the protocol that the arguments of a command, or a saved trace, describe."""
 
+import os
+import re
 from collections.abc import Sequence
 from dataclasses import replace
 from pathlib import Path
@@ -16,6 +18,7 @@ from ionian.model_check.shared.running.trace import (
     scope_option,
     spec_reference,
 )
+from ionian.platforms.engine_lock import exclusive
 from ionian.spec.language import IonianError, Protocol, Scope, ScopeError, SpecError
 from ionian.spec.quorums import explicit, majorities, weighted
 
@@ -140,16 +143,38 @@ def rebuild(origin: Origin) -> Protocol:
     return build(origin.spec, {**switches, **origin.scope.sizes}, origin.without, quorums)
 
 
+@exclusive
+def load_spec(
+    spec: str | os.PathLike[str], *, near: str | os.PathLike[str] | None = None
+) -> type[Protocol]:
+    """The class that a command takes for SPEC, such as `"raft"` or `"my-lock.py:Lock"`.
+
+    The file need not be importable. With `near=__file__`, it is first looked for beside your test
+    and in the folder above, so the test runs from any folder. Raises SpecError.
+    """
+    reference = os.fspath(spec)
+    nearby = None if near is None else _nearby(Path(near).parent, reference)
+    return find_protocol(nearby or reference)
+
+
+def _nearby(folder: Path, reference: str) -> str | None:
+    """A reference to the spec's file in or above a folder, if that file is there."""
+    parts = re.fullmatch(r"(?s)(?P<file>.*\.py)(?P<rest>(:\w+)?(@[\w-]+)?)", reference)
+    if parts is None:
+        return None
+    file = Path(parts["file"])
+    places = (folder / file, folder / file.name, folder.absolute().parent / file)
+    return next((f"{place}{parts['rest']}" for place in places if os.path.isfile(place)), None)
+
+
 def _found_from(folder: Path, origin: Origin) -> Origin:
     """The origin of a trace in a folder.
 
     The path of its spec is relative to where the trace was made.
     """
-    file, _, name = origin.spec.rpartition(":")
-    if file.endswith(".py") and not Path(file).is_file():
-        for place in (folder / file, folder / Path(file).name, folder.absolute().parent / file):
-            if place.is_file():
-                return replace(origin, spec=spec_reference(find_protocol(f"{place}:{name}")))
+    file = origin.spec.rpartition(":")[0] or origin.spec
+    if not Path(file).is_file() and (nearby := _nearby(folder, origin.spec)):
+        return replace(origin, spec=spec_reference(find_protocol(nearby)))
     return origin
 
 

@@ -3,6 +3,8 @@
 These are constants, sorts, records, variables, operators, Init, actions and properties.
 """
 
+import re
+
 from ionian.language import ir
 from ionian.language.types import (
     EnumType,
@@ -18,6 +20,7 @@ from ionian.model_check.shared.loading.known_kinds import refuse_unknown_kinds
 from ionian.model_check.shared.running.evaluation import abstraction
 from ionian.model_check.shared.running.fairness import Entry, Fairness, Part
 from ionian.model_check.shared.running.scope_bounds import sorts_passed
+from ionian.model_check.shared.words.printable import without_controls
 from ionian.model_check.tla import layout as tla
 from ionian.model_check.tla.comments import block, prose
 from ionian.model_check.tla.expressions import Translator
@@ -100,7 +103,14 @@ class Module:
         faults |= {
             name: "has a letter that TLA+ does not allow; rename it"
             for name in sorted(self.defined | fields)
-            if not name.isascii()
+            if not re.fullmatch(r"\w+", name, re.ASCII)
+        }
+        # `Enum("Role", {...})` allows any text as a member's name, which becomes a string here.
+        members = (name for t in self.types if isinstance(t, EnumType) for name in t.members)
+        faults |= {
+            without_controls(name): "has a character that a TLA+ string does not allow; rename it"
+            for name in members
+            if name != without_controls(name) or '"' in name or "\\" in name
         }
         for name, fault in faults.items():
             where = self.ir.place

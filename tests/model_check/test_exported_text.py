@@ -46,3 +46,32 @@ def test_exports_have_only_printable_text(tmp_path, words):
     texts = [each.read_text(encoding="utf-8") for each in folder.iterdir()]
     assert any("caf\xe9" in text for text in texts)
     assert all(text.replace("\n", "").isprintable() for text in texts)
+
+
+ROLES = """
+from enum import Enum
+from ionian import *
+
+Role = Enum({!r}, {{{!r}: 1, "IDLE": 2}})
+
+class Roles(Protocol):
+    default_scope = Scope()
+    role: Role
+
+    def init(self) -> None:
+        self.role = Role.IDLE
+
+    @action
+    def become(self, role: Role) -> None:
+        self.role = role
+"""
+
+
+@pytest.mark.parametrize(
+    ("name", "member", "status"),
+    [("Role", "pre-vote", 0), ("Role", 'a", "b', 2), ("Role", "a\nb", 2), ("X == 1 Role", "A", 2)],
+)
+def test_no_name_of_an_enumeration_becomes_a_formula(tmp_path, capsys, name, member, status):
+    (tmp_path / "roles.py").write_text(ROLES.format(name, member))
+    assert run(["export", "tla", str(tmp_path / "roles.py"), "-o", str(tmp_path)]) == status
+    assert ("export to TLA+" in capsys.readouterr().err) == bool(status)

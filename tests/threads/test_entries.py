@@ -219,6 +219,7 @@ INTERPRETED = {
     "check, broken": partial(checked, 12, BROKEN, engine="interpreter"),
     "reach": lambda: ionian.reach(Consensus, "not agreement", engine="interpreter").verdict,
     "state_graph": lambda: len(ionian.state_graph(gate(7, BROKEN), 100)),
+    "load_spec": lambda: ionian.load_spec("consensus").__name__,
     "values_along": shown_values,
     "play": lambda: len(ionian.play(Paxos(SMALL), "phase_1a(b=0)").steps),
     "simulate": lambda: facts(ionian.simulate(gate(5, BROKEN), walks=9, engine="interpreter")),

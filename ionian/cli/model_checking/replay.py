@@ -1,5 +1,7 @@
 """`ionian replay FILE`: show a saved trace. CPython checks each step again."""
 
+import sys
+from contextlib import redirect_stdout
 from dataclasses import replace
 from pathlib import Path
 
@@ -14,11 +16,11 @@ from ionian.cli.shared.output import after_counterexample, full_option
 from ionian.cli.shared.questions import show_option
 from ionian.model_check.explore.confirm.refinement import refused_images
 from ionian.model_check.run_check import RunChecker, RunViolation
-from ionian.model_check.shared.running.trace import Origin, first_invalid_step
+from ionian.model_check.shared.running.trace import Origin, Trace, first_invalid_step
 from ionian.model_check.shared.verdicts.verdict import confirm
 from ionian.model_check.shared.words.wording import counted
 from ionian.protocols import read_trace
-from ionian.report.counterexamples.as_test import as_test
+from ionian.report.assertions.as_test import as_test
 from ionian.report.counterexamples.counterexample import (
     print_explanation,
     print_images,
@@ -36,6 +38,9 @@ from ionian.report.shared.printing import (
     put,
 )
 from ionian.spec.language import Protocol
+
+_FORMER_UNFAIR = "if this run comes from `check --unfair` of 0.13.0 or earlier, save it again"
+"""Such a file does not name that option, so it looks like the run of a bug that has been fixed."""
 
 
 @click.command(cls=GroupedCommand)
@@ -58,18 +63,17 @@ def replay(
     Exit status: 0 the spec allows the run, and the run violates the property that the file names;
     1 a step or the loop is not allowed, or the property is not violated; 2 usage error.
     """
+    if prints_test:
+        return _print_test(file)
     protocol, trace = read_trace(file)
     check_asked(type(protocol))
     out = console()
     if wrong := first_invalid_step(protocol, trace):
         return _refuse(out, f"{file}: {wrong}", html_file)
-    if prints_test:
-        click.echo(as_test(protocol, trace))
-        return 0
     checker = RunChecker(protocol)
     found = checker.violation(trace, trace.violates)
-    no_loop = checker.why_no_loop(trace)
-    if no_loop:
+    problem = _why_no_counterexample(checker, trace) if found is None else ""
+    if checker.why_no_loop(trace):
         trace = replace(trace, loop=None)
     print_origin(out, trace.origin)
     print_trace(out, trace, full=full)
@@ -78,11 +82,8 @@ def replay(
         out.print(Text(f"not assumed fair, as the file says: {', '.join(trace.unfair)}"))
     if found is not None:
         _print_violation(out, protocol, found, len(trace.steps))
-    elif no_loop:
-        return _refuse(out, f"{file}: each step is right, but {no_loop}", html_file)
-    elif trace.violates:
-        problem = f"the run does not violate {trace.violates}"
-        return _refuse(out, f"{file}: each step is right, but {problem}", html_file)
+    elif problem:
+        return _refuse(out, f"{file}: {problem}", html_file)
     show_broken_lemmas(trace, broken_lemmas)
     write_counterexample(None, html_file, protocol, trace)
     steps = f"{counted(len(trace.steps), 'step')} of {trace.origin.spec}"
@@ -91,6 +92,34 @@ def replay(
     print_scope(out, Origin.of(protocol))
     print_next(out, after_counterexample(html_file))
     return 0
+
+
+def _print_test(file: str) -> int:
+    """Standard output becomes a Python file, so nothing else goes there, not even from the spec."""
+    with redirect_stdout(sys.stderr):
+        protocol, trace = read_trace(file)
+        check_asked(type(protocol))
+        if wrong := first_invalid_step(protocol, trace):
+            return _refuse(console(stderr=True), f"{file}: {wrong}", None)
+        checker = RunChecker(protocol)
+        found = checker.violation(trace, trace.violates)
+        if found is None and (problem := _why_no_counterexample(checker, trace)):
+            return _refuse(console(stderr=True), f"{file}: {problem}", None)
+        source = as_test(protocol, trace, found)
+    click.echo(f"{source}\n".encode(), nl=False)  # Python reads UTF-8, whatever the locale is
+    return 0
+
+
+def _why_no_counterexample(checker: RunChecker, trace: Trace) -> str:
+    """What is wrong with a run of valid steps without a violation. Empty if it claims none."""
+    if no_loop := checker.why_no_loop(trace):
+        actions = tuple(action.name for action in checker.protocol.ir.actions)
+        is_only_unfair = not checker.why_no_loop(replace(trace, unfair=actions))
+        hint = f"; {_FORMER_UNFAIR}" if is_only_unfair and not trace.unfair else ""
+        return f"each step is right, but {no_loop}{hint}"
+    if trace.violates:
+        return f"each step is right, but the run does not violate {trace.violates}"
+    return ""
 
 
 def _refuse(out: Console, message: str, html_file: Path | None) -> int:

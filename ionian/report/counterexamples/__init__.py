@@ -6,7 +6,6 @@
 - `broken_lemmas.py`, `lemma_lookup.py`: the lemmas that a run breaks, and when to show them.
 - `questions.py`: the columns of `--show`.
 - `stuck_run.py`: why the cluster cannot recover after a run.
-- `as_test.py`: a run as the source of a test.
 - `page.py`, `page.html`: the page of `--html`. It is one file, and needs no network.
 - `recording.py`: an implementation's events beside the steps of its spec.
 """

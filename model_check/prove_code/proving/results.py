@@ -30,6 +30,7 @@ from ionian.model_check.shared.verdicts.gate import Grounds, objection
 from ionian.model_check.shared.verdicts.verdict import BaseResult
 from ionian.model_check.shared.words.caveats import NOT_COVERED, Caveat, naming
 from ionian.model_check.shared.words.wording import counted
+from ionian.platforms.shell import quoted
 
 type Lines = tuple[tuple[str, str], ...]
 
@@ -287,7 +288,7 @@ class CodeProof(BaseResult):
             return (Caveat("skipped", self.objection, effect="not_green"),)
         target = self.subject
         lemmas = f"{counted(len(self.lemmas), 'lemma')} and the safety of the spec (not run now)"
-        of_spec = [] if self.is_spec_proved else [f"{lemmas}: ionian prove {target.spec}"]
+        of_spec = [] if self.is_spec_proved else [f"{lemmas}: ionian prove {quoted(target.spec)}"]
         assumed = (*of_spec, *target.assumptions)
         return (
             *(Caveat("assumed", text, routine=True) for text in assumed),

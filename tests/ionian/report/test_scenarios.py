@@ -1,5 +1,6 @@
 """`play`: each kind of line passes and fails when it should, and says why."""
 
+import json
 import runpy
 import sys
 from functools import partial
@@ -208,10 +209,97 @@ def test_a_counterexample_is_printed_as_a_test_that_passes_until_the_fix(counter
     assert command(["replay", "run.itf.json", "--as-test"]) == 0
     Path("test_bug.py").write_text(capsys.readouterr().out)
     runpy.run_path("test_bug.py")["test_slow"]()
-    del sys.modules["played_counter"]
     Path("played_counter.py").write_text(COUNTER.replace("(n == self.owner)", "(self.count < 1)"))
     with pytest.raises(AssertionError, match=r"`add\(n=n1\)` is not possible"):
         runpy.run_path("test_bug.py")["test_slow"]()
+
+
+@pytest.mark.parametrize("line", [expect("1 == 2"), refuses("phase_1a"), violates("agreement")])
+def test_a_line_cannot_be_asserted_outside_a_script(line):
+    with pytest.raises(IonianError, match="check nothing by themselves"):
+        assert line
+
+
+@pytest.fixture
+def saved(tmp_path, monkeypatch, capsys):
+    """Writes a spec, and saves a counterexample as `run.json`."""
+    monkeypatch.chdir(tmp_path)
+
+    def save(file, text=COUNTER, options=("--property", "slow")):
+        Path(file).parent.mkdir(exist_ok=True)
+        Path(file).write_text(text)
+        assert (
+            command(["check", file, "--engine", "interpreter", "--itf", "run.json", *options]) == 1
+        )
+        capsys.readouterr()
+
+    return save
+
+
+def run_printed_test(capsys, file="test_bug.py"):
+    assert command(["replay", "run.json", "--as-test"]) == 0
+    Path(file).write_text(capsys.readouterr().out, encoding="utf-8")
+    (test,) = (each for name, each in runpy.run_path(file).items() if name.startswith("test_"))
+    test()
+
+
+@pytest.mark.parametrize("file", ["my-lock.py", "2pl.py", "token.py", "it's here/lock.py"])
+def test_a_printed_test_loads_any_file(file, saved, capsys):
+    saved(file)
+    run_printed_test(capsys)
+    run_printed_test(capsys, str(Path(file).with_name("test_beside.py")))
+
+
+def test_a_printed_test_prefers_the_spec_beside_it(saved, tmp_path, capsys, monkeypatch):
+    saved("lock.py")
+    run_printed_test(capsys)
+    (tmp_path / "other").mkdir()
+    monkeypatch.chdir(tmp_path / "other")
+    Path("lock.py").write_text("raise SystemExit")
+    runpy.run_path(str(tmp_path / "test_bug.py"))["test_slow"]()
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        COUNTER + "print('not Python')\n",
+        COUNTER.replace("Counter", "play"),
+        COUNTER.replace("Node", "Pass").replace("node=2,", '**{"pass": 2},'),
+    ],
+    ids=["prints", "name of a function", "keyword"],
+)
+def test_a_printed_test_runs_for_an_awkward_spec(text, saved, capsys):
+    saved("awkward.py", text)
+    Path("awkward.py").write_text(text + "# so that it is executed again\n")
+    run_printed_test(capsys)
+
+
+@pytest.mark.parametrize("name", ["a(): pass\nopen('marker', 'w')\ndef test_b", "small"])
+def test_no_test_is_printed_for_a_run_that_replay_refuses(name, saved, capsys):
+    saved("lock.py", COUNTER.replace("count=3", "count=4"))
+    Path("lock.py").write_text(COUNTER.replace("def small", "def other"))
+    document = json.loads(Path("run.json").read_text())
+    document["#meta"]["ionian"]["property"] = name
+    Path("run.json").write_text(json.dumps(document))
+    assert command(["replay", "run.json", "--as-test"]) == 1
+    printed = capsys.readouterr()
+    assert (printed.out, "the run does not violate" in printed.err) == ("", True)
+
+
+def test_a_printed_test_does_not_copy_the_quorums_of_the_file(tmp_path, monkeypatch, capsys):
+    monkeypatch.chdir(tmp_path)
+    play(
+        Paxos(SCOPE, without=(IGNORED_REPORT.without,)),
+        *IGNORED_REPORT.steps,
+        violates("agreement"),
+        save="run.json",
+    )
+    text = Path("run.json").read_text()
+    Path("run.json").write_text(
+        text.replace('"quorums": {}', '"quorums": {"acceptor": "weighted:1,1,1"}')
+    )
+    assert "weighted" in Path("run.json").read_text()
+    run_printed_test(capsys)
 
 
 def test_a_printed_test_has_the_rules_and_the_quorums(tmp_path, monkeypatch, capsys):
