@@ -8,11 +8,9 @@ from pathlib import Path
 
 import pytest
 import tla
-from click.testing import CliRunner
 
 from ionian import Result, check
 from ionian.cli.main import run
-from ionian.cli.model_checking.export import export as export_command
 from ionian.language import ir
 from ionian.model_check.checking.refine import mapping_to, refine
 from ionian.model_check.explore.common.contract import Options
@@ -434,20 +432,8 @@ def test_without_sorts_there_are_no_constants():
 
 
 def test_command_writes_module_and_configuration(tmp_path: Path):
-    done = CliRunner().invoke(
-        export_command,
-        [
-            "tla",
-            "paxos",
-            "-o",
-            str(tmp_path / "out"),
-            "--acceptors",
-            "2",
-            "--without",
-            "keep the promise",
-        ],
-    )
-    assert done.exit_code == 0, done.output
+    options = ["--acceptors", "2", "--without", "keep the promise"]
+    assert run(["export", "tla", "paxos", "-o", str(tmp_path / "out"), *options]) == 0
     assert "MODULE Paxos" in (tmp_path / "out" / "Paxos.tla").read_text()
     assert "Acceptor = {a1, a2}" in (tmp_path / "out" / "Paxos.cfg").read_text()
 
