@@ -24,7 +24,8 @@ Also in this folder:
 - `server.py`, `site.py`: the socket, and the routes.
 - `templates.py`, `pages/`, `wording.py`: templates, style and words.
 - `view.py`, `cluster.py`: the page of a state, and what a node shows.
-- `steps.py`, `refusals.py`, `guard_sentences.py`: which steps are possible, and why others are not.
+- `steps.py`, `refusals.py`: which steps are possible, and why others are not.
+- `stuck.py`: the steps that remain after the faults of a stuck run.
 - `game/`: the levels.
 - `behaviours.py`, `recorded.py`: the run of an address, and branching off a recorded run.
 - `notices.py`: what a page says if an address does not fit the spec or the settings.

@@ -29,7 +29,7 @@ _MAX_FIELDS = 100
 """More than any link of a page has."""
 _OTHER_FIELDS = (
     *("without", "start", "loop", "not-fair", "show"),
-    *("taken-with", "of-file", "with-quorums"),
+    *("taken-with", "of-file", "with-quorums", "stuck-after"),
 )
 """The fields besides sizes and steps."""
 _LETTERS = [first + second for first in ("", *ascii_lowercase) for second in ascii_lowercase]
@@ -91,6 +91,8 @@ class Address:
         file: The digest of the open file that has this run.
         quorums: The quorums of a run from a file, such as `node=explicit:1/2,3`. For other sorts,
             those of the command line count.
+        stuck_after: The number of the step after which the cluster cannot recover. No state shows
+            that, and the check takes seconds. So the link says where, and the server checks it.
     """
 
     sizes: tuple[tuple[str, int], ...]
@@ -106,6 +108,7 @@ class Address:
     taken_with: str = ""
     file: str = ""
     quorums: tuple[str, ...] = ()
+    stuck_after: int | None = None
 
     @property
     def settings(self) -> Address:
@@ -126,12 +129,25 @@ class Address:
         """The address of the state after a step, without the later steps."""
         recorded = min(self.recorded, at)
         path = self.path[: at - recorded]
-        return replace(
+        found = replace(
             self.settings, start=self.start, path=path, at=at, recorded=recorded, show=self.show
         )
+        return replace(found, stuck_after=self.stuck_after) if self.go(at).is_stuck else found
+
+    @property
+    def is_stuck(self) -> bool:
+        """Whether the state comes after the faults of a stuck run."""
+        return self.stuck_after is not None and self.stuck_after <= self.at
+
+    def without_faults(self) -> Address:
+        """The same run, with all its messages and nodes."""
+        return replace(self, stuck_after=None)
 
     def take(self, move: Move) -> Address:
-        """The address after one more step. It replaces the later steps."""
+        """The address after one more step. It replaces the later steps, if they differ."""
+        leads_to_the_faults = self.stuck_after is not None and not self.is_stuck
+        if leads_to_the_faults and self.path[self.at : self.at + 1] == (move,):
+            return self.go(self.at + 1)
         here = self.cut(self.at)
         return replace(here, path=(*here.path, move), at=self.at + 1)
 
@@ -165,6 +181,8 @@ class Address:
             found.append(("loop", self.loop))
         if self.loop is not None and self.unfair:
             found.append(("not-fair", " ".join(self.unfair)))
+        if self.stuck_after is not None:
+            found.append(("stuck-after", self.stuck_after))
         if self.at != self.length or self.left_out:
             found.append(("at", self.at))
         if self.taken_with:
@@ -194,8 +212,12 @@ def read_address(
     )
     rules = tuple(sorted({type(usual).rule_named(rule) for rule in without}))
     loop = read_number("loop", fields["loop"], 0, steps.length) if "loop" in fields else None
+    stuck_after = None
+    if "stuck-after" in fields:
+        stuck_after = read_number("stuck-after", fields["stuck-after"], 0, steps.length)
     return replace(
         steps,
+        stuck_after=stuck_after,
         sizes=sizes,
         without=rules,
         start=read_number("start", fields.get("start", "0"), 0, 10**6),

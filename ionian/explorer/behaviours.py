@@ -9,6 +9,8 @@ from functools import lru_cache, partial
 
 from ionian.explorer.address import MAX_STEPS, Address, Move, protocol_at, tag_of
 from ionian.language import ir
+from ionian.language.parsing.recovery import checks_recovery
+from ionian.model_check.recovery.result import STUCK, RecoveryResult
 from ionian.model_check.run_check import RunChecker
 from ionian.model_check.shared.explaining.columns import Diagram, diagram
 from ionian.model_check.shared.running.evaluation import guarded, outcome
@@ -27,6 +29,13 @@ class Tried:
     outcome: State | NotEnabled | SpecError
 
 
+@dataclass(frozen=True)
+class NotStuck:
+    """Why a run does not count as stuck, as the end of a sentence."""
+
+    reason: str
+
+
 class Behaviours:
     """The behaviours of one protocol at any scope and without any rules."""
 
@@ -37,6 +46,7 @@ class Behaviours:
         """The step that a move names in a state. None if there is no such step."""
         self._checker = lru_cache(_KEPT)(RunChecker)
         self._whole = lru_cache(_KEPT)(self._replay)
+        self._recovery = lru_cache(_KEPT)(self._check_recovery)
         self.diagram = lru_cache(_KEPT)(self._diagram)
         """The columns for the address of a path's end."""
 
@@ -97,7 +107,8 @@ class Behaviours:
     def fitted(self, address: Address) -> Address:
         """The address with the steps that are possible, each with its tag and present position.
 
-        The others are `left_out`. A loop that does not close, or is not fair, is dropped.
+        The others are `left_out`. A loop that does not close, or is not fair, is dropped. So is the
+        claim that the run is stuck, unless the check confirms it.
         """
         protocol = self.protocol(address)
         states = list(self.beginning(address).states)
@@ -110,10 +121,29 @@ class Behaviours:
             path.append(tried.move)
             states.append(tried.outcome)
         found = replace(address, path=tuple(path), left_out=moves[len(path) :])
+        if isinstance(self.stuck(found), NotStuck):
+            found = found.without_faults()
         if found.left_out:
             return found.go(min(found.at, found.length))
         found = replace(found, taken_with="")
         return replace(found, loop=None, unfair=()) if self.why_no_loop(found) else found
+
+    def stuck(self, address: Address) -> RecoveryResult | NotStuck | None:
+        """The verdict on the step that the address calls stuck. None if its path has none."""
+        if address.stuck_after is None or address.stuck_after > address.length:
+            return None
+        return self._recovery(replace(address.cut(address.stuck_after), show=()))
+
+    def _check_recovery(self, address: Address) -> RecoveryResult | NotStuck:
+        if not checks_recovery(type(self.usual)):
+            return NotStuck("the spec has no check of recovery")
+        try:
+            found = self.checker(address).violation(self.trace(address), STUCK)
+        except IonianError as error:
+            return NotStuck(f"the check says: {error}")
+        if found is None or found.stuck is None:
+            return NotStuck("the cluster can recover from there")
+        return found.stuck
 
     def why_no_loop(self, address: Address) -> str:
         """Why the run cannot continue forever as its address says. Empty if it can, or ends."""

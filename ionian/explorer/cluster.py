@@ -14,7 +14,7 @@ from dataclasses import dataclass, fields, replace
 from html import escape
 from typing import Any
 
-from ionian.explorer.wording import brief, words
+from ionian.explorer.wording import brief
 from ionian.language import ir
 from ionian.language.errors import shown_place
 from ionian.language.source import sources_of
@@ -23,6 +23,7 @@ from ionian.language.values import show, sort_key
 from ionian.language.values.context import activate
 from ionian.model_check.shared.explaining.columns import Columns
 from ionian.model_check.shared.explaining.leaders import Leader
+from ionian.report.counterexamples.plain_words import words
 from ionian.spec.language import Protocol, Sort, State
 
 _HUES = 8

@@ -17,7 +17,9 @@ from ionian.explorer.game.levels import Level
 from ionian.explorer.recorded import LISTED, RecordedBehaviours
 from ionian.explorer.stored_runs import Runs, read_runs
 from ionian.explorer.uploads import Keys
+from ionian.language.unedited import is_unedited
 from ionian.model_check.histories import MODELS, Result, check_history, read_history
+from ionian.model_check.recovery.result import STUCK, Finding, RecoveryResult
 from ionian.model_check.run_check import RunChecker
 from ionian.model_check.shared.inputs.detection import Format, detect
 from ionian.model_check.shared.inputs.file import InputFile
@@ -98,6 +100,11 @@ def _decompressed(data: bytes) -> bytes:
 
 
 def _opened(behaviours: Behaviours, file: Path, text: str, keys: Keys) -> Address | Opened:
+    if re.match(r"(?i)\s*<(!doctype\s+html|html)", text):
+        raise IonianError(
+            "the file is an HTML page; open it directly in your browser. "
+            "To continue a run here, save it as ITF, or write it with `--itf`"
+        )
     is_result = re.match(r'\s*\{\s*"(spec|implementation|version)"\s*:\s*"', text)
     form = None if is_result else detect(InputFile(file))
     if form is not None and form.is_history:
@@ -164,7 +171,26 @@ def save_run(
             run = Recording("SAVED", subject, trace, events, run.names)
         return write_recording(run) if kind == "html" else run.to_itf()
     trace = replace(trace, violates=_broken_property(behaviours.checker(address), trace, level))
+    if not trace.violates and (steps := _steps_until_stuck(behaviours, address)) is not None:
+        trace = replace(trace.until(steps), violates=STUCK)
     return write_page(protocol, trace) if kind == "html" else itf.write(trace)
+
+
+def _steps_until_stuck(behaviours: Behaviours, address: Address) -> int | None:
+    """How many steps of a run end stuck: if possible, all. None if the run is not stuck.
+
+    A file has no place for the faults but its end. After further steps, that may be too late.
+    """
+    protocol = behaviours.protocol(address)
+    is_known = isinstance(behaviours.stuck(address), RecoveryResult)
+    # As in `ionian check`, other rules or quorums may well leave a cluster stuck.
+    is_changed = bool(protocol.without or protocol.quorum_systems)
+    if not is_known and (is_changed or is_unedited(protocol.ir.place.file)):
+        return None
+    at_end = behaviours.stuck(replace(address, stuck_after=address.length))
+    if isinstance(at_end, RecoveryResult) and (is_known or at_end.finding is Finding.NEVER):
+        return address.length if address.loop is None else None
+    return address.stuck_after if is_known else None
 
 
 def _broken_property(checker: RunChecker, trace: Trace, level: Level | None) -> str:

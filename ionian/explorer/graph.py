@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from itertools import accumulate, pairwise
 from statistics import fmean
-from typing import Any
+from typing import Any, NamedTuple
 
 import networkx as nx
 
@@ -15,18 +15,19 @@ from ionian.explorer.address import Address, read_number
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.cluster import draw_cluster
 from ionian.explorer.witness_paths import WitnessPath, witness_paths
-from ionian.explorer.wording import words
 from ionian.model_check.run_check import RunChecker, RunViolation
 from ionian.model_check.shared.explaining.columns import Columns, legend
 from ionian.model_check.shared.running.evaluation import DEADLOCK, successors
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.report.counterexamples.columns import readable
+from ionian.report.counterexamples.plain_words import words
 from ionian.spec.language import Protocol, State
 
 MAX_STATES, _PART = 200, 60
 """A graph up to the first size is drawn whole.
 Of a larger one, the first columns are drawn, up to the second size.
 """
+_MAX_NUMBER = 10**6
 _LETTER, _LINE, _PADDING, _GAP, _LONGEST = 7.3, 16, 8, 64, 34
 """Sizes in pixels, and the longest line of a label in letters."""
 
@@ -62,16 +63,14 @@ def graph_view(
     if not graph.graph["complete"]:
         marks = _add_paths(protocol, graph, witness_paths(protocol, trace.states[-1]))
     culprit = _mark_broken(behaviours.checker(address), graph, trace)
-    first = read_number("source", source or "0", 0, len(graph) - 1)
-    last = read_number("target", target, 0, len(graph) - 1) if target else None
-    path = (
-        nx.shortest_path(graph, first, last)
-        if last is not None and nx.has_path(graph, first, last)
-        else []
-    )
-    if culprit and not target and not first:
+    first, last, missing = _chosen(graph, source, target)
+    is_asked = last is not None
+    path = []
+    if last is not None and nx.has_path(graph, first, last):
+        path = nx.shortest_path(graph, first, last)
+    if culprit and not is_asked and not first:
         path, last = [*nx.shortest_path(graph, 0, culprit[0]), culprit[1]], culprit[1]
-    elif marks and not target and not first and not graph.nodes[0]["broken"]:
+    elif marks and not is_asked and not first and not graph.nodes[0]["broken"]:
         last = next(iter(marks.values()))
         path = nx.shortest_path(graph, 0, last)
     boxes = _boxes(graph, columns, trace.initial, path)
@@ -100,13 +99,30 @@ def graph_view(
         "source": first,
         "target": last,
         "path": path,
-        "asked": bool(target) or not culprit,
+        "asked": is_asked or not culprit,
+        "missing": missing,
         "marks": marks,
         "already_broken": graph.nodes[0]["broken"],
         "broken": next(filter(None, (graph.edges[edge]["broken"] for edge in on_path)), ""),
         "captions": [captions[edge] for edge in on_path],
         "walk": behaviours.address_of(address, trace.initial, steps).go(address.at + len(approach)),
     }
+
+
+class _Chosen(NamedTuple):
+    """The ends of the path that a link asks for, or else a state that the graph lacks."""
+
+    source: int = 0
+    target: int | None = None
+    missing: int | None = None
+
+
+def _chosen(graph: nx.DiGraph[int], source: str, target: str) -> _Chosen:
+    """An edit of the spec may have left fewer states than the link knew."""
+    first = read_number("source", source or "0", 0, _MAX_NUMBER)
+    last = read_number("target", target, 0, _MAX_NUMBER) if target else None
+    highest = max(first, last or 0)
+    return _Chosen(first, last) if highest in graph else _Chosen(missing=highest)
 
 
 def _neighbourhood(protocol: Protocol, start: State) -> nx.DiGraph[int]:

@@ -33,6 +33,8 @@ async def guard(own: str, request: Request, answer: RequestResponseEndpoint) -> 
         return PlainTextResponse("This server answers only pages of its own address.\n", 403)
     response = await answer(request)
     response.headers.update(_HEADERS)
+    # A page is true only of one version of the spec, so the browser's Back must ask again.
+    response.headers.setdefault("cache-control", "no-store")
     return response
 
 

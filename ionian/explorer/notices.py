@@ -6,13 +6,14 @@ from dataclasses import dataclass, replace
 from urllib.parse import parse_qsl
 
 from ionian.explorer.address import Address, read_address
-from ionian.explorer.behaviours import Behaviours
-from ionian.explorer.refusals import Reason, reasons_against
+from ionian.explorer.behaviours import Behaviours, NotStuck
+from ionian.explorer.refusals import reasons_against
 from ionian.explorer.wording import caption_of
 from ionian.language.unedited import is_unedited
 from ionian.model_check.shared.explaining.columns import Columns
 from ionian.model_check.shared.running.trace import Trace
 from ionian.model_check.shared.words.wording import counted
+from ionian.report.counterexamples.guard_sentences import Reason
 from ionian.spec.language import IonianError, NotEnabled
 
 
@@ -31,6 +32,10 @@ def notices(behaviours: Behaviours, given: Address, address: Address) -> Iterato
     elif given.loop is not None and address.loop is None:
         problem = behaviours.why_no_loop(replace(address, loop=given.loop, unfair=given.unfair))
         yield Notice(f"The saved run never ends. But now {problem.replace('`', '')}.")
+    verdict = behaviours.stuck(replace(address, stuck_after=given.stuck_after))
+    if isinstance(verdict, NotStuck):
+        claim = f"This run was stuck after step {given.stuck_after}."
+        yield Notice(f"{claim} But now {verdict.reason.replace('`', '')}.")
     is_shipped = is_unedited(behaviours.usual.ir.place.file)
     if not is_shipped and not all(move.tag for move in given.path):
         yield Notice(

@@ -12,6 +12,7 @@ delivery of a message to another node than its receiver, is none of those.
 """
 
 import ast
+import math
 import re
 import traceback
 from collections import defaultdict
@@ -20,19 +21,16 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
-from ionian.explorer.guard_sentences import missing_member, must
-from ionian.explorer.wording import brief, caption_of, plain, words
+from ionian.explorer.wording import brief, caption_of
 from ionian.language import ir
-from ionian.language.errors import ForbiddenByRule, shown_place
-from ionian.language.source import comment_above
+from ionian.language.errors import ForbiddenByRule, LeavesScope, shown_place
 from ionian.model_check.shared.explaining.columns import Columns
 from ionian.model_check.shared.explaining.refusal import (
     Refusal,
     false_helpers,
-    nearest_step,
+    places_reached,
     refusal,
 )
-from ionian.model_check.shared.explaining.rule_notes import false_values
 from ionian.model_check.shared.explaining.source_parts import parts_of
 from ionian.model_check.shared.explaining.stopping_rules import (
     Attempt,
@@ -42,32 +40,15 @@ from ionian.model_check.shared.explaining.stopping_rules import (
     removals_for,
     without_rules,
 )
-from ionian.spec.language import NotEnabled, Protocol, SpecError, State, Step
+from ionian.report.counterexamples.guard_sentences import Reason, in_words
+from ionian.report.counterexamples.plain_words import words
+from ionian.spec.language import Protocol, SpecError, State, Step
 
-_SECTION = re.compile(r" ?\(([^()]*(?:[Ss]ection|Figure)[^()]*)\)")
 _CAPTION_PART = re.compile(r"\{([^{}]*)\}")
 _MAX_LISTED = 8
 """Of the further steps of one action in one column, which guards without a rule stop."""
 
 type _Choice = tuple[tuple[str, Any], ...]
-
-
-@dataclass(frozen=True)
-class Reason:
-    """A condition that is false.
-
-    Attributes:
-        why: A sentence that says so.
-        comment: The spec's comment on the condition. It often describes the case that it is true.
-        rule: The rule that demands the condition, if its removal helps.
-    """
-
-    why: str
-    place: str
-    values: str = ""
-    comment: str = ""
-    section: str = ""
-    rule: str = ""
 
 
 @dataclass(frozen=True)
@@ -136,7 +117,7 @@ class Refusals:
         self._failed[self._columns.acting(failed.step)].append(failed)
 
     def explained(self) -> Iterator[Impossible]:
-        """The reasons, column by column. One that has no step at all gets at least one."""
+        """The reasons, column by column. One without steps gets one, unless no state has any."""
         for column, failures in self._failed.items():
             found = [self._by_rules(each, column) for each in self._stopped(column)]
             found += self._idle(column, {each.what for each in found})
@@ -147,8 +128,8 @@ class Refusals:
             found += self._by_guards(column, {each.what for each in found}, is_only_one)
             if is_only_one and not found:
                 step = self._nearest(failures).step
-                reason = obstacle(self._protocol, self._state, step)
-                found.append(Impossible(words(self._act.name), step, column, (reason,)))
+                if reason := self._obstacle(step):
+                    found.append(Impossible(words(self._act.name), step, column, (reason,)))
             yield from found
 
     def _choice(self, step: Step) -> _Choice:
@@ -170,10 +151,8 @@ class Refusals:
             title = self._title(step, others=len(group) - 1)
             if title in listed or title in self._offered[column]:
                 continue
-            protocol, found = _last_refusal(self._protocol, self._state, step)
-            if found is not None and _fails_in_any_state(found):
+            if (reason := self._obstacle(step)) is None:
                 continue
-            reason = _no_effect(self._act) if found is None else _in_words(protocol, found)
             listed.add(title)
             count += 1
             if count > _MAX_LISTED:
@@ -227,13 +206,48 @@ class Refusals:
 
     def _nearest(self, failures: list[Failed]) -> Failed:
         """The step that passes the most guards."""
-        errors: dict[Step, NotEnabled] = {}
-        for failed in failures:
-            if isinstance(failed.tried.outcome, State):
-                return failed
-            errors[failed.step] = failed.tried.outcome
-        step = nearest_step(self._protocol, errors)
-        return next(failed for failed in failures if failed.step == step)
+        return max(failures, key=self._progress) if failures[1:] else failures[0]
+
+    def _progress(self, failed: Failed) -> list[tuple[float, ...]]:
+        """The lines at which a step fails, as one rule after the other is removed.
+
+        The first failure is not enough. If a ballot has proposed, all quorums fail alike, and only
+        the next guard tells the quorum that has promised from one that has not.
+        """
+        reached: list[tuple[float, ...]] = []
+        lifted = set(self._protocol.without)
+        tried = failed.tried
+        while not isinstance(tried.outcome, State):
+            if isinstance(tried.outcome, LeavesScope):
+                return [*reached, (math.inf,)]
+            reached.append(tuple(at.line for at in places_reached(self._protocol, tried.outcome)))
+            rules = [rule for rule in tried.asked if rule not in lifted]
+            if not rules:
+                return reached
+            lifted.add(rules[-1])
+            try:
+                tried = attempt(self._protocol, self._state, failed.step, lifted)
+            except SpecError:  # the rule's guard may protect the next one
+                return reached
+        return [*reached, (math.inf, math.inf)]
+
+    def _in_words(self, protocol: Protocol, found: Refusal, rule: str = "") -> Reason:
+        tried = [each.step for failures in self._failed.values() for each in failures]
+        any_quorum = [
+            binder.name
+            for binder in self._act.parameters
+            if isinstance(binder.domain, ir.QuorumDomain)
+            and binder.name not in dict(self._choice(found.step))
+            and len({dict(step.arguments)[binder.name] for step in tried}) > 1
+        ]
+        return in_words(protocol, found, rule, any_quorum)
+
+    def _obstacle(self, step: Step) -> Reason | None:
+        """What stops a step that no removal of rules makes possible. None if no state allows it."""
+        protocol, found = _last_refusal(self._protocol, self._state, step)
+        if found is None:
+            return _no_effect(self._act)
+        return None if _fails_in_any_state(found) else self._in_words(protocol, found)
 
     def _by_rules(self, stopped: _Stopped, column: int | None) -> Impossible:
         step = stopped.failed.step
@@ -250,10 +264,10 @@ class Refusals:
         protocol = without_rules(self._protocol, rules - {rule})
         written = dict(protocol.ir.rules)[rule]
         if protocol.attempt(self._state, step) is None:
-            return _in_words(protocol, refusal(protocol, self._state, step), written)
+            return self._in_words(protocol, refusal(protocol, self._state, step), written)
         free = without_rules(protocol, rules)
         if helpers := false_helpers(protocol, self._state, step, true_in=free):
-            return _in_words(protocol, helpers[0], written)
+            return self._in_words(protocol, helpers[0], written)
         return _no_effect(self._act, written)
 
     def _idle(self, column: int | None, listed: set[str]) -> Iterator[Impossible]:
@@ -269,7 +283,7 @@ class Refusals:
                 continue
             listed.add(caption)
             if helpers := false_helpers(self._protocol, self._state, failed.step):
-                reason = _in_words(self._protocol, helpers[0])
+                reason = self._in_words(self._protocol, helpers[0])
                 yield Impossible(caption, failed.step, column, (reason,), changes_nothing=True)
 
 
@@ -278,14 +292,9 @@ def reasons_against(columns: Columns, state: State, step: Step) -> tuple[Reason,
     protocol = columns.protocol
     refusals = Refusals(columns, state, protocol.ir.action(step.action))
     refusals.add(Failed(step, attempt(protocol, state, step)))
-    return next(refusals.explained()).reasons
-
-
-def obstacle(protocol: Protocol, state: State, step: Step) -> Reason:
-    """What stops a step that no removal of rules makes possible. A rule's guard may fail first."""
-    protocol, found = _last_refusal(protocol, state, step)
-    act = protocol.ir.action(step.action)
-    return _no_effect(act) if found is None else _in_words(protocol, found)
+    if found := next(refusals.explained(), None):
+        return found.reasons
+    return (in_words(protocol, refusal(protocol, state, step)),)  # no state allows it
 
 
 def _last_refusal(protocol: Protocol, state: State, step: Step) -> tuple[Protocol, Refusal | None]:
@@ -318,30 +327,3 @@ def _fails_in_any_state(found: Refusal) -> bool:
 def _no_effect(act: ir.Action, rule: str = "") -> Reason:
     place = shown_place(act.place.file, act.place.line)
     return Reason("The step would change nothing.", place, rule=rule)
-
-
-def _in_words(protocol: Protocol, found: Refusal, rule: str = "") -> Reason:
-    """A refusal as a sentence, with the values that cause it and the spec's comment."""
-    denied, values = false_values(found.step, found)
-    comment = ""
-    if found.focus is not None:
-        missing = "" if denied else missing_member(found.focus)
-        why = f"It is false that {denied}." if denied else missing or must(found.focus)
-        values = [] if missing else values
-        comment = " ".join(comment_above(found.focus.file, found.focus.node.lineno))
-    elif "scope" in dict(found.values):
-        sizes = ", ".join(f"{name} {size}" for name, size in protocol.scope.sizes.items())
-        why = f"This step would exceed the limits of this page ({sizes})."
-        values = []
-    else:
-        why = f"Needs: {found.conjunct.replace('self.', '')}."
-    doc = " ".join(protocol.ir.action(found.step.action).doc.split())
-    section = _SECTION.search(comment) or _SECTION.search(doc)
-    return Reason(
-        why=_SECTION.sub("", why),
-        place=found.place,
-        values=", ".join(f"{words(name)} = {plain(value)}" for name, value in values),
-        comment=_SECTION.sub("", comment),
-        section=section[1] if section else "",
-        rule=rule,
-    )

@@ -44,6 +44,8 @@ _WITHOUT_COMPILER = 3.0
 """The seconds of processor time for which CPython searches before the checker is compiled,
 which takes about as long.
 """
+_FEW_STATES = 1_000_000
+"""With all rules, a search of more states pauses for one over boxes, which may rule a run out."""
 
 
 class Ending(Enum):
@@ -168,10 +170,10 @@ class _Checker:
         """Whether the deadline has passed."""
         return time.monotonic() >= self.deadline
 
-    def run(self, search: Callable[..., Result]) -> Result:
+    def run(self, search: Callable[..., Result], *, may_hold: bool = False) -> Result:
         """Search with CPython for some seconds, because it starts at once.
 
-        If that is not enough, compile the checker.
+        If that is not enough, compile the checker. `may_hold` says that a run is unlikely.
         """
         began = time.process_time()
 
@@ -184,7 +186,28 @@ class _Checker:
         if found.stopped != "interrupted" or self.is_late:
             return found
         self.pipe.send(None)
+        if may_hold and (answer := self._without_listing_all(search)) is not None:
+            return answer
         return search(engine="native", progress=self.pipe.send, max_time=self._seconds_left())
+
+    def _without_listing_all(self, search: Callable[..., Result]) -> Result | None:
+        """The answer of a small search, or a pass of the reductions that `ionian check` uses.
+
+        They cover in seconds what a plain search never finishes. But they miss deadlocks, and their
+        run need not be the shortest. So the plain search comes first, and again if they find a run.
+        """
+
+        def send(now: Progress) -> None:
+            self.pipe.send(now)
+            if now.distinct_states > _FEW_STATES:
+                raise KeyboardInterrupt
+
+        found = search(engine="native", progress=send, max_time=self._seconds_left())
+        if found.stopped != "interrupted" or self.is_late:
+            return found
+        share = self._seconds_left() / 2
+        found = search(engine="native", boxes=True, progress=self.pipe.send, max_time=share)
+        return None if found.trace or found.stopped or found.hidden else found
 
     def _seconds_left(self) -> float:
         return max(self.deadline - time.monotonic(), 0.01)  # the checker needs a positive limit
@@ -283,7 +306,7 @@ def _checked(
         result = checker.run(partial(search, protocol, properties=known.properties))
         if result.trace is not None:
             return result
-    return checker.run(partial(search, protocol))
+    return checker.run(partial(search, protocol), may_hold=not protocol.without)
 
 
 def play_on(protocol: Protocol, trace: Trace, level: Level) -> Trace | None:
@@ -313,7 +336,10 @@ def _without_a_run(result: Result, checker: _Checker, ending: Ending) -> Ended:
     is_reduced = result.eager or result.symmetry
     states = "states" if is_reduced else counted(result.distinct_states, "state")
     conclusion = "No safety property can break from here. " if ending is Ending.RULED_OUT else ""
-    return Ended(ending, f"{conclusion}The checker has covered all {states} that can follow.")
+    covered = f"{conclusion}The checker has covered all {states} that can follow."
+    if ending is Ending.RULED_OUT and result.eager:
+        covered += " It has not looked for deadlocks."
+    return Ended(ending, covered)
 
 
 def _found(behaviours: Behaviours, address: Address, run: Trace) -> Ended:

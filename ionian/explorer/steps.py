@@ -4,23 +4,26 @@
 """
 
 from collections.abc import Callable
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, fields, is_dataclass, replace
 from enum import StrEnum
 from typing import Any
 
 from ionian.explorer.address import Move
 from ionian.explorer.refusals import Failed, Impossible, Refusals
-from ionian.explorer.wording import brief, caption_of, words
+from ionian.explorer.wording import brief, caption_of
 from ionian.language import ir
 from ionian.language.types import EnumType, RecordType, SetType
-from ionian.language.values import show
+from ionian.language.values import show, sort_key
 from ionian.model_check.shared.explaining.columns import Columns
 from ionian.model_check.shared.explaining.stopping_rules import attempt, is_only_skipped
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.words.wording import abridged
+from ionian.report.counterexamples.plain_words import words
 from ionian.spec.language import Map, Protocol, Seq, State, Step
 
 _SHOWN_EFFECTS = 3
+
+type _Choices = Callable[[Protocol, ir.Action, State], list[Step]]
 
 
 class RuleEffect(StrEnum):
@@ -56,33 +59,41 @@ def steps_from(
     protocol: Protocol,
     columns: Columns,
     state: State,
-    choices: Callable[[Protocol, ir.Action, State], list[Step]] = Protocol.choices,
+    choices: _Choices = Protocol.choices,
 ) -> tuple[list[Possible], list[Impossible]]:
     """All steps from a state, in the order of the spec's actions. Equal steps appear once."""
-    found = _Steps(protocol, columns, state)
-    for number, act in enumerate(protocol.ir.actions):
-        with guarded(protocol, f"a parameter of `{act.name}`", state):
-            steps = choices(protocol, act, state)
-        found.add_action(number, act, steps)
-    offered = _with_distinct_captions(list(found.possible.values()))
-    return sorted(offered, key=lambda step: step.only_sends), found.impossible
+    found = _Steps(protocol, columns, state, choices)
+    return found.offered, [each for action in found.refusals for each in action.explained()]
+
+
+def possible_steps(protocol: Protocol, columns: Columns, state: State) -> list[Possible]:
+    """The first result of `steps_from`. The reasons for the other steps take most of its time."""
+    return _Steps(protocol, columns, state, Protocol.choices).offered
 
 
 class _Steps:
     """Collects the steps from one state. Two are equal if their captions and next states are."""
 
-    def __init__(self, protocol: Protocol, columns: Columns, state: State) -> None:
+    def __init__(
+        self, protocol: Protocol, columns: Columns, state: State, choices: _Choices
+    ) -> None:
         self._protocol = protocol
         self._columns = columns
         self._state = state
         self._with_rules = None
         if protocol.without:
             self._with_rules = type(protocol)(protocol.scope, quorums=protocol.quorum_systems)
-        self.possible: dict[tuple[str, State], Possible] = {}
-        self.impossible: list[Impossible] = []
+        self._possible: dict[tuple[str, State], Possible] = {}
+        self.refusals: list[Refusals] = []
+        for number, act in enumerate(protocol.ir.actions):
+            with guarded(protocol, f"a parameter of `{act.name}`", state):
+                steps = choices(protocol, act, state)
+            self._add_action(number, act, steps)
+        offered = _with_distinct_captions(list(self._possible.values()))
+        self.offered = sorted(offered, key=lambda step: step.only_sends)
 
-    def add_action(self, number: int, act: ir.Action, steps: list[Step]) -> None:
-        """Add the steps of an action that change the state, and the reasons for the others."""
+    def _add_action(self, number: int, act: ir.Action, steps: list[Step]) -> None:
+        """Add the steps of an action that change the state, and note the others."""
         refusals = Refusals(self._columns, self._state, act)
         for choice, step in enumerate(steps):
             tried = attempt(self._protocol, self._state, step)
@@ -91,20 +102,20 @@ class _Steps:
                 refusals.note_possible(step, tried.outcome)
             else:
                 refusals.add(Failed(step, tried))
-        self.impossible += refusals.explained()
+        self.refusals.append(refusals)
 
     def _add_possible(self, act: ir.Action, move: Move, step: Step, after: State) -> None:
         caption = caption_of(self._columns, step, self._state, after)
         # Nobody can tell two choices apart, such as the majority that a leader asks. So the step
         # breaks a removed rule only if all choices do.
-        earlier = self.possible.get((caption, after))
+        earlier = self._possible.get((caption, after))
         if earlier and not earlier.removed_rule:
             return
         removed_rule = self._what_rules_do(step, after)
         if earlier and removed_rule:
             return
         effects = _effects(self._protocol, self._state, after, step)
-        self.possible[caption, after] = Possible(
+        self._possible[caption, after] = Possible(
             move=move,
             step=step,
             caption=caption,
@@ -188,6 +199,46 @@ def _effects(protocol: Protocol, before: State, after: State, step: Step) -> lis
     return sorted(dict.fromkeys(ranked), key=lambda effect: effect[0]) or [
         (_CHANGES, "only history variables change")
     ]
+
+
+def other_effects(
+    protocol: Protocol, step: Step, before: State, usual: State, other: State
+) -> tuple[str, ...]:
+    """What a step does if it leads to the `other` state, instead of the `usual` one."""
+    acting = {value for _, value in step.arguments[:1]}
+    found = []
+    for variable in protocol.ir.variables:
+        old, new = usual[variable.name], other[variable.name]
+        if old == new or variable.kind == "history":
+            continue
+        if isinstance(old, frozenset) and all(map(is_dataclass, old | new)):
+            sent = before[variable.name]
+            found += _other_messages(old - sent, new - sent)
+            continue
+        for key, value, now in old.changes(new) if isinstance(old, Map) else [((), old, new)]:
+            name = " ".join([*_others(key, acting), words(variable.name)])
+            found.append(f"{name} {brief(now)} instead of {brief(value)}")
+    return tuple(abridged(found, _SHOWN_EFFECTS))
+
+
+def _other_messages(usual: frozenset[Any], other: frozenset[Any]) -> list[str]:
+    """How the new messages of one kind differ from the usual ones."""
+    if usual == other:
+        return []
+    if not other:
+        return [f"sends no {type(message).__name__}" for message in list(usual)[:1]]
+    sent = min(other - usual or other, key=sort_key)
+    text = f"sends {type(sent).__name__}"
+    if not usual:
+        return [text]
+    expected = min(usual - other or usual, key=sort_key)
+    pairs = ((f.name, getattr(sent, f.name), getattr(expected, f.name)) for f in fields(sent))
+    parts = [
+        f"{words(name)} {brief(now)} instead of {brief(value)}"
+        for name, now, value in pairs
+        if now != value
+    ]
+    return [f"{text} with {', '.join(parts)}" if parts else text]
 
 
 def _others(key: object, acting: set[object]) -> list[str]:

@@ -9,11 +9,11 @@ from typing import Any
 from ionian.explorer.address import MAX_STEPS, Address, read_address
 from ionian.explorer.behaviours import Behaviours
 from ionian.language import ir
+from ionian.model_check.recovery.result import STUCK
 from ionian.model_check.shared.loading.specs import SHIPPED
 from ionian.model_check.shared.running import itf
 from ionian.model_check.shared.running.trace import Origin, quorum_texts
 from ionian.platforms.shell import joined, quoted
-from ionian.report.counterexamples.stuck_run import summary
 from ionian.spec.language import IonianError, Protocol
 from ionian.spec.rules import BY_SPEC, Rule
 
@@ -31,7 +31,6 @@ class StoredRun:
         address: None if it cannot be shown. `problem` then has the reason.
         violates: The property that the file names.
         is_confirmed: Whether the explored spec has that property, and the run breaks it.
-        stuck: Who cannot recover after the run. No state shows that.
     """
 
     title: str
@@ -39,12 +38,11 @@ class StoredRun:
     violates: str = ""
     is_confirmed: bool = True
     problem: str = ""
-    stuck: str = ""
 
 
 @dataclass(frozen=True)
 class Runs:
-    """What a page must say about a file: it has several runs, or a verdict that no page shows."""
+    """What a page must say about a file: it has several runs, or a verdict that is outdated."""
 
     runs: tuple[StoredRun, ...]
 
@@ -70,7 +68,7 @@ def read_runs(behaviours: Behaviours, data: Any) -> Address | Runs:
     if all(run.address is None for run in runs):
         raise IonianError(runs[0].problem)
     found = Runs(tuple(runs))
-    needs_no_words = len(runs) == 1 and runs[0].is_confirmed and not runs[0].stuck
+    needs_no_words = len(runs) == 1 and runs[0].is_confirmed
     return found.first if needs_no_words else found
 
 
@@ -151,11 +149,13 @@ def _run(behaviours: Behaviours, title: str, document: itf.Document) -> StoredRu
     if trace.loop is None and trace.violates in temporal:
         # `--json` marks the steps that repeat. If the run stays in its last state, there are none.
         trace = replace(trace, loop=len(trace.steps))
+    if trace.violates == STUCK:
+        # The page checks it, and says so if the present spec can recover.
+        return StoredRun(title, replace(found, stuck_after=found.length), STUCK)
     broken = behaviours.checker(root).violation(trace, trace.violates) if trace.violates else None
     is_confirmed = not trace.violates or broken is not None
-    stuck = summary(broken.stuck) if broken and broken.stuck is not None else ""
     found = replace(found, loop=trace.loop, unfair=trace.unfair)
-    return StoredRun(title, found, trace.violates, is_confirmed, stuck=stuck)
+    return StoredRun(title, found, trace.violates, is_confirmed)
 
 
 def _root(behaviours: Behaviours, origin: Origin) -> Address:

@@ -12,8 +12,9 @@ from ionian.explorer.game.play import Task, standing
 from ionian.explorer.lemmas import Lemmas
 from ionian.explorer.recorded import RecordedBehaviours
 from ionian.explorer.steps import steps_from
-from ionian.explorer.wording import words
+from ionian.explorer.stuck import StuckCluster
 from ionian.language import ir
+from ionian.model_check.recovery.result import RecoveryResult
 from ionian.model_check.run_check import RunChecker, RunViolation
 from ionian.model_check.shared.explaining.columns import Answers, Columns, for_ever
 from ionian.model_check.shared.explaining.explain import Explanation
@@ -22,8 +23,10 @@ from ionian.model_check.shared.running.trace import Trace, quorum_texts
 from ionian.model_check.shared.verdicts.verdict import confirm
 from ionian.model_check.shared.words.wording import summary_of
 from ionian.report.counterexamples.columns import causes_in_html, columns_in_html, readable
+from ionian.report.counterexamples.plain_words import words
 from ionian.report.counterexamples.questions import answers_with_names
 from ionian.report.counterexamples.recording import renamed
+from ionian.report.counterexamples.stuck_words import stuck_in_words
 from ionian.spec.language import IonianError, Protocol
 
 _WIDEST_CELLS = 28
@@ -55,8 +58,15 @@ def view(behaviours: Behaviours, address: Address, task: Task | None = None) -> 
     goal = words(task.level.breaks) if task else ""
     ends = min((t for t in at_end if t.explanation), key=lambda t: t.name != goal, default=None)
     never = [found.property for found in checker.liveness_violations(whole)]
+    stuck = None
+    faults = None
+    if isinstance(verdict := behaviours.stuck(address), RecoveryResult):
+        assert verdict.alarm is not None, "the run is stuck"
+        stuck = stuck_in_words(protocol, verdict, f"After step {address.stuck_after},")
+        faults = StuckCluster.after(protocol, verdict.alarm, so_far) if address.is_stuck else None
     return {
-        **_cluster(behaviours, address),
+        **_cluster(behaviours, address, faults=faults),
+        "stuck": stuck,
         "must_hold": truths,
         "must_happen": [
             Truth(words(p.name), summary_of(p.doc), p.name not in never) for p in checker.temporal
@@ -117,12 +127,14 @@ def _cluster(
     address: Address,
     names: Mapping[str, str] | None = None,
     beside: Sequence[str] = (),
+    faults: StuckCluster | None = None,
 ) -> dict[str, Any]:
     """What every page of a state has: the nodes, their steps, and the run so far."""
     protocol, run = behaviours.protocol(address), behaviours.trace(address)
     recent, states = (step for step, _ in run.steps[: address.at][-_RECENT:]), run.states
-    columns, state = Columns(protocol, recent), states[address.at]
-    possible, impossible = steps_from(protocol, columns, state, behaviours.choices)
+    columns = Columns(protocol, recent)
+    state = faults.state if faults else states[address.at]
+    possible, impossible = steps_from(protocol, columns, state, (faults or behaviours).choices)
     answers, refused = _answers(run, address.show, names or {})
     # A refused expression stays in the field, to be corrected, and out of all links.
     address = replace(address, show=tuple(text for text in address.show if text not in refused))
@@ -142,6 +154,7 @@ def _cluster(
         "row": shown.rows[address.at],
         "column_names": shown.columns,
         "caption": readable(shown.rows[address.at].caption),
+        "next_caption": readable(shown.rows[min(address.at + 1, address.length)].caption),
         "steps": columns_in_html(shown, _link(address), address.at, beside),
         "wide_cells": sum(
             max(map(len, column)) for column in zip(*(row.cells for row in shown.rows), strict=True)
@@ -150,6 +163,8 @@ def _cluster(
         "refused_questions": refused,
         "answer_keys": [each.legend for each in answers],
         "has_room": len(answers) < MAX_COLUMNS,
+        "has_faults": faults is not None,
+        "down": faults.down if faults else (),
         "first": 0,
         "standing": None,
     }

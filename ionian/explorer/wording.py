@@ -1,4 +1,4 @@
-"""Names, values and steps in the words of the pages."""
+"""Values and steps in the words of the pages."""
 
 from dataclasses import fields, is_dataclass
 from typing import Any
@@ -6,6 +6,7 @@ from typing import Any
 from ionian.language.values import show, sort_key
 from ionian.model_check.shared.explaining.columns import Columns
 from ionian.report.counterexamples.columns import readable
+from ionian.report.counterexamples.plain_words import plain, words
 from ionian.spec.language import Map, Seq, State, Step, Window
 
 _SHOWN_MEMBERS = 16
@@ -43,15 +44,3 @@ def brief(value: Any) -> str:
         ]
         return f"({'; '.join(parts) or 'empty'})"
     return plain(show(value))
-
-
-def words(name: str) -> str:
-    """A name in the spec as words."""
-    return name.replace("_", " ")
-
-
-def plain(value: str) -> str:
-    """A value for people."""
-    return {"None": "none", "{}": "none", "[]": "none", "True": "yes", "False": "no"}.get(
-        value, value
-    )

@@ -47,13 +47,14 @@ def _may_get_a_vote(state: State, candidate: Node, term: int) -> bool:
     )
 
 
-def _may_win(state: State, node: Node, term: int) -> bool:
+def may_win(state: State, node: Node, term: int) -> bool:
+    """Whether a node has won the election of a level's last term, or still can."""
     return node in _contenders(state, term) and _may_get_a_vote(state, node, term)
 
 
 def no_majority(state: State) -> str:
     """For the first election."""
-    if any(_may_win(state, node, 1) for node in _contenders(state, 1)):
+    if any(may_win(state, node, 1) for node in _contenders(state, 1)):
         return ""
     return (
         "No candidate can get a second vote. Real nodes would try again in term 2; "
@@ -94,7 +95,7 @@ def n2_cannot_win_without_v1(state: State) -> str:
     """For the wrong leader."""
     if "v1" in values_of(state, N2):
         return "n2 has v1 now."
-    return "" if _may_win(state, N2, 2) else _cannot_win(2)
+    return "" if may_win(state, N2, 2) else _cannot_win(2)
 
 
 def _cannot_win(term: int) -> str:
@@ -115,7 +116,7 @@ def no_figure_8(state: State) -> str:
     """For the commit and the loss of v1."""
     if "v2" not in values_of(state, N2):
         return "v2 is gone from the log of n2, so no node can overwrite v1."
-    if not _may_win(state, N2, 4):
+    if not may_win(state, N2, 4):
         return _cannot_win(4)
     if not v1_was_committed(state):
         return no_leader(state)

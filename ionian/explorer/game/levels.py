@@ -4,7 +4,8 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
 
-from ionian.explorer.game import dead_ends, goals
+from ionian.explorer.game import dead_ends, goals, hints
+from ionian.explorer.game.hints import Hint
 from ionian.spec.language import Scope, State, Step
 
 
@@ -19,12 +20,12 @@ class Finish:
     Attributes:
         actions: The actions that are enough for it.
         has_begun: Whether only this part is left in a state.
-        hint: What the page then says instead of the story.
+        hides_story: Whether the page then needs the room of the story.
     """
 
     actions: tuple[str, ...]
     has_begun: Callable[[State], bool] = _always
-    hint: str = ""
+    hides_story: bool = False
 
 
 @dataclass(frozen=True)
@@ -37,8 +38,8 @@ class Level:
         task: What to achieve. It says exactly what `goal` checks.
         goal: Whether the task is done in a state.
         scope: The size of the cluster.
-        learned: What the player has seen at the end.
-        hint: One way to do it.
+        learned: What the player has seen at the end. It must stay true if the player continues.
+        hints: One way to do it; see `hints.py`.
         rule: The rule that makes the task impossible; empty if it is possible.
         breaks: A property of the spec that a win breaks. "Show me how" searches for that.
         witness: A condition in the spec language that is true in each state with the `goal`. If
@@ -55,7 +56,7 @@ class Level:
     goal: Callable[[State], bool]
     scope: Scope
     learned: str
-    hint: str = ""
+    hints: tuple[Hint, ...] = ()
     rule: str = ""
     breaks: str = ""
     witness: str = ""
@@ -113,8 +114,7 @@ _RAFT = (
         _ONE_TERM,
         "A leader has the votes of a majority. Nothing happened by itself: "
         "each message had to arrive.",
-        hint="Choose “n1 starts an election” below. "
-        "Deliver its message to another node, deliver the answer, and let n1 win.",
+        hints=hints.ELECTION,
         witness="any(self.role[n] == Role.LEADER for n in Node)",
         dead_end=dead_ends.no_majority,
     ),
@@ -131,8 +131,7 @@ _RAFT = (
         _ONE_TERM,
         "A committed entry is on a majority of the nodes. If any one node is lost, "
         "another one still has the entry.",
-        hint="The client sends v1 to n1. Then n1 sends v1 to another node, and hears that it has "
-        "arrived.",
+        hints=hints.COMMIT,
         start=_elected("n1", "n2", 1),
         witness="any(self.commit_index[won.node] > 0 for won in self.leaders)",
         dead_end=dead_ends.no_leader,
@@ -146,7 +145,7 @@ _RAFT = (
         goals.two_win_term_1,
         _ONE_TERM,
         "Two majorities always share a node. That node must not vote for both candidates.",
-        hint="Let both start an election first, then get each a second vote.",
+        hints=hints.TWO_CANDIDATES,
         rule="vote once per term",
         breaks="election_safety",
         dead_end=dead_ends.no_rival_in_term_1,
@@ -160,7 +159,7 @@ _RAFT = (
         _ONE_TERM,
         "A node that forgets its vote can vote again. So the vote must be on the disk before the "
         "answer leaves.",
-        hint="n2 has voted for n1. Would it vote again after a restart?",
+        hints=hints.FORGOTTEN_VOTE,
         rule="votes and terms survive a restart",
         breaks="election_safety",
         start=_elected("n1", "n2", 1),
@@ -186,7 +185,7 @@ _RAFT = (
         _TWO_TERMS,
         "A vote counts only for the election in which it was cast. "
         "So each message carries its term, and nodes ignore those of earlier terms.",
-        hint="The old answer may help.",
+        hints=hints.OLD_ANSWER,
         rule="ignore stale-term messages",
         breaks="election_safety",
         dead_end=dead_ends.no_rival_in_term_2,
@@ -259,7 +258,7 @@ _RAFT = (
         "so n2 could still win. That is why a leader counts copies "
         "only for entries of its own term. Earlier entries are committed together with "
         "the next one.",
-        hint="Let n1 commit v1. Then make n2, which does not have v1, the leader of term 4.",
+        hints=hints.FIGURE_8,
         rule="commit only entries of the current term",
         breaks="leader_completeness",
         # The property may never break: n2 can restart before n1 commits.
@@ -283,9 +282,7 @@ _RAFT = (
         finish=Finish(
             ("append_entries", "handle_append_entries", "handle_append_reply"),
             goals.n2_won_after_the_commit,
-            "v1 is committed, and the new leader lacks it. Play on until no node has v1: "
-            "let n2 send AppendEntries. A node refuses the first one; "
-            "deliver its answer, and n2 can send v2 to both.",
+            hides_story=True,
         ),
     ),
 )
@@ -325,7 +322,7 @@ _PAXOS = (
         Scope(acceptor=3, ballot=1, value=2),
         "An acceptor votes for every proposal of its current ballot. "
         "So a ballot has one leader, and that leader proposes one value.",
-        hint="Begin with “ballot 0 asks all for promises”, and get one value chosen first.",
+        hints=hints.FIRST_VALUE,
         rule="one value per ballot",
         breaks="agreement",
     ),
@@ -335,7 +332,7 @@ _PAXOS = (
         "with ballot 1. It knows nothing of v1, and it is in a hurry.",
         learned="Two majorities always share an acceptor. So a leader that waits for the promises "
         "of a majority hears from one that has voted for the chosen value.",
-        hint="What if b1 does not wait for promises?",
+        hints=hints.NO_WAITING,
         rule="promises from a quorum",
         start=_V1_IS_CHOSEN,
         dead_end=dead_ends.knows_of_v1,
@@ -346,7 +343,7 @@ _PAXOS = (
         "highest vote (“max vote”). b1 would still prefer v2.",
         learned="A leader cannot tell whether a reported value is chosen. It may be, so the "
         "leader proposes the value of the highest reported vote instead of its own.",
-        hint="Deliver two promises, and read what they report to b1.",
+        hints=hints.READ_THE_REPORTS,
         rule="adopt the value of the highest vote",
     ),
     _overrule_v1(
@@ -355,7 +352,7 @@ _PAXOS = (
         "But it knows only what the promises say.",
         learned="The promises are a leader's only way to learn of earlier ballots. "
         "If they report no vote, the leader believes that nothing can be chosen yet.",
-        hint="Watch the promises that b1 gets.",
+        hints=hints.WATCH_THE_REPORTS,
         rule="report the highest vote",
     ),
     Level(
@@ -368,7 +365,7 @@ _PAXOS = (
         _TWO_BALLOTS,
         "A report is worth something only if it stays true. "
         "So an acceptor that has promised a ballot never votes in a lower one.",
-        hint="Get v2 chosen in ballot 1, and v1 a second vote in ballot 0.",
+        hints=hints.LATE_VOTE,
         rule="keep the promise",
         breaks="agreement",
         start=(*_V1_HAS_A_VOTE, *_promised(1, "a2", "a3"), "ballot 1 proposes v2"),
@@ -382,10 +379,10 @@ _PAXOS = (
         "higher ballot without a vote for it. No value may be chosen.",
         goals.all_are_outbid,
         Scope(acceptor=3, ballot=4, value=2),
-        "No computer crashed and no rule was broken, yet nothing is chosen, and with more ballots "
-        "this could continue forever. Paxos is always safe, but it makes progress only while one "
-        "leader is left alone. So real leaders wait for a random time before they try again.",
-        hint="After each proposal, let the next ballot get two promises.",
+        "No computer crashed and no rule was broken, yet three proposals have failed. With more "
+        "ballots, that could go on forever. Paxos is always safe, but it makes progress only while "
+        "one leader is left alone. So real leaders wait for a random time before they try again.",
+        hints=hints.DUEL,
         start=_V1_IS_PROPOSED,
         witness="""not any(self.chosen_in(b, v) for b in Ballot for v in Value) and all(
             any(m.ballot == b for m in self.accepts) and any(

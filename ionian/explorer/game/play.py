@@ -5,12 +5,12 @@ from functools import cache, cached_property
 
 from ionian.explorer.address import Address
 from ionian.explorer.behaviours import Behaviours
+from ionian.explorer.game.hints import first_true
 from ionian.explorer.game.levels import LEVELS, Level
 from ionian.explorer.game.lookahead import Lookahead
-from ionian.explorer.steps import RuleEffect, steps_from
+from ionian.explorer.steps import RuleEffect, other_effects, possible_steps
 from ionian.language.values import rule_id
 from ionian.model_check.shared.explaining.columns import Columns
-from ionian.model_check.shared.explaining.rule_notes import differences
 from ionian.model_check.shared.explaining.stopping_rules import without_rules
 from ionian.spec.language import IonianError, Protocol, State
 
@@ -62,12 +62,18 @@ class Standing:
     Attributes:
         is_done: Whether the run has reached the goal. Later steps do not undo that.
         dead_end: Why the goal cannot be reached any more; empty if that is not known.
-        hint: What is left to do, in the last part of a level.
+        too_late_with_the_rule: The same, if the steps so far can still win without the rule.
+        hint: Advice that is true of the state.
+        is_finishing: Whether only the last part of a level is left.
+        steps_to_win: How many of the run's later steps reach the goal. 0 if they do not.
     """
 
     is_done: bool
     dead_end: str = ""
+    too_late_with_the_rule: str = ""
     hint: str = ""
+    is_finishing: bool = False
+    steps_to_win: int = 0
     marked: tuple[Marked, ...] = ()
 
 
@@ -100,32 +106,61 @@ class Game:
 def standing(task: Task, behaviours: Behaviours, address: Address) -> Standing:
     """The player's standing at the state of an address."""
     level = task.level
-    states = behaviours.trace(address).states[task.start.length : address.at + 1]
+    run = behaviours.trace(address)
+    states = run.states[task.start.length : address.at + 1]
     if not states:
         return Standing(is_done=False)  # the player looks at the set-up
     if any(map(level.goal, states)):
         return Standing(is_done=True)
     state = states[-1]
+    protocol = behaviours.protocol(address)
     has_rule = task.rule and not address.without
+    marked = _marked(task, protocol, state) if has_rule else ()
+    if note := level.dead_end(state):
+        if has_rule and _can_be_rescued(task, behaviours, address):
+            return Standing(is_done=False, too_late_with_the_rule=note, marked=marked)
+        return Standing(is_done=False, dead_end=note, marked=marked)
+    later = enumerate(run.states[address.at :])
+    finish = level.finish
     return Standing(
         is_done=False,
-        dead_end=level.dead_end(state),
-        hint=level.finish.hint if level.finish and level.finish.has_begun(state) else "",
-        marked=_marked(task, behaviours.protocol(address), state) if has_rule else (),
+        hint=_hint(level, protocol, state),
+        is_finishing=bool(finish and finish.hides_story and finish.has_begun(state)),
+        steps_to_win=next((count for count, each in later if level.goal(each)), 0),
+        marked=marked,
     )
+
+
+def _can_be_rescued(task: Task, behaviours: Behaviours, address: Address) -> bool:
+    """Removing the rule takes all steps again. They may then lead to another state."""
+    free = task.without_the_rule(behaviours, address.cut(address.at))
+    states = behaviours.trace(free).states[task.start.length :]
+    return any(map(task.level.goal, states)) or not task.level.dead_end(states[-1])
+
+
+def _hint(level: Level, protocol: Protocol, state: State) -> str:
+    """A hint names no step that leads into a dead end."""
+    captions = []
+    if any(hint.step and hint.when(state) for hint in level.hints):
+        for each in possible_steps(protocol, Columns(protocol), state):
+            after = protocol.step(state, each.step)
+            if level.goal(after) or not level.dead_end(after):
+                captions.append(each.caption)
+    return first_true(level.hints, state, captions)
 
 
 def _marked(task: Task, protocol: Protocol, state: State) -> tuple[Marked, ...]:
     free = without_rules(protocol, {task.rule})
-    possible, _ = steps_from(free, Columns(free), state)
     found = []
-    for each in possible:
+    for each in possible_steps(free, Columns(free), state):
         if not each.removed_rule or not task.level.concerns(each.step):
             continue
-        effects = " · ".join(each.effects)
+        effects = each.effects
         if each.removed_rule == RuleEffect.CHANGES:
-            effects = differences(protocol.step(state, each.step), free.step(state, each.step))
-        found.append(Marked(_HEADINGS[each.removed_rule], each.caption, each.column, effects))
+            usual = protocol.step(state, each.step)
+            effects = other_effects(protocol, each.step, state, usual, free.step(state, each.step))
+        heading = _HEADINGS[each.removed_rule]
+        found.append(Marked(heading, each.caption, each.column, " · ".join(effects)))
     return tuple(found)
 
 
@@ -137,7 +172,7 @@ def take_captions(behaviours: Behaviours, address: Address, captions: tuple[str,
     protocol = behaviours.protocol(address)
     columns = Columns(protocol)
     for caption in captions:
-        possible, _ = steps_from(protocol, columns, behaviours.trace(address).states[-1])
+        possible = possible_steps(protocol, columns, behaviours.trace(address).states[-1])
         step = next((found for found in possible if found.caption == caption), None)
         if step is None:
             raise IonianError(

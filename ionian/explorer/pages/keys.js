@@ -42,8 +42,14 @@ function keepPlaces() {
     else link.href = sessionStorage.getItem(link.dataset.place) ?? link.getAttribute("href");
   }
 }
-addEventListener("pageshow", keepPlaces);
 keepPlaces();
+
+// A browser may keep a page alive for its Back button, in spite of `no-store`. The spec may have changed since.
+addEventListener("pageshow", (event) => {
+  if (!event.persisted) return;
+  document.body.hidden = true;
+  location.reload();
+});
 
 /** Make a part of the page equal to another. What stays the same is not laid out again. */
 function patch(old, fresh) {
@@ -79,7 +85,7 @@ async function show(query) {
   if (!page || wanted !== query) return;
   if (location.search !== query) history.pushState(null, "", query);
   document.title = page.title;
-  const wasDone = document.querySelector(".done");
+  const wasDone = document.querySelector(".done"), wasStuck = document.querySelector(".stuck.violated");
   for (const why of page.querySelectorAll(".refused")) why.open = Boolean(document.getElementById(why.id)?.open);
   patch(document.querySelector("main"), page.querySelector("main"));
   // A link that stays may lead elsewhere now, and what was typed belongs to the old state.
@@ -88,7 +94,7 @@ async function show(query) {
   for (const part of [".tabs", ".now", ".moves"]) document.querySelector(part)?.replaceChildren(...(page.querySelector(part)?.childNodes ?? []));
   keepPlaces();
   // What is done or broken is shown at the top.
-  const hasNews = document.querySelector(".violated, .level .note, .notice, .message") || (!wasDone && document.querySelector(".done"));
+  const hasNews = document.querySelector(".violated:not(.stuck), .level .note, .notice, .message") || (!wasDone && document.querySelector(".done")) || (!wasStuck && document.querySelector(".stuck.violated"));
   scrollTo(0, hasNews ? 0 : top);
   scrollToChosen();
   lookAhead();
@@ -120,7 +126,7 @@ async function follow(link) {
 addEventListener("click", (event) => {
   // The first half of a double click has changed the page, so the second would hit something else.
   if (event.detail > 1 && event.target.closest("main :is(a, button)")) return event.preventDefault();
-  const link = event.target.closest(".step, .row, .box, .moves a");
+  const link = event.target.closest(".step, .row, .box, .moves a") ?? event.target.closest(".columns tr")?.querySelector(".row");
   if (!link || event.ctrlKey || event.metaKey || event.shiftKey || event.altKey) return;
   event.preventDefault();
   const shown = follow(link);

@@ -29,7 +29,7 @@ from ionian.report.counterexamples.counterexample import reason_lines
 from ionian.report.counterexamples.other_invariants import other_invariants
 from ionian.report.counterexamples.questions import answers_in_recording, diagram_with_answers
 from ionian.report.counterexamples.recording import Recording, renamed
-from ionian.report.counterexamples.stuck_run import reason_for_page
+from ionian.report.counterexamples.stuck_words import reason_for_page
 from ionian.spec.language import Protocol, State
 
 _TEMPLATE, _STYLE = Path(__file__).with_name("page.html"), Path(__file__).with_name("style.css")
@@ -48,7 +48,7 @@ def write_page(protocol: Protocol, trace: Trace, *, reason: Json = None) -> str:
     found = RunChecker(protocol).violation(trace, trace.violates)
     if found is not None and found.stuck is not None:
         data = _data(protocol, replace(trace, violates=""), shown)
-        return _page(data, shown, reason_for_page(found.stuck))
+        return _page(data, shown, reason_for_page(protocol, found.stuck))
     if found is None or found.is_at(len(trace.steps)):
         return _page(_data(protocol, trace, shown), shown, reason)
     blamed = len(found.run.steps)
@@ -72,9 +72,9 @@ class OwnRun(NamedTuple):
     states: Mapping[int, Mapping[int, Mapping[str, str]]]
     """For some rows of the page: the fields of each node. A node that is down has none."""
     last_events: Sequence[str]
-    """They include those that are no step of the spec, such as a rejection."""
-    crashes: Sequence[tuple[int, str]] = ()
-    """The crashes and restarts that are no step of the spec, each with the row that follows it."""
+    """With what each has printed and sent."""
+    other_events: Sequence[tuple[int, str]] = ()
+    """The events that are no step of the spec, each with the row that follows it."""
 
 
 def write_recording(
@@ -115,7 +115,7 @@ def write_recording(
         data["own"] = own._asdict()
     if notes:
         data["notes"] = {heading: "\n".join(lines) for heading, lines in notes.items()}
-    return _page(data, shown, reason, recording.beside(), own.crashes if own else ())
+    return _page(data, shown, reason, recording.beside(), own.other_events if own else ())
 
 
 def _with_refused_step(shown: Diagram, step: RefusedStep) -> Diagram:
@@ -132,7 +132,7 @@ def _page(
     shown: Diagram,
     reason: Json,
     beside: Sequence[str] = (),
-    crashes: Sequence[tuple[int, str]] = (),
+    other_events: Sequence[tuple[int, str]] = (),
     blamed: int | None = None,
 ) -> str:
     link = "#{}".format
@@ -140,7 +140,7 @@ def _page(
     parts = {
         "style": _STYLE.read_text(encoding="utf-8"),
         "causes": causes_in_html(before, link) if data["reason"] and before.loop is None else "",
-        "columns": columns_in_html(shown, link, beside=beside, before=crashes),
+        "columns": columns_in_html(shown, link, beside=beside, before=other_events),
         # Within a script element, only "<" could end the script.
         "trace": json.dumps(
             {**data, "reason": reason or data["reason"]}, ensure_ascii=False, separators=(",", ":")

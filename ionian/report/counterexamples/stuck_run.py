@@ -1,4 +1,4 @@
-"""Says why the cluster cannot recover after a run, in the terminal and on a page."""
+"""Says why the cluster cannot recover after a run. `stuck_words.py` does so on a page."""
 
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
@@ -12,7 +12,6 @@ from ionian.model_check.recovery.result import (
     RecoveryResult,
     kept_sets,
 )
-from ionian.model_check.shared.running.itf import Json
 from ionian.model_check.shared.running.trace import Origin
 from ionian.model_check.shared.words.wording import counted, listed
 from ionian.report.shared.printing import put
@@ -35,24 +34,6 @@ def print_why_stuck(out: Console, result: RecoveryResult) -> None:
     put(out, assumptions(result.alarm), 0, style="bold")
     for line in _reasons(result, result.alarm):
         put(out, line.text, line.indent, style=line.style)
-
-
-def reason_for_page(result: RecoveryResult) -> Json:
-    """The same, as `write_page` takes it."""
-    assert result.alarm is not None
-    lines = [" " * line.indent + line.text for line in _reasons(result, result.alarm)]
-    return {
-        "verdict": result.verdict.upper(),
-        "name": "recovery",
-        "doc": summary(result),
-        "values": ["\n".join(lines)],
-    }
-
-
-def summary(result: RecoveryResult) -> str:
-    """An alarm and its assumptions in two or three sentences, for a page."""
-    assert result.alarm is not None
-    return f"{headline(result)}. {assumptions(result.alarm, when='After this run,')}"
 
 
 def _reasons(result: RecoveryResult, alarm: Alarm) -> Iterator[_Line]:

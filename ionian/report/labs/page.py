@@ -54,11 +54,9 @@ def _own_run(failure: Failure, run: FailingRun, calls: Sequence[int]) -> OwnRun:
         "; ".join([f"event {number}: {event.summary}", *event.printed, *event.sent])
         for number, event in enumerate(run.events, 1)
     ]
-    crashes = [
-        (bisect(calls, event.call) + 1, f"event {number}: {event.summary}")
-        for number, event in enumerate(run.events, 1)
-        if event.call in after
-        and event.call not in calls
-        and failure.play.moves[event.call - 1][0] in ("crash", "restart")
+    others = [
+        (bisect(calls, event.call) + 1, line)
+        for event, line in zip(run.events, events, strict=True)
+        if event.call in after and event.call not in calls
     ]
-    return OwnRun(states, [*events[-_LAST_EVENTS:], *run.states], crashes)
+    return OwnRun(states, [*events[-_LAST_EVENTS:], *run.states], others)

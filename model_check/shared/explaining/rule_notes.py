@@ -52,7 +52,7 @@ def _note(
 ) -> str:
     """What the rule would have done to the step."""
     if allowed is None and is_only_skipped(whole, before, step, broken.without):
-        return differences(after, before)
+        return _differences(after, before)
     if allowed is None:
         reason = refusal(whole, before, step)
         since = _since(step, reason) or f" ({reason.conjunct} is false)"
@@ -61,10 +61,10 @@ def _note(
     since = _since(step, reasons[0]) if reasons else ""
     if allowed == before:
         return Prevention(f"no effect{since}")
-    return differences(after, allowed) + since
+    return _differences(after, allowed) + since
 
 
-def differences(state: State, other: State) -> str:
+def _differences(state: State, other: State) -> str:
     """The first values of `other` that differ from those of a state."""
     found = list(dict.fromkeys(_instead(state, other)))
     return ", ".join(found[:_MAX_DIFFERENCES]) + (", ..." if found[_MAX_DIFFERENCES:] else "")

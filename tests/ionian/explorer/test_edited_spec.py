@@ -107,6 +107,36 @@ def test_a_reload_shows_the_edited_spec_everywhere(explore, page, tmp_path):
     assert "only by their positions" in html.unescape(fetched(f"{server}/Mutex?path=b0")[1])
 
 
+@pytest.mark.slow
+def test_back_and_the_graph_show_the_edited_spec(explore, page, tmp_path):
+    spec = tmp_path / "mutex.py"
+
+    def allow(inside):
+        text = MUTEX.replace("from rule import is_free", RULE.format(inside))
+        spec.write_text(text, encoding="utf-8")
+
+    allow(0)
+    page.goto(explore("explore", str(spec)))
+    follow(page.get_by_role("button", name="Find the shortest way"))
+    page.get_by_text("No safety property can break from here").wait_for()
+    follow(page.get_by_role("link", name="Back to the state"))
+    allow(10)
+    page.reload()
+    page.go_back()
+    assert page.inner_text("main h2") == "This search is gone"
+
+    follow(page.get_by_role("link", name="Graph"))
+    follow(page.locator(".box").last)
+    assert page.get_by_role("heading", name="All 4 states").is_visible()
+    allow(0)
+    # Playwright turns off the cache that keeps a page alive, so this is what it would send.
+    with page.expect_navigation():
+        page.evaluate("dispatchEvent(new PageTransitionEvent('pageshow', {persisted: true}))")
+    assert page.get_by_role("heading", name="All 3 states").is_visible()
+    assert page.get_by_role("alert").inner_text().startswith("The link names state 3, but")
+    look(page)
+
+
 def test_an_edit_of_a_shipped_spec_is_noticed(monkeypatch, tmp_path):
     file = tmp_path / "raft.py"
     file.write_text("# as shipped", encoding="utf-8")

@@ -1,5 +1,6 @@
 """The page of `ionian lab grade --html`, in a browser."""
 
+import re
 from pathlib import Path
 
 import pytest
@@ -10,6 +11,18 @@ from tests.conformance.labs.lab_files import write
 from tests.ionian.explorer.browser import look
 
 pytestmark = [pytest.mark.slow, pytest.mark.inside]
+BROKEN_NAMES = """() => {
+  const texts = document.createTreeWalker(document.body, NodeFilter.SHOW_TEXT), found = [];
+  while (texts.nextNode()) {
+    for (const name of texts.currentNode.data.matchAll(/\\w+/g)) {
+      const range = new Range();
+      range.setStart(texts.currentNode, name.index);
+      range.setEnd(texts.currentNode, name.index + name[0].length);
+      if (range.getClientRects().length > 1) found.push(name[0]);
+    }
+  }
+  return found;
+}"""
 
 
 @pytest.mark.parametrize(
@@ -60,3 +73,20 @@ def test_a_crash_has_a_row_and_a_stuck_run_no_last_event(page, tmp_path, monkeyp
     graded("paxos", "forgets votes")
     assert page.locator("header .values").count() == 0
     assert page.locator(".event").all_inner_texts() == ["from here on: no more faults"]
+
+
+def test_each_event_has_a_row_and_a_phone_breaks_no_name(page, tmp_path, monkeypatch):
+    """The second `start_ballot` keeps the promises of the first, and is no step of the spec."""
+    monkeypatch.chdir(tmp_path)
+    stage, _, edits = MISTAKES["keeps its promises"]
+    file = write(tmp_path, "paxos", edits)
+    assert run(["lab", "grade", file.name, stage, "--html", "run.html"]) == 1
+    page.goto((tmp_path / "run.html").as_uri())
+    last = int(re.findall(r"event (\d+):", page.text_content(".events"))[-1])
+    shown = set(map(int, re.findall(r"event (\d+):", page.inner_text(".columns"))))
+    assert shown | {last} == set(range(1, last + 1))
+    assert "`" not in page.inner_text("body")
+    monkeypatch.chdir(Path(__file__).parents[3])
+    look(page)
+    page.set_viewport_size({"width": 375, "height": 720})
+    assert page.evaluate(BROKEN_NAMES) == []

@@ -8,7 +8,7 @@ import pytest
 
 from ionian.explorer.files import save_run
 from ionian.spec.raft import Raft
-from tests.ionian.explorer.browser import choose, follow, look, press, rows, saved, search
+from tests.ionian.explorer.browser import choose, follow, look, press, rows, saved, search, upload
 from tests.ionian.explorer.solutions import GAMES, PAXOS_SOLUTIONS, SOLUTIONS, played
 
 
@@ -165,6 +165,25 @@ def test_a_saved_page_blames_the_same_step_as_the_game(raft: str, page: Any, tmp
     assert page.inner_text("h1") == "VIOLATED leader_completeness, after 27 steps"
     assert page.locator(".causes li").last.inner_text() == blamed
     assert page.locator(".row").count() == 34
+
+
+@pytest.mark.slow
+def test_each_cell_of_a_row_takes_a_click(raft: str, page: Any, tmp_path) -> None:
+    def click(step: int, column: int) -> str:
+        cell = page.locator(".columns tbody tr").nth(step).locator("th, td").nth(column)
+        cell.click(position={"x": 8, "y": 4} if column else None)
+        chosen = page.locator(".columns tbody tr").nth(step).locator("[aria-current]")
+        return chosen.inner_text()
+
+    page.goto(f"{raft}/Raft/play/2")
+    file = saved(page, "a page").rename(tmp_path / "run.html")
+    for address in (page.url, file.as_uri()):
+        page.goto(address)
+        assert [click(step, step - 1) for step in range(1, 5)] == SOLUTIONS[0]
+    page.expects_refusals = True
+    upload(page, raft, file)
+    assert "open it directly in your browser" in page.get_by_role("alert").inner_text()
+    look(page)
 
 
 def test_a_saved_page_names_a_property_that_holds_again_at_the_end() -> None:

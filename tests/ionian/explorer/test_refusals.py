@@ -1,12 +1,14 @@
 """A refusal names a rule only if its removal makes the step possible, and all that are needed."""
 
 import random
-from itertools import combinations
+import re
+from itertools import combinations, permutations
 
 import pytest
 
-from ionian.explorer.address import read_address
+from ionian.explorer.address import Address, read_address
 from ionian.explorer.behaviours import Behaviours
+from ionian.explorer.game.play import take_captions
 from ionian.explorer.steps import RuleEffect, steps_from
 from ionian.explorer.wording import caption_of
 from ionian.model_check.shared.explaining.columns import Columns
@@ -14,8 +16,13 @@ from ionian.model_check.shared.explaining.rule_notes import rule_notes
 from ionian.spec.language import Scope
 from ionian.spec.paxos import Paxos
 from ionian.spec.raft import Raft
+from tests.ionian.explorer.browser import choose, look
+from tests.ionian.explorer.solutions import asks, proposes
 from tests.ionian.explorer.test_steps import GATE
 from tests.seeds import shifted
+
+NOISE = r"in_force|n != m\.|m\.candidate == n|has acceptor"
+"""Conditions that no reader can fulfil, and an acceptor that not each quorum has."""
 
 
 class Oracle:
@@ -76,6 +83,12 @@ def test_all_refused_steps_along_generated_runs(protocol):
             for each in blamed:
                 assert oracle.after(state, each.step, each.rules), each
                 named.add(each.rules)
+                if each.step.action == "phase_2a":
+                    ballot = dict(each.step.arguments)["b"]
+                    promised = {m.acceptor for m in state.promises if m.ballot == ballot}
+                    assert ("promises from a quorum" in each.rules) == (len(promised) < 2), each
+            for reason in (reason for each in impossible for reason in each.reasons):
+                assert not re.search(NOISE, reason.why), reason
             offered = {(each.column, each.caption) for each in possible}
             assert not offered & {(each.column, each.what) for each in impossible}
             if not possible:
@@ -129,9 +142,48 @@ def test_a_late_prepare_is_explained_beside_a_possible_one():
         assert reason.why == "It is false that the promise, if any, is below 0."
 
 
-def test_a_missing_promise_is_named():
-    (reason,) = refused_at(Paxos(), "a0b0")["ballot 0 proposes v1"].reasons
-    assert (reason.why, reason.values) == ("None of the promises has acceptor a2 and ballot 0.", "")
+@pytest.mark.parametrize(
+    ("acceptors", "path", "why"),
+    [
+        (3, "a0", "The promises with ballot 0 must cover a quorum. So far, there are none."),
+        (3, "a0b1", "The promises with ballot 0 must cover a quorum. So far, they cover only a2."),
+        (2, "a0b0", "None of the promises has acceptor a2 and ballot 0."),
+    ],
+)
+def test_a_missing_promise_is_named_only_if_each_quorum_needs_it(acceptors, path, why):
+    protocol = Paxos(Scope(acceptor=acceptors, ballot=2, value=2))
+    (reason,) = refused_at(protocol, path)["ballot 0 proposes v1"].reasons
+    assert (reason.why, reason.values) == (why, "")
+
+
+@pytest.mark.parametrize("quorum", list(permutations(("a1", "a2", "a3"), 2)), ids="-".join)
+def test_the_rules_are_those_of_the_quorum_that_has_promised(quorum):
+    behaviours = Behaviours(Paxos())
+    captions = (*asks(0, *quorum), *proposes(0, "v1", quorum[0]), *asks(1, *quorum))
+    address = take_captions(behaviours, Address.of(Paxos()), (*captions, *proposes(1, "v1")))
+    refused = refused_at(Paxos(), "".join(map(str, address.path)))["ballot 1 proposes v2"]
+    assert refused.rules == ("one value per ballot", "adopt the value of the highest vote")
+
+
+@pytest.mark.slow
+def test_why_in_a_browser(explore, raft, page):
+    page.goto(explore("play", "paxos").removesuffix("/play/1"))
+    assert "acceptor a1" not in page.text_content(".refusals")
+    choose(page, *asks(0, "a2", "a3"), *proposes(0, "v1", "a2"))
+    choose(page, *asks(1, "a2", "a3"), *proposes(1, "v1"))
+    page.locator(".refused summary", has_text="b1: ").click()
+    rules = page.locator(".refused li", has_text="ballot 1 proposes v2").locator("em")
+    assert rules.all_inner_texts() == [
+        "Rule: one value per ballot",
+        "Rule: adopt the value of the highest vote",
+    ]
+    look(page)
+    page.goto(f"{raft}/Raft?path=a0b1")
+    page.locator(".refused summary", has_text="n3: ").click()
+    text = page.text_content(".refusals")
+    assert "The role must not be follower, or the commit index must be more than 0." in text
+    assert not re.search(NOISE, text)
+    look(page)
 
 
 def test_a_message_to_another_node_is_no_step_that_the_reader_could_try():

@@ -11,11 +11,12 @@ import pytest
 from ionian.explorer.address import Address, read_address
 from ionian.explorer.behaviours import Behaviours
 from ionian.explorer.cluster import draw_cluster
-from ionian.explorer.refusals import Reason
+from ionian.explorer.refusals import _fails_in_any_state, _last_refusal
 from ionian.explorer.steps import steps_from
 from ionian.explorer.view import view
 from ionian.model_check.shared.explaining.columns import Columns
 from ionian.model_check.shared.loading.specs import SHIPPED, find_protocol
+from ionian.report.counterexamples.guard_sentences import Reason
 from ionian.spec.language import IonianError, Scope
 from ionian.spec.raft import Raft
 
@@ -44,6 +45,7 @@ def test_along_a_random_walk_all_steps_are_offered_or_refused(name: str) -> None
             (step.action, columns.acting(step))
             for act in protocol.ir.actions
             for step in protocol.choices(act, state)
+            if protocol.attempt(state, step) is None and _is_worth_a_try(protocol, state, step)
         } - enabled
         assert offered <= enabled
         forbidden = {(found.step.action, found.column) for found in impossible}
@@ -58,6 +60,12 @@ def test_along_a_random_walk_all_steps_are_offered_or_refused(name: str) -> None
             break
         address = address.take(chance.choice(possible).move)
         assert read_address(protocol, _fields(address), []) == address
+
+
+def _is_worth_a_try(protocol, state, step) -> bool:
+    """No state allows the delivery of a message to its sender, or to a third node."""
+    _, found = _last_refusal(protocol, state, step)
+    return found is None or not _fails_in_any_state(found)
 
 
 def _fields(address: Address) -> dict[str, str]:
