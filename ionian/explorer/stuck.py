@@ -5,6 +5,7 @@ is no step of the spec. So the run keeps the spec's own states, which can be sav
 the page shows a second state: the same steps, taken without the lost messages.
 """
 
+from dataclasses import replace
 from typing import Any
 
 from ionian.language import ir
@@ -13,6 +14,7 @@ from ionian.language.types import elements_of
 from ionian.language.values.context import activate
 from ionian.model_check.recovery.after_faults import AfterFaults
 from ionian.model_check.recovery.result import Alarm
+from ionian.model_check.shared.explaining.columns import Diagram, Row
 from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.model_check.shared.running.trace import Trace
 from ionian.spec.language import Map, Protocol, Seq, State, Step
@@ -111,6 +113,20 @@ class StuckCluster:
         lost = self._declared.messages
         values = {name: _emptied(each) if name in lost else each for name, each in state.items()}
         return State(tuple(values), tuple(values.values()))
+
+
+def with_resent_messages(shown: Diagram, stuck_after: int) -> Diagram:
+    """A table names the step that first sent a message. But that copy may be lost."""
+
+    def corrected(row: Row) -> Row:
+        if row.sent is None or not row.sent <= stuck_after < row.number:
+            return row
+        since = reversed(shown.rows[stuck_after + 1 : row.number])
+        first = shown.rows[row.sent]
+        again = (each.number for each in since if each.caption == first.caption)
+        return replace(row, sent=next(again, None))
+
+    return replace(shown, rows=tuple(map(corrected, shown.rows)))
 
 
 def _emptied(messages: Any) -> Any:

@@ -12,7 +12,7 @@ from ionian.explorer.game.play import Task, standing
 from ionian.explorer.lemmas import Lemmas
 from ionian.explorer.recorded import RecordedBehaviours
 from ionian.explorer.steps import steps_from
-from ionian.explorer.stuck import StuckCluster
+from ionian.explorer.stuck import StuckCluster, with_resent_messages
 from ionian.language import ir
 from ionian.model_check.recovery.result import RecoveryResult
 from ionian.model_check.run_check import RunChecker, RunViolation
@@ -140,6 +140,8 @@ def _cluster(
     address = replace(address, show=tuple(text for text in address.show if text not in refused))
     shown = renamed(behaviours.diagram(address.go(address.length)), names or {})
     shown = replace(shown, answers=answers)
+    if address.stuck_after is not None:
+        shown = with_resent_messages(shown, address.stuck_after)
     contents = {
         "picture": draw_cluster(protocol, columns, state),
         "before": draw_cluster(protocol, columns, states[max(0, address.at - 1)]),

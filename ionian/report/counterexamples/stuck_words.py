@@ -2,6 +2,7 @@
 
 from dataclasses import dataclass
 
+from ionian.language import ir
 from ionian.language.parsing.recovery import parse_recovery
 from ionian.language.values.context import activate
 from ionian.model_check.recovery.result import Alarm, BlockedStep, Finding, RecoveryResult
@@ -80,7 +81,8 @@ def _refused(protocol: Protocol, alarm: Alarm, blocked: BlockedStep, fate: str) 
     assert blocked.refusal is not None
     larger = enlarged(protocol, dict(alarm.spare))
     activate(larger.context)  # the guard's values are those of a state in that scope
-    quorums = [name for name, value in blocked.refusal.step.arguments if type(value) is frozenset]
+    parameters = protocol.ir.action(blocked.action).parameters
+    quorums = [each.name for each in parameters if isinstance(each.domain, ir.QuorumDomain)]
     reason = in_words(larger, blocked.refusal, any_quorum=quorums)
     return RefusedAction(f"{_named(blocked)} {fate}.", reason)
 

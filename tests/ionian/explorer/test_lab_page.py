@@ -57,6 +57,10 @@ def test_the_page_has_the_hint_and_the_students_fields(page, tmp_path, monkeypat
     assert "promised" in own.partition("Your nodes at the end")[2]
     assert "max_bal" in of_the_spec
     assert "prints: </script><b>" in page.locator(".events").text_content()
+    look(page)
+    page.set_viewport_size({"width": 375, "height": 720})
+    assert (page.evaluate(BROKEN_NAMES), page.inner_text("body").count("`")) == ([], 0)
+    assert page.locator(".run").evaluate("run => run.scrollWidth") == 375
 
 
 def test_a_crash_has_a_row_and_a_stuck_run_no_last_event(page, tmp_path, monkeypatch):
@@ -75,8 +79,8 @@ def test_a_crash_has_a_row_and_a_stuck_run_no_last_event(page, tmp_path, monkeyp
     assert page.locator(".event").all_inner_texts() == ["from here on: no more faults"]
 
 
-def test_each_event_has_a_row_and_a_phone_breaks_no_name(page, tmp_path, monkeypatch):
-    """The second `start_ballot` keeps the promises of the first, and is no step of the spec."""
+def test_each_event_has_a_row(page, tmp_path, monkeypatch):
+    """The promise that the next ballot wrongly keeps arrives in no step of the spec."""
     monkeypatch.chdir(tmp_path)
     stage, _, edits = MISTAKES["keeps its promises"]
     file = write(tmp_path, "paxos", edits)
@@ -85,8 +89,3 @@ def test_each_event_has_a_row_and_a_phone_breaks_no_name(page, tmp_path, monkeyp
     last = int(re.findall(r"event (\d+):", page.text_content(".events"))[-1])
     shown = set(map(int, re.findall(r"event (\d+):", page.inner_text(".columns"))))
     assert shown | {last} == set(range(1, last + 1))
-    assert "`" not in page.inner_text("body")
-    monkeypatch.chdir(Path(__file__).parents[3])
-    look(page)
-    page.set_viewport_size({"width": 375, "height": 720})
-    assert page.evaluate(BROKEN_NAMES) == []

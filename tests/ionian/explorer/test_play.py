@@ -68,7 +68,7 @@ def test_figure_8_is_found_and_its_link_is_shared(raft: str, page: Any) -> None:
     choose(page, *SOLUTIONS[9][:6])
     search(page, "Show me how")
     follow(page.get_by_role("link", name="n2 WINS the election of term 4"))
-    assert page.get_by_text("Play on until no node has v1").is_visible()
+    assert page.inner_text(".solution").startswith("It can be done in")
     broken = page.url
     follow(page.get_by_role("link", name="End", exact=True))
     assert page.locator(".level.done").is_visible()

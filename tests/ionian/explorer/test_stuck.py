@@ -101,6 +101,7 @@ def test_the_verdict_survives_a_step_a_restart_and_saving(explore, page, files, 
     # The run has sent this message before, but that one is lost.
     choose(page, "n2 sends AppendEntries: no entries")
     choose(page, "n2 → n1 AppendEntries, term 2: no entries")
+    assert "from step 11" not in page.inner_text(".path")
     assert_says_why(page.inner_text(".stuck"))
     follow(page.get_by_role("link", name="Start", exact=True))
     assert page.inner_text(".stuck h2").startswith("This run gets stuck after 11 steps")
