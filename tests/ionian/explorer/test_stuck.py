@@ -146,20 +146,20 @@ def test_a_run_that_was_played_by_hand_is_saved_with_its_verdict(sends_once):
 
 
 @pytest.mark.parametrize(
-    ("protocol", "captions", "verdict"),
+    ("protocol", "captions", "assumed"),
     [
-        (NoHeartbeats(), (), "NoHeartbeats tolerates fewer faults than Raft"),
+        (NoHeartbeats(), (), "From the initial state on, n1 and n2 stay up"),
         (
             PromisesOnce(Scope(acceptor=3, ballot=2, value=2)),
             (*asks(0, "a1", "a2"), *proposes(0, "v1", "a1")),
-            "stuck after 5 steps: a1 and a2 cannot recover within",
+            "After step 5, all messages so far are lost; a1 and a2 stay up",
         ),
     ],
-    ids=["fewer faults", "remembered messages"],
+    ids=["timers", "remembered messages"],
 )
-def test_no_offered_step_ignores_the_faults(protocol, captions, verdict):
+def test_no_offered_step_ignores_the_faults(protocol, captions, assumed):
     behaviours, start = stuck_after(protocol, *captions)
-    assert verdict in view(behaviours, start)["stuck"].headline
+    assert assumed in view(behaviours, start)["stuck"].assumed
     chance = random.Random(shifted(0))
     taken = set()
     for _ in range(4):
