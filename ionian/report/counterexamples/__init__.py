@@ -5,7 +5,6 @@
 - `columns.py`, `style.css`: the table of steps, with one column for each node.
 - `broken_lemmas.py`, `lemma_lookup.py`: the lemmas that a run breaks, and when to show them.
 - `questions.py`: the columns of `--show`.
-- `stuck_run.py`: why the cluster cannot recover after a run.
 - `stuck_run.py`, `stuck_words.py`: why the cluster cannot recover after a run.
 - `guard_sentences.py`, `plain_words.py`: a false guard, a name and a value in words.
 - `page.py`, `page.html`: the page of `--html`. It is one file, and needs no network.
