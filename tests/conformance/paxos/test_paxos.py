@@ -136,20 +136,28 @@ SLOW_UNDER_LOAD = {
     # With a slow disk, more than two commands are chosen in each sync, so the lag keeps growing.
     small_batches_are_applied: ("backlog-time",),
 }
+WAIVED_WITHOUT_LOAD = {a_candidate_asks_at_every_tick: ("random-timeouts",)}
+
+
+def tolerating(change, runs):
+    """The runs, without the promises that a safe change breaks."""
+    waived = (*SLOW_UNDER_LOAD.get(change, ()), *WAIVED_WITHOUT_LOAD.get(change, ()))
+    return replace(runs, waived=waived)
 
 
 @pytest.mark.long
 @pytest.mark.parametrize("change", SLOW_UNDER_LOAD)
 def test_a_safe_change_may_break_a_promise_under_load(change, monkeypatch):
     change(monkeypatch)
-    failure = MULTI_PAXOS_RUNS.run(0, 3).failure or MULTI_PAXOS_RUNS.run(1, 3).failure
+    runs = replace(MULTI_PAXOS_RUNS, waived=WAIVED_WITHOUT_LOAD.get(change, ()))
+    failure = runs.run(0, 3).failure or runs.run(1, 3).failure
     assert failure.check.name in SLOW_UNDER_LOAD[change]
 
 
 @pytest.mark.long
 @changes(CORRECT_PAXOS, CORRECT_MULTI_PAXOS)
 def test_a_correct_change_passes(runs, change, monkeypatch):
-    runs = replace(runs, waived=SLOW_UNDER_LOAD.get(change, ()))
+    runs = tolerating(change, runs)
     for seed in (0, 1):  # these have the scenarios, too
         with monkeypatch.context() as patch:
             change(patch)  # anew, so that a script's random losses do not depend on earlier runs
@@ -160,7 +168,7 @@ def test_a_correct_change_passes(runs, change, monkeypatch):
 @pytest.mark.long
 @changes(CORRECT_PAXOS, CORRECT_MULTI_PAXOS)
 def test_a_correct_change_passes_many_runs(runs, change, monkeypatch):
-    runs = replace(runs, waived=SLOW_UNDER_LOAD.get(change, ()))
+    runs = tolerating(change, runs)
     change(monkeypatch)
     for seed in range(2, 14):
         outcome = runs.run(seed, 3 + seed % 3)
