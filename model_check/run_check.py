@@ -15,7 +15,7 @@ from functools import cache, lru_cache, partial
 from ionian.language import ir
 from ionian.language.parsing.recovery import checks_recovery
 from ionian.model_check.explore.interpreted.checks import RefinementMapping
-from ionian.model_check.recovery.result import STUCK, RecoveryResult
+from ionian.model_check.recovery.result import STUCK, RecoveryResult, StuckRun
 from ionian.model_check.shared.explaining.explain import name_only
 from ionian.model_check.shared.running.evaluation import guarded
 from ionian.model_check.shared.running.lassos import why_no_loop
@@ -112,8 +112,9 @@ class RunChecker:
     def _stuck_after(self, run: Trace) -> RunViolation | None:
         from ionian.model_check.recovery.check import check_recovery  # noqa: PLC0415  # it loads LLVM
 
-        result = check_recovery(self.protocol, after=run)
-        if result.reason:
+        known = run.finding_for(self.protocol) if isinstance(run, StuckRun) else None
+        result = known or check_recovery(self.protocol, after=run)
+        if result.reason and result.alarm is None:
             raise IonianError(f"cannot tell whether the run ends stuck: {result.reason}")
         return None if result.alarm is None else RunViolation(STUCK, result.alarm.trace, result)
 

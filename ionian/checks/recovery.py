@@ -6,7 +6,7 @@ from ionian.checks.request import CheckRequest
 from ionian.language.parsing.recovery import checks_recovery, opts_out
 from ionian.model_check.checking.scope_plan import scopes_for_recovery
 from ionian.model_check.explore.common.effort import EFFORT_SPENT
-from ionian.model_check.recovery.result import Finding, RecoveryResult, kept_sets
+from ionian.model_check.recovery.result import UNCONFIRMED_START, Finding, RecoveryResult, kept_sets
 from ionian.model_check.shared.words.caveats import NOT_COVERED, TO_SEE_IT, Caveat
 from ionian.platforms.shell import joined
 from ionian.spec.language import Protocol
@@ -48,12 +48,15 @@ def recovery_caveats(request: CheckRequest, results: Sequence[RecoveryResult]) -
         reason = "" if request.claims else _why_skipped(request)
         yield Caveat("skipped", NOT_COVERED, (RECOVERY,), reason, routine=True)
     for result in results:
+        command = f"ionian check {joined(result.origin.arguments())} --liveness"
+        fix = TO_SEE_IT + command if result.reason == EFFORT_SPENT else ""
         if result.finding is Finding.NOT_COVERED:
             switches = (name for name, _ in request.spec.ir.switches)
             on = "".join(f" with {name}" for name in switches if name in result.origin.scope.sizes)
-            command = f"ionian check {joined(result.origin.arguments())} --liveness"
-            fix = TO_SEE_IT + command if result.reason == EFFORT_SPENT else ""
             yield Caveat("skipped", f"{RECOVERY}{on} is not covered: {result.reason}", (), fix)
-    passed = (result for result in results if result.finding is Finding.RECOVERS)
+        elif result.is_stuck and result.alarm is None:
+            yield Caveat("skipped", f"{UNCONFIRMED_START}: {result.reason}", (), fix, "not_green")
+    passed = [result for result in results if result.finding is Finding.RECOVERS]
     if kept := dict.fromkeys(name for result in passed for name in result.kept):
         yield kept_sets(kept)
+    yield from dict.fromkeys(caveat for result in passed for caveat in result.caveats)

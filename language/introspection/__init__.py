@@ -15,6 +15,7 @@ that each was compiled from.
 - `parse_record.py`: the objects that an IR was made from. If one is replaced, the class is parsed
   again.
 - `own_code.py`: the functions that a user has written or edited.
+- `replacements.py`: the actions that replace a dropped one.
 - `snapshots.py`: detects fixed sets and tables that have changed in place.
 - `lazy_parsing.py`: parses the intermediate classes of a shipped proof only on request.
 - `cross_check.py`: compares the IR with the live class before any engine runs. It does not use

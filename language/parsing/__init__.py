@@ -3,7 +3,8 @@
 Each part imports only those below it:
 
 - `questions.py`: an expression that a user asks about a run.
-- `recovery.py`: the `recovery_check` of a class.
+- `recovery.py`: the `recovery_check` of a class. `recovery_roles.py` passes the roles of dropped
+  actions on, and `down_nodes.py` reads which nodes are down.
 - `parser.py`: a whole class.
 - `action_parser.py`, `property_parser.py`: its methods.
 - `body_parser.py`: one body. It assembles the parts below, and gives each form to its part.

@@ -1,8 +1,8 @@
 """Parses the `recovery_check` of a class and its bases. It is no part of the spec's IR."""
 
-import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, fields, replace
+from itertools import combinations
 from types import FunctionType
 from typing import Any
 
@@ -13,15 +13,21 @@ from ionian.language.errors import SpecError, is_shipped, nearest_or
 from ionian.language.introspection.inline_names import is_inline
 from ionian.language.introspection.marks import HELPERS
 from ionian.language.introspection.parse_record import parser_lock, reading_of
+from ionian.language.parsing.down_nodes import possible_marks, read_mark
 from ionian.language.parsing.parser import definitions_of
 from ionian.language.parsing.property_parser import parse_property
+from ionian.language.parsing.recovery_roles import (
+    ATTRIBUTE,
+    NodeOfAction,
+    read_all,
+    with_replacements,
+)
 from ionian.language.source import class_text, find_class_text
-from ionian.language.types import BOOL, SeqType, SetType, SortType
+from ionian.language.types import BOOL, RecordType, SeqType, SetType, SortType, Type
 from ionian.language.values.context import Scope
 
-ATTRIBUTE = "recovery_check"
-_LISTS = ("messages", "remembered", "timers", "faults", "addressees")
-_ADDRESSEE = re.compile(r"(\w+)\((\w+)\)")
+_SETS = ("messages", "remembered", "durable")
+_LISTS = (*_SETS, "timers", "faults", "addressees", "actors", "dropped_roles")
 
 
 class Outdated(Exception):
@@ -38,8 +44,17 @@ class ParsedRecovery:
     nodes: SortType
     goal: ir.Helper
     has_leader: ir.Helper | None
-    addressees: tuple[tuple[str, str], ...]
-    """Pairs of an action and its parameter."""
+    is_down: ir.Helper | None
+
+    @property
+    def addressees(self) -> tuple[NodeOfAction, ...]:
+        """The entries of that list."""
+        return read_all(self.declared.addressees)
+
+    @property
+    def actors(self) -> Mapping[str, NodeOfAction]:
+        """The declared actor of some actions. A subclass's entry replaces its parent's."""
+        return {entry.action: entry for entry in read_all(self.declared.actors)}
 
 
 def opts_out(cls: type) -> bool:
@@ -60,7 +75,7 @@ def declared_helpers(cls: type) -> set[str]:
         name
         for owner, own in declarations
         if isinstance(own, Recovery)
-        for name in (own.goal, own.has_leader)
+        for name in (own.goal, own.has_leader, own.down)
         if isinstance(name, str) and not is_inline(getattr(owner, name, None))
     }
 
@@ -105,22 +120,22 @@ def _parse(cls: type, base: type) -> ParsedRecovery:
 
     nodes = SortType(declared.nodes)
 
-    def condition(field: str) -> ir.Helper:
-        owner = next(each for each in reversed(owners) if getattr(vars(each)[ATTRIBUTE], field))
-        return _condition(cls, base, owner, getattr(declared, field), nodes)
+    def owner_of(field: str) -> type:
+        return next(each for each in reversed(owners) if getattr(vars(each)[ATTRIBUTE], field))
 
-    has_leader = condition("has_leader") if declared.has_leader else None
-    matches = filter(None, map(_ADDRESSEE.fullmatch, declared.addressees))
-    addressees = tuple((match[1], match[2]) for match in matches)
-    first = _protocol_of(owners[0], cls)
-    parsed = ParsedRecovery(declared, first, nodes, condition("goal"), has_leader, addressees)
-    try:
-        _refuse_outdated(parsed, reading_of(cls).ir)
-    except Outdated as misfit:
-        own = vars(cls).get(ATTRIBUTE)
-        if isinstance(own, Recovery) and own.addressees:
-            raise _place(cls, cls).error(f"{misfit}; name a parameter of that sort") from None
-        raise
+    def condition(field: str) -> ir.Helper:
+        return _condition(cls, base, owner_of(field), getattr(declared, field), SetType(nodes))
+
+    down = declared.down
+    parsed = ParsedRecovery(
+        declared=with_replacements(declared, cls),
+        first_owner=_protocol_of(owners[0], cls),
+        nodes=nodes,
+        goal=condition("goal"),
+        has_leader=condition("has_leader") if declared.has_leader else None,
+        is_down=_is_down(cls, base, owner_of("down"), down, nodes) if down else None,
+    )
+    _refuse_outdated(parsed, cls)
     return parsed
 
 
@@ -151,13 +166,12 @@ def _merged(inherited: Recovery, own: Recovery) -> Recovery:
             changes[field.name] = old.replace(**new.sizes)
         elif new != field.default:
             changes[field.name] = new
-    merged = replace(inherited, **changes)
-    # A subclass may move a set from one of these two lists to the other.
-    return replace(
-        merged,
-        messages=tuple(name for name in merged.messages if name not in own.remembered),
-        remembered=tuple(name for name in merged.remembered if name not in own.messages),
-    )
+    # A subclass may move a set from one of these lists to another.
+    moved = {name: kind for kind in _SETS for name in getattr(own, kind)}
+    for kind in _SETS:
+        changes[kind] = tuple(name for name in changes[kind] if moved.get(name, kind) == kind)
+    changes["actors"] = (*inherited.actors, *own.actors)
+    return replace(inherited, **changes)
 
 
 def _check_form(own: object, place: ir.Place) -> None:
@@ -172,19 +186,31 @@ def _check_form(own: object, place: ir.Place) -> None:
         names = getattr(own, field)
         if not isinstance(names, tuple) or not all(isinstance(name, str) for name in names):
             raise error(field, "a tuple of names", '("name",)')
-    for field in ("goal", "request", "has_leader"):
+    for field in ("goal", "request", "has_leader", "down"):
         if not isinstance(getattr(own, field), str):
             raise error(field, "the name of a method", '"name"')
     for field in ("scope", "spare"):
-        scope = getattr(own, field) or Scope()
-        if not isinstance(scope, Scope) or min(scope.sizes.values(), default=0) < 0:
+        if not _is_a_scope(getattr(own, field) or Scope()):
             raise error(field, "a scope without negative sizes", "Scope(term=2)")
+    further = own.further_scopes
+    if not isinstance(further, tuple) or not all(map(_is_a_scope, further)):
+        raise error(
+            "further_scopes", "a tuple of scopes without negative sizes", "(Scope(term=2),)"
+        )
     if own.max_down is not None and (type(own.max_down) is not int or own.max_down < 0):
         raise error("max_down", "a number of nodes", "0")
-    if not all(map(_ADDRESSEE.fullmatch, own.addressees)):
+    addressees = map(NodeOfAction.read, own.addressees)
+    if not all(entry and entry.parameter for entry in addressees):
         raise error("addressees", "actions with one parameter each", '("send(peer)",)')
-    if both := set(own.messages) & set(own.remembered):
-        raise place.error(f"`{min(both)}` is in both `messages` and `remembered`; choose one")
+    if not all(map(NodeOfAction.read, own.actors)):
+        raise error("actors", "actions with one parameter each, or none", '("send(n)", "tick()")')
+    for one, other in combinations(_SETS, 2):
+        if both := set(getattr(own, one)) & set(getattr(own, other)):
+            raise place.error(f"`{min(both)}` is in both `{one}` and `{other}`; choose one")
+
+
+def _is_a_scope(scope: object) -> bool:
+    return isinstance(scope, Scope) and min(scope.sizes.values(), default=0) >= 0
 
 
 def _check_names(own: Recovery, protocol: type, place: ir.Place) -> None:
@@ -205,29 +231,52 @@ def _check_names(own: Recovery, protocol: type, place: ir.Place) -> None:
     demand("request", [own.request] if own.request else [], actions, "an action")
     demand("timers", own.timers, actions, "an action")
     demand("faults", own.faults, actions, "an action")
-    parameters = [f"{action}({name})" for action, name in _parameters(spec)]
+    demand("dropped_roles", own.dropped_roles, getattr(protocol, "dropped_actions", ()), "dropped")
+    parameters = [str(entry) for entry in _parameters(spec)]
+    without_actor = [str(NodeOfAction(name)) for name in actions]
+    demand("actors", own.actors, [*parameters, *without_actor], "a parameter of an action")
     demand("addressees", own.addressees, parameters, "a parameter of an action")
     holders = [v.name for v in spec.variables if isinstance(v.value_type, SetType | SeqType)]
     demand("messages", own.messages, holders, "a set, a sequence, or a map of these")
+    demand("durable", own.durable, holders, "a set, a sequence, or a map of these")
     sets = [v.name for v in spec.variables if isinstance(v.type, SetType)]
     demand("remembered", own.remembered, sets, "a set")
     sort_names = [sort_option(sort.name) for sort in sorts]
     demand("spare", list((own.spare or Scope()).sizes), sort_names, "a sort")
     sizes = [*sort_names, *(sort_option(kind.name) for kind in spec.quorum_kinds)]
     sizes += [name for name, _ in (*spec.constants, *spec.switches)]
-    given = (own.scope or Scope()).sizes
-    demand("scope", list(given), sizes, "a size of the scope")
-    for name in sort_names:
-        if given.get(name) == 0:
-            raise place.error(f"`scope` of `{ATTRIBUTE}` has no `{name}`; write {name}=1 or more")
+    scopes = [("scope", own.scope or Scope()), *(("further_scopes", s) for s in own.further_scopes)]
+    for field, scope in scopes:
+        demand(field, list(scope.sizes), sizes, "a size of the scope")
+        for name in (name for name in sort_names if scope.sizes.get(name) == 0):
+            raise place.error(f"`{field}` of `{ATTRIBUTE}` has no `{name}`; write {name}=1 or more")
 
 
-def _parameters(spec: ir.ProtocolIR) -> Mapping[tuple[str, str], ir.Binder]:
-    return {(action.name, p.name): p for action in spec.actions for p in action.parameters}
+def _parameters(spec: ir.ProtocolIR) -> Iterator[NodeOfAction]:
+    """The parameters of all actions, and their fields."""
+    for action in spec.actions:
+        for parameter in action.parameters:
+            type_ = parameter.type
+            names = ("", *(dict(type_.fields) if isinstance(type_, RecordType) else ()))
+            yield from (NodeOfAction(action.name, parameter.name, name) for name in names)
 
 
-def _condition(cls: type, base: type, owner: type, name: str, nodes: SortType) -> ir.Helper:
-    """A witness or a helper, as the class that names it means it."""
+def _is_down(cls: type, base: type, owner: type, text: str, nodes: SortType) -> ir.Helper:
+    """The condition that `down` names."""
+    spec = reading_of(cls).whole
+    if mark := read_mark(text, spec, nodes):
+        return mark.as_helper(nodes)
+    methods = reading_of(cls).methods
+    if text in methods:
+        return _condition(cls, base, owner, text, nodes)
+    known = [*map(str, possible_marks(spec, nodes)), *methods]
+    instead = nearest_or(text, known, "name a set of nodes, a map to bool, or a helper")
+    found = f"`down` of `{ATTRIBUTE}` names `{text}`, which is not a condition on a node"
+    raise _place(owner, cls).error(f"{found}; {instead}")
+
+
+def _condition(cls: type, base: type, owner: type, name: str, taken: Type) -> ir.Helper:
+    """A witness or a helper, as the class that names it means it. `taken` is its parameter."""
     place = _place(owner, cls)
     with parser_lock:
         definitions = definitions_of(cls, base)
@@ -247,19 +296,26 @@ def _condition(cls: type, base: type, owner: type, name: str, nodes: SortType) -
             parsed = ir.Helper(name, (), witness.body, witness.doc, witness.place)
     if isinstance(parsed, ir.Helper) and parsed.body.type == BOOL:
         types = [type_ for _, type_ in parsed.parameters]
-        if types in ([], [SetType(nodes)]):
+        if types == [taken] or (not types and isinstance(taken, SetType)):
             return parsed
-    instead = f"write `def {name}(self, live: Set[{nodes}]) -> bool`"
+    parameter = "live" if isinstance(taken, SetType) else "n"
+    instead = f"write `def {name}(self, {parameter}: {taken}) -> bool`"
     raise method.place.error(f"`{ATTRIBUTE}` needs a condition on one state; {instead}")
 
 
-def _refuse_outdated(parsed: ParsedRecovery, spec: ir.ProtocolIR) -> None:
-    actions = [action.name for action in spec.actions]
+def _refuse_outdated(parsed: ParsedRecovery, cls: type) -> None:
+    """Raise SpecError instead, if the class itself has written what does not fit."""
+    actions = {action.name: action for action in reading_of(cls).ir.actions}
     request = parsed.declared.request
     if request and request not in actions:
         raise Outdated(f"`{ATTRIBUTE}` needs a `request` other than {request}, which is dropped")
-    parameters = _parameters(spec)
-    for action, name in parsed.addressees:
-        parameter = parameters.get((action, name))
-        if action in actions and (parameter is None or parameter.type != parsed.nodes):
-            raise Outdated(f"the addressee {action}({name}) of `{ATTRIBUTE}` is not a node")
+    own = vars(cls).get(ATTRIBUTE)
+    written = (*own.addressees, *own.actors) if isinstance(own, Recovery) else ()
+    for role, entries in (("addressee", parsed.addressees), ("actor", parsed.actors.values())):
+        for entry in (e for e in entries if e.parameter and e.action in actions):
+            node = entry.value_in(actions[entry.action])
+            if node is None or node.type != parsed.nodes:
+                misfit = f"the {role} {entry} of `{ATTRIBUTE}` is not a node"
+                if str(entry) in written:
+                    raise _place(cls, cls).error(f"{misfit}; name a parameter of that sort")
+                raise Outdated(misfit)

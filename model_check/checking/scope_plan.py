@@ -88,25 +88,30 @@ def scope_for_switch(protocol: Protocol, switch: str) -> Scope | None:
 
 
 def scopes_for_recovery(protocol: Protocol) -> list[Protocol]:
-    """The scope that the spec's `Recovery` declares, and then that with each further switch on.
+    """The scopes that the spec's `Recovery` declares, and then these with each further switch on.
 
     Raises SpecError for a mistake in the declaration.
     """
     spec = type(protocol)
     try:
-        declared = parse_recovery(spec, Protocol).declared.scope or Scope()
+        declared = parse_recovery(spec, Protocol).declared
     except Outdated:
         return [protocol]  # the check gives the reason
     usual = plan_for(protocol).listed[0]
-    first = usual
-    with suppress(ScopeError):  # a variant may need more elements than its parent has declared
-        first = nearest_allowed(protocol, usual.replace(**declared.sizes), usual)
-    scopes = [first]
+
+    def resized(scope: Scope, sizes: Scope) -> Scope:
+        with suppress(ScopeError):  # a variant may need more elements than its parent has declared
+            return nearest_allowed(protocol, scope.replace(**sizes.sizes), scope)
+        return scope
+
+    first = resized(usual, declared.scope or Scope())
+    plain = [first, *(resized(first, sizes) for sizes in declared.further_scopes)]
+    scopes = list(plain)
     for switch, _ in spec.ir.switches:
         if not any(switch in scope.sizes for scope in scopes):
-            sized = first.replace(**sizes_of_parts(spec, {switch: 1}))
-            scopes += filter(None, [with_switch(protocol, sized, switch)])
-    return [spec(scope) for scope in scopes]
+            sized = (scope.replace(**sizes_of_parts(spec, {switch: 1})) for scope in plain)
+            scopes += filter(None, (with_switch(protocol, scope, switch) for scope in sized))
+    return [spec(scope) for scope in dict.fromkeys(scopes)]
 
 
 def _mixtures(scope: Scope, other: Scope) -> Iterator[Scope]:

@@ -12,6 +12,7 @@ from ionian.language.declarations.liveness_decorators import (
 )
 from ionian.language.errors import nearest_or
 from ionian.language.introspection.parse_record import reading_of
+from ionian.language.introspection.replacements import ActionCall, dropped_action, replacements
 from ionian.language.protocol import refresh
 from ionian.language.types import BOOL
 from ionian.model_check.prove_liveness.theorems import (
@@ -170,11 +171,13 @@ class _Reader:
     def _assumptions(self, methods: object, stated: ir.Property) -> Iterator[Assumption]:
         for method in _several(methods):
             if self._is_dropped(method):
+                yield from self._of_replacements(getattr(method, "__name__", ""))
                 continue
             name = self._name(method, stated.place)
             mark = self._argument(name)
             if isinstance(mark, StepsMark):
                 if self._is_dropped(mark.action):
+                    yield from self._with_condition_of_replacements(name, mark, stated.parameters)
                     continue
                 yield Assumption(name, (self._steps(name, mark, stated.parameters),))
             elif name in self.actions:
@@ -189,9 +192,26 @@ class _Reader:
         is_declared = any(each.name == name for each in self.reading.whole.actions)
         return name not in self.actions and (is_declared or name in self.spec.dropped_actions)
 
-    def _steps(self, name: str, mark: StepsMark, given: Binders) -> Steps:
+    def _of_replacements(self, dropped: str) -> Iterator[Assumption]:
+        """The actions that replace a dropped one take its place in an assumption."""
+        if parts := tuple(Steps(heir.caller) for heir in replacements(self.spec, dropped)):
+            yield Assumption(dropped, parts)
+
+    def _with_condition_of_replacements(
+        self, name: str, mark: StepsMark, given: Binders
+    ) -> Iterator[Assumption]:
+        """The same for `@steps_of`. Each parameter that it needs must be passed on unchanged."""
+        dropped = getattr(mark.action, "__name__", "")
+        if heirs := replacements(self.spec, dropped):
+            steps = self._steps(name, mark, given, dropped_action(self.spec, dropped))
+            if parts := tuple(filter(None, (_passed_on(steps, heir) for heir in heirs))):
+                yield Assumption(name, parts)
+
+    def _steps(
+        self, name: str, mark: StepsMark, given: Binders, action: ir.Action | None = None
+    ) -> Steps:
         place = self.reading.methods[name].place
-        action = self.actions.get(self._name(mark.action, place))
+        action = action or self.actions.get(self._name(mark.action, place))
         if action is None:
             raise place.error(f"`@steps_of` of `{name}` names no action; name one with @action")
         offered = [binder.name for binder in action.parameters]
@@ -265,6 +285,17 @@ class _Reader:
         if helper.body.type != BOOL:
             raise helper.place.error(f"`{name}` must be true or false; write `-> bool`")
         return _applied(helper, known, step)
+
+
+def _passed_on(steps: Steps, heir: ActionCall) -> Steps | None:
+    assert steps.where is not None
+    renamed = {of_step(old): of_step(new) for old, new in heir.passed.items()}
+    needed = (*steps.where.arguments, *map(of_step, steps.each))
+    if any(name.startswith(of_step("")) and name not in renamed for name in needed):
+        return None
+    arguments = tuple(renamed.get(name, name) for name in steps.where.arguments)
+    each = tuple(heir.passed[name] for name in steps.each)
+    return Steps(heir.caller, each, replace(steps.where, arguments=arguments))
 
 
 def _side(stated: ir.Property, name: str, body: ir.Expr) -> Applied:

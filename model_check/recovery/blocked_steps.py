@@ -2,13 +2,19 @@
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from typing import Any
 
 from ionian.language import ir
 from ionian.language.errors import LeavesScope
-from ionian.language.source import class_text
+from ionian.language.introspection.functions import Definition
+from ionian.language.introspection.own_code import has_part_of
 from ionian.language.values.context import activate
-from ionian.model_check.recovery.after_faults import LIVE, AfterFaults, lost_copy
+from ionian.model_check.recovery.after_faults import AfterFaults
+from ionian.model_check.recovery.delivery import lost_copy
+from ionian.model_check.recovery.edited_code import is_within
+from ionian.model_check.recovery.participants import LIVE
 from ionian.model_check.recovery.result import BlockedStep
+from ionian.model_check.recovery.senders import ITSELF, Unnamed
 from ionian.model_check.shared.explaining.refusal import nearest_of, places_reached
 from ionian.model_check.shared.running.evaluation import guarded, outcome
 from ionian.model_check.shared.running.history import projected
@@ -26,7 +32,10 @@ class _Refused:
 class Guards:
     """Finds the guards that refuse steps of live nodes, in a sample of the states."""
 
-    def __init__(self, sample: Sequence[State], after_faults: AfterFaults) -> None:
+    def __init__(
+        self, sample: Sequence[State], after_faults: AfterFaults, edited: Sequence[Definition]
+    ) -> None:
+        self.edited = edited
         self.after_faults = after_faults
         self.protocol = after_faults.spec
         self.states = sample
@@ -43,9 +52,9 @@ class Guards:
         """Those of some actions whose steps a guard of a variant refuses, at least sometimes."""
         found = []
         for name in names:
-            if self._is_new(self.protocol.ir.action(name).place.file):
+            if has_part_of(self.protocol.ir.action(name), self.edited):
                 refused = self._refused(name)
-                own = [each for each in refused if self._is_new(self._place_of(each).file)]
+                own = [each for each in refused if self._is_new(self._place_of(each))]
                 found += [self._nearest(name, own)] if own else []
         return tuple(found)
 
@@ -54,9 +63,8 @@ class Guards:
         found = (self._nearest(name, list(self._refused(name))) for name in names)
         return tuple(each for each in found if each.refusal and not each.is_first_guard)
 
-    def _is_new(self, file: str) -> bool:
-        """Whether a file is not that of the spec that has declared the check."""
-        return file != class_text(self.after_faults.recovery.first_owner).source.file
+    def _is_new(self, place: ir.Place) -> bool:
+        return any(is_within(place, method) for method in self.edited)
 
     def _original_allows(self, refused: _Refused) -> bool:
         """A variant's guard often precedes the test of the role, and so refuses followers too."""
@@ -83,9 +91,19 @@ class Guards:
         for derived_state in self.states:
             state = projected(derived_state, self.protocol)
             for step in _steps_of_live_nodes(action, derived_state, self.after_faults):
-                failure = outcome(self.protocol, state, step)
-                if not isinstance(failure, State | LeavesScope):
-                    yield _Refused(state, step, failure)
+                for view in (state, *self._without_lost(derived_state, step)):
+                    failure = outcome(self.protocol, view, step)
+                    if not isinstance(failure, State | LeavesScope):
+                        yield _Refused(view, step, failure)
+                        break
+
+    def _without_lost(self, derived_state: State, step: Step) -> Iterator[State]:
+        """The state for the second test of a step's guards, if there is one."""
+        if tested := self.after_faults.delivery.tested.get(step.action):
+            values = dict(projected(derived_state, self.protocol).items())
+            for name in tested:
+                values[name] -= _unknown(name, derived_state, step, self.after_faults)
+            yield State(tuple(values), tuple(values.values()))
 
     def _nearest(self, name: str, refused: Sequence[_Refused]) -> BlockedStep:
         """The refusal of a step that the original allows, or else that passes the most guards."""
@@ -94,7 +112,7 @@ class Guards:
 
         def nearness(each: _Refused) -> tuple[bool, list[int]]:
             lines = [place.line for place in places_reached(self.protocol, each.failure)]
-            return self._is_new(self._place_of(each).file) and self._original_allows(each), lines
+            return self._is_new(self._place_of(each)) and self._original_allows(each), lines
 
         nearest = max(refused, key=nearness)
         refusal = nearest_of(self.protocol, nearest.state, {nearest.step: nearest.failure})
@@ -102,22 +120,38 @@ class Guards:
         guards = (s for s in self.protocol.ir.action(name).body if isinstance(s, ir.Require))
         first = next((guard.place for guard in guards), ir.NOWHERE)
         is_first = (first.file, first.line) == (place.file, place.line)
-        return BlockedStep(name, refusal, is_new=self._is_new(place.file), is_first_guard=is_first)
+        return BlockedStep(name, refusal, is_new=self._is_new(place), is_first_guard=is_first)
 
 
 def _steps_of_live_nodes(
     action: ir.Action, state: State, after_faults: AfterFaults
 ) -> Iterator[Step]:
     """The steps that pass the derived spec's guards on their arguments."""
-    lost = {
-        parameter.name: state[lost_copy(parameter.domain.set.variable)]
+    received = {
+        parameter.name: parameter.domain.set.variable
         for parameter in action.parameters
         if isinstance(parameter.domain, ir.SetDomain)
         and isinstance(parameter.domain.set, ir.Read)
-        and parameter.domain.set.variable in after_faults.remembered
+        and parameter.domain.set.variable in after_faults.delivery.with_lost_copy
     }
     for step in after_faults.spec.choices(action, state):
         arguments = dict(step.arguments)
-        is_lost = any(arguments[name] in members for name, members in lost.items())
+        is_lost = any(
+            arguments[parameter] in _unknown(name, state, step, after_faults)
+            for parameter, name in received.items()
+        )
         if not is_lost and after_faults.nodes_of(step) <= state[LIVE]:
             yield step
+
+
+def _unknown(name: str, state: State, step: Step, after_faults: AfterFaults) -> frozenset[Any]:
+    """The lost members of a remembered set that no actor of a step has sent."""
+    lost = state[lost_copy(name)] if name in after_faults.delivery.with_lost_copy else ()
+    senders = after_faults.delivery.senders[name]
+    fields = () if isinstance(senders, Unnamed) else senders
+    actors = after_faults.actors_of(step)
+
+    def is_own(message: Any) -> bool:
+        return any((message if f == ITSELF else getattr(message, f)) in actors for f in fields)
+
+    return frozenset(message for message in lost if not is_own(message))

@@ -6,6 +6,7 @@ checker confirm it, as they would any other invariant. Neither uses the depth-fi
 
 from dataclasses import replace
 
+from ionian.errors import InternalError
 from ionian.model_check.explore.certify.checker.checking import Checker
 from ionian.model_check.explore.certify.checker.claim import Claim, Rejected
 from ionian.model_check.explore.common.certificate import TooLarge
@@ -32,7 +33,7 @@ class _WithoutCPython(CoveringSearch):
 def is_certified(failed: RecoverySearch, start: PackedStarts) -> bool:
     """Whether it is confirmed that a start neither recovers nor leaves the scope of a search.
 
-    False if the certificate is too large. Raises Undecided if the engines disagree.
+    False if the certificate is too large. Raises InternalError if the engines disagree.
     """
     protocol = failed.protocol
     first = (failed.state_of(start.row(0)),)
@@ -41,13 +42,13 @@ def is_certified(failed: RecoverySearch, start: PackedStarts) -> bool:
     if outcome.stopped:
         raise Stopped(outcome.stopped)
     if outcome.violation is not None or outcome.left_scope:
-        raise Undecided("a start seems stuck, but a second search disagrees; please report it")
+        raise InternalError("internal error: a start is stuck, but a second search disagrees")
     claim = Claim(protocol, first, protocol.ir.safety_properties)
     try:
         Checker(claim, certificate_of_covering(search)).run(poll=poll)
     except TooLarge, NotCompilable:
         return False
     except Rejected as rejection:
-        reason = f"a start seems stuck, but its certificate is rejected: {rejection}"
-        raise Undecided(reason) from None
+        problem = f"the certificate of a stuck start is rejected: {rejection}"
+        raise InternalError(f"internal error: {problem}") from None
     return True

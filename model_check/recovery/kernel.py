@@ -66,16 +66,21 @@ class Recoverer(Workspace):
     sampled: Word
 
 
-def find_leaders(
-    heap: Array[Word], address: Word, starts: Array[Word], offsets: Array[Word], found: Array[Word]
+def find_witnesses(
+    heap: Array[Word],
+    address: Word,
+    witness: Word,
+    starts: Array[Word],
+    offsets: Array[Word],
+    found: Array[Word],
 ) -> None:
-    """For each start, whether it has a leader: the program's only witness is then false."""
+    """For each start, whether the witness with a number is true."""
     worker = Recoverer(Heap(heap), address)
     for k in range(found.size):
-        worker.seen[0] = 0
+        worker.seen[witness] = 0
         violated_in_state(worker, starts, offsets[k], tail_at(offsets, k))
-        found[k] = 1 - worker.seen[0]
-    worker.seen[0] = 1
+        found[k] = worker.seen[witness]
+    worker.seen[witness] = 1
 
 
 def slot_of(table: Array[Word], mark: Hash) -> Word:

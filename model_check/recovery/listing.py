@@ -29,7 +29,7 @@ from ionian.model_check.recovery.scopes import Live
 from ionian.model_check.recovery.starts import Starts, distinct_rows
 from ionian.model_check.shared.running.evaluation import outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
-from ionian.spec.language import Protocol, State, Step
+from ionian.spec.language import Map, Protocol, State, Step
 
 _ROWS_PER_MICROSECOND = 2
 _COPIES_OF_ROWS = 6
@@ -186,6 +186,25 @@ def replayed(protocol: Protocol, first: State, steps: Sequence[Step]) -> Trace |
         state = after
         taken.append((step, state))
     return Trace(Origin.of(protocol), first, tuple(taken))
+
+
+def replayed_in(larger: Protocol, trace: Trace) -> Trace | None:
+    """A run in a larger scope, so that its end is reachable there. None if it is not possible."""
+    steps = [step for step, _ in trace.steps]
+    for initial in larger.initial_states(any_history=True):
+        if _extends(initial, trace.initial) and (run := replayed(larger, initial, steps)):
+            return run
+    return None
+
+
+def _extends(larger: State, smaller: State) -> bool:
+    """Whether a state of a larger scope differs only by the entries for new keys."""
+    return all(
+        set(smaller[name].items()) <= set(value.items())
+        if isinstance(value, Map)
+        else smaller[name] == value
+        for name, value in larger.items()
+    )
 
 
 def _shortened(protocol: Protocol, trace: Trace, view: Callable[[State], object]) -> Trace:

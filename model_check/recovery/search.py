@@ -17,8 +17,9 @@ from ionian.model_check.explore.search.program.codegen import Program
 from ionian.model_check.explore.search.program.engine import Engine, generating
 from ionian.model_check.recovery import kernel
 from ionian.model_check.recovery.after_faults import NOT_RECOVERED, AfterFaults, is_symmetric
+from ionian.model_check.recovery.delivery import addressed_copy
 from ionian.model_check.recovery.result import Undecided
-from ionian.model_check.recovery.starts import PackedStarts
+from ionian.model_check.recovery.starts import PackedStarts, Starts
 from ionian.platforms.time_limit import poll
 from ionian.spec.language import Protocol, State
 
@@ -43,6 +44,7 @@ class Following:
 
 def options_for(derived: Protocol, after_faults: AfterFaults, limits: Options) -> Options:
     """The options of a search of the derived spec."""
+    own = (variable.name for variable in after_faults.spec.ir.variables)
     return replace(
         limits,
         symmetry=is_symmetric(derived),
@@ -50,7 +52,7 @@ def options_for(derived: Protocol, after_faults: AfterFaults, limits: Options) -
         cover=True,
         # The tables of dead messages take longer to compute than these searches to run.
         keeps_dead_messages=True,
-        reducible=frozenset(v.name for v in after_faults.spec.ir.variables),
+        reducible=frozenset((*own, *map(addressed_copy, after_faults.delivery.addressed))),
         properties=(NOT_RECOVERED,),
     )
 
@@ -90,14 +92,30 @@ class RecoverySearch(Engine):
         self._arena.give_room(worker.sample, _SAMPLED_STATES * row_words, _SAMPLED_STATES + 1)
         self._arena.give_room(worker.steps, words, rows)
 
+    def reset(self) -> None:
+        """Forget all earlier searches, also one that has not ended."""
+        self._allocate(len(self._table) // kernel.ENTRY)
+
+    def packed(self, starts: Starts) -> PackedStarts:
+        """Some starts as rows for this search."""
+        return starts.packed(self.layout, self.after_faults)
+
     def have_leaders(self, starts: PackedStarts) -> np.typing.NDArray[np.bool_]:
         """For each start, whether a live node leads."""
+        if not self.after_faults.recovery.has_leader:
+            return np.zeros(len(starts), np.bool_)
+        return ~self._are_witnesses(0, starts)
+
+    def stop_live_nodes(self, starts: PackedStarts) -> np.typing.NDArray[np.bool_]:
+        """For each start, whether the spec's `down` is true of a live node."""
+        return self._are_witnesses(1, starts)
+
+    def _are_witnesses(self, witness: int, starts: PackedStarts) -> np.typing.NDArray[np.bool_]:
         found = np.zeros(len(starts), np.int64)
-        if self.after_faults.recovery.has_leader:
-            with generating():
-                heap = self._arena.words
-                self.code.find_leaders(heap, self._worker.address, *starts.arrays, found)
-            self._refuse_undefined()
+        with generating():
+            heap = self._arena.words
+            self.code.find_witnesses(heap, self._worker.address, witness, *starts.arrays, found)
+        self._refuse_undefined()
         return found != 0
 
     def first_stuck(self, starts: PackedStarts, begin: int, end: int) -> int | None:
@@ -123,9 +141,9 @@ class RecoverySearch(Engine):
     def following(self, start: PackedStarts) -> Following:
         """Search from a single start, without the shortcuts. Raises Undecided if it recovers."""
         self._watches_leader = True
-        self._allocate(len(self._table) // kernel.ENTRY)
+        self.reset()
         if self.first_stuck(start, 0, 1) is None:
-            raise Undecided("a start seems stuck, but recovers if its run has a larger scope")
+            raise Undecided("it recovers if its run has a larger scope")
         worker = self._worker
         leaving = self.left_scope(self._arena.view(worker.evaluated))
         idle = (name for k, name in enumerate(self.actions) if not worker.enabled[k])

@@ -17,7 +17,9 @@ from ionian.model_check.explore.common.chunks import Words
 from ionian.model_check.explore.common.effort import spend
 from ionian.model_check.explore.native.compiling.runtime import TAG_SHIFT
 from ionian.model_check.explore.native.generating.layout import Layout
-from ionian.model_check.recovery.after_faults import HAS_REQUESTED, LIVE, AfterFaults, lost_copy
+from ionian.model_check.recovery.after_faults import HAS_REQUESTED, AfterFaults
+from ionian.model_check.recovery.delivery import lost_copy
+from ionian.model_check.recovery.participants import LIVE
 from ionian.model_check.recovery.result import Undecided
 from ionian.model_check.recovery.scopes import Live
 from ionian.model_check.shared.running.evaluation import guarded
@@ -105,7 +107,7 @@ class Starts:
     def packed(self, layout: Layout, after_faults: AfterFaults) -> PackedStarts:
         """The rows for a derived spec, whose scope may be larger. They have no messages."""
         columns = dict(self.columns)
-        columns |= {lost_copy(name): columns[name] for name in after_faults.remembered}
+        columns |= {lost_copy(name): columns[name] for name in after_faults.delivery.with_lost_copy}
         needs_no_request = not after_faults.declared.request
         columns[HAS_REQUESTED] = Column([needs_no_request], np.zeros(len(self), np.int64))
         initial = first_state(after_faults.spec)

@@ -490,6 +490,9 @@ class MultiPaxos(Protocol):
         messages=("prepares", "promises", "lease_grants", "announcements"),
         # A leader knows what it has proposed, and a chosen value stays chosen.
         remembered=("accepts", "accepteds"),
+        durable=("leader_applied",),
         scope=Scope(value=1),
+        # Some designs get stuck only if two values compete for a slot.
+        further_scopes=(Scope(slot=1, value=2),),
         spare=Scope(slot=0),
     )

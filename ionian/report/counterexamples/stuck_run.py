@@ -1,5 +1,6 @@
 """Says why the cluster cannot recover after a run, in the terminal and on a page."""
 
+import textwrap
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
@@ -20,6 +21,8 @@ from ionian.report.shared.size_labels import scope_in_words
 from ionian.spec.language import Scope
 
 _MAX_GUARDS = 3
+_MAX_EDITS = 4
+_MAX_GUARD_TEXT = 90
 
 
 @dataclass(frozen=True)
@@ -41,6 +44,7 @@ def reason_for_page(result: RecoveryResult) -> Json:
     """The same, as `write_page` takes it."""
     assert result.alarm is not None
     lines = [" " * line.indent + line.text for line in _reasons(result, result.alarm)]
+    lines += causes(result.alarm)
     return {
         "verdict": result.verdict.upper(),
         "name": "recovery",
@@ -58,6 +62,8 @@ def summary(result: RecoveryResult) -> str:
 def _reasons(result: RecoveryResult, alarm: Alarm) -> Iterator[_Line]:
     if result.kept:
         yield _Line(str(kept_sets(result.kept)), style="dim")
+    if not alarm.following_states:
+        return
     if not alarm.blocked:
         yield _Line("each action remains possible, but no run reaches the goal")
     elif result.finding is Finding.NEVER:
@@ -77,6 +83,24 @@ def _reasons(result: RecoveryResult, alarm: Alarm) -> Iterator[_Line]:
             yield from _guard(each)
 
 
+def causes(alarm: Alarm) -> Iterator[str]:
+    """What the user has written that may explain an alarm, and the defaults on which it rests."""
+    if alarm.init_arguments:
+        chosen = ", ".join(f"{name} = {value}" for name, value in alarm.init_arguments)
+        yield f"the run begins with init({chosen})"
+    own = (each for each in (*alarm.blocked, *alarm.hindered) if each.is_new)
+    if refusal := next((each.refusal for each in own if each.refusal), None):
+        needs = textwrap.shorten(refusal.conjunct, _MAX_GUARD_TEXT, placeholder=" ...")
+        yield f"your guard in {refusal.step.action} ({refusal.place}) needs {needs}"
+    edits = [f"{each.method} ({each.place})" for each in alarm.edits[:_MAX_EDITS]]
+    if more := len(alarm.edits) - len(edits):
+        edits.append(f"{more} more")
+    is_named = refusal and [each.method for each in alarm.edits] == [refusal.step.action]
+    if edits and not is_named:
+        yield f"you have edited {listed(edits)}"
+    yield from (remedy.cause for remedy in alarm.remedies if remedy.cause)
+
+
 def _guard(blocked: BlockedStep) -> Iterator[_Line]:
     refusal = blocked.refusal
     assert refusal is not None
@@ -93,6 +117,8 @@ def assumptions(alarm: Alarm, when: str = "Then") -> str:
         who += f", {listed(alarm.down)} {_verb(alarm.down, 'stay')} down"
     if not alarm.trace.steps:
         return f"From the initial state on, {who}."
+    if alarm.undeclared:
+        who = f"so are the contents of {listed(alarm.undeclared)}; {who}"
     text = f"{when} all messages so far are lost; {who}."
     if alarm.waiting_timers:
         text += f" A live node leads, so there is no {' or '.join(alarm.waiting_timers)}."
@@ -120,6 +146,13 @@ def headline(result: RecoveryResult) -> str:
     stuck = f"stuck after {steps}: {listed(alarm.live)}"
     if result.finding is Finding.NEVER:
         return f"{stuck} can never recover"
+    if result.finding is Finding.UNCONFIRMED:
+        return f"a start seems stuck after {steps}, but that is not confirmed: {result.reason}"
+    if result.finding is Finding.NEEDS_DECLARATION:
+        names = listed([f"`{name}`" for name in alarm.undeclared])
+        verb, does, it = ("are", "do", "they") if alarm.undeclared[1:] else ("is", "does", "it")
+        question = f"{does} {it} hold messages, or {verb} {it} durable?"
+        return f"stuck after {steps} if {names} {verb} emptied: {question}"
     return f"{stuck} cannot recover {bounds_in_words(result.origin, alarm)}"
 
 

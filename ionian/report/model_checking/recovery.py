@@ -4,10 +4,22 @@ from collections.abc import Sequence
 
 from rich.console import Console
 
-from ionian.model_check.recovery.result import Alarm, Finding, RecoveryResult, kept_sets
+from ionian.language.parsing.recovery_roles import declaring
+from ionian.model_check.recovery.result import (
+    UNCONFIRMED_START,
+    Alarm,
+    Finding,
+    RecoveryResult,
+    Remedy,
+)
 from ionian.model_check.shared.words.wording import counted
 from ionian.report.counterexamples.counterexample import print_trace
-from ionian.report.counterexamples.stuck_run import bounds_in_words, headline, print_why_stuck
+from ionian.report.counterexamples.stuck_run import (
+    bounds_in_words,
+    causes,
+    headline,
+    print_why_stuck,
+)
 from ionian.report.shared.printing import print_origin, print_scope, print_verdict, put
 from ionian.report.shared.size_labels import scope_in_words
 
@@ -19,9 +31,11 @@ def print_recovery(out: Console, result: RecoveryResult, *, full: bool = False) 
         print_alarm(out, result, full=full)
     elif result.finding is Finding.RECOVERS:
         print_passes(out, [result])
-        if result.kept:
-            put(out, str(kept_sets(result.kept)), 0, style="dim")
+        for caveat in result.assumed:
+            put(out, str(caveat), 0, style="dim")
         put(out, "not covered: safety, larger scopes, timers and livelocks", 0, style="dim")
+    elif result.is_stuck:
+        print_verdict(out, "inconclusive", f"{UNCONFIRMED_START}: {result.reason}")
     else:
         print_verdict(out, "inconclusive", f"recovery is not covered: {result.reason}")
 
@@ -37,8 +51,11 @@ def print_alarm(out: Console, result: RecoveryResult, *, full: bool = False) -> 
     out.print()
     print_verdict(out, result.verdict, headline(result))
     print_scope(out, result.origin)
-    put(out, _evidence(result, alarm), 0, style="dim")
-    put(out, _advice(result), 0)
+    if alarm.following_states:
+        put(out, _evidence(result, alarm), 0, style="dim")
+    for cause in causes(alarm):
+        put(out, cause, 0)
+    _print_advice(out, result, alarm)
 
 
 def _evidence(result: RecoveryResult, alarm: Alarm) -> str:
@@ -46,18 +63,24 @@ def _evidence(result: RecoveryResult, alarm: Alarm) -> str:
     text = f"{states} can follow, and `{alarm.goal}` is never reached"
     if result.finding is Finding.NEVER:
         return f"{text}; the scope cuts off none of their steps (certified)"
-    if result.finding is Finding.FEWER_FAULTS:
+    if result.finding is not Finding.NOT_WITHIN_BOUNDS:
         text += f" {bounds_in_words(result.origin, alarm)}"
     return text
 
 
-def _advice(result: RecoveryResult) -> str:
-    """The line with which a class accepts an alarm."""
-    assert result.alarm is not None
+def _print_advice(out: Console, result: RecoveryResult, alarm: Alarm) -> None:
+    """Print the lines with which a class can answer an alarm, each so that it can be copied."""
+    assert result.origin.protocol is not None
+    spec = type(result.origin.protocol)
+    remedies = list(alarm.remedies)
     if result.finding is Finding.FEWER_FAULTS:
-        line = f"recovery_check = Recovery(max_down={result.alarm.max_down})"
-        return f"if that is meant, add to the class: {line}"
-    return "if the design is meant to stop, add to the class: recovery_check = None"
+        remedies.append(Remedy("fewer faults are meant", f"max_down={alarm.max_down}"))
+    for remedy in remedies:
+        where, _, line = declaring(spec, remedy.setting).partition(": ")
+        put(out, f"if {remedy.condition}, {where}:", 0)
+        put(out, line, 2)
+    if not remedies:
+        put(out, "if the design is meant to stop, add to the class: recovery_check = None", 0)
 
 
 def print_passes(out: Console, results: Sequence[RecoveryResult]) -> None:
