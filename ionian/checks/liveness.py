@@ -8,13 +8,15 @@ scopes, which is also the cheaper test.
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 
+from ionian.language.declarations.recovery import Recovery
+from ionian.language.introspection.replacements import is_dropped, possible_successors
 from ionian.language.parsing.recovery import Outdated, checks_recovery, parse_recovery
 from ionian.model_check.checking.scope_plan import nearest_allowed, with_switch
 from ionian.model_check.prove_liveness.model_checking import Checked, check_theorems
 from ionian.model_check.prove_liveness.parsing import fairness_of_class, selected, statements_of
 from ionian.model_check.prove_liveness.theorems import Assumption, Steps, Theorem
 from ionian.model_check.shared.words.caveats import Caveat, naming
-from ionian.shipped_proofs.liveness import InheritedTheorems
+from ionian.shipped_proofs.liveness import InheritedTheorems, find_liveness_proof
 from ionian.spec.language import Protocol
 
 
@@ -41,7 +43,8 @@ def check_inherited(
     found = check_theorems(searched, theorems, max_states, show, sampled=first)
     if found.lasso is not None:
         refuted = next(each for each in theorems if each.name == found.lasso.trace.violates)
-        return replace(found, notes=_about_new_actions(refuted, inherited))
+        notes = tuple(_about_lost_roles(refuted, inherited))
+        return replace(found, notes=notes or _about_new_actions(refuted, inherited))
     why = f"they are about {inherited.name} with another setting of its switches"
     left_out = [] if names else idle
     return replace(
@@ -69,14 +72,43 @@ def _at_sizes(
 def _for_variant(theorems: Sequence[Theorem], inherited: InheritedTheorems) -> Iterator[Theorem]:
     """The parent's theorems do not know the new actions, so the variant says what they are."""
     spec = inherited.joined
-    try:
-        faults = parse_recovery(spec, Protocol).declared.faults if checks_recovery(spec) else ()
-    except Outdated:
-        faults = ()
-    never = [Assumption(name, (Steps(name),)) for name in inherited.new_actions if name in faults]
+    faults = _recovery_of(spec).faults
     for theorem in theorems:
         fair = [each for each in fairness_of_class(spec) if each not in theorem.fair]
+        # An action that replaces a fault is forbidden only where that fault was.
+        forbidden = {part.action for each in theorem.never for part in each.parts}
+        new = (name for name in inherited.new_actions if name in faults and name not in forbidden)
+        never = [Assumption(name, (Steps(name),)) for name in new]
         yield replace(theorem, fair=(*theorem.fair, *fair), never=(*theorem.never, *never))
+
+
+def _recovery_of(spec: type[Protocol]) -> Recovery:
+    try:
+        return parse_recovery(spec, Protocol).declared if checks_recovery(spec) else Recovery()
+    except Outdated:
+        return Recovery()
+
+
+def _about_lost_roles(theorem: Theorem, inherited: InheritedTheorems) -> Iterator[Caveat]:
+    """A run refutes nothing if it may only lack an assumption about a dropped action."""
+    spec = inherited.joined
+    declared = _recovery_of(spec)
+    original = statements_of(find_liveness_proof(inherited.name)).get(theorem.name, theorem)
+    kept = {each.name for each in (*theorem.fair, *theorem.never)}
+    lost = (each for each in (*original.fair, *original.never) if each.name not in kept)
+    fair = (part.action for each in fairness_of_class(spec) for part in each.parts)
+    with_a_role = {*fair, *declared.faults}
+    for action in dict.fromkeys(part.action for each in lost for part in each.parts):
+        if not is_dropped(spec, action) or action in declared.dropped_roles:
+            continue
+        successors = possible_successors(spec, action)
+        if successors and with_a_role.isdisjoint(successors):
+            what = f"the theorem assumes something about the dropped {action}, but not about"
+            fix = (
+                "list one that must happen in `weakly_fair`, and one that must end in "
+                f'`Recovery(faults=...)`; for neither, write `Recovery(dropped_roles=("{action}",))`'
+            )
+            yield Caveat("assumed", what, tuple(successors), fix, "not_green")
 
 
 def _about_new_actions(theorem: Theorem, inherited: InheritedTheorems) -> tuple[Caveat, ...]:

@@ -20,6 +20,7 @@ from ionian.language.parsing.recovery_roles import (
     ATTRIBUTE,
     NodeOfAction,
     read_all,
+    refuse_lost_roles,
     with_replacements,
 )
 from ionian.language.source import class_text, find_class_text
@@ -80,18 +81,22 @@ def declared_helpers(cls: type) -> set[str]:
     }
 
 
-def parse_recovery(cls: type, base: type) -> ParsedRecovery:
+def parse_recovery(cls: type, base: type, *, may_lose_roles: bool = False) -> ParsedRecovery:
     """The declaration of a class that has one and does not opt out.
 
     Raises SpecError for a mistake in it. Raises Outdated if it was right, until a variant or an
     edit of a shipped spec changed what it names.
     """
     try:
-        return _parse(cls, base)
+        parsed = _parse(cls, base)
+        if not may_lose_roles:
+            refuse_lost_roles(parsed.declared, cls)
+        _refuse_outdated(parsed, cls)
     except SpecError as error:
         if is_shipped(error.file) and _is_only_shipped(cls):
             raise Outdated(error.message) from None
         raise
+    return parsed
 
 
 def _is_only_shipped(cls: type) -> bool:
@@ -127,7 +132,7 @@ def _parse(cls: type, base: type) -> ParsedRecovery:
         return _condition(cls, base, owner_of(field), getattr(declared, field), SetType(nodes))
 
     down = declared.down
-    parsed = ParsedRecovery(
+    return ParsedRecovery(
         declared=with_replacements(declared, cls),
         first_owner=_protocol_of(owners[0], cls),
         nodes=nodes,
@@ -135,8 +140,6 @@ def _parse(cls: type, base: type) -> ParsedRecovery:
         has_leader=condition("has_leader") if declared.has_leader else None,
         is_down=_is_down(cls, base, owner_of("down"), down, nodes) if down else None,
     )
-    _refuse_outdated(parsed, cls)
-    return parsed
 
 
 def _owners(cls: type) -> list[type]:

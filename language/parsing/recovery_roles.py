@@ -70,11 +70,11 @@ def listing(field: str, names: Sequence[object]) -> str:
 
 
 def with_replacements(declared: Recovery, cls: type) -> Recovery:
-    """The declaration with the roles passed on. Raises SpecError if one has no clear heir."""
+    """The declaration with the roles passed on."""
     roles = _Roles(declared, cls)
     requests = roles.heirs(declared.request)
     inherited_actors = roles.of_heirs(declared.actors)
-    passed_on = replace(
+    return replace(
         declared,
         request=requests[0].caller if len(requests) == 1 else declared.request,
         timers=(*declared.timers, *(name for t in declared.timers for name in roles.timers(t))),
@@ -82,8 +82,6 @@ def with_replacements(declared: Recovery, cls: type) -> Recovery:
         addressees=(*declared.addressees, *roles.of_heirs(declared.addressees)),
         actors=(*inherited_actors, *declared.actors),  # the last entry for an action counts
     )
-    _refuse_lost_roles(passed_on, cls)
-    return passed_on
 
 
 class _Roles:
@@ -112,8 +110,8 @@ def _takes_a_message(action: ir.Action) -> bool:
     return any(isinstance(parameter.type, RecordType) for parameter in action.parameters)
 
 
-def _refuse_lost_roles(declared: Recovery, cls: type) -> None:
-    """A role may vanish only if no action may do the work of the dropped one."""
+def refuse_lost_roles(declared: Recovery, cls: type) -> None:
+    """Raise SpecError for a role without an heir, unless no action may do the dropped one's work."""
     holders = {
         "request": (declared.request,),
         "timers": declared.timers,

@@ -44,7 +44,7 @@ from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.verdicts.gate import Grounds, caveats_of, objection
 from ionian.model_check.shared.verdicts.spec_caveats import class_caveats, removed_rules
 from ionian.model_check.shared.verdicts.verdict import BaseResult, EngineError, as_json
-from ionian.model_check.shared.words.caveats import Caveat, naming, not_covered
+from ionian.model_check.shared.words.caveats import Caveat, naming, not_covered, obstacle
 from ionian.platforms.engine_lock import exclusive
 from ionian.platforms.shell import joined
 from ionian.spec.language import Protocol, State
@@ -85,7 +85,7 @@ class Checked(BaseResult):
     def verdict(self) -> str:
         """`holds`, `violated` or `inconclusive`."""
         if self.lasso is not None:
-            return "violated"
+            return "inconclusive" if obstacle(self.notes) else "violated"
         return "inconclusive" if objection(self._grounds()) else "holds"
 
     @property

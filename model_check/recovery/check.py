@@ -42,7 +42,8 @@ def check_recovery(
     """
     unknown = RecoveryResult(origin=Origin.of(protocol), finding=Finding.NOT_COVERED)
     try:
-        recovery = parse_recovery(type(protocol), Protocol)
+        # A stored run must open, even if its spec has yet to say where a role goes.
+        recovery = parse_recovery(type(protocol), Protocol, may_lose_roles=after is not None)
     except Outdated as misfit:
         return replace(unknown, reason=str(misfit))
     limits = Options(max_time=max_time, max_memory=max_memory)

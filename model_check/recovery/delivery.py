@@ -61,10 +61,12 @@ class Delivery:
         self.spec = spec
         self.recovery = recovery
         self.copier = Copier("known")
-        stored = {s.variable for s in ir.walk_all(spec.actions) if isinstance(s, ir.Store)}
-        self.addressed = [name for name in addressed if name not in stored]
-        self.unaddressed = [name for name in addressed if name in stored]
-        """The sets that an action replaces as a whole, so that any node gets their messages."""
+        inexact = {s.variable for s in ir.walk_all(spec.actions) if isinstance(s, ir.Store)}
+        # "Only if not yet sent" would let an equal message go to just one of its addressees.
+        inexact |= ir.reads(*(a for a in spec.actions if participants[a.name].addressees))
+        self.addressed = [name for name in addressed if name not in inexact]
+        self.unaddressed = [name for name in addressed if name in inexact]
+        """The sets whose messages any live node gets, although they have addressees."""
         remembered = (v.name for v in spec.variables if v.name in recovery.declared.remembered)
         self.senders = {
             name: senders_of(name, spec, recovery.nodes, participants)
@@ -198,6 +200,10 @@ class _Action:
     def _note_unchecked(self) -> None:
         self.delivery.unchecked[self.action.name] = None
 
+    def _note_unnamed_senders(self, variables: set[str]) -> None:
+        if not all(map(self._can_tell_the_sender, self.sets & variables)):
+            self._note_unchecked()
+
     # --- Statements
 
     def _block(self, body: Body) -> Body:
@@ -216,6 +222,7 @@ class _Action:
             case ir.Perform():
                 return self._block(self.copier.performed(statement))
             case ir.Let(name=name, value=value):
+                self._note_unnamed_senders(ir.reads(value))
                 second = ir.Let(name=self.copier.fresh(name), value=self._as_known(value))
                 self.second[name] = _name_of(second)
                 return (statement, second)
@@ -260,9 +267,9 @@ class _Action:
 
     def _messages_may_make(self, test: ir.Expr, value: bool) -> bool:
         """Whether a condition may have a value only because the sets have further members."""
-        reads = against(self._opened(test), rises=not value)
-        is_direct = any(read.variable in self.sets for read in reads)
-        return is_direct or any(uses(test, name) for name in self.second)
+        helping = self.sets & {read.variable for read in against(self._opened(test), not value)}
+        self._note_unnamed_senders(helping)
+        return bool(helping) or any(uses(test, name) for name in self.second)
 
     def _opened(self, node: Any) -> Any:
         """An expression with the bodies of the helpers that read the sets."""
@@ -287,7 +294,6 @@ class _Action:
     def _known_members(self, whole: ir.Read) -> ir.Expr:
         name = whole.variable
         if not self._can_tell_the_sender(name):
-            self._note_unchecked()
             return whole
         if name not in self.delivery.addressed:
             self.delivery.tested.setdefault(self.action.name, set()).add(name)

@@ -80,7 +80,9 @@ def _print_advice(out: Console, result: RecoveryResult, alarm: Alarm) -> None:
         put(out, f"if {remedy.condition}, {where}:", 0)
         put(out, line, 2)
     if not remedies:
-        put(out, "if the design is meant to stop, add to the class: recovery_check = None", 0)
+        is_open = result.finding is Finding.UNCONFIRMED
+        when = "to do without this check" if is_open else "if the design is meant to stop"
+        put(out, f"{when}, add to the class: recovery_check = None", 0)
 
 
 def print_passes(out: Console, results: Sequence[RecoveryResult]) -> None:

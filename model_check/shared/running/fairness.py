@@ -16,6 +16,7 @@ from typing import Any, NoReturn
 from ionian.language import ir
 from ionian.language.errors import LeavesScope, nearest_or
 from ionian.language.introspection.parse_record import reading_of
+from ionian.language.introspection.replacements import replacements
 from ionian.language.types import Type, elements_of
 from ionian.language.values import show, sort_key
 from ionian.model_check.shared.running.evaluation import attempts
@@ -192,27 +193,33 @@ class _EntryReader:
 
     def __init__(self, protocol: Protocol | type[Protocol], text: str) -> None:
         self.text, self.place = text, protocol.ir.place
-        spec = protocol if isinstance(protocol, type) else type(protocol)
-        self.actions = {a.name: a for a in reading_of(spec).whole.actions}
+        self.spec = protocol if isinstance(protocol, type) else type(protocol)
+        self.actions = {a.name: a for a in reading_of(self.spec).whole.actions}
 
     def read(self, strong: bool) -> Entry:
-        parts = tuple(map(self._part, re.split(r"\s+or\s+", self.text)))
+        parts = tuple(p for text in re.split(r"\s+or\s+", self.text) for p in self._parts(text))
         types, *others = map(self._types, parts)
         if any(other != types for other in others):
             instead = "name parameters of the same types in each, or write an entry for each action"
             self._refuse(f"`{self.text}` names different parameters in its actions; {instead}")
         return Entry(parts, types, strong)
 
-    def _part(self, text: str) -> Part:
+    def _parts(self, text: str) -> list[Part]:
+        """The named action, or those that replace it and pass the named parameters on."""
         found = re.fullmatch(r"(\w+)(?:\(([\w, ]+)\))?", text)
-        if found is None or found[1] not in self.actions:
+        heirs = replacements(self.spec, found[1]) if found else []
+        if found is None or not (heirs or found[1] in self.actions):
             joins = re.search(r"[|+&]|\\/|\sand\s|^[^(]*,", text)
             instead = _FORMS if joins else nearest_or(text, self.actions, _FORMS)
             self._refuse(f"`{text}` names no action; {instead}")
         names = tuple(name.strip() for name in (found[2] or "").split(",") if name.strip())
         if len(set(names)) < len(names):
             self._refuse(f"`{text}` names a parameter twice; name each once")
-        return Part(found[1], names)
+        for heir in (heir for heir in heirs if not heir.passed.keys() >= set(names)):
+            problem = f"`{heir.caller}` replaces `{found[1]}`, but has other parameters"
+            self._refuse(f"`{text}`: {problem}; write an entry for `{heir.caller}`")
+        passed_on = [Part(h.caller, tuple(h.passed[name] for name in names)) for h in heirs]
+        return passed_on or [Part(found[1], names)]
 
     def _types(self, part: Part) -> tuple[Type, ...]:
         binders = {binder.name: binder for binder in self.actions[part.action].parameters}

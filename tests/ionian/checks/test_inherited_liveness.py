@@ -49,6 +49,34 @@ class Sleepy(Woken, variant=True):
 class Rested(Sleepy):
     recovery_check = Recovery(faults=("sleep",))
 
+class Renamed(Paxos, variant=True):
+    dropped_actions = ("phase_1a", "phase_2b")
+
+    @action
+    def start_ballot(self, a: Acceptor, number: Ballot) -> None:
+        super().phase_1a(number)
+
+    @action
+    def vote(self, voter: Acceptor, proposal: Accept) -> None:
+        require(proposal in self.accepts)
+        super().phase_2b(voter, proposal)
+
+class RenamedAndStuck(Renamed, variant=True):
+    @action
+    def vote(self, voter: Acceptor, proposal: Accept) -> None:
+        require(self.max_vote[voter] is None)
+        super().vote(voter, proposal)
+
+class Copied(Paxos, variant=True):
+    dropped_actions = ("phase_1a",)
+
+    @action
+    def start_ballot(self, b: Ballot) -> None:
+        self.prepares |= {Prepare(b)}
+
+class CopiedAsFault(Copied):
+    recovery_check = Recovery(faults=("start_ballot",))
+
 class Clashing(Paxos, variant=True):
     def has_promised(self, a: Acceptor) -> bool:
         return self.max_bal[a] is not None
@@ -111,6 +139,18 @@ def test_a_variant_says_which_new_actions_are_fair_and_which_are_faults(check):
         assert status == 1
         assert f"assumes nothing about the new actions: {action} (" in text
         assert check(f"paxos_variants.py:{said} {TINY}")[0] == 0
+
+
+def test_an_action_takes_the_assumptions_of_the_one_that_it_replaces(check):
+    assert check(f"paxos_variants.py:Renamed {TINY}")[0] == 0
+    assert check(f"paxos_variants.py:RenamedAndStuck {TINY}")[0] == 1
+
+
+def test_a_run_refutes_nothing_if_a_dropped_action_has_no_clear_heir(check):
+    status, text = check(f"paxos_variants.py:Copied {TINY}")
+    assert (status, "VIOLATED" in text) == (3, False)
+    assert "about the dropped phase_1a, but not about: start_ballot" in text
+    assert check(f"paxos_variants.py:CopiedAsFault {TINY}")[0] == 0
 
 
 def test_theorems_that_do_not_fit_are_no_pass(check):

@@ -9,7 +9,9 @@ from ionian import assert_holds
 from ionian.cli.main import run
 from ionian.explorer.site import Site
 from ionian.explorer.uploads import Upload
-from ionian.model_check.recovery import check
+from ionian.model_check.recovery import alarms, check
+from ionian.model_check.recovery.result import Undecided
+from ionian.model_check.recovery.stuck_starts import StartSearch
 from ionian.model_check.shared.loading.specs import find_protocol
 from tests.ionian.explorer.site_in_process import text_of
 from tests.model_check.recovery import primary
@@ -59,6 +61,10 @@ class NeedsAll(Primary, variant=True):
 
 class NeedsAllByDesign(NeedsAll):
     recovery_check = Recovery(max_down=0)
+
+
+class Undeclared(Stuck):
+    recovery_check = Recovery(nodes=Node, goal="all_have_finished", request="write")
 
 
 class Misspelt(Pair):
@@ -165,6 +171,48 @@ def test_fewer_faults_are_named_with_the_line_that_accepts_them(command):
     assert "NeedsAll tolerates fewer faults than Primary" in text
     assert "recovery_check = Recovery(max_down=0)" in text
     assert command("check specs.py:NeedsAllByDesign")[0] == 0
+
+
+def test_the_page_of_fewer_faults_needs_no_second_search(command, tmp_path, monkeypatch):
+    original = check.check_recovery
+
+    def only_the_first(protocol, **options):
+        assert "after" not in options
+        return original(protocol, **options)
+
+    with monkeypatch.context() as patched:
+        patched.setattr(check, "check_recovery", only_the_first)
+        status, text = command("check specs.py:NeedsAll --html run.html --itf run.itf")
+    assert (status, "tolerates fewer faults" in text) == (3, True)
+    assert "tolerates fewer faults" in (tmp_path / "run.html").read_text()
+    status, text = command("replay run.itf")
+    assert (status, "tolerates fewer faults" in text) == (0, True)
+
+
+def test_the_last_screen_has_the_verdict_the_edit_and_the_next_step(tmp_path, capsys):
+    (tmp_path / "specs.py").write_text(SPECS)
+    assert run(["check", f"{tmp_path}/specs.py:Stuck"]) == 1
+    screen = " ".join(" ".join(capsys.readouterr().out.splitlines()[-23:]).split())
+    for part in ("VIOLATED stuck after", "you have edited send (", "recovery_check = None"):
+        assert part in screen
+
+
+def test_an_undeclared_set_gives_status_3_and_a_question(command):
+    status, text = command("check specs.py:Undeclared --no-proof")
+    assert status == 3
+    assert "do they hold messages, or are they durable?" in text
+    assert """add to the class's Recovery(...): durable=("copies", "acks")""" in text
+
+
+@pytest.mark.parametrize(("owner", "part"), [(StartSearch, "run_to"), (alarms, "is_certified")])
+def test_a_stuck_start_that_is_not_confirmed_gives_status_3(command, monkeypatch, owner, part):
+    def fail(*_):
+        raise Undecided("an obstacle")
+
+    monkeypatch.setattr(owner, part, fail)
+    status, text = command("check specs.py:Stuck --no-proof")
+    assert status == 3
+    assert "a start seems stuck" in text.partition("INCONCLUSIVE")[2]
 
 
 def test_the_status_stays_if_the_effort_runs_out(command, monkeypatch):

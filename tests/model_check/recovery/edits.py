@@ -41,7 +41,7 @@ class SilentFollower(Raft, variant=True):
 
 
 class NoHeartbeats(Raft, variant=True):
-    """fewer_faults: a follower learns of the last commit only from a request for a third node."""
+    """never: a follower does not learn of the last commit from a request for a third node."""
 
     @action
     def append_entries(self, n: Node, peer: Node, last: Index) -> None:
@@ -227,7 +227,7 @@ class Licence:
 
 
 class NeedsItsLicence(Raft, variant=True):
-    """recovers: an action takes a member of a large set, which is a disk and not a network."""
+    """needs_declaration: an action takes a member of a large set, which may be a network."""
 
     licences: Set[Licence]
 
@@ -247,6 +247,12 @@ class NeedsItsLicence(Raft, variant=True):
         super().client_request(n, v)
 
 
+class KeepsItsLicence(NeedsItsLicence):
+    """recovers: the same set is declared to be durable."""
+
+    recovery_check = Recovery(durable=("licences",))
+
+
 class LosesItsLicence(NeedsItsLicence, variant=True):
     """never: the same set is declared to hold messages."""
 
@@ -263,7 +269,7 @@ class EveryThirdBallotProposes(Paxos, variant=True):
 
 
 class CrashesThenRestarts(Raft, variant=True):
-    """not_covered: a node that waits for its restart is down, and not stuck."""
+    """unconfirmed: a node that waits for its restart may be down, and not stuck."""
 
     is_down: Volatile[Map[Node, bool]]
 
@@ -302,3 +308,38 @@ class CrashesThenRestarts(Raft, variant=True):
     def advance_commit(self, n: Node, i: Index) -> None:
         require(not self.is_down[n])
         super().advance_commit(n, i)
+
+
+class DeclaresItsCrashes(CrashesThenRestarts):
+    """recovers: it has the line that the report of its parent suggests."""
+
+    recovery_check = Recovery(down="is_down")
+
+
+class RenamesItsTimer(SilentFollower, variant=True):
+    """never: the new action is a timer, so no election gets around the bug."""
+
+    dropped_actions = ("timeout",)
+
+    @action
+    def start_election(self, candidate: Node) -> None:
+        super().timeout(candidate)
+
+
+class OpensItsTerm(Raft, variant=True):
+    """recovers: the leader's no-op is no request of a client."""
+
+    @action
+    def append_no_op(self, n: Node, v: Value) -> None:
+        require(self.last_term(n) < self.current_term[n])
+        super().client_request(n, v)
+
+
+class KeepsItsFirstValue(multi_paxos.MultiPaxos, variant=True):
+    """recovers: but not with two values, since an acceptor never votes for another one."""
+
+    @action
+    def phase_2b(self, a: Acceptor, m: multi_paxos.Accept) -> None:
+        old = self.max_vote[a, m.slot]
+        require(old is None or old.value == m.value)
+        super().phase_2b(a, m)

@@ -48,7 +48,7 @@ def test_which_shipped_specs_are_checked():
 
 @pytest.mark.parametrize(
     ("name", "starts"),
-    [("raft", [10_956]), ("paxos", [563]), ("multi-paxos", [13_353, 19_572])],
+    [("raft", [10_956]), ("paxos", [563]), ("multi-paxos", [13_353, 563, 19_572])],
 )
 def test_a_shipped_spec_recovers(name, starts):
     results = results_of(find_protocol(name))
@@ -89,6 +89,11 @@ def test_a_new_guard_is_explained_at_the_leader():
 def test_each_switch_is_also_checked_while_it_is_on():
     off, on = results_of(edits.StuckWithSwitch)
     assert (off.finding, on.finding) == (Finding.RECOVERS, Finding.NEVER)
+
+
+def test_multi_paxos_is_also_checked_with_two_values():
+    one, two = results_of(edits.KeepsItsFirstValue)
+    assert (one.finding, two.finding) == (Finding.RECOVERS, Finding.NOT_WITHIN_BOUNDS)
 
 
 @pytest.mark.long

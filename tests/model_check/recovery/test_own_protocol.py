@@ -6,6 +6,7 @@ from functools import cache
 import pytest
 
 from ionian import Channels, Map, Protocol, Recovery, Scope, Sort, State, action, require
+from ionian.errors import InternalError
 from ionian.model_check.explore.certify.checker.claim import Rejected
 from ionian.model_check.explore.common.effort import EFFORT_SPENT
 from ionian.model_check.recovery import certificate, search
@@ -53,7 +54,7 @@ def is_stuck(larger, start, live):
 
 
 class Durable(Primary):
-    recovery_check = Recovery(nodes=Node, goal="all_have_finished")
+    recovery_check = Recovery(nodes=Node, goal="all_have_finished", durable=("copies", "acks"))
 
 
 class Unprompted(Primary):
@@ -107,20 +108,19 @@ def test_never_names_the_guard_and_the_live_nodes():
     assert result.to_json().keys() == check_recovery(primary()).to_json().keys()
 
 
-def test_a_set_is_emptied_only_if_it_is_declared():
+def test_a_durable_set_is_not_emptied():
     assert check_recovery(primary(Unprompted, sends_once=1)).finding is Finding.NEVER
     result = check_recovery(primary(Durable, sends_once=1))
-    assert (result.finding, result.lost, result.kept) == (Finding.RECOVERS, (), ("copies", "acks"))
+    assert (result.finding, result.lost, result.kept) == (Finding.RECOVERS, (), ())
 
 
-def test_a_rejected_certificate_raises_no_alarm(monkeypatch):
+def test_a_rejected_certificate_is_an_internal_error(monkeypatch):
     def reject(*_, **__):
         raise Rejected("it is malformed")
 
     monkeypatch.setattr(certificate.Checker, "run", reject)
-    result = check_recovery(primary(node=3, sends_once=1))
-    assert (result.finding, result.alarm) == (Finding.NOT_COVERED, None)
-    assert "certificate is rejected" in result.reason
+    with pytest.raises(InternalError, match="stuck start is rejected: it is malformed"):
+        check_recovery(primary(node=3, sends_once=1))
 
 
 def test_without_enough_effort_nothing_is_claimed():
