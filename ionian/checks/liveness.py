@@ -11,6 +11,7 @@ from dataclasses import replace
 from ionian.language.declarations.recovery import Recovery
 from ionian.language.introspection.replacements import is_dropped, possible_successors
 from ionian.language.parsing.recovery import Outdated, checks_recovery, parse_recovery
+from ionian.language.parsing.recovery_roles import listing
 from ionian.model_check.checking.scope_plan import nearest_allowed, with_switch
 from ionian.model_check.prove_liveness.model_checking import Checked, check_theorems
 from ionian.model_check.prove_liveness.parsing import fairness_of_class, selected, statements_of
@@ -104,9 +105,10 @@ def _about_lost_roles(theorem: Theorem, inherited: InheritedTheorems) -> Iterato
         successors = possible_successors(spec, action)
         if successors and with_a_role.isdisjoint(successors):
             what = f"the theorem assumes something about the dropped {action}, but not about"
+            ends = listing("dropped_roles", [action])
             fix = (
                 "list one that must happen in `weakly_fair`, and one that must end in "
-                f'`Recovery(faults=...)`; for neither, write `Recovery(dropped_roles=("{action}",))`'
+                f"`Recovery(faults=...)`; for neither, write `Recovery({ends})`"
             )
             yield Caveat("assumed", what, tuple(successors), fix, "not_green")
 

@@ -48,7 +48,7 @@ class NodeOfAction:
         if name is None or not self.field:
             return name
         type_ = name.type.field_type(self.field) if isinstance(name.type, RecordType) else None
-        return type_ and ir.Field(type=type_, record=name, name=self.field)
+        return None if type_ is None else ir.Field(type=type_, record=name, name=self.field)
 
 
 def read_all(texts: Sequence[str]) -> tuple[NodeOfAction, ...]:
@@ -111,7 +111,7 @@ def _takes_a_message(action: ir.Action) -> bool:
 
 
 def refuse_lost_roles(declared: Recovery, cls: type) -> None:
-    """Raise SpecError for a role without an heir, unless no action may do the dropped one's work."""
+    """Raise SpecError for a role without an heir, if some action may do the dropped one's work."""
     holders = {
         "request": (declared.request,),
         "timers": declared.timers,

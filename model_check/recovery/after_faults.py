@@ -60,7 +60,7 @@ class AfterFaults:
         self._has_requested = ir.Read(type=BOOL, variable=HAS_REQUESTED)
         self._goal = self._call(whole, recovery.goal)
         self._has_leader = recovery.has_leader and self._call(whole, recovery.has_leader)
-        self.stops_a_live_node = recovery.is_down and self._of_a_live_node(whole, recovery.is_down)
+        self.stops_a_live_node = self._of_a_live_node(whole, recovery.is_down)
         """Whether `down` is true of a live node. None if the spec can stop no node."""
         self._conditions = (self._goal, self._has_leader or TRUE, self.stops_a_live_node or TRUE)
         self.spec = without_history(whole, unread_history(whole.ir, *self._conditions))
@@ -84,7 +84,9 @@ class AfterFaults:
             raise Undecided(f"`{helper.name}` reads `{min(missing)}`, which is switched off")
         return call_here
 
-    def _of_a_live_node(self, whole: Protocol, is_down: ir.Helper) -> ir.Expr | None:
+    def _of_a_live_node(self, whole: Protocol, is_down: ir.Helper | None) -> ir.Expr | None:
+        if is_down is None:
+            return None
         node = ir.Binder("__node", self.recovery.nodes, ir.SetDomain(self._live))
         call = ir.Call(type=BOOL, helper=is_down, arguments=(node.as_name,))
         found = at_switches(whole.context.constants, exists((node,), call))
@@ -111,10 +113,12 @@ class AfterFaults:
     def delivery(self) -> Delivery:
         """The actions, as far as they depend on who gets which message."""
         spec = self.spec.ir
-        # Between two nodes, a message can reach only the other one.
-        addressed = addressed_sets(spec, self.recovery) if self._has_bystanders else []
+        addressed = addressed_sets(spec, self.recovery)
+        if not self._has_bystanders:
+            # No node of Raft sends to itself or takes its own message, so only the other one can.
+            addressed = [n for n in addressed if not is_shipped(spec.variable(n).place.file)]
         if addressed or self.declared.remembered:
-            spec = self._bare.ir
+            spec = self.without_properties.ir
         return Delivery(spec, self.recovery, self.participants, addressed)
 
     def without_actor(self) -> list[str]:
@@ -151,12 +155,9 @@ class AfterFaults:
         )
         return normalized(with_ir(self.spec, new), cover=True)
 
+    @functools.cached_property
     def without_properties(self) -> Protocol:
         """The protocol whose reachable states are the starts. CPython can run it."""
-        return self._bare
-
-    @functools.cached_property
-    def _bare(self) -> Protocol:
         bare = replace(self.spec.ir, properties=(), refinements=())
         return normalized(with_ir(self.spec, bare), cover=True)
 

@@ -133,7 +133,7 @@ def _searched(check: StartSearch, after: Trace | None) -> tuple[int, Confirmed |
         if after is None and not len(starts):
             raise Undecided("in every state, `down` is true of a node of each quorum")
         stuck = check.first_stuck(starts)
-    return len(starts), stuck and confirmed(check, stuck, after)
+    return len(starts), None if stuck is None else confirmed(check, stuck, after)
 
 
 def _mark_of_crashes(check: StartSearch, found: Confirmed) -> DownMark | None:

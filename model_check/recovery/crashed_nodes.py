@@ -6,7 +6,7 @@ node that the spec has stopped for good.
 """
 
 import itertools
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -42,11 +42,7 @@ def crash_in(after_faults: AfterFaults, run: Trace, live: Live, later: Sequence[
     end = run.states[-1]
     for node in (nodes[number] for number in sorted(live)):
         fault = _reviving_fault(node, end, after_faults)
-        marks = [
-            m
-            for m in _marks_of(node, run, after_faults)
-            if fault or m in _of_faults(run, after_faults)
-        ]
+        marks = _marks_of(node, run, after_faults, is_revived=bool(fault))
         mark = next((m for m in marks if _stops(m, node, run, later, after_faults)), None)
         if fault or mark:
             return Crash(fault, mark)
@@ -75,28 +71,24 @@ def _has(mark: DownMark, value: Any, node: int) -> bool:
     return bool((entry.name if isinstance(mark.value, str) else entry) == mark.value)
 
 
-def _marks_of(node: Any, run: Trace, after_faults: AfterFaults) -> list[DownMark]:
-    """The marks that a run has given to a node. No shipped spec has a variable for that."""
-    number = sort_key(node)
-    return [
-        mark
-        for mark in possible_marks(after_faults.spec.ir, after_faults.recovery.nodes)
-        if not is_shipped(mark.variable.place.file)
-        and _has(mark, run.states[-1][mark.variable.name], number)
-        and not _has(mark, run.initial[mark.variable.name], number)
-    ]
+def _marks_of(
+    node: Any, run: Trace, after_faults: AfterFaults, *, is_revived: bool
+) -> Iterator[DownMark]:
+    """The marks that a crash may have given to a node.
 
-
-def _of_faults(run: Trace, after_faults: AfterFaults) -> list[DownMark]:
-    """The marks whose variable a fault of a run changes, or a step that changes nothing else."""
+    A crash is a fault, or a step that changes nothing else. If a fault revives the node, any step
+    may have been one, but the variables of a shipped spec, such as the role, are no such marks.
+    """
     spec = after_faults.spec.ir
-    changed = set[str]()
-    for step, _ in run.steps:
-        written = _written_by(spec.action(step.action))
-        if step.action in after_faults.declared.faults or len(written) == 1:
-            changed |= written
-    marks = possible_marks(spec, after_faults.recovery.nodes)
-    return [mark for mark in marks if mark.variable.name in changed]
+    for mark in possible_marks(spec, after_faults.recovery.nodes):
+        has = [_has(mark, state[mark.variable.name], sort_key(node)) for state in run.states]
+        if has[0] or not has[-1]:
+            continue
+        last_without = max(position for position, is_marked in enumerate(has) if not is_marked)
+        action = spec.action(run.steps[last_without][0].action)
+        is_crash = action.name in after_faults.declared.faults or len(_written_by(action)) == 1
+        if is_crash or (is_revived and not is_shipped(mark.variable.place.file)):
+            yield mark
 
 
 def _stops(
@@ -107,13 +99,11 @@ def _stops(
     states = [run.states[-1], *later]
 
     def unmarked(state: State) -> State:
-        old = state[name]
-        new = (
-            Map({**dict(old.items()), node: run.initial[name][node]})
-            if mark.variable.keys
-            else old ^ {node}
-        )
-        values = dict(state.items()) | {name: new}
+        values = dict(state.items())
+        if mark.variable.keys:
+            values[name] = Map({**dict(state[name].items()), node: run.initial[name][node]})
+        else:
+            values[name] ^= {node}
         return State(tuple(values), tuple(values.values()))
 
     if any(_can_act(node, state, after_faults) for state in states):

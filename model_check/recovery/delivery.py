@@ -2,7 +2,7 @@
 
 Two kinds of sets hold messages that some live node must not see. A `remembered` set keeps its lost
 members, and a set to which an action with `addressees` adds holds messages for other nodes. A
-further variable says who has which message. A node always knows what it has sent itself.
+further variable says who has which message. A node also knows what it has sent itself.
 
 Each guard is then tested twice: with the whole set, and with the members that the node knows of.
 The first test keeps every prohibition, such as "one value per ballot". The second one keeps a
@@ -173,8 +173,11 @@ class _Action:
                 case ir.SetDomain(set=ir.Read(variable=name)) if name in self.sets:
                     if self._may_be_a_resend(name):
                         self._note_unchecked()
-                    else:
+                    elif name in self.delivery.recovery.declared.remembered:
                         yield ir.Require(condition=self._knows(name, parameter.as_name))
+                    else:
+                        arrived = self.delivery.has_arrived(name, parameter.as_name, self.nodes)
+                        yield ir.Require(condition=arrived)
 
     def _may_be_a_resend(self, name: str) -> bool:
         declared = self.delivery.recovery.declared
@@ -210,8 +213,9 @@ class _Action:
         done = [new for statement in body for new in self._statement(statement)]
         # The second value may be undefined, so evaluate it only if a test needs it.
         for position, let in reversed(list(enumerate(done))):
-            is_second = isinstance(let, ir.Let) and _name_of(let) in self.second.values()
-            if is_second and not any(uses(later, let.name) for later in done[position + 1 :]):
+            if not isinstance(let, ir.Let) or _name_of(let) not in self.second.values():
+                continue
+            if not any(uses(later, let.name) for later in done[position + 1 :]):
                 del done[position]
         return tuple(done)
 

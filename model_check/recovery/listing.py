@@ -45,7 +45,7 @@ def starts_in_boxes(
     after_faults: AfterFaults, live_sets: Sequence[Live], limits: Options
 ) -> Starts | None:
     """All starts, from exact boxes. None if boxes do not suit the spec."""
-    protocol = after_faults.without_properties()
+    protocol = after_faults.without_properties
     if "eager" not in protocol.default_reductions:
         return None
     options = replace(_options(protocol, after_faults, limits), boxes=True, certify=True)
@@ -131,7 +131,7 @@ class EarlyStates(CoveringSearch):
     """The first states of a search with covering. Unlike boxes, it knows a run to each."""
 
     def __init__(self, after_faults: AfterFaults, limits: Options, max_states: float) -> None:
-        protocol = after_faults.without_properties()
+        protocol = after_faults.without_properties
         super().__init__(protocol, _options(protocol, after_faults, limits))
         self.after_faults = after_faults
         self.frontier = recorded = _Recorded(max_states)

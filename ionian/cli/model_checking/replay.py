@@ -84,7 +84,8 @@ def replay(
         problem = f"the run does not violate {trace.violates}"
         return _refuse(out, f"{file}: each step is right, but {problem}", html_file)
     show_broken_lemmas(trace, broken_lemmas)
-    write_counterexample(None, html_file, protocol, trace)
+    # A stuck run brings its finding along, which saves the page a second search.
+    write_counterexample(None, html_file, protocol, found.run if found and found.stuck else trace)
     steps = f"{counted(len(trace.steps), 'step')} of {trace.origin.spec}"
     were = "was" if len(trace.steps) == 1 else "were"
     print_verdict(out, "valid", f"{steps} {were} checked again")

@@ -1,6 +1,6 @@
 """Pre-Vote (Ongaro's dissertation, section 9.6)."""
 
-from ionian import Map, Set, Volatile, action, is_quorum, record, require
+from ionian import Map, Recovery, Set, Volatile, action, is_quorum, record, require
 from ionian.spec.raft import Node, Raft, RequestVote, Role, Term
 
 
@@ -12,6 +12,8 @@ class PreVote:
 
 
 class WithPreVote(Raft, variant=True):
+    recovery_check = Recovery(messages=("polls", "pre_votes"))
+
     polls: Set[RequestVote]
     pre_votes: Set[PreVote]
     backers: Volatile[Map[Node, Set[Node]]]
@@ -32,6 +34,13 @@ class WithPreVote(Raft, variant=True):
         require(m in self.polls)
         require(n != m.candidate and m.term >= self.current_term[n] and self.up_to_date(n, m))
         self.pre_votes |= {PreVote(m.term, n, m.candidate)}
+
+    @action
+    def learn_term(self, n: Node, m: RequestVote) -> None:
+        """Without this step, a better log and a later term would refuse each other forever."""
+        require(m in self.polls)
+        require(m.term > self.current_term[n])
+        self.observe_term(n, m.term)
 
     @action
     def count_pre_vote(self, n: Node, m: PreVote) -> None:

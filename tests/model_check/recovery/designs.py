@@ -1,4 +1,4 @@
-"""Small designs for each rule of the definition. Each docstring begins with the expected finding."""
+"""Small designs for each rule of a recovery. Each docstring begins with the expected finding."""
 
 import enum
 
@@ -212,6 +212,12 @@ class TellsOne(Tells, variant=True):
     def tell(self, n: Node, peer: Node) -> None:
         require(peer == self.favourite)
         super().tell(n, peer)
+
+
+class TellsItself(TellsOne):
+    """never: of two nodes, the other one does not get what the source sends to itself."""
+
+    default_scope = Scope(node=2)
 
 
 class AlsoBroadcasts(TellsOne, variant=True):
