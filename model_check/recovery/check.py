@@ -12,7 +12,7 @@ from ionian.model_check.recovery.crashed_nodes import always_spares_a_quorum, is
 from ionian.model_check.recovery.result import Finding, RecoveryResult, Remedy, Undecided
 from ionian.model_check.recovery.starts import first_state, refuse_inner_maps
 from ionian.model_check.recovery.stuck_starts import OBSTACLES, StartSearch, reason_for
-from ionian.model_check.recovery.undeclared import received_from, undeclared_holders
+from ionian.model_check.recovery.undeclared import kept_holders, received_from
 from ionian.model_check.shared.running.trace import Origin, Trace
 from ionian.model_check.shared.words.caveats import Caveat, naming
 from ionian.model_check.shared.words.wording import listed
@@ -94,7 +94,7 @@ def _result(check: StartSearch, after: Trace | None) -> RecoveryResult:
         origin=Origin.of(check.protocol),
         finding=Finding.NOT_COVERED,
         lost=tuple(v.name for v in check.protocol.ir.variables if v.name in lost),
-        kept=tuple(v.name for v in undeclared_holders(check.own) if v.channels or not v.keys),
+        kept=kept_holders(check.own),
     )
     try:
         count, found = _searched(check, after)

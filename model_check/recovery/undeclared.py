@@ -3,32 +3,38 @@
 from collections.abc import Iterator
 
 from ionian.language import ir
-from ionian.language.types import RecordType, SetType, TupleType
+from ionian.language.types import RecordType, SeqType, SetType, TupleType
 from ionian.model_check.explore.prepare.reduction.directions import against
 from ionian.model_check.explore.prepare.reduction.findings import inlined
 from ionian.model_check.recovery.after_faults import AfterFaults
 from ionian.model_check.recovery.participants import accesses_of
 
 
-def undeclared_holders(after_faults: AfterFaults) -> list[ir.Variable]:
-    """The sets and channels that are in none of the lists of a `Recovery`."""
-    declared = after_faults.declared
-    listed = {*declared.remembered, *declared.durable}
-    others = (variable for variable in after_faults.kept if variable.name not in listed)
-    return [v for v in others if v.channels or isinstance(v.value_type, SetType)]
+def kept_holders(after_faults: AfterFaults) -> tuple[str, ...]:
+    """The undeclared sets, sequences and channels, apart from each node's own."""
+    return tuple(variable.name for variable in _undeclared(after_faults))
 
 
 def received_from(after_faults: AfterFaults) -> tuple[str, ...]:
-    """Those of them that one action adds to, and one receives from."""
-    holders = undeclared_holders(after_faults)
-    return tuple(v.name for v in holders if v.channels or _is_a_network(v, after_faults))
+    """Those of them that hold messages, as far as the actions show."""
+    holders = _undeclared(after_faults)
+    return tuple(v.name for v in holders if v.channels or _is_received_from(v, after_faults))
 
 
-def _is_a_network(variable: ir.Variable, after_faults: AfterFaults) -> bool:
+def _undeclared(after_faults: AfterFaults) -> Iterator[ir.Variable]:
+    declared = after_faults.declared
+    for variable in after_faults.kept:
+        if variable.name in (*declared.remembered, *declared.durable):
+            continue
+        is_holder = isinstance(variable.value_type, SetType | SeqType)
+        if variable.channels or (is_holder and _is_sent_to(variable.name, after_faults)):
+            yield variable
+
+
+def _is_received_from(variable: ir.Variable, after_faults: AfterFaults) -> bool:
     """A set of plain elements is the same as a map to bool, so only records count as messages."""
-    assert isinstance(variable.value_type, SetType)
-    members = variable.value_type.of
-    if not isinstance(members, RecordType) or not _is_sent_to(variable.name, after_faults):
+    members = variable.value_type.of if isinstance(variable.value_type, SetType) else None
+    if not isinstance(members, RecordType):
         return False
     actions = after_faults.spec.ir.actions
     domains = (parameter.domain for action in actions for parameter in action.parameters)
@@ -39,14 +45,14 @@ def _is_a_network(variable: ir.Variable, after_faults: AfterFaults) -> bool:
 
 
 def _is_sent_to(name: str, after_faults: AfterFaults) -> bool:
-    """A set for each node is an inbox only if other nodes change it."""
+    """Whether a step changes a variable, other than its own node's entry."""
     actions = after_faults.spec.ir.actions
     for action in (a for a in actions if any(name in ir.written(s) for s in a.body)):
         if name not in after_faults.local:
             return True
         nodes = (p.as_name for p in action.parameters if p.type == after_faults.recovery.nodes)
-        actor = next(nodes, None)
-        if any(each.variable == name and each.node != actor for each in accesses_of(action)):
+        own = next(nodes, None) or next(iter(after_faults.participants[action.name].acting), None)
+        if any(each.variable == name and each.node != own for each in accesses_of(action)):
             return True
     return False
 

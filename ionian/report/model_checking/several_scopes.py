@@ -93,15 +93,19 @@ def print_violation(
 
 
 def _print_stuck(out: Console, found: CheckResult, stuck: RecoveryResult, *, full: bool) -> None:
-    """Print the alarm, and then what is known about safety."""
+    """Print the alarm, and what is known about safety.
+
+    The other findings come first, so that they cannot push the verdict off the screen.
+    """
     print_walks(out, found.walked)
-    out.print()
-    print_alarm(out, stuck, full=full)
-    safety = f"safety holds in {counted(len(found.passed), 'scope')}"
-    put(out, safety + ", and is proved" * found.is_proved, 0, style="dim")
     for caveat in found.caveats:
         if not caveat.routine:
             print_finding(out, str(caveat))
+    out.print()
+    print_alarm(out, stuck, full=full)
+    safety = f"safety holds in {counted(len(found.passed), 'scope')}"
+    proof = ", but the proof breaks" if found.lost else ", and is proved" * found.is_proved
+    put(out, safety + proof, 0, style="dim")
 
 
 def print_outcome(

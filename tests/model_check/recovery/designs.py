@@ -275,6 +275,35 @@ class UndeclaredButRepeated(Votes):
     recovery_check = Recovery(nodes=Node, goal="all_know")
 
 
+class UndeclaredInbox(Protocol):
+    """needs_declaration: a set for each node, to which the others add."""
+
+    default_scope = Scope(node=2)
+    recovery_check = Recovery(nodes=Node, goal="is_heard")
+    has_sent: bool
+    heard: Map[Node, Set[News]]
+    inbox: Map[Node, Set[News]]
+
+    def init(self) -> None:
+        self.has_sent = False
+        self.heard = {n: Set() for n in Node}
+        self.inbox = {n: Set() for n in Node}
+
+    @action
+    def send(self, n: Node, peer: Node) -> None:
+        require(not self.has_sent)
+        self.has_sent = True
+        self.inbox[peer] |= {News(n)}
+
+    @action
+    def hear(self, n: Node, m: News) -> None:
+        require(m in self.inbox[n])
+        self.heard[n] |= {m}
+
+    def is_heard(self) -> bool:
+        return any(len(self.heard[n]) > 0 for n in Node)
+
+
 class UndeclaredWire(Protocol):
     """needs_declaration: a channel."""
 

@@ -46,6 +46,7 @@ def test_a_design(name):
         ("VotesOnce", {'durable=("votes",)': "recovers"}),
         ("UndeclaredVotes", {'messages=("votes",)': "never", 'durable=("votes",)': "recovers"}),
         ("UndeclaredWire", {'messages=("wire",)': "never", 'durable=("wire",)': "recovers"}),
+        ("UndeclaredInbox", {'messages=("inbox",)': "never", 'durable=("inbox",)': "recovers"}),
         ("Crashes", {'down="not is_up"': "recovers"}),
         ("Reboots", {'down="status == DOWN"': "recovers"}),
         ("Forgets", {"spare=Scope(shard=0)": "never"}),

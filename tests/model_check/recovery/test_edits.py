@@ -55,7 +55,7 @@ def test_a_shipped_spec_recovers(name, starts):
     assert [(each.finding, each.starts) for each in results] == [
         (Finding.RECOVERS, count) for count in starts
     ]
-    assert {each.max_down for each in results} == {1}
+    assert {(each.max_down, each.assumed) for each in results} == {(1, ())}
 
 
 @pytest.mark.long
