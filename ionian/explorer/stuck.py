@@ -27,9 +27,11 @@ class StuckCluster:
         self._protocol = protocol
         self._recovery = parse_recovery(type(protocol), Protocol)
         self._declared = self._recovery.declared
-        self._faults = AfterFaults(protocol, self._recovery)
         nodes = elements_of(self._recovery.nodes, protocol.context.sizes)
         self._live = frozenset(node for node in nodes if str(node) in alarm.live)
+        numbers = frozenset(k for k, node in enumerate(nodes) if node in self._live)
+        self._faults = AfterFaults(protocol, self._recovery, [numbers])
+        self._lost = {*self._declared.messages, *alarm.undeclared}
         self._start = alarm.trace.states[-1]
         self._real = self._start
         self._has_requested = False
@@ -110,7 +112,7 @@ class StuckCluster:
         return self._without_messages(real) == self._without_messages(shown)
 
     def _without_messages(self, state: State) -> State:
-        lost = self._declared.messages
+        lost = self._lost
         values = {name: _emptied(each) if name in lost else each for name, each in state.items()}
         return State(tuple(values), tuple(values.values()))
 

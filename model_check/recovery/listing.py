@@ -29,7 +29,7 @@ from ionian.model_check.recovery.scopes import Live
 from ionian.model_check.recovery.starts import Starts, distinct_rows
 from ionian.model_check.shared.running.evaluation import outcome
 from ionian.model_check.shared.running.trace import Origin, Trace
-from ionian.spec.language import Protocol, State, Step
+from ionian.spec.language import Map, Protocol, State, Step
 
 _ROWS_PER_MICROSECOND = 2
 _COPIES_OF_ROWS = 6
@@ -45,7 +45,7 @@ def starts_in_boxes(
     after_faults: AfterFaults, live_sets: Sequence[Live], limits: Options
 ) -> Starts | None:
     """All starts, from exact boxes. None if boxes do not suit the spec."""
-    protocol = after_faults.without_properties()
+    protocol = after_faults.without_properties
     if "eager" not in protocol.default_reductions:
         return None
     options = replace(_options(protocol, after_faults, limits), boxes=True, certify=True)
@@ -131,7 +131,7 @@ class EarlyStates(CoveringSearch):
     """The first states of a search with covering. Unlike boxes, it knows a run to each."""
 
     def __init__(self, after_faults: AfterFaults, limits: Options, max_states: float) -> None:
-        protocol = after_faults.without_properties()
+        protocol = after_faults.without_properties
         super().__init__(protocol, _options(protocol, after_faults, limits))
         self.after_faults = after_faults
         self.frontier = recorded = _Recorded(max_states)
@@ -186,6 +186,25 @@ def replayed(protocol: Protocol, first: State, steps: Sequence[Step]) -> Trace |
         state = after
         taken.append((step, state))
     return Trace(Origin.of(protocol), first, tuple(taken))
+
+
+def replayed_in(larger: Protocol, trace: Trace) -> Trace | None:
+    """A run in a larger scope, so that its end is reachable there. None if it is not possible."""
+    steps = [step for step, _ in trace.steps]
+    for initial in larger.initial_states(any_history=True):
+        if _extends(initial, trace.initial) and (run := replayed(larger, initial, steps)):
+            return run
+    return None
+
+
+def _extends(larger: State, smaller: State) -> bool:
+    """Whether a state of a larger scope differs only by the entries for new keys."""
+    return all(
+        set(smaller[name].items()) <= set(value.items())
+        if isinstance(value, Map)
+        else smaller[name] == value
+        for name, value in larger.items()
+    )
 
 
 def _shortened(protocol: Protocol, trace: Trace, view: Callable[[State], object]) -> Trace:

@@ -1,6 +1,6 @@
 """The verdict on a stuck run in words, for the explorer and for a saved page."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ionian.language import ir
 from ionian.language.parsing.recovery import parse_recovery
@@ -11,7 +11,7 @@ from ionian.model_check.shared.running.itf import Json
 from ionian.model_check.shared.words.wording import listed, summary_of
 from ionian.report.counterexamples.guard_sentences import Reason, in_words
 from ionian.report.counterexamples.plain_words import words
-from ionian.report.counterexamples.stuck_run import assumptions, headline
+from ionian.report.counterexamples.stuck_run import assumptions, causes, headline
 from ionian.spec.language import Protocol
 
 _MAX_GUARDS = 3
@@ -32,7 +32,8 @@ class StuckWords:
     Attributes:
         assumed: Who is down, and what is lost.
         goal: What it would mean to recover.
-        rest: The blocked actions whose guards tell little, or else that none is blocked.
+        rest: The blocked actions whose guards tell little, or else that none is blocked. Then the
+            edits that may be the cause.
     """
 
     headline: str
@@ -55,8 +56,10 @@ def stuck_in_words(protocol: Protocol, result: RecoveryResult, when: str) -> Stu
     rest = ""
     if others := [_named(each) for each in alarm.blocked if each not in explained]:
         rest = f"{listed(others)} {never}{', either' if explained else ''}."
-    elif not explained:
+    elif alarm.following_states and not explained:
         rest = "Each action remains possible, but no run reaches the goal."
+    further = causes(replace(alarm, blocked=(), hindered=()))  # the guards have their own words
+    rest = " ".join([rest, *(f"{each[0].upper()}{each[1:]}." for each in further)]).strip()
     assumed = assumptions(alarm, when=when)
     if result.kept:
         kept = listed(f"`{name}`" for name in result.kept)
