@@ -49,7 +49,7 @@ GROUPS = {
         """,
     "Cluster": """
         initial-cluster initial-cluster-state initial-cluster-token election-timeout restore skip
-        on-difference accept-replay
+        salvage on-difference accept-replay
         """,
     "Addresses": """
         host advertise-client-urls listen-client-http-urls listen-metrics-urls

@@ -7,15 +7,18 @@ both. etcdctl requires that length, and does not look further.
 import asyncio
 import hashlib
 import os
-from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
+from collections.abc import AsyncIterator, Awaitable, Callable, Collection, Iterator
 from pathlib import Path
 from typing import BinaryIO
 
 from ionian.platforms.own_files import FileKind
+from ionian.platforms.syncing import sync_file
 from ionian.service.etcd.api import messages as pb
 from ionian.service.etcd.api.errors import CallError, Code
 from ionian.service.etcd.services.member import Member
+from ionian.service.etcd.store.store import Store
 from ionian.service.replica.errors import DiskError
+from ionian.service.replica.member.offline import salvaging
 
 _BLOCK_BYTES = 512
 _DIGEST_BYTES = 32
@@ -80,6 +83,17 @@ def _responses(file: BinaryIO) -> Iterator[bytes]:
         digest.update(blob)
         yield pb.SnapshotResponse(remaining_bytes=remaining, blob=blob).SerializeToString()
     yield pb.SnapshotResponse(blob=digest.digest()).SerializeToString()
+
+
+def salvage(folder: Path, saved: Path, skip: Collection[str]) -> None:
+    """Write such a file from the folder of a stopped replica. Raises ReplicaError or OSError."""
+    salvaging.salvage(Store(), folder, saved, skip=skip)
+    with saved.open("a+b") as file:
+        file.write(bytes(-file.tell() % _BLOCK_BYTES))
+        file.seek(0)
+        file.write(hashlib.file_digest(file, "sha256").digest())
+        file.flush()
+        sync_file(file.fileno())
 
 
 def unpack(saved: Path, backup: Path) -> None:

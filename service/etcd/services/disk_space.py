@@ -9,10 +9,6 @@ from pathlib import Path
 
 _MAX_RESERVE = 64 << 20
 """A small disk keeps a quarter of its size."""
-_BYTES_PER_SECOND = 256 << 20
-"""More than a member writes. So the disk is measured again before it can reach its reserve."""
-_MIN_PAUSE = 0.01
-_MAX_PAUSE = 0.5
 
 
 class DiskSpace:
@@ -39,7 +35,3 @@ class DiskSpace:
             if disk.total:  # some file systems report no size
                 free = disk.free if os.geteuid() else disk.total - disk.used
                 self._ceiling = finished + free - min(disk.total // 4, _MAX_RESERVE)
-
-    async def pause(self) -> None:
-        """Wait until the next measurement is due."""
-        await asyncio.sleep(min(max(self.room / _BYTES_PER_SECOND, _MIN_PAUSE), _MAX_PAUSE))

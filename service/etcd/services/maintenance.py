@@ -5,7 +5,7 @@ import asyncio
 from ionian.service.etcd.api import messages as pb
 from ionian.service.etcd.api.checks import check_enum
 from ionian.service.etcd.api.errors import CallError, Code, Error, EtcdError, unimplemented
-from ionian.service.etcd.services.member import QUARANTINED, Member
+from ionian.service.etcd.services.member import FULL_DISK, QUARANTINED, Member
 from ionian.service.etcd.store import commands, ranges
 from ionian.service.etcd.store.keyspace import SavedKeyspace, checksum
 from ionian.service.etcd.store.store import Store
@@ -29,6 +29,7 @@ class Maintenance:
         errors = [] if status.leader else [Error.NO_LEADER.text]
         errors += [f"memberID:{member} alarm:NOSPACE " for member in sorted(summary.alarms)]
         errors += [QUARANTINED] if status.quarantined else []
+        errors += [FULL_DISK] if self._member.is_short_of_space else []
         size = max(summary.size, 1)  # a zero is not sent, and etcd's clients always get a size
         return pb.StatusResponse(
             header=pb.ResponseHeader(revision=summary.revision),
@@ -112,8 +113,8 @@ class Maintenance:
     async def illness(self, *, ignores_space: bool, is_local: bool) -> str:
         """Why this member cannot serve; empty if it can. Unless `is_local`, a majority answers."""
         member = self._member
-        if member.summary.alarms and not ignores_space:
-            return "ALARM NOSPACE"
+        if (member.summary.alarms or member.is_short_of_space) and not ignores_space:
+            return "ALARM NOSPACE" if member.summary.alarms else FULL_DISK
         if member.is_quarantined.is_set() and not is_local:
             return QUARANTINED
         if not member.is_ready.is_set() or (member.leader is None and not is_local):

@@ -34,13 +34,13 @@ QUARANTINED = (
     "this member is quarantined, because its data differs from the majority's; replace it, or "
     "release it by a restart with --on-difference report"
 )
-_FULL_QUOTA = "the quota is used up: delete keys, compact, and disarm the alarm"
-_FULL_DISK = (
-    "the disk is almost full: free some space, or delete keys, compact, and run "
-    "`etcdctl defrag --cluster`; then disarm the alarm"
+FULL_DISK = (
+    "this member's disk is almost full, so it refuses the puts that do not fit: free some space, "
+    "or delete keys, compact, and run `etcdctl defrag`"
 )
 GLANCE = 0.1
 """Seconds between two looks at the quarantine."""
+_DISK_PAUSE = 0.25
 
 
 @dataclass(frozen=True)
@@ -132,6 +132,7 @@ class Member:
         """Set after three election timeouts without a leader, until there is one."""
         self.is_stopping = asyncio.Event()
         self.is_quarantined = asyncio.Event()
+        self.is_short_of_space = False
         self._disk = DiskSpace(folder)
         self._awaited = awaited
         self._bounded_version = commands.BOUNDED_VERSION
@@ -236,29 +237,40 @@ class Member:
                 await asyncio.sleep(self.limits.election_timeout)
 
     async def check_space(self, size: int) -> None:
-        """Refuse a request that would exceed the quota or the disk, and raise the alarm."""
+        """Refuse a request that would exceed the quota or the disk.
+
+        Only the quota raises the alarm. That stops all members, until an operator disarms it.
+        """
         # `apply` would refuse it too, but only after it has taken room in every log.
         if self.summary.alarms:
             is_active: bool = await self.replica.read(lambda store: bool(store.alarms))
             if is_active:  # it may have been disarmed at another member
                 raise EtcdError(Error.NO_SPACE)
+        if self.summary.size + size > self.limits.quota_bytes:
+            logger.warning("the quota is used up: delete keys, compact, and disarm the alarm")
+            with suppress(ReplicaError):
+                await self.submit(commands.SetAlarm(self.id, is_active=True))
+            raise EtcdError(Error.NO_SPACE)
         if size > self._disk.room:  # what is known may be from before a defragmentation
             await self._disk.measure()
-        is_over_quota = self.summary.size + size > self.limits.quota_bytes
-        if is_over_quota or size > self._disk.room:
-            await self._raise_alarm(_FULL_QUOTA if is_over_quota else _FULL_DISK)
+        if size > self._disk.room:
             raise EtcdError(Error.NO_SPACE)
 
     async def watch_disk(self) -> None:
-        """Raise the alarm when the disk is full, as by the writes at other members. Never ends."""
+        """Keep `is_short_of_space` up to date, forever."""
         while True:
             await self._disk.measure()
-            if self._disk.room < 0 and self.is_ready.is_set():
-                await self._raise_alarm(_FULL_DISK)
-            await self._disk.pause()
+            was_short = self.is_short_of_space
+            self.is_short_of_space = self._disk.room < self.limits.request_bytes
+            if self.is_short_of_space and not was_short:
+                logger.warning(FULL_DISK)
+                await self._stop_leading()
+            await asyncio.sleep(_DISK_PAUSE)
 
-    async def _raise_alarm(self, advice: str) -> None:
-        if self.id not in self.summary.alarms:
-            logger.warning(advice)
-            with suppress(ReplicaError):
-                await self.submit(commands.SetAlarm(self.id, is_active=True))
+    async def _stop_leading(self) -> None:
+        """A follower with a full disk can lag, but a leader would stop at the write that fails."""
+        status = self.replica.status()
+        others = set(status.voters) - {self.id, *status.unreachable}
+        if status.leader == self.id and others:
+            with suppress(ReplicaError, ValueError):
+                await self.replica.transfer_leadership(min(others))

@@ -270,6 +270,7 @@ class WatchStream:
                     self._count(-content.size)
                 else:
                     await send(content.SerializeToString())
+                del content  # else an idle stream would keep its last events
                 self._count(-_RESPONSE_COST)
                 await turn.share()
             self._has_queued.clear()

@@ -21,7 +21,6 @@ _PROTECTING = {
     r"AUTH_TOKEN": "simple",
     # Where the data is, and which cluster it belongs to. A file may hold any of these settings.
     r"WAL_DIR|CONFIG_FILE|DISCOVERY(_SRV|_TOKEN)?": "",
-    r"FORCE_NEW_CLUSTER": _OFF,
     r"PROXY": "off",
 }
 """Patterns of etcd's variables for security and durability, and of the values that ask for nothing.

@@ -60,7 +60,6 @@ class Flags:
     restore: Path | None = None
     skip: str = ""
     on_difference: OnDifference = "quarantine"
-    accept_replay: str = ""
 
 
 @dataclass(frozen=True)
@@ -95,7 +94,6 @@ class Config:
     restore: Path | None = None
     skip: tuple[str, ...] = ()
     on_difference: OnDifference = "quarantine"
-    accept_replay: tuple[str, ...] = ()
 
     @property
     def advertised_http_urls(self) -> tuple[Url, ...]:
@@ -108,7 +106,7 @@ def _check_restore(flags: Flags) -> None:
     """Only a first start needs the file of `--restore`."""
     if flags.restore is None or os.path.exists(flags.restore):
         return
-    if not os.path.exists(_data_dir(flags) / IDENTITY_FILE):
+    if not os.path.exists(data_dir(flags) / IDENTITY_FILE):
         fix = "name a file that `etcdctl snapshot save` has written"
         raise StartError(f"--restore {flags.restore}: the file does not exist; {fix}")
 
@@ -140,7 +138,7 @@ def configure(flags: Flags) -> Config:
     )
     return Config(
         name=flags.name,
-        data_dir=_data_dir(flags),
+        data_dir=data_dir(flags),
         client_urls=clients,
         advertised_urls=advertised,
         http_urls=http if http or flags.listen_client_urls else (_HTTP_URL,),
@@ -151,25 +149,18 @@ def configure(flags: Flags) -> Config:
         record=flags.record,
         retention=_retention(flags),
         restore=flags.restore,
-        skip=_skipped_entries(flags),
+        skip=skipped_entries(flags),
         on_difference=flags.on_difference,
-        accept_replay=_accepted_replays(flags),
     )
 
 
-def _accepted_replays(flags: Flags) -> tuple[str, ...]:
-    names = tuple(filter(None, flags.accept_replay.split(",")))
-    if not all(re.fullmatch(r"[0-9]+-[0-9a-f]{8}", name) for name in names):
-        right = "--accept-replay must be like 137-5d2e09af, as in the error that stopped the member"
-        raise StartError(f"{right}; got {flags.accept_replay!r}")
-    return names
-
-
-def _data_dir(flags: Flags) -> Path:
+def data_dir(flags: Flags) -> Path:
+    """The member's folder."""
     return flags.data_dir or Path(f"{flags.name}.ionian")
 
 
-def _skipped_entries(flags: Flags) -> tuple[str, ...]:
+def skipped_entries(flags: Flags) -> tuple[str, ...]:
+    """The values of `--skip`."""
     names = tuple(filter(None, flags.skip.split(",")))
     if not all(re.fullmatch(r"[0-9]+-[0-9a-f]{8}", name) for name in names):
         right = "--skip must be like 137-5d2e09af, as in the error that stopped the member"
@@ -297,7 +288,7 @@ def _peers(flags: Flags) -> Peers:
         cluster[name or str(url)] = url  # etcdctl prints members that never started without a name
     if cluster and flags.name not in cluster:
         raise StartError(f"--initial-cluster has no member {flags.name!r}; pass its --name")
-    if own is not None and os.path.exists(_data_dir(flags) / IDENTITY_FILE):
+    if own is not None and os.path.exists(data_dir(flags) / IDENTITY_FILE):
         cluster[flags.name] = own  # a member that has moved may keep its first --initial-cluster
     if own is not None and cluster.setdefault(flags.name, own) != own:
         other = f"--initial-cluster has {cluster[flags.name]}"

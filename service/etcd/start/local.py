@@ -30,7 +30,6 @@ _SHARED_FLAGS = {
     "restore",
     "skip",
     "on_difference",
-    "accept_replay",
 }
 
 

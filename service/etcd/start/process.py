@@ -36,7 +36,7 @@ _WORDS = {
 _SKIP = re.compile(r'skip=\["(.*?)"\]')
 
 
-def _reworded(text: str) -> str:
+def reworded(text: str) -> str:
     """Reword a replica's message for etcd operators, with ids as etcdctl shows them."""
     for ours, theirs in _WORDS.items():
         text = text.replace(ours, theirs)
@@ -46,11 +46,11 @@ def _reworded(text: str) -> str:
 
 class _Formatter(logging.Formatter):
     def formatMessage(self, record: logging.LogRecord) -> str:  # noqa: N802  # logging's name
-        record.message = _reworded(re.sub(r"^node \d+: ", "", record.message))
+        record.message = reworded(re.sub(r"^node \d+: ", "", record.message))
         return super().formatMessage(record)
 
     def formatException(self, ei: Any) -> str:  # noqa: N802  # logging's name
-        return _reworded(super().formatException(ei))
+        return reworded(super().formatException(ei))
 
 
 def run(
@@ -74,7 +74,7 @@ def run(
     try:
         uvloop.run(_until_stopped(config, on_ready, lifeline))
     except (ReplicaError, MemoryError) as error:
-        raise StartError(_reworded(described(error))) from None
+        raise StartError(reworded(described(error))) from None
 
 
 async def _until_stopped(

@@ -115,7 +115,6 @@ class _Server:
             snapshot_bytes=config.snapshot_bytes,
             record=config.record,
             skip=config.skip,
-            accept_replay=config.accept_replay,
             on_difference=config.on_difference,
             on_apply=self._notice,
             on_leader_change=lambda leader: self._member.notice_leader(leader),  # noqa: PLW0108  # `_member` is made later

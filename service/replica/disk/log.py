@@ -4,6 +4,7 @@ Each record is a MessagePack list of changes. The first record holds the whole s
 when the file was made. A node reads from a copy in memory.
 """
 
+import math
 from collections.abc import Sized
 
 from msgspec import DecodeError, Struct, msgpack
@@ -21,6 +22,8 @@ NAME = "raft-log"
 _KIND = b"IONIANLG"
 _RESERVE = 1 << 16
 """Zeros that are written ahead of small records. A sync is faster if the file does not grow."""
+_OVERHEAD = 16
+"""At most the bytes that an entry takes besides its command."""
 
 
 class _SetRoster(Struct, tag=1, array_like=True):
@@ -63,6 +66,10 @@ class Log:
         """The durable snapshot's index. After a compaction, `storage` is ahead until a sync."""
         self.torn_at: int | None = None
         """Where an unfinished write began, if the file was found with one."""
+        self.full_at = -math.inf
+        """When the disk last had no room for a leader's entries or snapshot."""
+        self._admitted = [0, 0]
+        """The bytes that `admits` has let pass between the last two syncs, and since."""
         self._queue: list[_Change] = []
         self._flushed = False
         self._file: File | None = None
@@ -114,6 +121,19 @@ class Log:
         self._file.sync()
         self.folder.sync()
 
+    def admits(self, entries: Entries) -> bool:
+        """Whether the disk has room for these entries, beside those that may still be unwritten."""
+        size = sum(map(len, entries.commands)) + _OVERHEAD * (len(entries.commands) + 4)
+        needed = size + sum(self._admitted)
+        is_reserved = self._end + needed <= self._reserved
+        folder = self.folder
+        if is_reserved or needed + 2 * _RESERVE <= folder.calls.free_bytes(folder.descriptor):
+            self._admitted[1] += size
+            self.full_at = -math.inf
+            return True
+        self.full_at = folder.system.monotonic()
+        return False
+
     def write(self, write: Write | Roster, /) -> None:
         """Queue a write. The file of a snapshot must be durable already."""
         if type(write) is Snapshot:  # it replaces all entries
@@ -156,6 +176,7 @@ class Log:
         self._show(self._queue)
         self._queue = []
         self._flushed = False
+        self._admitted = [self._admitted[1], 0]
 
     def crash(self, surviving: int, /) -> None:
         """Drop the queue."""

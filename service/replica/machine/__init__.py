@@ -32,5 +32,5 @@ Detecting divergence:
 - `state_hash.py`: its hash for all other comparisons. `compared_state.py`: what these hash.
 - `state_summary.py`: tells a real difference from one that may be harmless.
 - `snapshot_code.py`: keeps a change of `snapshot` from stopping a node.
-- `code_checksum.py`: notices that the user's code has changed since the last start.
+- `code_checksum.py`: notices a change of the user's code. `user_files.py`: finds that code.
 """

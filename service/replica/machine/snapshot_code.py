@@ -27,7 +27,7 @@ _WITH_VALUE = ("LOAD_SMALL_INT", "BINARY_OP", "COMPARE_OP", "IS_OP", "CONTAINS_O
 def checksum_of_snapshot(kind: type) -> int:
     """Read a class. None of its code runs."""
     functions = [each for each in _reach(kind)[0] if type(each) is FunctionType]
-    return crc32(ascii(sorted(_words_in(each.__code__) for each in functions)).encode())
+    return crc32(ascii(sorted(words_in(each.__code__) for each in functions)).encode())
 
 
 def strings_of_snapshot(kind: type) -> set[str]:
@@ -60,7 +60,7 @@ def _reach(kind: type) -> tuple[list[object], set[str]]:
 
 
 @lru_cache(maxsize=_MAX_VALUES)
-def _words_in(code: CodeType) -> list[str]:
+def words_in(code: CodeType) -> list[str]:
     """The names, constants and operators. The rest differs between versions of Python."""
     words: list[str] = []
     for step in dis.get_instructions(code):
@@ -87,7 +87,7 @@ def _names_in(code: CodeType, operations: tuple[str, ...]) -> list[str]:
 
 def _words_of_constant(value: object) -> list[str]:
     if isinstance(value, CodeType):
-        return _words_in(value)
+        return words_in(value)
     if isinstance(value, tuple | frozenset):
         words = [word for item in value for word in _words_of_constant(item)]
         return words if isinstance(value, tuple) else sorted(words)

@@ -144,7 +144,6 @@ PEER_TLS = "--peer-cert-file cert.pem --peer-key-file key.pem --peer-trusted-ca-
         ("--restore missing.db", "does not exist"),
         ("--restore ca.pem --initial-cluster-state existing", "--restore founds a new cluster"),
         ("--skip 137", "--skip must be like 137-5d2e09af"),
-        ("--accept-replay 137", "must be like 137-5d2e09af"),
         ("--name a=b", "--name must be"),
         ("--local 3 --name a", "--local sets --name itself"),
         ("--local 0", "1<=x<=9"),

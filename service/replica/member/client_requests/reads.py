@@ -293,7 +293,8 @@ class Reads:
         if self.early:
             self.early = [read for read in self.early if read in pending]
         for number, reads in list(self._rounds.items()):
-            if pending.keys().isdisjoint(reads):
+            reads[:] = [read for read in reads if read in pending]
+            if not reads:
                 del self._rounds[number]
 
     def _remark(self, read: _Read) -> str:

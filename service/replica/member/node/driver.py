@@ -188,10 +188,10 @@ class Driver:
             roster, self.node, place, self._roster_changed, self._meet, self._awaits_base
         )
         self._transfers = Transfers(
-            self.id,
-            self.log,
-            self.tasks,
-            dialing.patience,
+            id=self.id,
+            log=self.log,
+            tasks=self.tasks,
+            patience=dialing.patience,
             dial=lambda peer: self.peers.dial_for_snapshot(peer),  # noqa: PLW0108  # made below
             report=self._happen,
             deliver=self._deliver,
@@ -368,6 +368,9 @@ class Driver:
 
     def trouble(self) -> str:
         """Why this running node is unhealthy; empty if it is healthy."""
+        is_full = self.now() < self.log.full_at + 2 * self.settings.dialing.patience
+        if is_full and self.node.role is not Role.LEADER:
+            return "its disk is full, so it lags until there is room"
         busy_for = max(self.writer.busy_for(), self.log.folder.busy_for())
         is_hung = busy_for > 2 * max(self.settings.election_timeout, 1)
         return "its disk does not finish a write" if is_hung else ""
@@ -381,7 +384,7 @@ class Driver:
         return self.trouble() or self._wait_problem() or self._guard.explained_problem()
 
     def _wait_problem(self) -> str:
-        return "" if self.wait is None else self.wait.problem()
+        return "" if self.wait is None else self.wait.problem(self.admission.met.values())
 
     def may_take_extra_snapshot(self) -> bool:
         """Whether the node may take a snapshot when it closes or is idle."""
@@ -505,6 +508,8 @@ class Driver:
         has_entries = type(message) is AppendEntries and message.entries.terms
         if is_behind and (has_entries or type(message) is Proposal):
             return
+        if type(message) is AppendEntries and has_entries and not self.log.admits(message.entries):
+            return  # the leader repeats them, whereas a failed write would stop the node
         if not self.takes_commands and _brings_commands(message):
             return
         if self.wait is not None and type(message) is TimeoutNow:

@@ -183,24 +183,32 @@ class _ClientConnection:
         if not callable(getattr(machine, "query", None)):
             raise TypeError(f"{type(machine).__name__}.query is missing; clients read through it")
         question = self._codec.decode(frame.question)
+        loop = asyncio.get_running_loop()
+
+        def finish(work: LongWork[object]) -> bytes:
+            data = self._encoded(work.result())
+            loop.call_soon_threadsafe(self._count, frame.call, data)
+            return data
 
         def query(machine: Any) -> object:
             if not frame.waits:
                 self._check_backlog()
             answer = machine.query(question)
             if type(answer) is LongWork:
-                return LongWork(lambda: self._encoded(answer.result()))
-            if frame.waits:
-                return self._encoded(answer) if state_of(answer) else None
-            data = self._encoded(answer)
-            self._computed += len(data) - self._sizes.get(frame.call, 0)
-            self._sizes[frame.call] = len(data)
-            return data
+                return LongWork(partial(finish, answer))
+            keeps_waiting = frame.waits and not state_of(answer)
+            return self._count(frame.call, b"" if keeps_waiting else self._encoded(answer)) or None
 
         kind = Kind.WAITING if frame.waits else Kind.LINEARIZABLE
         result = self._driver.reads.add(query, frame.timeout, kind)
         self._driver.wake()
         return result
+
+    def _count(self, call: int, data: bytes) -> bytes:
+        if call in self._calls:
+            self._computed += len(data) - self._sizes.get(call, 0)
+            self._sizes[call] = len(data)
+        return data
 
     def _encoded(self, returned: object) -> bytes:
         self._codec.check_size(state_of(returned), MAX_ANSWER, "the result")

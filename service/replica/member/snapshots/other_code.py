@@ -9,7 +9,8 @@ A waiting node never leads. Otherwise it would send its commands to a follower t
 them, and that one may have the new code too. The spec is `spec/raft_family/snapshot_wait.py`.
 """
 
-from collections.abc import Collection
+import json
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from zlib import crc32
 
@@ -17,7 +18,7 @@ from ionian.impl.raft.members import without_members
 from ionian.service.replica.disk.log import Log
 from ionian.service.replica.errors import Diverged
 from ionian.service.replica.machine import entries
-from ionian.service.replica.machine.code_checksum import without_data
+from ionian.service.replica.machine.code_checksum import OF_FILES, rough_part
 from ionian.service.replica.roster import Roster
 
 WAITS = "its code has changed since its last commands, so it waits for the snapshot of a peer"
@@ -34,21 +35,20 @@ def last_command(log: Log, skip: Collection[str] = ()) -> int:
     return 0
 
 
-def ways_out(roster: Roster) -> str:
+def ways_out(roster: Roster, peers: Iterable[Roster] = ()) -> str:
     """What to do for a waiting node with this roster, if no peer has a snapshot."""
+    previous = "the previous code" + ("" if roster.code.accepted & OF_FILES else " and Ionian 0.14")
     # A node that has missed the commands does not wait, and would apply them with the new code.
-    back = "stop all nodes, start all with the previous code, and close them before you upgrade"
+    back = f"stop all nodes, start all with {previous}, and close them before you upgrade"
     risk = "To replay the commands with the new code, which may change their effects"
-    text = f'{back}. {risk}, pass accept_replay=["{_name(roster)}"]'
-    if without_data(roster.code.accepted) != without_data(roster.code.waiting):
-        return text
-    cause = "Only a constant or `apply_version` has changed"
-    return f"{text}. {cause}: if a global differs at each start, pass it to the constructor"
+    # The nodes' files may differ. One list must work for all of them.
+    names = sorted({_name(each) for each in (roster, *peers) if each.code.waiting})
+    return f"{back}. {risk}, pass accept_replay={json.dumps(names)}"
 
 
 def _name(roster: Roster) -> str:
-    """The value for `accept_replay`. It fits one change of the code, at all nodes."""
-    change = b"%d %d" % (roster.code.accepted, without_data(roster.code.waiting))
+    """The value for `accept_replay`. It fits one change of the code."""
+    change = b"%d %d" % (rough_part(roster.code.accepted), rough_part(roster.code.waiting))
     return f"{roster.version}-{crc32(change):08x}"
 
 
@@ -70,9 +70,9 @@ class Wait:
         index = last_command(log, skip)
         return cls(roster, index) if index else None
 
-    def problem(self) -> str:
+    def problem(self, peers: Iterable[Roster]) -> str:
         """What the node tells its callers, peers and clients."""
-        return f"{WAITS}. If none can give one, {ways_out(self.roster)}"
+        return f"{WAITS}. If none can give one, {ways_out(self.roster, peers)}"
 
     def error(self, log: Log) -> Diverged:
         """The error where no peer can help."""
