@@ -14,9 +14,10 @@ from benchmarks.archives import STORED, unpack
 from ionian import BlockingReplica, Diverged, NotApplied, Outdated, WrongFolder, salvage
 from ionian.objects import Dict, Lock, Objects, Queue
 from ionian.service.replica.disk import records
-from tests.service.replica.clusters import Journal, items, until, with_cluster
+from tests.service.replica.clusters import ANY_REPLAY, Journal, items, until, with_cluster
 from tests.service.replica.machine.test_defaults import Hundred, Thousand
 from tests.service.replica.member.test_changing_classes import Old, journal_of
+from tests.service.replica.member.test_other_code import accepted_in
 from tests.service.replica.member.test_withdrawn_releases import SECOND, jobs
 from tests.service.replica.two_releases.bank_program import Bank, Deposit, Rights
 from tests.service.replica.two_releases.mixed_clusters import assert_equal_states
@@ -123,7 +124,7 @@ async def test_the_classes_may_change_once_the_entries_of_0_3_0_are_compacted(cl
         await node.submit(Deposit("new"))
     await until(lambda: not any(map(replays_first_forms, cluster.values())))
     await cluster.kill(1, 2, 3)
-    await cluster.start(1, 2, 3, machine=NotedBank)
+    await cluster.start(1, 2, 3, machine=NotedBank, accept_replay=ANY_REPLAY)
     for node in cluster.values():
         assert (await node.submit(Noted("last", note="new")))[0].note == "new"
 
@@ -219,6 +220,31 @@ def test_the_notes_of_a_single_node_open(tmp_path, commit, source):
         options = {"folder": tmp_path / "new", "from_backup": tmp_path / "notes.backup"}
     with BlockingReplica(journal_of(Old)(), **options) as replica:
         assert replica.read(items) == [Old(text="in the snapshot"), Old(text="in the log", size=2)]
+
+
+JOURNAL_OF_0_14 = ["in the snapshot", "last"]
+
+
+def test_a_single_node_of_0_14_0_replays_only_if_that_is_accepted(tmp_path):
+    def read(name, **options):
+        with BlockingReplica(Journal(), folder=tmp_path / name, **options) as replica:
+            return replica.read(items)
+
+    unpack(STORED / "26ffad75" / "journals.tar.xz", tmp_path)
+    assert read("closed") == JOURNAL_OF_0_14
+    with pytest.raises(Diverged, match=r"previous code and Ionian 0\.14") as error:
+        read("killed")
+    assert read("killed", accept_replay=accepted_in(error.value)) == JOURNAL_OF_0_14
+
+
+@with_cluster
+async def test_killed_nodes_of_0_14_0_get_the_snapshot_of_a_peer(cluster):
+    """Only the snapshot of node 1 has the last command."""
+    unpack(STORED / "26ffad75" / "journals.tar.xz", cluster.root)
+    await cluster.start(2, 3)
+    assert all("waits for the snapshot" in node.status().error for node in cluster.values())
+    await cluster.start(1)
+    assert await cluster.agreed() == JOURNAL_OF_0_14
 
 
 @with_cluster

@@ -88,6 +88,8 @@ def test_an_incomplete_file_keeps_the_old_ones_in_use(tmp_path, caplog, name):
         ("ETCD_AUTO_TLS", "False", 0, "ignores"),
         ("ETCD_AUTO_TLS", "true", 2, "unset ETCD_AUTO_TLS"),
         ("ETCD_UNSAFE_NO_FSYNC", "true", 0, "ignores"),
+        ("ETCD_FORCE_NEW_CLUSTER", "true", 2, "--salvage saved.db"),
+        ("ETCD_FORCE_NEW_CLUSTER", "false", 0, "^$"),
         ("ETCD_WAL_DIR", "/wal", 2, "unset ETCD_WAL_DIR"),
         ("ETCD_\x1b[2J", "a", 0, r"ETCD_\\x1b"),
         ("ETCD_NAME", "b", 0, "--name overrides the variable ETCD_NAME"),
@@ -161,6 +163,7 @@ total = 24 << 20 if folder.name == "m1" else 1 << 30
 
 def usage(_=None):
     used = sum(file.stat().st_size for file in folder.glob("raft/*"))
+    used += (20 << 20) * (folder / "other program").exists()
     return types.SimpleNamespace(total=total, used=used, free=total - used)
 
 def write(self, descriptor, data, offset, write=Files.write):
@@ -179,23 +182,24 @@ main()
 """
 
 
+def with_small_disk(root, size):
+    """Only the disk of the first member is small."""
+    return Cluster((sys.executable, "-c", SMALL_DISK, "serve"), root, size)
+
+
+def fill(client):
+    for number in range(150):
+        client.Put(key=b"%d" % number, value=bytes(200_000))
+
+
 @pytest.mark.slow
-@pytest.mark.parametrize("size", [1, 2], ids=["its own writes", "writes at another member"])
-def test_a_full_disk_raises_the_alarm_and_leaves_a_way_out(tmp_path, size):
-    with Cluster((sys.executable, "-c", SMALL_DISK, "serve"), tmp_path, size) as cluster:
-        small = cluster.nodes[0]
-        with Client(cluster.nodes[-1].client) as client:
-
-            def fill():
-                for number in range(200):
-                    client.Put(key=b"%d" % number, value=bytes(200_000))
-
+def test_a_full_disk_leaves_a_way_out(tmp_path):
+    with with_small_disk(tmp_path, 1) as cluster:
+        (small,) = cluster.nodes
+        with Client(small.client) as client:
             for _ in range(40):  # the refused ones must not fill the log
-                assert "database space exceeded" in refusal(fill)[1]
-            assert [alarm.memberID for alarm in client.Alarm().alarms] == [
-                int(small.status()["header"]["member_id"])
-            ]
-        assert "the disk is almost full" in small.log.read_text()
+                assert "database space exceeded" in refusal(fill, client=client)[1]
+        until(lambda: "disk is almost full" in small.log.read_text())
         small.kill()
         cluster.start(small)
         until(lambda: page(small, "/readyz")[0] == 200)
@@ -204,6 +208,50 @@ def test_a_full_disk_raises_the_alarm_and_leaves_a_way_out(tmp_path, size):
             assert deleted.deleted > 60
             client.Compact(revision=deleted.header.revision)
             client.Defragment()
-            client.Alarm(action="DEACTIVATE", alarm="NOSPACE", memberID=deleted.header.member_id)
             client.Put(key=b"a", value=bytes(1_000_000))
+
+
+@pytest.mark.slow
+def test_a_member_that_is_short_of_space_stops_nobody_else_and_recovers(tmp_path):
+    with with_small_disk(tmp_path, 3) as cluster:
+        small, other, _ = cluster.nodes
+        with Client(small.client) as own, Client(other.client) as client:
+            if (leader := cluster.leader()) is not small:
+                with Client(leader.client) as at_leader:
+                    at_leader.MoveLeader(targetID=own.Status().header.member_id)
+            (tmp_path / small.name / "other program").touch()
+            until(lambda: cluster.leader() is not small)
+            assert "database space exceeded" in refusal(own.Put, key=b"a")[1]
+            assert page(small, "/health")[0] == 503
+            assert "disk is almost full" in own.Status().errors[0]
+            for number in range(40):  # more than its disk has left
+                client.Put(key=b"%d" % number, value=bytes(200_000))
             assert not client.Alarm().alarms
+            (tmp_path / small.name / "other program").unlink()
+            until(lambda: page(small, "/health")[0] == 200)
+            own.Put(key=b"a")
+            assert own.Range(**EVERYTHING, count_only=True).count == 41
+
+
+@pytest.mark.slow
+def test_the_last_member_gives_back_its_data(tmp_path, capsys, monkeypatch):
+    def said(*words):
+        status = run(["serve", *words])
+        return status, " ".join(capsys.readouterr().err.split())
+
+    monkeypatch.chdir(tmp_path)
+    salvage = ("--data-dir=m1", "--salvage=saved.db")
+    with Cluster(IONIAN, tmp_path, 3) as cluster, Client(cluster.nodes[0].client) as client:
+        for number in range(20):
+            client.Put(key=b"%d" % number)
+        assert "is locked" in said(*salvage)[1]
+        assert not os.path.exists("saved.db")
+    status, advice = said("--force-new-cluster")
+    assert (status, "--data-dir DIR --salvage saved.db" in advice) == (2, True)
+    assert "name its folder with --data-dir" in said("--salvage=saved.db")[1]
+    assert "leave out --local" in said(*salvage, "--local=3")[1]
+    assert said(*salvage) == (0, "")
+    assert "the file exists" in said(*salvage)[1]
+    restored = Cluster(IONIAN, tmp_path / "new", 1, f"--restore={tmp_path / 'saved.db'}")
+    with restored, Client(restored.nodes[0].client) as client:
+        assert client.Range(**EVERYTHING).count == 20

@@ -3,6 +3,7 @@ between.
 """
 
 import asyncio
+import tracemalloc
 from contextlib import asynccontextmanager
 from functools import wraps
 from itertools import product
@@ -11,7 +12,7 @@ from random import Random
 import pytest
 
 from ionian.service.etcd.api import messages as pb
-from ionian.service.etcd.services import events, watch_stream
+from ionian.service.etcd.services import watch_stream
 from ionian.service.etcd.services.member import Limits, Summary
 from ionian.service.etcd.services.range_index import Span, Spans
 from ionian.service.etcd.services.watch_stream import WatchStream
@@ -196,8 +197,8 @@ async def test_only_a_compaction_cancels_a_watcher_that_lags():
 @in_loop
 async def test_watchers_share_the_encoding_even_when_they_lag(monkeypatch):
     encoded = []
-    encode = events._encoded
-    monkeypatch.setattr(events, "_encoded", lambda *some: encoded.append(some) or encode(*some))
+    event = pb.Event
+    monkeypatch.setattr(pb, "Event", lambda **fields: encoded.append(fields) or event(**fields))
     async with started() as bench:
         for _ in range(500):
             await bench.create(key=b"p/", range_end=b"p0", prev_kv=True)
@@ -212,6 +213,43 @@ async def test_watchers_share_the_encoding_even_when_they_lag(monkeypatch):
             seen[response.watch_id] += revisions(response)
     assert seen == [list(range(2, 22))] * 500
     assert len(encoded) == 20
+
+
+LARGE = bytes(200_000)
+KEPT_ALIVE = {
+    "another key's value": ({}, lambda _: [put(b"other", value=LARGE), put(b"p/a")]),
+    "a replaced value": (
+        {"filters": ["NOPUT"]},
+        lambda _: [put(b"p/a", value=LARGE), deletion(b"p/a")],
+    ),
+    "a deleted key": (
+        {"filters": ["NOPUT"]},
+        lambda n: [put(b"p/%d" % n + LARGE), deletion(b"p/%d" % n + LARGE)],
+    ),
+}
+
+
+def deletion(key):
+    return commands.DeleteRange(pb.DeleteRangeRequest(key=key).SerializeToString())
+
+
+@pytest.mark.parametrize("what", KEPT_ALIVE)
+@in_loop
+async def test_a_stalled_watcher_keeps_no_more_than_its_limit(monkeypatch, what):
+    monkeypatch.setattr(watch_stream, "_LAG_BYTES", 1 << 20)
+    fields, writes = KEPT_ALIVE[what]
+    async with started() as bench:
+        await bench.create(key=b"p/", range_end=b"p0", **fields)
+        tracemalloc.start()
+        try:
+            for number in range(50):
+                bench.apply(put(b"p/b"), deletion(b"p/b"), *writes(number))
+                await turns()
+                bench.apply(commands.Compact(bench.store.keyspace.revision))
+            kept, _ = tracemalloc.get_traced_memory()
+        finally:
+            tracemalloc.stop()
+    assert kept < 4 << 20
 
 
 @pytest.mark.parametrize("seed", range(10))

@@ -11,6 +11,7 @@ from ionian import (
     BlockingClient,
     Client,
     CommandFailed,
+    LongWork,
     NotApplied,
     OutcomeUnknown,
     Replica,
@@ -84,6 +85,28 @@ async def test_many_large_answers_arrive_at_the_pace_of_the_link(virtual, monkey
     await client.submit(bytes(100_000))
     virtual.network.rate = 2e6
     assert await virtual.timed(asyncio.gather(*(client.read(0) for _ in range(40)))) < 2.5
+
+
+@pytest.mark.inside
+@pytest.mark.parametrize("call", ["read", "wait_for"])
+@in_virtual_time
+async def test_answers_that_a_member_holds_back_count_as_unread(virtual, monkeypatch, call):
+    class Large(Journal):
+        def query(self, _):
+            answers.append(bytes(100_000))
+            return LongWork(lambda: answers[-1]) if call == "read" else answers[-1]
+
+    answers = []
+    monkeypatch.setattr(client_port, "MAX_BACKLOG", 250_000)
+    await virtual.found(1, machine=Large)
+    monkeypatch.setattr(virtual.node(1).replica._driver.comparison, "confirms", lambda _: False)
+    ask = getattr(virtual.client(), call)
+    calls = []
+    for _ in range(10):
+        calls.append(ask(0, timeout=3))
+        await asyncio.sleep(0.1)
+    assert virtual.status(1).pending == 3
+    await asyncio.gather(*calls, return_exceptions=True)
 
 
 @in_virtual_time

@@ -1,213 +1,229 @@
-"""The checksum of the user's code changes with what `apply` can do, and with nothing else."""
+"""The checksum of the user's code changes with the files that the object may run, and only so."""
 
+import importlib
 import runpy
+import sys
+import zipfile
+from contextlib import contextmanager
 from itertools import count
 
 import pytest
 
 from ionian.objects import Objects
-from ionian.service.replica.machine.code_checksum import (
-    NO_USER_CODE,
-    checksum_of_code,
-    without_data,
+from ionian.service.replica.machine.code_checksum import NO_USER_CODE, checksum_of_code, rough_part
+
+APP = """\
+import os, uuid
+import first, second as other  # a comment that says: see notes
+from shop import (
+    fees,  # with (brackets), too
+    taxes as levies,
 )
+from shop.base import Base
+try: import absent
+except ImportError: import fallback
+STARTED = uuid.uuid4(), os.getpid(), __file__, {"a", "b"}
 
-PROGRAM = '''
-import abc, enum, functools, math, re
-from dataclasses import dataclass, field
-from typing import NamedTuple
-
-LIMIT = 100
-RATES = {"gold": 2, "plain": 1}
-NAMES = frozenset({"ada", "bob", "eve"})
-WORD = re.compile("[a-z]+")
-cache = {"warm": 1}
-handlers = {"add": lambda a, b: a + b, "sub": lambda a, b: a - b}
-
-class Color(enum.Enum):
-    RED = 1
-
-class Point(NamedTuple):
-    x: int = 7
-
-@dataclass
-class Row:
-    size: int = 3
-    tags: list = field(default_factory=list)
-
-@dataclass(frozen=True)
-class Config:
-    factor: int
-
-config = Config(5)
-
-@dataclass(kw_only=True)
-class Command:
-    amount: int = 11
-    def run(self): return self.amount + 12
-
-def logged(function):
-    @functools.wraps(function)
-    def call(*arguments): return function(*arguments)
-    return call
-
-@functools.cache
-def rounded(value, digits=13): return math.floor(value)
-
-@functools.singledispatch
-def cost(value): return 0
-@cost.register
-def _(value: int): return 14
-@cost.register
-def _(value: str): return 0
-
-def unrelated(): return 15
-
-class Table:
-    def put(self): return 16
-
-class Base[T](abc.ABC):
-    @property
-    def fee(self): return 17
-
-class Machine(Base[int]):
-    """It keeps accounts."""
-    replicated_types = [Command]
-    bonus = 18
-
-    def __init__(self):
-        self.table = Table()
-        self.started = 19
-
-    @logged
-    def apply(self, command: Command) -> object:
-        """Run a command."""
-        # a comment
-        if command.amount > LIMIT and not WORD.match(f"{command!r:>20}"):
-            return getattr(self, "on_" + command)(RATES, NAMES, cache, handlers, config)
-        return [rounded(cost(n)) for n in (Row(), Point(), Color.RED)], self.summary()
-
-    def on_reset(self): return 21
-    def summary(self): return self.comparable_state()
-    def comparable_state(self): return 22
-    def snapshot(self): return 23
-    def query(self, question): return 24
-    def restore(self, state): self.started = 25
-'''
-CHANGES = [
-    ("LIMIT = 100", "LIMIT = 101"),
-    ('"gold": 2', '"gold": 3'),
-    ('"eve"', '"joe"'),
-    ("[a-z]+", "[a-y]+"),
-    ('"add": lambda a, b: a + b, "sub"', '"sub": lambda a, b: a + b, "add"'),
-    ("RED = 1", "RED = 2"),
-    ("int = 7", "int = 8"),
-    ("int = 3", "int = 4"),
-    ("default_factory=list", "default_factory=set"),
-    ("Config(5)", "Config(6)"),
-    ("function(*arguments)", "function(*arguments[:1])"),
-    ("math.floor", "math.ceil"),
-    ("and not WORD", "or not WORD"),
-    ("and not WORD", "and WORD"),
-    ("> LIMIT", ">= LIMIT"),
-    *((str(number), "99") for number in (12, 13, 14, 16, 17, 18, 19, 20, 21, 22, 25)),
-]
-NO_CHANGES = [
-    ("# a comment", "# another\n\n        # comment"),
-    ("Run a command.", "Execute it."),
-    ("It keeps accounts.", "It has rows."),
-    ("import abc", "\n\nimport abc"),
-    ('"warm": 1', '"warm": 2, "more": 3'),
-    ("amount: int = 11", "amount: int = 0\n    note: str = ''"),
-    ("-> object", "-> list"),
-    *((str(number), "99") for number in (15, 23, 24)),
-]
+class Machine(Base):
+    def apply(self, command):
+        from late import \\
+            one, two
+        x = 1; import spread.deep
+"""
+COUNTED = {
+    "app.py": APP,
+    "first.py": "def unused(): import levels",
+    "levels.py": "raise SystemExit",
+    "second.py": "FEE = 2",
+    "fallback.py": "",
+    "late.py": "lazy import later\nlazy from latest import fee\nraise SystemExit",
+    "later.py": "import late",
+    "latest.py": "fee = 1",
+    "spread/deep.py": "from importlib import import_module\nimport_module(f'kinds.{1}')",
+    "kinds/__init__.py": "",
+    "kinds/more/__init__.py": "",
+    "kinds/more/put.py": "PUT = 1",
+    "shop/__init__.py": "",
+    "shop/base.py": "from . import rates\nclass Base:\n    HANDLERS = {'put': []}",
+    "shop/rates.py": "def rate(): from .tables.rows import ROWS",
+    "shop/tables/rows.py": "from ..units import *",
+    "shop/units.py": "CENT = 1",
+    "shop/fees.py": "FEE = 1",
+    "shop/taxes.py": "TAX = 1",
+    "plugin.py": "from shop.base import Base\nBase.HANDLERS['put'].append(lambda: 1)",
+    "strategy.py": "class Strategy: ...",
+    "commands.py": "class Put: ...",
+}
+MAIN = """
+import app, commands, plugin, shop.web, strategy
+machine = app.Machine()
+machine.strategy = strategy.Strategy()
+declared = [commands.Put]
+"""
+IGNORED = {"main.py": MAIN, "notes.py": "", "shop/web.py": "import app", "shop/script.py": ""}
+PROGRAM = COUNTED | IGNORED
 _numbers = count()
 
 
-def checksum(source, folder=None, version=1):
-    """Without a folder, the program has no source file."""
-    if folder is None:
-        names = {"__name__": __name__}
-        exec(source, names)
-    else:
-        file = folder / f"program_{next(_numbers)}.py"
-        file.write_text(source, encoding="utf-8")
-        names = runpy.run_path(str(file), run_name="program")
-    return checksum_of_code(names["Machine"](), version, [names["Command"]])
+def written(files, root):
+    folder = root / f"release-{next(_numbers)}"
+    for name, text in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_bytes(text.encode())
+    return folder
 
 
-@pytest.mark.parametrize("has_source", [True, False])
-def test_it_changes_with_the_behaviour_and_with_nothing_else(tmp_path, has_source):
-    folder = tmp_path if has_source else None
-    original = checksum(PROGRAM, folder)
-    assert all(PROGRAM.count(old) == 1 for old, _ in CHANGES + NO_CHANGES)
-    edits = CHANGES + NO_CHANGES
-    assert [e for e in edits if checksum(PROGRAM.replace(*e), folder) != original] == CHANGES
-    assert checksum(PROGRAM, folder, version=2) != original
+@contextmanager
+def importing_from(place):
+    before = set(sys.modules)
+    with pytest.MonkeyPatch.context() as patch:
+        patch.syspath_prepend(place)
+        yield
+    for name in sys.modules.keys() - before:
+        if str(place) in str(sys.modules[name].__spec__):
+            del sys.modules[name]
 
 
-def test_it_is_the_same_in_every_process_and_release_of_python(tmp_path):
+def of_program(place, version=1):
+    with importing_from(place):
+        main = importlib.import_module("main")
+        return checksum_of_code(main.machine, version, getattr(main, "declared", ()))
+
+
+def edited(name):
+    return PROGRAM | {name: PROGRAM[name] + "\n# edited"}
+
+
+@pytest.mark.parametrize("name", PROGRAM)
+def test_a_file_counts_if_the_object_may_run_it(tmp_path, name):
+    original, later = (of_program(written(files, tmp_path)) for files in (PROGRAM, edited(name)))
+    assert (later != original) == (name in COUNTED)
+
+
+@pytest.mark.parametrize("ending", ["\n", "\r\n"])
+def test_it_is_the_same_in_every_folder_process_and_release_of_python(tmp_path, ending):
     """Folders store it. With a new value, each killed node would wait after an upgrade."""
-    assert checksum(PROGRAM, tmp_path) == 2352960275794553853
+    files = {name: text.replace("\n", ending) for name, text in PROGRAM.items()}
+    files["app.py"] = "\ufeff" * (ending != "\n") + files["app.py"]
+    assert of_program(written(files, tmp_path)) == 6893212108571522355
 
 
-WITH_GETTERS = """
-import fractions, string, types
+def test_the_version_and_the_names_of_the_files_count(tmp_path):
+    swapped = PROGRAM | {"shop/fees.py": "TAX = 1", "shop/taxes.py": "FEE = 1"}
+    folder = written(PROGRAM, tmp_path)
+    others = [of_program(folder, version=2), of_program(written(swapped, tmp_path))]
+    assert of_program(folder) not in others
 
-STARTED = 31
-RATE = fractions.Fraction(1, 32)
-LIMITS = types.SimpleNamespace(daily=33)
-GREETING = string.Template("34 $name")
-stats = types.SimpleNamespace(calls=35)
 
-class Command: ...
+def test_an_archive_counts_like_its_files(tmp_path):
+    def zipped(files):
+        with zipfile.ZipFile(tmp_path / f"{next(_numbers)}.pyz", "w") as archive:
+            for name, text in (files | {"spread/": "", "shop/tables/": ""}).items():
+                archive.writestr(name, text)
+        return of_program(archive.filename)
+
+    files = {"late.py": "import later, latest"}  # the loader compiles what it finds
+    assert zipped(PROGRAM | files) == of_program(written(PROGRAM | files, tmp_path))
+
+
+def test_of_installed_packages_only_the_objects_own_counts(tmp_path):
+    files = {
+        "main.py": "from shop.app import Machine\nmachine = Machine()",
+        "shop/app.py": "import library, shop.fees\nclass Machine:\n    def apply(self): ...",
+        "shop/fees.py": "",
+        "library.py": "",
+    }
+    root = tmp_path / "site-packages"
+    original = of_program(written(files, root))
+    edits = {name: of_program(written(files | {name: f"{files[name]}\n"}, root)) for name in files}
+    assert [name for name in files if edits[name] != original] == ["shop/app.py", "shop/fees.py"]
+
+
+ONE_FILE = """
+FEE = 1
+def fee(): return FEE + 2
+def unrelated(): return 3
 
 class Machine:
-    def apply(self, command):
-        match self:
-            case Machine(balance=0):
-                return self.helper(RATE, LIMITS, GREETING, stats)
+    def apply(self, amount): return amount - fee()
+machine = Machine()
 
-    def helper(self, *values): return 36
-    @property
-    def balance(self): return 37
-    def restore(self, state): self.total = 38
-    def health(self): return STARTED + 39
+def main(): Replica(Machine(), id=1, folder="data/1")
 """
 
 
+def of_script(source, root):
+    names = runpy.run_path(str(written({"node.py": source}, root) / "node.py"), run_name="node")
+    return checksum_of_code(names["machine"], 1, ())
+
+
+def test_a_script_counts_like_the_module_that_another_script_imports(tmp_path):
+    files = {"main.py": "from counter import machine", "counter.py": ONE_FILE}
+    assert of_program(written(files, tmp_path)) == of_script(ONE_FILE, tmp_path)
+
+
 @pytest.mark.parametrize(
-    ("edit", "ignored"),
+    "option",
     [
-        (("", ""), [31, 35, 39]),
-        (("self.helper", 'getattr(self, "hel" + "per")'), [35]),
-        (("self.helper", "type(self).__dict__[command]"), [35]),
-        (("class Machine:", "class Machine(string.Formatter):"), [35]),
+        ', accept_replay=["1-0123abcd"]',
+        ",\n    accept_replay=['1-0123abcd', '1-ffffffff']",
+        ', skip=["137-5d2e09af"], on_difference="report"',
     ],
-    ids=["by name", "getattr", "__dict__", "a library's base"],
 )
-def test_a_method_counts_only_if_apply_can_reach_it(edit, ignored, tmp_path):
-    program = WITH_GETTERS.replace(*edit)
-    original = checksum(program, tmp_path)
-    edited = {n: checksum(program.replace(str(n), "99"), tmp_path) for n in range(31, 40)}
-    assert [n for n in edited if edited[n] == original] == ignored
+def test_the_options_that_errors_ask_for_are_no_change(tmp_path, option):
+    advised = ONE_FILE.replace('"data/1"', f'"data/1"{option}')
+    assert of_script(advised, tmp_path) == of_script(ONE_FILE, tmp_path)
 
 
-def test_a_part_stays_if_only_a_constant_differs(tmp_path):
-    programs = [PROGRAM, PROGRAM.replace("= 100", "= 101"), PROGRAM.replace("> LIMIT", "< LIMIT")]
-    same, constant, function = (without_data(checksum(each, tmp_path)) for each in programs)
-    assert same == constant != function
+@pytest.mark.parametrize(
+    ("old", "new", "stays"),
+    [
+        ('id=1, folder="data/1"', 'id=2, folder="data/2"', True),
+        ("(Machine(), ", '(\n    Machine(),\n    accept_replay = ("1-0123abcd",),  # once\n', True),
+        ("FEE = 1", "FEE = 2", False),
+        ("amount - ", "amount + ", False),
+    ],
+)
+def test_a_part_stays_with_another_id_or_layout(tmp_path, old, new, stays):
+    before, after = (of_script(text, tmp_path) for text in (ONE_FILE, ONE_FILE.replace(old, new)))
+    assert before != after
+    assert (rough_part(before) == rough_part(after)) == stays
 
 
-def test_the_loaded_code_counts_if_the_file_has_changed_since(tmp_path):
-    file = tmp_path / "program.py"
-    edited = PROGRAM.replace("> LIMIT", "< LIMIT")
-    file.write_text(PROGRAM, encoding="utf-8")
-    names = runpy.run_path(str(file), run_name="program")
-    file.write_text(edited, encoding="utf-8")
-    loaded = checksum_of_code(names["Machine"](), 1, [names["Command"]])
-    assert loaded != checksum(edited, tmp_path)
+def test_without_a_file_the_methods_and_the_functions_that_they_name_count():
+    def of_cells(source):
+        names = {"__name__": "notebook"}
+        exec(source, names)
+        return checksum_of_code(names["machine"], 1, ())
+
+    edits = [("amount - ", "amount + "), ("+ 2", "+ 9"), ("return 3", "return 9"), ("= 1", "= 9")]
+    original = of_cells(ONE_FILE)
+    assert [edit for edit in edits if of_cells(ONE_FILE.replace(*edit)) != original] == edits[:2]
+
+
+@pytest.mark.parametrize("later", [ONE_FILE.replace("+ 2", "+ 9"), "half of a file ("])
+def test_a_file_that_has_changed_since_its_import_does_not_pass_for_the_loaded_code(
+    tmp_path, later
+):
+    folder = written({"main.py": ONE_FILE}, tmp_path)
+    with importing_from(folder):
+        machine = importlib.import_module("main").machine
+        (folder / "main.py").write_text(later, encoding="utf-8")
+        loaded = checksum_of_code(machine, 1, ())
+    assert loaded not in [of_script(ONE_FILE.replace("+ 2", x), tmp_path) for x in ("+ 2", "+ 9")]
+
+
+@pytest.mark.skipif(sys.version_info < (3, 15), reason="needs lazy imports")
+def test_a_lazy_import_counts_before_it_has_run_and_does_not_run(tmp_path):
+    files = {"main.py": f"lazy from rules import rate\n{ONE_FILE}", "rules.py": "rate = 1"}
+    folder = written(files, tmp_path)
+    with importing_from(folder):
+        main = importlib.import_module("main")
+        before = checksum_of_code(main.machine, 1, ())
+        assert "rules" not in sys.modules
+        assert main.rate == 1
+        assert checksum_of_code(main.machine, 1, ()) == before
+    assert of_program(written(files | {"rules.py": "rate = 2"}, tmp_path)) != before
 
 
 def test_only_a_subclass_of_ionians_objects_has_one():

@@ -1,4 +1,4 @@
-"""A disk without room for a snapshot, and annotations that Python evaluates only on request."""
+"""A disk without room, and annotations that Python evaluates only on request."""
 
 import asyncio
 import sys
@@ -12,6 +12,7 @@ import pytest
 from ionian import BlockingReplica, Copy, DiskError
 from ionian.service.replica.machine.declared_types import Declared
 from ionian.service.replica.member.snapshots.compaction import SnapshotMachine
+from ionian.service.replica.member.snapshots.transfers import Transfers
 from ionian.service.replica.system.files import Files
 from tests.service.replica.clusters import Journal
 from tests.service.replica.worlds import in_virtual_time
@@ -33,6 +34,49 @@ async def test_a_requested_snapshot_fails_alone_on_a_full_disk(virtual):
     assert await virtual[1].submit("b") == 2
     await virtual[1].snapshot()
     assert virtual.status(1).error is None
+
+
+def leave_free(virtual, n, size):
+    """Another program fills a disk. Returns the function that frees it again."""
+    disk = virtual.node(n).computer.disk
+    calls = virtual.node(n).replica._driver.log.folder.calls
+
+    def used():
+        return sum(len(file.data) for file in disk.names.values())
+
+    def write(descriptor, data, offset, write=calls.write):
+        disk.is_full = offset + len(data) - calls.size(descriptor) > calls.free_bytes(0)
+        write(descriptor, data, offset)
+
+    total = used() + size
+    calls.free_bytes = lambda _: total - used()
+    calls.write = write
+    return lambda: (delattr(calls, "free_bytes"), disk.recover())
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("is_compacted", [False, True], ids=["entries", "a snapshot"])
+@in_virtual_time
+async def test_a_follower_without_room_lags_and_then_catches_up(virtual, monkeypatch, is_compacted):
+    attempts = []
+    store = Transfers._store
+    monkeypatch.setattr(Transfers, "_store", lambda *some: attempts.append(1) or store(*some))
+    await virtual.found(snapshot_bytes=1 << 30)
+    free = leave_free(virtual, 3, 500_000)
+    await asyncio.gather(*(virtual[1].submit(bytes(100_000)) for _ in range(10)))
+    if is_compacted:
+        await asyncio.sleep(1)
+        await virtual[1].snapshot()
+    for _ in range(20):
+        await virtual[2].submit("small")
+        await asyncio.sleep(0.6)
+        assert "its disk is full" in virtual.status(3).error
+    assert "its disk is full" in virtual.status(1).unreachable[3]
+    assert len(attempts) in ((2, 3, 4) if is_compacted else (0,))
+    free()
+    assert await virtual[3].read(lambda journal: len(journal.items)) == 30
+    await virtual[3].submit("last")
+    assert virtual.status(3).error is None
 
 
 @pytest.mark.needs("replicas")

@@ -68,6 +68,8 @@ def release(fields, version, is_careless=False):
             objects, self.rows = state
             super().restore(objects)
 
+    if is_careless:  # this file stays the same, so the name must tell the releases apart
+        Ledger.__qualname__ = "CarelessLedger"
     return Ledger
 
 

@@ -1,7 +1,9 @@
 """A node never replays a command under other code. It takes a snapshot instead."""
 
 import asyncio
+import json
 import re
+import runpy
 from contextlib import suppress
 from itertools import count
 
@@ -11,6 +13,7 @@ from ionian import BlockingReplica, Diverged, NotApplied, ReplicaError, salvage
 from ionian.cli.main import run
 from ionian.objects import Dict, Objects
 from ionian.service.replica.member.snapshots.transfers import Transfers
+from ionian.service.replica.system.current import system
 from tests.service.replica.clusters import PATIENCE, files_in, with_cluster
 from tests.service.replica.member.test_audit import outvote_third, returning
 from tests.service.replica.member.test_changing_classes import restart
@@ -47,7 +50,7 @@ def rows(machine):
 
 
 def accepted_in(text):
-    return re.findall(r'accept_replay=\["(.*?)"\]', str(text))
+    return json.loads(re.findall(r"accept_replay=(\[.*?\])", str(text))[0])
 
 
 class Load:
@@ -317,15 +320,66 @@ class WithUptime(Old):
 
 
 @with_cluster
-async def test_accept_replay_helps_if_a_global_differs_at_each_start(cluster, monkeypatch):
+async def test_a_global_that_differs_at_each_start_is_no_change(cluster, monkeypatch):
     node = await cluster.start(1, machine=WithUptime, members=None, election_timeout=60)
     await node.submit(("put", 1))
     await cluster.kill(1)
     monkeypatch.setitem(globals(), "STARTED", 1)
-    with pytest.raises(Diverged, match="a global differs at each start") as error:
-        use(cluster.folder(1), WithUptime)
-    monkeypatch.setitem(globals(), "STARTED", 2)
-    assert use(cluster.folder(1), WithUptime, accept_replay=accepted_in(error.value)) == {1}
+    assert use(cluster.folder(1), WithUptime) == {1}
+
+
+ONE_FILE = """
+ID = %d
+OPTIONS = dict(%s)
+class Rows:
+    def __init__(self): self.rows = set()
+    def apply(self, number): self.rows.add(number + %d)
+    def snapshot(self): return self.rows
+    def restore(self, rows): self.rows = rows
+"""
+
+
+@in_virtual_time
+async def test_one_pasted_list_fits_all_nodes_although_their_files_differ(virtual, tmp_path):
+    def machine(added, pasted=""):
+        node = int(system().computer.name[-1])
+        file = tmp_path / f"node{node}.py"
+        file.write_text(ONE_FILE % (node, pasted, added), encoding="utf-8")
+        return runpy.run_path(str(file), run_name="node")["Rows"]()
+
+    await virtual.found(machine=lambda: machine(0))
+    await virtual[1].submit(1)
+    await asyncio.sleep(0.1)
+    await restart(virtual, lambda: machine(10), *ALL)
+    await asyncio.sleep(1)
+    accepted = virtual.nodes._options["accept_replay"] = accepted_in(virtual.status(2).error)
+    assert len(accepted) == 3
+    await restart(virtual, lambda: machine(20, f"accept_replay={accepted}"), *ALL)
+    assert all("code has changed" in virtual.status(n).error for n in ALL)
+    await restart(virtual, lambda: machine(10, f"accept_replay={accepted}"), *ALL)
+    assert not any(virtual.status(n).error for n in ALL)
+    assert await virtual[3].read(rows) == {11}
+
+
+class WithFee(Old):
+    def __init__(self, fee=1):
+        super().__init__()
+        self.fee = fee
+
+    def apply(self, amount):
+        self.rows.add(amount - self.fee)
+
+
+@in_virtual_time
+async def test_a_node_that_replays_with_another_argument_is_quarantined(virtual):
+    await virtual.found(machine=WithFee)
+    await virtual[3].submit(100)
+    await restart(virtual, lambda: WithFee(30), 3)
+    await asyncio.sleep(10)
+    assert [virtual.status(n).quarantined for n in ALL] == [False, False, True]
+    with pytest.raises(NotApplied):
+        await virtual[3].read(rows, timeout=1)
+    assert await virtual[1].read(rows) == {99}
 
 
 @with_cluster

@@ -1,12 +1,36 @@
 """Waiting for a change, and reads by a lease."""
 
 import asyncio
+import gc
+import weakref
 
 import pytest
 
 from ionian import BlockingReplica, Lease, LongWork, NotApplied, Replica, Stopped, WrongFolder
 from tests.service.replica.clusters import PATIENCE, Journal, items, with_cluster
 from tests.service.replica.worlds import in_virtual_time
+
+
+@in_virtual_time
+async def test_a_read_that_has_ended_is_freed_while_another_of_its_round_waits(virtual):
+    async def read_twice(replica):
+        def query(_): ...
+
+        queries.add(query)
+        patient = asyncio.ensure_future(replica.read(items))
+        with pytest.raises(NotApplied):
+            await asyncio.gather(replica.read(query, timeout=0.2))
+        return patient
+
+    queries = weakref.WeakSet()
+    await virtual.found()
+    virtual.cut(2)
+    patient = await virtual[2].run(read_twice)
+    await asyncio.sleep(0.1)
+    gc.collect()
+    assert not queries
+    virtual.network.heal()
+    assert await patient == []
 
 
 @in_virtual_time
