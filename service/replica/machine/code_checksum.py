@@ -15,10 +15,8 @@ NO_USER_CODE = 1
 OF_FILES = 1 << 62
 """A bit that no checksum of release 0.14.0 has."""
 _ENTRY = rb"\d+-[0-9a-f]{8}"
-_ADVISED = re.compile(
-    rb""",\s*(?:(?:accept_replay|skip)=\[(?:\s*["']%b["'],?)+\s*\]|on_difference=["']\w+["'])"""
-    % _ENTRY
-)
+_LIST = rb"""(?:accept_replay|skip)=\[(?:\s*["']%b["'],?)+\s*\]""" % _ENTRY
+_ADVISED = re.compile(rb""",\s*(?:%b|on_difference=["'](?:report|quarantine|stop)["'])""" % _LIST)
 """The options that errors ask for. To add one is no change of the code."""
 _INCIDENTAL = re.compile(rb"""#.*|accept_replay["']?\s*[=:]|%b|\b(?:id|folder)=[^,)]*""" % _ENTRY)
 _PUNCTUATION = b" \t\n,\"'()[]{}"

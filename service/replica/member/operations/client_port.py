@@ -4,6 +4,7 @@ import asyncio
 from collections.abc import Callable
 from contextlib import closing
 from functools import partial
+from threading import Lock
 from typing import Any
 
 from ionian.service.replica.errors import (
@@ -124,6 +125,7 @@ class _ClientConnection:
         self._sizes: dict[int, int] = {}
         """The size of the read results that are computed but not yet sent."""
         self._computed = 0
+        self._counting = Lock()
         self._has_submitted = False
         connection.max_queue = _MAX_QUEUE
 
@@ -183,19 +185,13 @@ class _ClientConnection:
         if not callable(getattr(machine, "query", None)):
             raise TypeError(f"{type(machine).__name__}.query is missing; clients read through it")
         question = self._codec.decode(frame.question)
-        loop = asyncio.get_running_loop()
-
-        def finish(work: LongWork[object]) -> bytes:
-            data = self._encoded(work.result())
-            loop.call_soon_threadsafe(self._count, frame.call, data)
-            return data
 
         def query(machine: Any) -> object:
             if not frame.waits:
                 self._check_backlog()
             answer = machine.query(question)
             if type(answer) is LongWork:
-                return LongWork(partial(finish, answer))
+                return LongWork(lambda: self._count(frame.call, self._encoded(answer.result())))
             keeps_waiting = frame.waits and not state_of(answer)
             return self._count(frame.call, b"" if keeps_waiting else self._encoded(answer)) or None
 
@@ -205,9 +201,10 @@ class _ClientConnection:
         return result
 
     def _count(self, call: int, data: bytes) -> bytes:
-        if call in self._calls:
-            self._computed += len(data) - self._sizes.get(call, 0)
-            self._sizes[call] = len(data)
+        with self._counting:  # long work ends in a thread, perhaps after its call
+            if call in self._calls:
+                self._computed += len(data) - self._sizes.get(call, 0)
+                self._sizes[call] = len(data)
         return data
 
     def _encoded(self, returned: object) -> bytes:
@@ -232,7 +229,8 @@ class _ClientConnection:
 
     def _end_query(self, call: int, result: asyncio.Future[bytes]) -> None:
         del self._calls[call]
-        self._computed -= self._sizes.pop(call, 0)
+        with self._counting:
+            self._computed -= self._sizes.pop(call, 0)
         if result.cancelled():
             return
         try:

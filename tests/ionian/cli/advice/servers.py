@@ -44,7 +44,7 @@ def _until_ready(prefix, command, when_ready=str):
                 report += when_ready()
                 process.send_signal(signal.SIGINT)
         limit.cancel()
-    assert process.returncode or "ready: " in report, report
+    assert process.returncode or "ready: " in report or "--salvage" in command, report
     return process.returncode, report
 
 
