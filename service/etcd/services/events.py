@@ -80,7 +80,7 @@ class Encoder:
 
 
 class Events:
-    """The events of one watcher that wait to be sent. `size` counts all that they keep alive."""
+    """The unsent events of one watcher. `size` counts all that they keep alive."""
 
     def __init__(self, watch_id: int, request: pb.WatchCreateRequest) -> None:
         self.watch_id = watch_id

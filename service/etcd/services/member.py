@@ -237,10 +237,7 @@ class Member:
                 await asyncio.sleep(self.limits.election_timeout)
 
     async def check_space(self, size: int) -> None:
-        """Refuse a request that would exceed the quota or the disk.
-
-        Only the quota raises the alarm. That stops all members, until an operator disarms it.
-        """
+        """Refuse a request that would exceed the quota or the disk. Only the quota stops others."""
         # `apply` would refuse it too, but only after it has taken room in every log.
         if self.summary.alarms:
             is_active: bool = await self.replica.read(lambda store: bool(store.alarms))
@@ -258,19 +255,19 @@ class Member:
 
     async def watch_disk(self) -> None:
         """Keep `is_short_of_space` up to date, forever."""
+        has_led = False
         while True:
             await self._disk.measure()
             was_short = self.is_short_of_space
             self.is_short_of_space = self._disk.room < self.limits.request_bytes
             if self.is_short_of_space and not was_short:
                 logger.warning(FULL_DISK)
-                await self._stop_leading()
+                has_led = False
+            # A follower can lag, but a leader would stop. It tries once, since all may be short.
+            if self.is_short_of_space and self.leader == self.id and not has_led:
+                has_led = True
+                status = self.replica.status()
+                others = set(status.voters) - {self.id, *status.unreachable}
+                with suppress(ReplicaError, ValueError):
+                    await self.replica.transfer_leadership(min(others, default=self.id))
             await asyncio.sleep(_DISK_PAUSE)
-
-    async def _stop_leading(self) -> None:
-        """A follower with a full disk can lag, but a leader would stop at the write that fails."""
-        status = self.replica.status()
-        others = set(status.voters) - {self.id, *status.unreachable}
-        if status.leader == self.id and others:
-            with suppress(ReplicaError, ValueError):
-                await self.replica.transfer_leadership(min(others))

@@ -22,8 +22,7 @@ NAME = "raft-log"
 _KIND = b"IONIANLG"
 _RESERVE = 1 << 16
 """Zeros that are written ahead of small records. A sync is faster if the file does not grow."""
-_OVERHEAD = 16
-"""At most the bytes that an entry takes besides its command."""
+_ENTRY_OVERHEAD = 16
 
 
 class _SetRoster(Struct, tag=1, array_like=True):
@@ -123,7 +122,7 @@ class Log:
 
     def admits(self, entries: Entries) -> bool:
         """Whether the disk has room for these entries, beside those that may still be unwritten."""
-        size = sum(map(len, entries.commands)) + _OVERHEAD * (len(entries.commands) + 4)
+        size = sum(map(len, entries.commands)) + _ENTRY_OVERHEAD * (len(entries.commands) + 4)
         needed = size + sum(self._admitted)
         is_reserved = self._end + needed <= self._reserved
         folder = self.folder
@@ -131,6 +130,8 @@ class Log:
             self._admitted[1] += size
             self.full_at = -math.inf
             return True
+        if not self._queue:  # all is written by the time that the leader repeats these
+            self._admitted = [0, 0]
         self.full_at = folder.system.monotonic()
         return False
 

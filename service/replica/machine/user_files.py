@@ -1,4 +1,4 @@
-"""Finds the user's files that an object may run. This imports nothing, and runs none of them.
+"""Finds the user's files that an object may run, without importing any.
 
 The search starts at the files of the object's classes, and follows each `import` in their text. So
 it does not matter whether an import has run yet, and the result is the same on every Python. The
