@@ -45,7 +45,7 @@ class ChangeBatch:
 
 
 type _Event = tuple[int, bytes, bytes, bytes]
-"""A revision, a key, its record, and its earlier record if the watcher gets that."""
+"""A revision, a key, its record, and perhaps its earlier record."""
 
 
 class Encoder:

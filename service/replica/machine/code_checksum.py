@@ -1,4 +1,4 @@
-"""A checksum of the user's files, which `user_files.py` finds. The same files have the same one.
+"""A checksum of the user's files, which `user_files.py` finds.
 
 No value of the running process enters it, since nothing tells a setting from a start time.
 """
@@ -23,7 +23,7 @@ _PUNCTUATION = b" \t\n,\"'()[]{}"
 
 
 def checksum_of_code(machine: Any, version: int, declared: Collection[type]) -> int:
-    """The checksum of an object with this `apply_version` and these declared types. Never 0."""
+    """The checksum of an object with this `apply_version` and these declared types."""
     kind = type(machine)
     if kind.__module__.partition(".")[0] == "ionian":
         return NO_USER_CODE

@@ -156,11 +156,11 @@ async def transfer_with(cluster, patch, fault, size=600_000):
 
     patch.setattr(Connection, "send", faulty)
     transfers = leader._driver._transfers
-    transfers._patience = 1 if fault == "silence" else PATIENCE
+    transfers.patience = 1 if fault == "silence" else PATIENCE
     await cluster.start(4)
     await leader.add_member(4, cluster.addresses[4], learner=True)
     await until(lambda: struck)
-    transfers._patience = PATIENCE
+    transfers.patience = PATIENCE
     if fault == "crash":
         await cluster.kill(4)
         await cluster.start(4)

@@ -33,7 +33,7 @@ BUGS = {
     "the committed index is saved before the received snapshot": (
         Transfers._store,
         "await in_thread(writer.finish)",
-        "log = self._log; log.sync = lambda: (Log.sync(log), log.snapshot_index and "
+        "log = self.log; log.sync = lambda: (Log.sync(log), log.snapshot_index and "
         "(vars(log).pop('sync'), writer.finish()))\n"
         "    writer._file.close = lambda: None",
         follower_loses_power,
@@ -60,7 +60,7 @@ BUGS = {
     # dgraph 2707
     "nobody reports the receiver's crash": (
         Transfers._attempt,
-        "self._report(ReportSnapshot(self._id, peer, delivered=False))",
+        "self.report(ReportSnapshot(self.id, peer, delivered=False))",
         "pass",
         transfer("crash"),
         "waits for ever",
