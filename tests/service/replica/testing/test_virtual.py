@@ -98,8 +98,8 @@ UNDONE = {
         [
             (
                 Requests._has_passed,
-                "p.match_index < trial.index or self._problem(p.id)",
-                "self._problem(p.id)",
+                "n not in stored or self._problem(n)",
+                "self._problem(n)",
             ),
             (
                 PeerHealth.problem,
