@@ -4,6 +4,7 @@ import asyncio
 from collections.abc import Callable
 from contextlib import closing
 from functools import partial
+from threading import Lock
 from typing import Any
 
 from ionian.service.replica.errors import (
@@ -124,6 +125,7 @@ class _ClientConnection:
         self._sizes: dict[int, int] = {}
         """The size of the read results that are computed but not yet sent."""
         self._computed = 0
+        self._counting = Lock()
         self._has_submitted = False
         connection.max_queue = _MAX_QUEUE
 
@@ -189,18 +191,21 @@ class _ClientConnection:
                 self._check_backlog()
             answer = machine.query(question)
             if type(answer) is LongWork:
-                return LongWork(lambda: self._encoded(answer.result()))
-            if frame.waits:
-                return self._encoded(answer) if state_of(answer) else None
-            data = self._encoded(answer)
-            self._computed += len(data) - self._sizes.get(frame.call, 0)
-            self._sizes[frame.call] = len(data)
-            return data
+                return LongWork(lambda: self._count(frame.call, self._encoded(answer.result())))
+            keeps_waiting = frame.waits and not state_of(answer)
+            return self._count(frame.call, b"" if keeps_waiting else self._encoded(answer)) or None
 
         kind = Kind.WAITING if frame.waits else Kind.LINEARIZABLE
         result = self._driver.reads.add(query, frame.timeout, kind)
         self._driver.wake()
         return result
+
+    def _count(self, call: int, data: bytes) -> bytes:
+        with self._counting:  # long work ends in a thread, perhaps after its call
+            if call in self._calls:
+                self._computed += len(data) - self._sizes.get(call, 0)
+                self._sizes[call] = len(data)
+        return data
 
     def _encoded(self, returned: object) -> bytes:
         self._codec.check_size(state_of(returned), MAX_ANSWER, "the result")
@@ -224,7 +229,8 @@ class _ClientConnection:
 
     def _end_query(self, call: int, result: asyncio.Future[bytes]) -> None:
         del self._calls[call]
-        self._computed -= self._sizes.pop(call, 0)
+        with self._counting:
+            self._computed -= self._sizes.pop(call, 0)
         if result.cancelled():
             return
         try:
