@@ -5,6 +5,7 @@ import sys
 from contextlib import suppress
 
 from ionian.folders import folder_of
+from ionian.language.errors import is_shipped
 from ionian.model_check.shared.loading.specs import proof_beside
 from ionian.model_check.shared.running.trace import shipped_name
 from ionian.model_check.shared.verdicts.same_spec import is_proof_of
@@ -55,5 +56,10 @@ def proved_as_shipped(spec: type[Protocol]) -> set[str]:
     proved = set[str]()
     for name in HOMES.keys() & map(shipped_name, spec.__mro__):
         file = folder_of("proofs") / "_records" / f"{HOMES[name].replace('/', '-')}.hints.json"
-        proved.update(entry["lemma"] for entry in json.loads(file.read_bytes())["obligations"])
+        try:
+            proved.update(entry["lemma"] for entry in json.loads(file.read_bytes())["obligations"])
+        except OSError, ValueError, KeyError, TypeError:
+            # A damaged file must not excuse a lost proof.
+            stated = spec.ir.safety_properties
+            proved.update(claim.name for claim in stated if is_shipped(claim.place.file))
     return proved

@@ -6,14 +6,15 @@ fails, its effort is doubled. Z3 counts the effort in its own steps.
 """
 
 import json
+import re
 from collections.abc import Sequence
-from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 from pathlib import Path
 
 from ionian.language.errors import is_shipped
 from ionian.model_check.prove.for_a_check import TIMEOUT, Load, task_for
+from ionian.model_check.prove.hints.hint_text import text_of
 from ionian.model_check.prove.hints.proof_hints import hints_file_of, hints_text
 from ionian.model_check.prove.preparation.optional_parts import provable_part
 from ionian.model_check.prove.proof_obligations.obligations import Obligation
@@ -25,6 +26,7 @@ from ionian.platforms.engine_lock import exclusive
 from ionian.platforms.files import write_file
 from ionian.spec.language import IonianError, Protocol
 
+_OWNER = re.compile(r'"protocol":\s*"(\w+)"')
 _MAX_FACTOR = 4
 """An obligation gets at most this multiple of the proof's timeout."""
 
@@ -35,16 +37,25 @@ def file_for_hints(protocol: type[Protocol]) -> Path:
     if is_shipped(protocol.ir.place.file):
         found = "--save-hints is for a spec in a file of your own"
         raise IonianError(f"{found}; for a shipped one, run `python -m ionian.generate hints`")
-    if file.exists() and _owner_of(file) != protocol.ir.name:
+    if file.exists() and not _may_replace(file, protocol.ir.name):
         found = f"{file} does not have the hints of {protocol.ir.name}, and would be replaced"
         raise IonianError(f"{found}; delete it, or move this class to a file of its own")
     return file
 
 
-def _owner_of(file: Path) -> object:
-    with suppress(OSError, ValueError, KeyError, TypeError):
-        return json.loads(file.read_text(encoding="utf-8"))["protocol"]
-    return None
+def _may_replace(file: Path, name: str) -> bool:
+    """Whether a file has only the hints of this class, or is too damaged to be of any use."""
+    try:
+        text = text_of(file)
+    except OSError:
+        return False
+    if owners := set(_OWNER.findall(text)):
+        return owners == {name}
+    try:
+        json.loads(text)
+    except ValueError, RecursionError:
+        return True
+    return False
 
 
 @exclusive

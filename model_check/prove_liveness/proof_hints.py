@@ -8,9 +8,11 @@ from pathlib import Path
 
 import msgspec
 
+from ionian.model_check.prove.hints.hint_text import damage_warning, text_of
 from ionian.model_check.prove.record_files import renamed_record_of
 from ionian.model_check.prove.solving.prover import Support
-from ionian.spec.language import IonianError, Protocol
+from ionian.platforms.progress import announce
+from ionian.spec.language import Protocol
 
 FORMER_ENDING = ".progress.json"
 
@@ -23,15 +25,14 @@ def hints_file_of(spec: type[Protocol]) -> Path:
 
 
 def read_liveness_hints(spec: type[Protocol]) -> Hints:
-    """The hints of a class and its bases. Raises IonianError if a file is damaged."""
+    """The hints of a class and its bases. A damaged file only gets a warning."""
     found: Hints = {}
     for cls in reversed(spec.__mro__):
         if issubclass(cls, Protocol) and cls is not Protocol and hints_file_of(cls).is_file():
             try:
-                found |= msgspec.json.decode(hints_file_of(cls).read_bytes(), type=Hints)
+                found |= msgspec.json.decode(text_of(hints_file_of(cls)), type=Hints)
             except (OSError, msgspec.DecodeError) as error:
-                message = f"{hints_file_of(cls)} is not a file of proof hints ({error}); delete it"
-                raise IonianError(message) from None
+                announce(damage_warning(hints_file_of(cls), error))
     return found
 
 

@@ -81,7 +81,7 @@ def test_a_spec_without_a_hints_file_gets_the_order(capsys, check_lock):
 
 def test_a_damaged_hints_file_does_not_change_the_verdict(capsys, check_lock, tmp_path):
     (tmp_path / "lock.hints.json").write_text("{")
-    assert "is not a file of proof hints" in says(capsys, f"{check_lock} --broken-lemmas")
+    assert "It breaks one_owner" in says(capsys, f"{check_lock} --broken-lemmas")
 
 
 def test_a_shipped_spec_shows_them_on_request(capsys):
